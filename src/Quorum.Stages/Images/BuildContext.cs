@@ -94,6 +94,15 @@ public sealed record BuildContext(
         }
     }
 
+    internal BuildContext WithDockerfile(string text)
+    {
+        var bytes = Encoding.UTF8.GetBytes(text);
+        return new(Folder, bytes, [.. Entries.Select(Replace)], [.. ControlFiles.Select(Replace)]);
+
+        ContextEntry Replace(ContextEntry entry) =>
+            entry.Path == DockerfileName ? new(DockerfileName, ContextKind.File, false, "", bytes) : entry;
+    }
+
     /// <summary>
     /// The archive for the engine. The same context gives the same bytes on every machine: sorted, owner 0:0, two modes, one time stamp. It
     /// has the GNU format, because .NET writes its process id into PAX headers.

@@ -8,7 +8,7 @@ namespace Quorum.Images;
 /// Finds mistakes before the build: what the engine's classic builder (the only one behind POST /build) would refuse late or misread
 /// silently, and what this image must not have, such as a root user. Without an engine nothing else would find them.
 /// </summary>
-public static partial class DockerfileLint
+public static class DockerfileLint
 {
     private const string Known =
         "ADD|ARG|CMD|COPY|ENTRYPOINT|ENV|EXPOSE|FROM|HEALTHCHECK|LABEL|MAINTAINER|ONBUILD|RUN|SHELL|STOPSIGNAL|USER|VOLUME|WORKDIR";
@@ -41,56 +41,26 @@ public static partial class DockerfileLint
     public static IReadOnlyList<string> Check(string dockerfile, IReadOnlyList<ContextEntry> entries)
     {
         var findings = new List<string>();
-        var instructions = Instructions(dockerfile).ToList();
-        foreach (var (line, text) in instructions)
+        var instructions = new Dockerfile(dockerfile).Instructions;
+        foreach (var instruction in instructions)
         {
+            var (line, _, text) = instruction;
             foreach (var (pattern, problem, remedy) in Rules)
                 if (Regex.Match(text, pattern, RegexOptions.IgnoreCase) is { Success: true } match) Add(line, $"{match} {problem}", remedy);
-            foreach (var source in Sources(text).Where(source => !Exists(source, entries)))
+            foreach (var source in instruction.Sources.Where(source => !source.Contains('$') && !Exists(source, entries)))
                 Add(line, $"{source}: no such file in the context after .dockerignore", "correct the path, or keep it with a \"!\" line");
         }
 
-        var first = instructions.Find(each => !Is(each.Text, "ARG"));
-        if (!Is(first.Text ?? "", "FROM")) Add(Math.Max(first.Line, 1), "FROM is missing", "only ARG may come before FROM");
-        var user = instructions.FindLast(each => Is(each.Text, "USER") || Is(each.Text, "FROM"));
-        if (Regex.IsMatch(user.Text ?? "", @"^USER +(root|0)(:|$)", RegexOptions.IgnoreCase))
+        var first = instructions.Find(each => !each.Is("ARG"));
+        if (first?.Is("FROM") != true) Add(first?.Line ?? 1, "FROM is missing", "only ARG may come before FROM");
+        var user = instructions.FindLast(each => each.Is("USER") || each.Is("FROM"));
+        if (user is not null && Regex.IsMatch(user.Text, @"^USER +(root|0)(:|$)", RegexOptions.IgnoreCase))
             Add(user.Line, "the image would run as root", "end with USER 1000:0");
         return findings;
 
         void Add(int line, string problem, string remedy) => findings.Add($"Dockerfile line {line}: {problem} → {remedy}");
     }
 
-    private static bool Is(string text, string instruction) => text.StartsWith(instruction + " ", StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>Joins continued lines as the classic builder does: comments and blank lines between them do not count.</summary>
-    private static IEnumerable<(int Line, string Text)> Instructions(string dockerfile)
-    {
-        var (first, joined) = (0, "");
-        foreach (var (index, line) in dockerfile.Split('\n').Index())
-        {
-            var text = line.TrimEnd();
-            if (text.Length == 0 || text.TrimStart().StartsWith('#')) continue;
-            if (joined.Length == 0) first = index + 1;
-            joined += text.TrimEnd('\\');
-            if (text.EndsWith('\\')) continue;
-            yield return (first, joined.Trim());
-            joined = "";
-        }
-    }
-
-    /// <summary>What COPY or ADD takes from the context, written as words or as a JSON array.</summary>
-    private static IEnumerable<string> Sources(string text)
-    {
-        var words = Copy().Match(text).Groups["words"].Value;
-        char[] between = words.StartsWith("[\"", StringComparison.Ordinal) ? ['[', ']', '"', ',', ' '] : [' ', '\t'];
-        return words.Split(between, StringSplitOptions.RemoveEmptyEntries)
-            .SkipLast(1)
-            .Where(source => !source.Contains('$') && !source.Contains("://", StringComparison.Ordinal));
-    }
-
     private static bool Exists(string source, IReadOnlyList<ContextEntry> entries) =>
         DockerIgnore.Pattern(source) is not { } pattern || entries.Any(entry => pattern.IsMatch(entry.Path));
-
-    [GeneratedRegex(@"^(COPY|ADD) (?!.*(--from=|<<))(--\S+ +)*(?<words>.+)$", RegexOptions.IgnoreCase)]
-    private static partial Regex Copy();
 }

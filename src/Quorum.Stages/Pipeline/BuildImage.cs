@@ -99,8 +99,7 @@ public sealed class BuildImage(StageContext context)
     private async Task<(BuiltImage Image, Dictionary<string, string> Arguments, DockerEngine? Engine, string? WhyNone)> ReadAsync(
         bool mustBePinned, CancellationToken cancellation)
     {
-        var files = BuildContext.Read(_settings.ImageFolder);
-        DockerfileLint.Require(files);
+        var files = ImageSource.Read(_settings).Context;
         var baseDigest = BaseLock.Read(_settings.Root).DigestOf(_settings.BaseImage, mustBePinned);
         var arguments = new Dictionary<string, string>
         {

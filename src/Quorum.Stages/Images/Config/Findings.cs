@@ -1,0 +1,35 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+
+namespace Quorum.Images.Config;
+
+/// <summary>Collects what is wrong in the image's folder, so that all of it is told at once.</summary>
+internal sealed partial class Findings
+{
+    private const string Folder = "images/elasticsearch";
+
+    private readonly List<string> _refusals = [], _warnings = [];
+
+    public IReadOnlyList<string> Warnings => _warnings;
+
+    /// <param name="line">Counted from 1; null for the whole file.</param>
+    public void Refuse(string file, int? line, string problem, string remedy) => _refusals.Add(Text(file, line, problem, remedy));
+
+    /// <inheritdoc cref="Refuse"/>
+    public void Warn(string file, int? line, string problem, string remedy) => _warnings.Add(Text(file, line, problem, remedy));
+
+    /// <exception cref="StageException">Something was refused. The warnings follow, so that one edit can settle everything.</exception>
+    public void Require()
+    {
+        if (_refusals.Count == 0) return;
+        throw new StageException(
+            string.Join(Environment.NewLine, _refusals.Concat(_warnings.Select(warning => $"warning: {warning}"))),
+            $"correct {Folder} and run again; nothing was built or stopped");
+    }
+
+    private static string Text(string file, int? line, string problem, string remedy) => Invisible().Replace(
+        $"{Folder}/{file}{(line is null ? "" : $" line {line}")}: {problem} → {remedy}", found => $"<U+{(int)found.Value[0]:X4}>");
+
+    [GeneratedRegex(@"[\p{C}\p{Z}-[ ]]")]
+    private static partial Regex Invisible();
+}

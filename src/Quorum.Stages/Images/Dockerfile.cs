@@ -1,0 +1,105 @@
+using System.Text.RegularExpressions;
+
+namespace Quorum.Images;
+
+/// <summary>One instruction with its continued lines joined. Lines are counted from 1.</summary>
+internal sealed partial record Instruction(int Line, int LastLine, string Text)
+{
+    /// <summary>What COPY or ADD takes from the context, written as words or as a JSON array.</summary>
+    public IEnumerable<string> Sources
+    {
+        get
+        {
+            var words = Copy().Match(Text).Groups["words"].Value;
+            return (JsonArray().IsMatch(words) ? Quoted() : Word()).Matches(words)
+                .Select(word => word.Value.Trim('"', '\''))
+                .SkipLast(1)
+                .Where(source => !source.Contains("://", StringComparison.Ordinal));
+        }
+    }
+
+    public bool Is(string name) => Text.StartsWith(name + " ", StringComparison.OrdinalIgnoreCase);
+
+    [GeneratedRegex(@"^(COPY|ADD) +(?!.*(--from=|<<))(--\S+ +)*(?<words>.+)$", RegexOptions.IgnoreCase)]
+    private static partial Regex Copy();
+
+    [GeneratedRegex(@"^\[ *""")]
+    private static partial Regex JsonArray();
+
+    [GeneratedRegex(@"""[^""]*""")]
+    private static partial Regex Quoted();
+
+    [GeneratedRegex(@"\S+")]
+    private static partial Regex Word();
+}
+
+/// <summary>A Dockerfile as the engine's classic builder reads it.</summary>
+internal sealed partial class Dockerfile(string text)
+{
+    private const string PluginTool = "elasticsearch-plugin";
+
+    public List<Instruction> Instructions { get; } = [.. Join(text)];
+
+    /// <summary>The image that the last stage starts from, through earlier stages, with build arguments filled in.</summary>
+    public (int Line, string Image) Base(IReadOnlyDictionary<string, string> arguments)
+    {
+        var values = new Dictionary<string, string>();
+        foreach (var pair in Instructions.TakeWhile(each => each.Is("ARG")).SelectMany(Words).Select(word => word.Split('=', 2)))
+            values[pair[0]] = arguments.GetValueOrDefault(pair[0]) ?? Expand(pair.ElementAtOrDefault(1) ?? "");
+        var stages = new Dictionary<string, (int, string)>(StringComparer.OrdinalIgnoreCase);
+        var last = (1, "");
+        foreach (var from in Instructions.Where(each => each.Is("FROM")))
+        {
+            var words = Words(from).ToList();
+            var image = Expand(words.FirstOrDefault(""));
+            last = stages.GetValueOrDefault(image, (from.Line, image));
+            if (words is [_, _, var name]) stages[name] = last;
+        }
+
+        return last;
+
+        string Expand(string word) => Variable().Replace(
+            word.Trim('"', '\''),
+            found => values.GetValueOrDefault(found.Groups["name"].Value) is { Length: > 0 } value ? value : found.Groups["else"].Value);
+    }
+
+    /// <summary>
+    /// The text with a step after the last FROM that installs the plugins. Without plugins there is no such step, because a RUN needs an
+    /// emulator to build for another platform.
+    /// </summary>
+    public string Installing(IEnumerable<string> plugins)
+    {
+        // The tool fails on a plugin that is there already.
+        var installed = Instructions.Where(each => each.Is("RUN") && each.Text.Contains(PluginTool, StringComparison.Ordinal))
+            .SelectMany(each => each.Text.Split(' ', '"', '\'', ';'));
+        var wanted = string.Concat(plugins.Except(installed).Select(plugin => $", \"{plugin}\""));
+        if (wanted.Length == 0) return text;
+        var lines = text.Split('\n').ToList();
+        lines.Insert(
+            Instructions.Last(each => each.Is("FROM")).LastLine,
+            $"""RUN ["/usr/share/elasticsearch/bin/{PluginTool}", "install", "--batch"{wanted}]""");
+        return string.Join('\n', lines);
+    }
+
+    private static IEnumerable<string> Words(Instruction instruction) =>
+        instruction.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Skip(1).Where(word => !word.StartsWith('-'));
+
+    // Comments and blank lines between continued lines do not count.
+    private static IEnumerable<Instruction> Join(string text)
+    {
+        var (first, joined) = (0, "");
+        foreach (var (index, raw) in text.Split('\n').Index())
+        {
+            var line = raw.Replace('\t', ' ').TrimEnd();
+            if (line.Length == 0 || line.TrimStart().StartsWith('#')) continue;
+            if (joined.Length == 0) first = index + 1;
+            joined += line.TrimEnd('\\');
+            if (line.EndsWith('\\')) continue;
+            yield return new(first, index + 1, joined.Trim());
+            joined = "";
+        }
+    }
+
+    [GeneratedRegex(@"\$(?<name>\w+)|\$\{(?<name>\w+)(:-(?<else>[^}]*))?\}")]
+    private static partial Regex Variable();
+}

@@ -1,0 +1,57 @@
+using System.Formats.Tar;
+using System.Text;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Settings;
+
+namespace Quorum.Tests.Images;
+
+/// <summary>A copy of this repository's <c>images/elasticsearch</c> for a test to edit.</summary>
+internal sealed class TeamFolder : IDisposable
+{
+    public const string Prefix = "images/elasticsearch/", Yml = "config/elasticsearch.yml";
+
+    private readonly TempFolder _root = new();
+
+    public TeamFolder()
+    {
+        foreach (var file in Directory.EnumerateFiles(Repository.ImageFolder, "*", SearchOption.AllDirectories))
+            Write(Path.GetRelativePath(Repository.ImageFolder, file), File.ReadAllBytes(file));
+        Settings = EngineFinderTests.Settings(_root.Path);
+    }
+
+    public QuorumSettings Settings { get; set; }
+
+    public string this[string file] => _root[Prefix + file];
+
+    public TeamFolder Write(string file, string text) => Write(file, Encoding.UTF8.GetBytes(text));
+
+    public TeamFolder Write(string file, byte[] bytes)
+    {
+        _root.Write(Prefix + file, bytes);
+        return this;
+    }
+
+    public ImageSource Read() => ImageSource.Read(Settings);
+
+    public string Refusal() => Assert.Throws<StageException>(Read).Message;
+
+    public string Tag() => ContentTag.Compute(Read().Context, new Dictionary<string, string>(), null, "linux/amd64");
+
+    /// <summary>A file as the engine receives it; null when it is not sent.</summary>
+    public string? Sent(string file)
+    {
+        using var archive = new TarReader(new MemoryStream(Read().Context.ToTar()));
+        while (archive.GetNextEntry() is { } entry)
+        {
+            if (entry.Name != file) continue;
+            using var bytes = new MemoryStream();
+            entry.DataStream?.CopyTo(bytes);
+            return Encoding.UTF8.GetString(bytes.ToArray());
+        }
+
+        return null;
+    }
+
+    public void Dispose() => _root.Dispose();
+}
