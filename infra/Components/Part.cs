@@ -1,5 +1,4 @@
 using Pulumi;
-using Pulumi.Aws.AutoScaling;
 using Pulumi.Aws.AutoScaling.Inputs;
 using Pulumi.Aws.Ec2;
 using Pulumi.Aws.Ec2.Inputs;
@@ -50,31 +49,38 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
         IamInstanceProfile = new LaunchTemplateIamInstanceProfileArgs { Arn = profile.Arn },
         MetadataOptions = new LaunchTemplateMetadataOptionsArgs
         {
-            HttpEndpoint = "enabled", HttpTokens = "required", HttpPutResponseHopLimit = hops,
+            HttpEndpoint = "enabled",
+            HttpTokens = "required",
+            HttpPutResponseHopLimit = hops,
         },
         BlockDeviceMappings = new LaunchTemplateBlockDeviceMappingArgs
         {
             DeviceName = "/dev/xvda",
             Ebs = new LaunchTemplateBlockDeviceMappingEbsArgs
             {
-                VolumeSize = RootVolumeGiB, VolumeType = "gp3", Encrypted = "true", DeleteOnTermination = "true",
+                VolumeSize = RootVolumeGiB,
+                VolumeType = "gp3",
+                Encrypted = "true",
+                DeleteOnTermination = "true",
             },
         },
     };
     /// <summary>A group that always has exactly one instance.</summary>
-    protected static GroupArgs OneInstance(
+    protected static Pulumi.Aws.AutoScaling.GroupArgs OneInstance(
         string name, LaunchTemplate template, InputList<string> subnets, Dictionary<string, string> tags) => new()
-    {
-        Name = name,
-        MinSize = 1, MaxSize = 1, DesiredCapacity = 1,
-        VpcZoneIdentifiers = subnets,
-        LaunchTemplate = new GroupLaunchTemplateArgs { Id = template.Id, Version = template.LatestVersion.Apply(InfraConfig.Text) },
-        // EC2's own view of the instance: a group must never replace one because Elasticsearch is slow.
-        HealthCheckType = "EC2",
-        HealthCheckGracePeriod = GracePeriodSeconds,
-        DefaultInstanceWarmup = WarmupSeconds,
-        // The engine would wait for an instance that needs the volume, and so make one slot's trouble everybody's.
-        WaitForCapacityTimeout = "0",
-        Tags = [.. tags.Select(tag => new GroupTagArgs { Key = tag.Key, Value = tag.Value, PropagateAtLaunch = true })],
-    };
+        {
+            Name = name,
+            MinSize = 1,
+            MaxSize = 1,
+            DesiredCapacity = 1,
+            VpcZoneIdentifiers = subnets,
+            LaunchTemplate = new GroupLaunchTemplateArgs { Id = template.Id, Version = template.LatestVersion.Apply(InfraConfig.Text) },
+            // EC2's own view of the instance: a group must never replace one because Elasticsearch is slow.
+            HealthCheckType = "EC2",
+            HealthCheckGracePeriod = GracePeriodSeconds,
+            DefaultInstanceWarmup = WarmupSeconds,
+            // The engine would wait for an instance that needs the volume, and so make one slot's trouble everybody's.
+            WaitForCapacityTimeout = "0",
+            Tags = [.. tags.Select(tag => new GroupTagArgs { Key = tag.Key, Value = tag.Value, PropagateAtLaunch = true })],
+        };
 }

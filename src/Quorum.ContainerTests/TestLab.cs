@@ -145,7 +145,7 @@ internal sealed class TestLab : IAsyncDisposable
     {
         using var context = new StageContext(Settings, SystemClock.Instance);
         var cluster = await context.ReadClusterAsync(cancellation);
-        var run = await new Rollback(context, cluster, ecsAlone: true).RunAsync(
+        var run = await new Pipeline.Rollback(context, cluster, ecsAlone: true).RunAsync(
             new SynchronousProgress<StageProgress>(watch), cancellation);
         return run.Value.Report!;
     }

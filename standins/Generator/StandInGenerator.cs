@@ -4,27 +4,23 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Quorum.StandIns;
 
-/// <summary>Writes a stand-in's classes from its <c>schema.txt</c>; standins/README.md describes the format.</summary>
+/// <summary>Writes a stand-in's classes from <c>schema.txt</c> and <c>type-names.txt</c>; standins/README.md describes both.</summary>
 [Generator(LanguageNames.CSharp)]
 public sealed class StandInGenerator : IIncrementalGenerator
 {
-    public void Initialize(IncrementalGeneratorInitializationContext context)
-    {
-        var schemas = context.AdditionalTextsProvider.Where(file => Path.GetFileName(file.Path) == "schema.txt");
-        context.RegisterSourceOutput(schemas, (output, file) =>
+    public void Initialize(IncrementalGeneratorInitializationContext context) =>
+        context.RegisterSourceOutput(context.AdditionalTextsProvider.Collect().Combine(context.CompilationProvider), (output, input) =>
         {
-            var schema = Schema.Parse(file.GetText(output.CancellationToken)!.ToString());
-            if (schema.Has("service"))
-            {
-                Add("Client", new AwsClientWriter(schema).Write());
-                Add("Model", new AwsModelWriter(schema).Write());
-            }
-            else
-            {
-                Add("Resources", new PulumiAwsWriter(schema).Write());
-            }
+            var (files, compilation) = input;
+            var sources = Read("schema.txt") is { } schema ? Write(Schema.Parse(schema)) : [];
+            sources["Names"] = new TypeNamesWriter(Read("type-names.txt")!).Write(compilation.Assembly, sources.Values);
+            foreach (var source in sources) output.AddSource($"{source.Key}.g.cs", SourceText.From(source.Value, Encoding.UTF8));
 
-            void Add(string name, string source) => output.AddSource($"{name}.g.cs", SourceText.From(source, Encoding.UTF8));
+            string? Read(string name) =>
+                files.FirstOrDefault(file => Path.GetFileName(file.Path) == name)?.GetText(output.CancellationToken)?.ToString();
         });
-    }
+
+    private static Dictionary<string, string> Write(Schema schema) => schema.Has("service")
+        ? new() { ["Client"] = new AwsClientWriter(schema).Write(), ["Model"] = new AwsModelWriter(schema).Write() }
+        : new() { ["Resources"] = new PulumiAwsWriter(schema).Write() };
 }

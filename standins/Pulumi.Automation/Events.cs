@@ -41,18 +41,22 @@ namespace Pulumi.Automation
 namespace Pulumi.Automation.Events
 {
     /// <summary>One event of the engine. At most one member is set, none for a kind that nobody listens to.</summary>
-    public sealed record EngineEvent(DiagnosticEvent? DiagnosticEvent, StepEvent? ResourcePreEvent, SummaryEvent? SummaryEvent)
+    public sealed record EngineEvent(DiagnosticEvent? DiagnosticEvent, ResourcePreEvent? ResourcePreEvent, SummaryEvent? SummaryEvent)
     {
         [JsonPropertyName("resOutputsEvent")]
-        public StepEvent? ResourceOutputsEvent { get; init; }
+        public ResourceOutputsEvent? ResourceOutputsEvent { get; init; }
 
         [JsonPropertyName("resOpFailedEvent")]
-        public StepEvent? ResourceOperationFailedEvent { get; init; }
+        public ResourceOperationFailedEvent? ResourceOperationFailedEvent { get; init; }
     }
 
     public sealed record DiagnosticEvent(string? Urn, string Message, string Severity, bool? Ephemeral);
 
-    public sealed record StepEvent(StepEventMetadata Metadata);
+    public sealed record ResourcePreEvent(StepEventMetadata Metadata);
+
+    public sealed record ResourceOutputsEvent(StepEventMetadata Metadata);
+
+    public sealed record ResourceOperationFailedEvent(StepEventMetadata Metadata);
 
     public sealed record StepEventMetadata(OperationType Op, string Urn, string Type);
 
