@@ -30,9 +30,9 @@ public sealed record OutputValue(object Value);
 
 public sealed class WorkspaceStack : IDisposable
 {
-    private readonly string name;
+    internal WorkspaceStack(string name, LocalWorkspace workspace) => (Name, Workspace) = (name, workspace);
 
-    internal WorkspaceStack(string name, LocalWorkspace workspace) => (this.name, Workspace) = (name, workspace);
+    public string Name { get; }
 
     public LocalWorkspace Workspace { get; }
 
@@ -41,7 +41,7 @@ public sealed class WorkspaceStack : IDisposable
     public Task SetAllConfigAsync(IDictionary<string, ConfigValue> configMap, CancellationToken cancellationToken)
     {
         var values = configMap.SelectMany(pair => new[] { "--plaintext", $"{pair.Key}={pair.Value.Value}" });
-        return Workspace.Cli.RunAsync(["config", "set-all", "--stack", name, .. values, "--non-interactive"], cancellationToken);
+        return Workspace.Cli.RunAsync(["config", "set-all", "--stack", Name, .. values, "--non-interactive"], cancellationToken);
     }
 
     public async Task<PreviewResult> PreviewAsync(UpdateOptions options, CancellationToken cancellationToken)
@@ -92,7 +92,7 @@ public sealed class WorkspaceStack : IDisposable
     public void Dispose() { }
 
     internal Task<string> RunAsync(string[] command, CancellationToken cancellation) =>
-        Workspace.Cli.RunAsync([.. command, "--stack", name, "--non-interactive"], cancellation);
+        Workspace.Cli.RunAsync([.. command, "--stack", Name, "--non-interactive"], cancellation);
 
     private Task UpdateAsync(string[] command, UpdateOptions options, Action<EngineEvent>? onEvent, CancellationToken cancellation)
     {
@@ -102,7 +102,7 @@ public sealed class WorkspaceStack : IDisposable
             .. options.Message is { } message ? ["--message", message] : Array.Empty<string>(),
             .. options.Exclude.SelectMany(urn => new[] { "--exclude", urn }),
             .. options.Color is { } color ? ["--color", color] : Array.Empty<string>(),
-            "--exec-kind", "auto.local", "--stack", name, "--non-interactive",
+            "--exec-kind", "auto.local", "--stack", Name, "--non-interactive",
         ];
         return onEvent is null ? Workspace.Cli.RunAsync(args, cancellation) : Workspace.Cli.RunAsync(args, onEvent, cancellation);
     }

@@ -26,6 +26,7 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
         var plan = await DestroyStage.PlanAsync(context.Settings, context.InfraOptions, named);
         await context.RequireLocalCloudAsync(cancellation);
         await context.RequireAccountOnAwsAsync(progress, cancellation);
+        await DestroyStage.RequireAsync(context.Settings, context.InfraOptions, plan, cancellation);
         if (!confirmed(plan))
         {
             throw new StageException(

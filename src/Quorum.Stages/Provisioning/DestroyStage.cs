@@ -21,6 +21,16 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
         IReadOnlyCollection<string> named
     ) => DestroyPlan.Of(ResourceGraph.Parse(await GraphExport.ExportAsync(InfraSettings.From(settings, options), settings.Profile)), named);
 
+    /// <summary>Checks that Pulumi can carry the plan out, before the caller stops the cluster for it. Changes nothing.</summary>
+    /// <exception cref="StageException">The CLI is missing or too old, or the stack cannot be opened.</exception>
+    public static async Task RequireAsync(
+        QuorumSettings settings, ProvisionOptions options, DestroyPlan plan, CancellationToken cancellation)
+    {
+        if (settings.Cloud != CloudKind.Aws) return;
+        using var stack = await new PulumiSession(settings, options).OpenAsync(create: false, cancellation);
+        RequireVersion(stack, plan);
+    }
+
     /// <param name="named">Logical names or URNs of volumes, the snapshot bucket or keys to delete as well.</param>
     public async Task<StageOutcome> RunAsync(
         QuorumSettings settings,
@@ -36,6 +46,11 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
         return StageOutcome.Changed(
             Name, $"{plan.Deleted.Count} resources deleted, {kept.Count} kept", ("deleted", $"{plan.Deleted.Count}"),
             ("kept", string.Join(", ", kept)));
+    }
+
+    private static void RequireVersion(WorkspaceStack stack, DestroyPlan plan)
+    {
+        if (plan.Kept.Count > 0) PulumiCommandCheck.ThrowIfTooOld(stack.Workspace.PulumiVersion, PulumiCommandCheck.OldestToExclude, Name);
     }
 
     private async Task LocallyAsync(QuorumSettings settings, ProvisionOptions? options, DestroyPlan plan, CancellationToken cancellation)
@@ -60,17 +75,19 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
     {
         var session = new PulumiSession(settings, options);
         using var stack = await session.OpenAsync(create: false, cancellation);
+        RequireVersion(stack, plan);
+        var updates = new PulumiUpdates(stack, progress, clock ?? SystemClock.Instance);
         try
         {
             foreach (var urn in plan.Unprotected)
             {
                 progress.Report(new(urn, "lifting the protection"));
-                await stack.State.UnprotectAsync(urn, cancellation);
+                await updates.OrBreakOwnLockAsync(() => stack.State.UnprotectAsync(urn, cancellation));
             }
 
-            var destroy = new DestroyOptions { Color = "never", Exclude = [.. plan.Kept], Message = Name };
-            await new PulumiProvisioner(settings, options, clock ?? SystemClock.Instance).RunToItsEndAsync(
-                stack, () => stack.DestroyAsync(destroy), cancellation);
+            await updates.RunAsync(
+                events => stack.DestroyAsync(new() { Color = "never", Exclude = [.. plan.Kept], Message = Name, OnEvent = events }),
+                cancellation);
         }
         catch (CommandException failed)
         {

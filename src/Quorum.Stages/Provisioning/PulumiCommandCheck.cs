@@ -5,8 +5,11 @@ namespace Quorum.Provisioning;
 /// <summary>Checks the Pulumi CLI before it is used.</summary>
 public static class PulumiCommandCheck
 {
-    /// <summary>The oldest CLI with which excluding resources from a destroy works.</summary>
+    /// <summary>The oldest CLI that provisions.</summary>
     public static readonly Version Oldest = new(3, 150, 0);
+
+    /// <summary>The oldest CLI with <c>destroy --exclude</c>, which keeps what holds data.</summary>
+    public static readonly Version OldestToExclude = new(3, 158, 0);
 
     private const string Remedy =
         "Install it: https://www.pulumi.com/docs/install, then make sure that `pulumi version` works in this terminal";
@@ -22,12 +25,13 @@ public static class PulumiCommandCheck
 
     /// <param name="version">As printed by the CLI, e.g. <c>3.259.0</c> or <c>v3.259.0-alpha.1</c>.</param>
     /// <exception cref="StageException">It is too old, of another major version, or not readable.</exception>
-    public static void ThrowIfTooOld(string version)
+    public static void ThrowIfTooOld(string version, Version? oldest = null, string who = "this pipeline")
     {
+        oldest ??= Oldest;
         if (!Version.TryParse(version.TrimStart('v').Split('-', '+')[0], out var found))
             throw new StageException($"The Pulumi CLI says its version is \"{version}\", which is not one.", Remedy);
-        if (found.Major != Oldest.Major || found < Oldest)
+        if (found.Major != Oldest.Major || found < oldest)
             throw new StageException(
-                $"The Pulumi CLI is {found}; this pipeline needs {Oldest} or newer, below {Oldest.Major + 1}.", Remedy);
+                $"The Pulumi CLI is {found}; {who} needs {oldest} or newer, below {Oldest.Major + 1}.", Remedy);
     }
 }

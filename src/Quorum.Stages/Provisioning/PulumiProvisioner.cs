@@ -12,12 +12,12 @@ namespace Quorum.Provisioning;
 /// <summary>Preview, guard, update, outputs: makes the account match <c>infra/</c>, or touches nothing.</summary>
 internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOptions options, IClock clock)
 {
-    private static readonly TimeSpan CancelPause = TimeSpan.FromSeconds(5);
     private readonly PulumiSession session = new(settings, options);
 
     public async Task<ProvisionResult> RunAsync(InfraConfig config, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         using var stack = await session.OpenAsync(create: true, cancellation);
+        var updates = new PulumiUpdates(stack, progress, clock);
         var steps = new ConcurrentQueue<PlannedStep>();
         try
         {
@@ -25,28 +25,26 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOption
             if (options.Refresh)
             {
                 progress.Report(new(settings.Profile, "reading the account's state"));
-                await OrBreakOwnLockAsync(stack, () =>
-                    RunToItsEndAsync(stack, () => stack.RefreshAsync(new() { Color = "never", OnEvent = Report(progress) }), cancellation));
+                await updates.RunAsync(events => stack.RefreshAsync(new() { Color = "never", OnEvent = events }), cancellation);
             }
 
-            if (options.Allow.Count > 0) await UnprotectNamedAsync(stack, config, steps, cancellation);
+            if (options.Allow.Count > 0)
+                await updates.OrBreakOwnLockAsync(() => UnprotectNamedAsync(stack, config, steps, cancellation));
             progress.Report(new(settings.Profile, "planning"));
-            var preview = await OrBreakOwnLockAsync(stack, () => PlanAsync(stack, steps, cancellation));
+            PreviewResult preview = null!;
+            await updates.OrBreakOwnLockAsync(async () => preview = await PlanAsync(stack, steps, cancellation));
             var changes = preview.ChangeSummary.Where(pair => pair.Key is not (OperationType.Same or OperationType.Read))
                 .OrderBy(pair => pair.Key)
                 .ToArray();
-            if (changes.Length > 0)
-            {
-                progress.Report(new(settings.Profile, "updating", Detail: Describe(changes)));
-                await RunToItsEndAsync(
-                    stack,
-                    () =>
-                        stack.UpAsync(
-                            new() { Color = "never", Message = ProvisionStage.Name, OnEvent = Report(progress) }),
-                    cancellation);
-            }
+            // An empty plan needs its update too: a preview counts no change of outputs or of protection, and only an update saves them.
+            var before = changes.Length == 0 ? await OutputsAsync(stack, cancellation) : default;
+            progress.Report(new(settings.Profile, changes.Length == 0 ? "saving the outputs" : "updating", Detail: Describe(changes)));
+            await updates.RunAsync(
+                events => stack.UpAsync(new() { Color = "never", Message = ProvisionStage.Name, OnEvent = events }), cancellation);
 
-            var outputs = Read(await stack.GetOutputsAsync(cancellation));
+            var after = await OutputsAsync(stack, cancellation);
+            var changed = changes.Length > 0 ? Describe(changes) : JsonElement.DeepEquals(before, after) ? null : "outputs updated";
+            var outputs = OutputsReader.Read(after);
             var facts = new[]
             {
                 ("slots", $"{outputs.Slots.Count}"),
@@ -55,9 +53,9 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOption
                 .Concat(changes.Select(pair => ($"{pair.Key}".ToLowerInvariant(), $"{pair.Value}")))
                 .ToArray();
             return new(
-                changes.Length == 0
+                changed is null
                     ? StageOutcome.Unchanged(ProvisionStage.Name, $"stack {settings.Profile}: nothing to change", facts)
-                    : StageOutcome.Changed(ProvisionStage.Name, $"stack {settings.Profile}: {Describe(changes)}", facts),
+                    : StageOutcome.Changed(ProvisionStage.Name, $"stack {settings.Profile}: {changed}", facts),
                 outputs,
                 Changes(steps));
         }
@@ -128,7 +126,7 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOption
         using var stack = await session.OpenAsync(create: false, cancellation);
         try
         {
-            return Read(await stack.GetOutputsAsync(cancellation));
+            return OutputsReader.Read(await OutputsAsync(stack, cancellation));
         }
         catch (CommandException failed)
         {
@@ -170,7 +168,7 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOption
             {
                 await command();
             }
-            catch (CommandException)
+            catch (CommandException refused) when (refused is not ConcurrentUpdateException)
             {
             }
         }
@@ -182,93 +180,17 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOption
         if (options.AsDeployRole) DriftGuard.RequireNothingByHand(steps, settings.Profile);
     }
 
-    // Cancelling through the SDK would kill the CLI in the middle of an update and leave the lock and unfinished operations. So ask the
-    // engine to stop, and wait until it has finished the resources it is working on.
-    internal async Task<T> RunToItsEndAsync<T>(WorkspaceStack stack, Func<Task<T>> update, CancellationToken cancellation)
-    {
-        cancellation.ThrowIfCancellationRequested();
-        var running = update();
-        var asked = new TaskCompletionSource();
-        await using var registration = cancellation.Register(() => asked.TrySetResult());
-        while (await Task.WhenAny(running, asked.Task) != running)
-        {
-            try
-            {
-                await stack.CancelAsync(CancellationToken.None);
-            }
-            catch (CommandException) when (!running.IsCompleted)
-            {
-                // The update cannot be cancelled yet: ask again.
-            }
-
-            await Task.WhenAny(running, clock.Delay(CancelPause, CancellationToken.None));
-            if (running.IsCompleted) break;
-        }
-
-        try
-        {
-            return await running;
-        }
-        catch (CommandException) when (cancellation.IsCancellationRequested)
-        {
-            throw new OperationCanceledException(
-                $"The update of {settings.Profile} was stopped; ./build.sh ProvisionInfra continues it.", cancellation);
-        }
-    }
-
-    private async Task<T> OrBreakOwnLockAsync<T>(WorkspaceStack stack, Func<Task<T>> command)
-    {
-        try
-        {
-            return await command();
-        }
-        catch (ConcurrentUpdateException locked) when (
-            StackLock.Find(locked.Message) is { } held && held.IsOwnAndStale(Environment.UserName, Environment.MachineName, IsAlive))
-        {
-            await stack.CancelAsync(CancellationToken.None);
-            return await command();
-        }
-    }
-
-    private static bool IsAlive(int pid)
-    {
-        try
-        {
-            using var process = System.Diagnostics.Process.GetProcessById(pid);
-            return !process.HasExited;
-        }
-        catch (ArgumentException)
-        {
-            return false;
-        }
-    }
-
     private static void Collect(EngineEvent engineEvent, ConcurrentQueue<PlannedStep> steps)
     {
         if (engineEvent.ResourcePreEvent?.Metadata is { } step) steps.Enqueue(new(step.Urn, step.Type, step.Op));
     }
 
-    private static Action<EngineEvent> Report(IProgress<StageProgress> progress) => engineEvent =>
-    {
-        if (engineEvent.ResourcePreEvent?.Metadata is { Op: not OperationType.Same } begun)
-            progress.Report(new(Name(begun), $"{begun.Op}".ToLowerInvariant()));
-        else if (engineEvent.ResourceOutputsEvent?.Metadata is { Op: not OperationType.Same } done)
-            progress.Report(new(Name(done), "done", 1));
-        else if (engineEvent.ResourceOperationFailedEvent?.Metadata is { } failed)
-            progress.Report(new(Name(failed), "failed"));
-        else if (engineEvent.DiagnosticEvent is { Severity: "error" or "warning", Ephemeral: not true } said)
-            progress.Report(
-                new(
-                    said.Urn is { Length: > 0 } urn ? urn[(urn.LastIndexOf("::", StringComparison.Ordinal) + 2)..] : "pulumi",
-                    said.Severity,
-                    Detail: said.Message.Trim()));
-    };
-
-    private static string Name(StepEventMetadata step) => new PlannedStep(step.Urn, step.Type, step.Op).Name;
-
     private static string Describe(IEnumerable<KeyValuePair<OperationType, int>> changes) =>
         string.Join(", ", changes.Select(pair => $"{pair.Value} to {$"{pair.Key}".ToLowerInvariant()}"));
 
-    private static InfraOutputs Read(IReadOnlyDictionary<string, OutputValue> outputs) =>
-        OutputsReader.Read(JsonSerializer.SerializeToElement(outputs.ToDictionary(pair => pair.Key, pair => pair.Value.Value)));
+    private static async Task<JsonElement> OutputsAsync(WorkspaceStack stack, CancellationToken cancellation)
+    {
+        var outputs = await stack.GetOutputsAsync(cancellation);
+        return JsonSerializer.SerializeToElement(outputs.ToDictionary(pair => pair.Key, pair => pair.Value.Value));
+    }
 }

@@ -66,9 +66,9 @@ internal sealed class PulumiSession(QuorumSettings settings, ProvisionOptions op
     {
         if (failed is ConcurrentUpdateException)
         {
-            var holder = StackLock.Find(failed.Message)?.ToString() ?? "another update";
-            return new($"The stack {settings.Profile} is locked by {holder}.",
-                $"Wait for it to end. If it no longer runs: cd infra && pulumi cancel --stack {settings.Profile} --yes", failed);
+            var holders = StackLock.FindAll(failed.Message) is { Count: > 0 } all ? string.Join(" and ", all) : "another update";
+            return new($"The stack {settings.Profile} is locked by {holders}.",
+                $"Wait for it to end. If no update runs any more, remove all locks: {ByHand("cancel")} --yes", failed);
         }
 
         if (failed.Message.Contains("PULUMI_ACCESS_TOKEN must be set", StringComparison.Ordinal))
@@ -79,8 +79,15 @@ internal sealed class PulumiSession(QuorumSettings settings, ProvisionOptions op
 
         return new(
             $"Pulumi {what} {settings.Profile}: {failed.Message.Trim()}",
-            $"cd infra && pulumi preview --stack {settings.Profile} shows the same, with more detail",
+            $"{ByHand("preview")} shows the same, with more detail",
             failed);
+    }
+
+    // Without the variable, the CLI would use the backend that the person last logged in to.
+    private string ByHand(string command)
+    {
+        var backend = options.StateBackend is { } url ? $"PULUMI_BACKEND_URL='{url}' " : "";
+        return $"cd infra && {backend}pulumi {command} --stack {settings.Profile}";
     }
 
     private void CheckSecrets(Func<string, string?> environment)

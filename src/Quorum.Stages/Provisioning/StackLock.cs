@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Globalization;
+using System.Net;
 using System.Text.RegularExpressions;
 
 namespace Quorum.Provisioning;
@@ -8,23 +10,25 @@ namespace Quorum.Provisioning;
 /// </summary>
 public sealed partial record StackLock(string User, string Host, int Pid, DateTimeOffset? Since)
 {
-    /// <summary>Null when the message names nobody.</summary>
-    public static StackLock? Find(string message)
+    /// <summary>Every holder that the message names.</summary>
+    public static IReadOnlyList<StackLock> FindAll(string message) =>
+    [
+        .. Pattern().Matches(message).Select(match => new StackLock(
+            match.Groups["user"].Value,
+            match.Groups["host"].Value,
+            int.Parse(match.Groups["pid"].Value, CultureInfo.InvariantCulture),
+            DateTimeOffset.TryParse(match.Groups["since"].Value, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at)
+                ? at
+                : null)),
+    ];
+
+    /// <summary>False also when the message counts a lock whose holder cannot be read.</summary>
+    public static bool AreAllOwnAndStale(string message)
     {
-        var match = Pattern().Match(message);
-        return match.Success
-            ? new(
-                match.Groups["user"].Value,
-                match.Groups["host"].Value,
-                int.Parse(match.Groups["pid"].Value, CultureInfo.InvariantCulture),
-                DateTimeOffset.TryParse(
-                    match.Groups["since"].Value,
-                    CultureInfo.InvariantCulture,
-                    DateTimeStyles.AssumeUniversal,
-                    out var since)
-                    ? since
-                    : null)
-            : null;
+        // The names as Pulumi writes them. Environment.MachineName ends at the first dot.
+        var user = OperatingSystem.IsWindows() ? $@"{Environment.UserDomainName}\{Environment.UserName}" : Environment.UserName;
+        var own = FindAll(message).Count(held => held.IsOwnAndStale(user, Dns.GetHostName(), IsAlive));
+        return own > 0 && message.Contains($"locked by {own} lock(s)", StringComparison.Ordinal);
     }
 
     /// <summary>
@@ -34,6 +38,19 @@ public sealed partial record StackLock(string User, string Host, int Pid, DateTi
 
     public override string ToString() => $"{User}@{Host} (pid {Pid}){(Since is { } since ? $" since {since:u}" : "")}";
 
-    [GeneratedRegex(@"created by (?<user>[^@\s]+)@(?<host>\S+) \(pid (?<pid>[0-9]{1,9})\)(?: at (?<since>\S+))?")]
+    private static bool IsAlive(int pid)
+    {
+        try
+        {
+            using var process = Process.GetProcessById(pid);
+            return !process.HasExited;
+        }
+        catch (ArgumentException)
+        {
+            return false;
+        }
+    }
+
+    [GeneratedRegex(@"created by (?<user>.+?)@(?<host>[^@\s]+) \(pid (?<pid>[0-9]{1,9})\)(?: at (?<since>\S+))?")]
     private static partial Regex Pattern();
 }

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Net;
 using System.Runtime.Versioning;
 using Quorum.Foundation;
 using Quorum.Provisioning;
@@ -59,11 +61,21 @@ public sealed class PulumiProvisionerTests : IDisposable
     }
 
     [Fact]
-    public async Task RunAsync_NothingPlanned_DoesNotUpdate()
+    public async Task RunAsync_NothingPlannedAndTheSameOutputs_IsUnchanged()
     {
         await AnswerOutputsAsync();
         Assert.Equal(StageResult.Unchanged, (await RunAsync()).Outcome.Result);
-        Assert.False(pulumi.Called("up"));
+    }
+
+    [Fact]
+    public async Task RunAsync_OnlyOutputsChanged_SavesThem()
+    {
+        await AnswerOutputsAsync();
+        pulumi.Answer("output", "if [[ -e $here/saved ]]; then cat \"$here/outputs.json\"; else echo '{}'; fi");
+        pulumi.Answer("up", "touch \"$here/saved\"");
+        var result = await RunAsync();
+        Assert.Equal((StageResult.Changed, "stack prod: outputs updated"), (result.Outcome.Result, result.Outcome.Summary));
+        Assert.Equal(6, result.Outputs.Slots.Count);
     }
 
     [Fact]
@@ -141,16 +153,30 @@ public sealed class PulumiProvisionerTests : IDisposable
         Assert.False(pulumi.Called("cancel"));
     }
 
-    [Fact]
-    public async Task RunAsync_LockedByADeadRunOfOurOwn_BreaksTheLockAndGoesOn()
+    [Theory]
+    [InlineData("refresh")]
+    [InlineData("preview")]
+    [InlineData("up")]
+    [InlineData("state")]
+    [InlineData("destroy")]
+    public async Task Command_LockedByADeadRunOfOurOwn_BreaksTheLockAndGoesOn(string command)
     {
         await AnswerOutputsAsync();
-        // Above the largest process id there can be.
-        var locked = Locked($"{Environment.UserName}@{Environment.MachineName} (pid 99999999)");
-        pulumi.Answer("preview", $"if [[ ! -e $here/cancelled ]]; then\n{locked}\nfi\n{FakePulumi.Events("""{"same":1}""")}");
+        var events = FakePulumi.Events("""{"same":1}""");
+        pulumi.Answer(command, $"if [[ ! -e $here/cancelled ]]; then\n{Locked(DeadRun)}\nelif [[ $log == /* ]]; then\n{events}\nfi");
         pulumi.Answer("cancel", "touch \"$here/cancelled\"");
-        Assert.Equal(StageResult.Unchanged, (await RunAsync()).Outcome.Result);
+        await (command is "state" or "destroy" ? DestroyAsync() : (Task)RunAsync());
         Assert.Single(pulumi.Calls, "cancel --yes --stack prod --non-interactive");
+    }
+
+    [Fact]
+    public async Task RunAsync_OwnStaleLockBesideAnothers_BreaksNeither()
+    {
+        pulumi.Answer("refresh", Locked(DeadRun, "CORP\\Ann Lee@ann.corp.example (pid 1)"));
+        var error = await Assert.ThrowsAsync<StageException>(() => RunAsync("stateBackend=s3://state secretsProvider=awskms://alias/x"));
+        Assert.False(pulumi.Called("cancel"));
+        Assert.Contains("Ann Lee@ann.corp.example (pid 1)", error.Message, StringComparison.Ordinal);
+        Assert.Contains("PULUMI_BACKEND_URL='s3://state' pulumi cancel", error.WayOut, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -162,25 +188,42 @@ public sealed class PulumiProvisionerTests : IDisposable
         Assert.False(pulumi.Called("refresh"));
     }
 
-    [Fact]
-    public async Task RunAsync_CancelledWhileUpdating_AsksTheEngineToStopAndWaitsForIt()
+    [Theory]
+    [InlineData("refresh")]
+    [InlineData("up")]
+    public async Task RunAsync_CancelledWhileUpdating_InterruptsTheEngineAndRemovesNoLock(string command)
     {
+        using var probe = Process.Start("sh", ["-c", "kill -INT $$"]);
+        await probe.WaitForExitAsync();
+        Assert.SkipWhen(probe.ExitCode == 0, "This run ignores SIGINT, and so do the scripts that it starts.");
         await AnswerOutputsAsync();
         pulumi.Plan("""{"create":1}""", $"create {Vpc}");
-        // Runs until it is told to stop, then cleans up and says so.
-        pulumi.Answer("up", $$"""
+        pulumi.Answer(command, $$"""
+            trap 'echo INT >>"$here/told"' INT
             {{FakePulumi.Events("{}", $"create {Vpc}")}}
-            while [[ ! -e $here/cancelled ]]; do sleep 0.05; done
-            touch "$here/finished"
+            while [[ ! -e $here/told && $SECONDS -lt 120 ]]; do sleep 0.05; done
+            echo finished >>"$here/told"
             echo 'error: update canceled' >&2
             exit 8
             """);
-        pulumi.Answer("cancel", "touch \"$here/cancelled\"");
+        pulumi.Answer("cancel", "echo 'all locks removed' >>\"$here/told\"");
         using var source = new CancellationTokenSource();
         // Seen only while the update runs.
         var cancel = new SynchronousProgress<StageProgress>(item => { if (item.Item == "vpc") source.Cancel(); });
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new ProvisionStage().RunAsync(settings, null, cancel, source.Token));
-        Assert.True(File.Exists(Path.Combine(pulumi.Root, "finished")));
+        Assert.Equal(["INT", "finished"], await File.ReadAllLinesAsync(Path.Combine(pulumi.Root, "told")));
+    }
+
+    [Fact]
+    public async Task DestroyAsync_CliWithoutExclude_IsRefusedBeforeAnyChangeWhileProvisioningWorks()
+    {
+        await AnswerOutputsAsync();
+        pulumi.Answer("version", "echo v3.157.0");
+        await RunAsync();
+        Assert.Contains("3.158", (await Assert.ThrowsAsync<StageException>(DestroyAsync)).Message, StringComparison.Ordinal);
+        Assert.False(pulumi.Called("state") || pulumi.Called("destroy"));
+        pulumi.Answer("version", "echo v3.158.0");
+        await DestroyAsync();
     }
 
     [Fact]
@@ -205,7 +248,7 @@ public sealed class PulumiProvisionerTests : IDisposable
     [Fact]
     public async Task DestroyAsync_NothingNamed_ExcludesWhatIsKeptAndLiftsOnlyOtherProtections()
     {
-        var outcome = await new DestroyStage().RunAsync(settings, null, [], new SynchronousProgress<StageProgress>(_ => { }), default);
+        var outcome = await DestroyAsync();
         var destroy = Assert.Single(pulumi.Calls, call => call.StartsWith("destroy --yes --skip-preview --message Destroy --exclude urn:"));
         Assert.Contains(
             "--exclude urn:pulumi:prod::quorum::quorum:index:Cluster$quorum:index:Slot$aws:ebs/volume:Volume::es-a1-data", destroy,
@@ -215,11 +258,17 @@ public sealed class PulumiProvisionerTests : IDisposable
         Assert.Contains("kept", outcome.Summary, StringComparison.Ordinal);
     }
 
-    private static string Locked(string owner) => $"""
-        echo 'error: the stack is currently locked by 1 lock(s).' >&2
-        echo '  file:///state/.pulumi/locks/organization/quorum/prod/1.json: created by {owner} at 2026-11-20T10:00:00Z' >&2
+    // Pulumi writes the whole host name. The process id is above the largest there can be.
+    private static string DeadRun => $"{Environment.UserName}@{Dns.GetHostName()} (pid 99999999)";
+
+    private static string Locked(params string[] owners) => $"""
+        echo 'error: the stack is currently locked by {owners.Length} lock(s).' >&2
+        printf '  s3://state/.pulumi/locks/1.json: created by %s at 2026-11-20T10:00:00Z\n' '{string.Join("' '", owners)}' >&2
         exit 1
         """;
+
+    private Task<StageOutcome> DestroyAsync() =>
+        new DestroyStage().RunAsync(settings, null, [], new SynchronousProgress<StageProgress>(progress.Add), default);
 
     private async Task AnswerOutputsAsync()
     {

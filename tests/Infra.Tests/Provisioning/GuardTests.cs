@@ -105,14 +105,14 @@ public sealed class GuardTests
     [InlineData("me", "there", false, false)]
     public void StackLock_IsOwnAndStale_OnlyWhenItsProcessRanHereAndIsGone(string user, string host, bool alive, bool breakable)
     {
-        var held = StackLock.Find(
+        var held = StackLock.FindAll(
             """
             error: the stack is currently locked by 1 lock(s). Either wait for the other process(es) to end or delete the lock file.
               file:///s/.pulumi/locks/organization/quorum/prod/1f.json: created by me@here (pid 4711) at 2026-11-20T10:00:00Z
-            """);
+            """).Single();
         Assert.Equal(new StackLock("me", "here", 4711, new DateTimeOffset(2026, 11, 20, 10, 0, 0, TimeSpan.Zero)), held);
         Assert.Equal(breakable, held!.IsOwnAndStale(user, host, pid => pid == 4711 && alive));
-        Assert.Null(StackLock.Find("[409] Conflict: Another update is currently in progress."));
+        Assert.Empty(StackLock.FindAll("[409] Conflict: Another update is currently in progress."));
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Aws;
@@ -14,7 +15,7 @@ internal sealed class CliException(string message) : Exception(message);
 /// </summary>
 internal sealed class Commands(string buckets, LocalAccessKey administrator, string[] args)
 {
-    private const string Version = "v3.200.0";
+    private static readonly Version CliVersion = new(Environment.GetEnvironmentVariable("PULUMI_DOUBLE_VERSION") ?? "3.200.0");
 
     private readonly StateBucket state = new(buckets, Environment.GetEnvironmentVariable("PULUMI_BACKEND_URL"));
     private readonly StackFile file = new(
@@ -24,16 +25,18 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
 
     public Task RunAsync() => args switch
     {
-        ["version", ..] => SayAsync(Version),
+        ["version", ..] => SayAsync($"v{CliVersion}"),
         ["login", ..] => state.OpenAsync(),
         ["stack", "select", ..] => state.ReadAsync(Stack),
         ["stack", "init", ..] => InitAsync(),
         ["config", "set-all", ..] => SetAsync(),
         ["preview", ..] => PlanAsync(),
-        ["up", ..] => UpAsync(),
-        ["refresh", ..] or ["cancel", ..] => state.ReadAsync(Stack),
-        ["destroy", ..] => DestroyAsync(),
-        ["state", "unprotect", var urn, ..] => UnprotectAsync(urn),
+        ["up", ..] => UpdateAsync(UpAsync),
+        ["refresh", ..] => UpdateAsync(() => state.ReadAsync(Stack)),
+        ["cancel", ..] => state.DeleteLocksAsync(Stack),
+        ["destroy", ..] when args.Contains("--exclude") && CliVersion.Minor < 158 => throw new CliException("unknown flag: --exclude"),
+        ["destroy", ..] => UpdateAsync(DestroyAsync),
+        ["state", "unprotect", var urn, ..] => state.LockedAsync(Stack, () => UnprotectAsync(urn)),
         ["stack", "output", ..] => OutputAsync(),
         ["stack", "history", ..] => SayAsync("[]"),
         _ => throw new CliException($"the test double of pulumi does not know: {string.Join(' ', args)}"),
@@ -77,16 +80,24 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         return (checkpoint, graph, diff);
     }
 
+    /// <summary>After one interrupt it finishes what is under way. A second one ends it at once.</summary>
+    private async Task UpdateAsync(Func<Task> update)
+    {
+        var interrupts = 0;
+        using var signals = PosixSignalRegistration.Create(
+            PosixSignal.SIGINT, got => got.Cancel = Interlocked.Increment(ref interrupts) < 2);
+        await state.LockedAsync(Stack, update);
+        if (interrupts > 0) throw new CliException("update canceled");
+    }
+
     private async Task UpAsync()
     {
-        await state.LockAsync(Stack);
         var (checkpoint, graph, _) = await PlanAsync();
         await ApplyAsync(checkpoint, graph);
     }
 
     private async Task DestroyAsync()
     {
-        await state.LockAsync(Stack);
         var checkpoint = await state.ReadAsync(Stack);
         await UnlockSecretsAsync(checkpoint);
         var graph = JsonNode.Parse((string)checkpoint["graph"]!)!;
@@ -103,7 +114,6 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         await Caller.ApplyAsync(administrator, graph);
         checkpoint["graph"] = graph;
         await state.WriteAsync(Stack, checkpoint);
-        await state.UnlockAsync(Stack);
     }
 
     private async Task UnprotectAsync(string urn)

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 
 namespace Quorum.PulumiDouble;
@@ -41,9 +42,34 @@ internal sealed class StateBucket(string buckets, string? url)
         await File.WriteAllTextAsync(PathOf(Checkpoint(stack)), checkpoint.ToJsonString());
     }
 
-    public Task LockAsync(string stack) => ObjectAsync("s3:PutObject", $"locks/organization/{Project}/{stack}/1.json");
+    /// <summary>Holds the stack's lock while the command runs. A process that is killed leaves it behind.</summary>
+    public async Task LockedAsync(string stack, Func<Task> command)
+    {
+        await ReadAsync(stack);
+        if (Locks(stack) is { Length: > 0 } held)
+            throw new CliException(
+                $"the stack is currently locked by {held.Length} lock(s)."
+                    + string.Concat(held.Select(name => $"\n  {Scheme}{Bucket}/.pulumi/{name}: {File.ReadAllText(PathOf(name))}")));
+        var own = $"{LockFolder(stack)}/{Guid.NewGuid()}.json";
+        await ObjectAsync("s3:PutObject", own);
+        await File.WriteAllTextAsync(
+            PathOf(own), $"created by {Environment.UserName}@{Dns.GetHostName()} (pid {Environment.ProcessId}) at {DateTime.UtcNow:s}Z");
+        try
+        {
+            await command();
+        }
+        finally
+        {
+            await DeleteAsync(own);
+        }
+    }
 
-    public Task UnlockAsync(string stack) => ObjectAsync("s3:DeleteObject", $"locks/organization/{Project}/{stack}/1.json");
+    /// <summary>All that <c>pulumi cancel</c> does with a bucket: it deletes everybody's locks, and stops no update.</summary>
+    public async Task DeleteLocksAsync(string stack)
+    {
+        await ReadAsync(stack);
+        foreach (var name in Locks(stack)) await DeleteAsync(name);
+    }
 
     /// <param name="provider"><c>awskms://alias/name?region=…</c>; nothing is asked for another kind.</param>
     public static Task UseKeyAsync(string provider, string action) => !provider.StartsWith(Kms, StringComparison.Ordinal)
@@ -54,6 +80,17 @@ internal sealed class StateBucket(string buckets, string? url)
             new JsonObject { ["kms:ResourceAliases"] = provider[Kms.Length..].Split('?')[0] });
 
     private static string Checkpoint(string stack) => $"stacks/{Project}/{stack}.json";
+
+    private static string LockFolder(string stack) => $"locks/organization/{Project}/{stack}";
+
+    private string[] Locks(string stack) =>
+        [.. Directory.CreateDirectory(PathOf(LockFolder(stack))).GetFiles().Select(file => $"{LockFolder(stack)}/{file.Name}")];
+
+    private async Task DeleteAsync(string name)
+    {
+        await ObjectAsync("s3:DeleteObject", name);
+        File.Delete(PathOf(name));
+    }
 
     private string PathOf(string name) => Path.Combine(buckets, Bucket, ".pulumi", name);
 

@@ -1,0 +1,75 @@
+using Pulumi.Automation;
+using Pulumi.Automation.Commands.Exceptions;
+using Pulumi.Automation.Events;
+using Quorum.Foundation;
+
+namespace Quorum.Provisioning;
+
+/// <summary>Runs the commands that lock a stack, so that they leave no lock behind and remove nobody else's.</summary>
+internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgress> progress, IClock clock)
+{
+    /// <summary>How long an interrupt waits for the engine's first event. Before that, it may end the CLI and leave the lock.</summary>
+    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(20);
+
+    /// <summary>Runs a refresh, an update or a destroy. When cancelled, the engine finishes the resources it is working on.</summary>
+    /// <param name="update">Gets the listener for the engine's events. It must pass on no token: the SDK would kill the CLI.</param>
+    public Task RunAsync(Func<Action<EngineEvent>, Task> update, CancellationToken cancellation) =>
+        OrBreakOwnLockAsync(() => RunToItsEndAsync(update, cancellation));
+
+    /// <summary>With the state in a bucket, <c>pulumi cancel</c> stops nothing and deletes all locks. So all must be ours.</summary>
+    public async Task OrBreakOwnLockAsync(Func<Task> command)
+    {
+        try
+        {
+            await command();
+        }
+        catch (ConcurrentUpdateException locked) when (StackLock.AreAllOwnAndStale(locked.Message))
+        {
+            await stack.CancelAsync(CancellationToken.None);
+            await command();
+        }
+    }
+
+    // The engine must get exactly one interrupt: after a second one it abandons the operations that are under way.
+    private async Task RunToItsEndAsync(Func<Action<EngineEvent>, Task> update, CancellationToken cancellation)
+    {
+        using var relay = new InterruptRelay();
+        cancellation.ThrowIfCancellationRequested();
+        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var running = update(engineEvent =>
+        {
+            started.TrySetResult();
+            Report(engineEvent);
+        });
+        try
+        {
+            await running.WaitAsync(cancellation);
+        }
+        catch (Exception ended) when (ended is OperationCanceledException or CommandException && cancellation.IsCancellationRequested)
+        {
+            await Task.WhenAny(running, started.Task, clock.Delay(StartLimit, CancellationToken.None));
+            await relay.InterruptAsync(" --exec-kind", $" --stack {stack.Name} ");
+            await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!running.IsCompletedSuccessfully)
+                throw new OperationCanceledException($"The update of {stack.Name} was stopped.", running.Exception, cancellation);
+        }
+    }
+
+    private void Report(EngineEvent engineEvent)
+    {
+        if (engineEvent.ResourcePreEvent?.Metadata is { Op: not OperationType.Same } begun)
+            progress.Report(new(Name(begun), $"{begun.Op}".ToLowerInvariant()));
+        else if (engineEvent.ResourceOutputsEvent?.Metadata is { Op: not OperationType.Same } done)
+            progress.Report(new(Name(done), "done", 1));
+        else if (engineEvent.ResourceOperationFailedEvent?.Metadata is { } failed)
+            progress.Report(new(Name(failed), "failed"));
+        else if (engineEvent.DiagnosticEvent is { Severity: "error" or "warning", Ephemeral: not true } said)
+            progress.Report(
+                new(
+                    said.Urn is { Length: > 0 } urn ? urn[(urn.LastIndexOf("::", StringComparison.Ordinal) + 2)..] : "pulumi",
+                    said.Severity,
+                    Detail: said.Message.Trim()));
+    }
+
+    private static string Name(StepEventMetadata step) => new PlannedStep(step.Urn, step.Type, step.Op).Name;
+}
