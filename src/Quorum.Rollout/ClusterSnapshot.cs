@@ -69,9 +69,6 @@ public sealed record ClusterSnapshot
     /// </summary>
     public ImmutableArray<string> StuckSettings { get; init; } = [];
 
-    /// <summary><c>cluster.routing.allocation.disk.watermark.low</c> as a fraction of the disk in use.</summary>
-    public double LowWatermark { get; init; } = 0.85;
-
     public int SnapshotsInFlight { get; init; }
 
     /// <summary>Indices in an ILM shrink or forced merge step.</summary>
@@ -84,6 +81,7 @@ public sealed record ClusterSnapshot
 /// <param name="Id">Node id: new at each start on an empty data path, kept on a kept one.</param>
 /// <param name="DiskUsed">Fraction of the data disk in use; NaN when unknown.</param>
 /// <param name="StartedAt">Start of its process; null when unknown.</param>
+/// <param name="LowWatermark">Fraction of this disk in use from which the node gets no new copies.</param>
 public sealed record NodeView(
     string Id,
     string Name,
@@ -91,7 +89,8 @@ public sealed record NodeView(
     ElasticsearchVersion Version,
     SlotRoles Roles,
     double DiskUsed,
-    DateTimeOffset? StartedAt = null);
+    DateTimeOffset? StartedAt = null,
+    double LowWatermark = 0.85);
 
 /// <param name="Slot">Slot of the node it is for; <see cref="ClusterSnapshot.Foreign"/> when that node is no slot's.</param>
 /// <param name="Reason">As written by who made it; ours begin with <see cref="RollRecord.ReasonPrefix"/>.</param>
@@ -130,6 +129,12 @@ public sealed record ShardView
 
     /// <summary><c>index.write.wait_for_active_shards</c>; all = number of copies.</summary>
     public int WaitForActive { get; }
+
+    /// <summary>Of a searchable snapshot: its data is in the repository, so it needs no replica.</summary>
+    public bool IsMounted { get; init; }
+
+    /// <summary>Its only copy is all there is of its data.</summary>
+    public bool LacksReplica => Copies.Length == 1 && !IsMounted;
 
     /// <summary>Slots with a started in-sync copy.</summary>
     public SlotSet Started { get; }

@@ -44,6 +44,7 @@ public static class Decider
         // The open set is carried through, then the next one is chosen.
         OpenSet.IsToBeStopped,
         OpenSet.IsBack,
+        OpenSet.HasOtherRoles,
         OpenSet.Recovers,
         End.EverySlotIsUp,
         NextSet.IsToBeChosen,

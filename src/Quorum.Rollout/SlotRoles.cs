@@ -26,21 +26,24 @@ public enum RollPhase { Frozen, Cold, Warm, Hot, OtherData, NeitherDataNorMaster
 public static class Roles
 {
     /// <summary>Roles by their names in <c>node.roles</c>; no name at all means that the setting is absent: every role.</summary>
-    public static SlotRoles Parse(IReadOnlyList<string> names)
+    public static SlotRoles Parse(IReadOnlyList<string> names) => names.Count == 0 ? SlotRoles.All : Reported(names);
+
+    /// <summary>Roles as a running node lists them; no name at all means that it only coordinates.</summary>
+    public static SlotRoles Reported(IReadOnlyList<string> names) => names.Aggregate(SlotRoles.None, (roles, name) => roles | name switch
     {
-        return names.Count == 0 ? SlotRoles.All : names.Aggregate(SlotRoles.None, (roles, name) => roles | name switch
-        {
-            "master" => SlotRoles.Master,
-            "voting_only" => SlotRoles.VotingOnly,
-            "data" => SlotRoles.Data,
-            "data_content" => SlotRoles.Content,
-            "data_hot" => SlotRoles.Hot,
-            "data_warm" => SlotRoles.Warm,
-            "data_cold" => SlotRoles.Cold,
-            "data_frozen" => SlotRoles.Frozen,
-            _ => SlotRoles.Other,
-        });
-    }
+        "master" => SlotRoles.Master,
+        "voting_only" => SlotRoles.VotingOnly,
+        "data" => SlotRoles.Data,
+        "data_content" => SlotRoles.Content,
+        "data_hot" => SlotRoles.Hot,
+        "data_warm" => SlotRoles.Warm,
+        "data_cold" => SlotRoles.Cold,
+        "data_frozen" => SlotRoles.Frozen,
+        _ => SlotRoles.Other,
+    });
+
+    /// <summary>Such a node fills its disk with a cache on purpose, and the low watermark does not apply to it.</summary>
+    public static bool IsFrozenOnly(this SlotRoles roles) => (roles & SlotRoles.AnyData) == SlotRoles.Frozen;
 
     /// <summary>
     /// A slot of several tiers goes with the last of them, because it must not be upgraded before the tiers it depends on.

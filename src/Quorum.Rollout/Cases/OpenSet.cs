@@ -24,6 +24,9 @@ internal static class OpenSet
     public static Decision? IsBack(RollView view) =>
         view.HasOurRecords || view.AllocationIsOurs ? new Decision(DecisionKind.Unsuppress, view.OurRecords) : null;
 
+    public static Decision? HasOtherRoles(RollView view) =>
+        AllRules.PlannedRoles.Check(view, SlotSet.Empty) is { } found ? Decider.Halt(found, NodeRules.WithOtherRoles(view)) : null;
+
     public static Decision? Recovers(RollView view)
     {
         var set = view.Record.OpenSet;

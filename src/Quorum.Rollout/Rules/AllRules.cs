@@ -15,6 +15,12 @@ public static class AllRules
     internal static readonly RollRule SameNode = new(
         "same-node", "a slot that this roll restarted came back with another node id", NoWait, NodeRules.SameNode);
 
+    internal static readonly RollRule PlannedRoles = new(
+        "planned-roles",
+        "a slot that this roll restarted reports another master or data role than planned (not asked on the way back)",
+        NoWait,
+        NodeRules.PlannedRoles);
+
     /// <summary>The only rule that concerns a slot that is down anyway.</summary>
     internal static readonly RollRule UpgradePath = new(
         "upgrade-path",
@@ -42,6 +48,7 @@ public static class AllRules
             CanBeSwitchedOff = false,
         },
         SameNode,
+        PlannedRoles,
         UpgradePath,
         new("ha-cluster", "fewer than three master-eligible slots, or one zone", NoWait, TopologyRules.HighlyAvailable),
         new(
@@ -59,7 +66,11 @@ public static class AllRules
             "half of the voting configuration or more would be down, or it is not whole when a master-eligible slot is to be stopped",
             ShortWait,
             TopologyRules.VotersUnderHalf),
-        new(CopyRules.ZeroReplicasName, "an index without replicas has a shard in the set", NoWait, CopyRules.ZeroReplicas),
+        new(
+            CopyRules.ZeroReplicasName,
+            "an index without replicas, other than a mounted snapshot, has a shard in the set",
+            NoWait,
+            CopyRules.ZeroReplicas),
         new(
             "copy-outside-set",
             "a shard has no started in-sync copy outside the set, **also when green**",

@@ -16,7 +16,7 @@ internal static class CopyRules
         foreach (var shard in view.Cluster.Shards)
         {
             // An index without replicas is another rule's business, and that one may be switched off.
-            if (shard.Copies.Length == 1 && view.Policy.SkipRules.Contains(ZeroReplicasName)) continue;
+            if (shard.Copies.Length == 1 && (shard.IsMounted || view.Policy.SkipRules.Contains(ZeroReplicasName))) continue;
             if (!shard.Placed.Overlaps(set) || shard.HasStartedOutside(set)) continue;
             return new(
                 $"shard {shard} has no started copy outside the set: it is on {view.Goal.Names(shard.Placed)}",
@@ -30,8 +30,8 @@ internal static class CopyRules
     {
         foreach (var shard in view.Cluster.Shards)
         {
-            if (shard.Copies.Length != 1 || !shard.Placed.Overlaps(set)) continue;
-            var indices = view.Cluster.Shards.Where(each => each.Copies.Length == 1).Select(each => each.Index).Distinct();
+            if (!shard.LacksReplica || !shard.Placed.Overlaps(set)) continue;
+            var indices = view.Cluster.Shards.Where(each => each.LacksReplica).Select(each => each.Index).Distinct();
             return new(
                 $"shard {shard} on {view.Goal.Names(shard.Placed)} has no replica (indices without replicas: {string.Join(", ", indices)})",
                 $$"""PUT /{{shard.Index}}/_settings {"index.number_of_replicas":1}; {{OrSkip(ZeroReplicasName)}}""");

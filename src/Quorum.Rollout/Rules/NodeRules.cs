@@ -33,6 +33,43 @@ internal static class NodeRules
         return others;
     }
 
+    /// <summary>A revision that takes a role from one slot takes it from all, and the last master would go with it.</summary>
+    public static Obstacle? PlannedRoles(RollView view, SlotSet set)
+    {
+        if (WithOtherRoles(view) is not { IsEmpty: false, First: var slot }) return null;
+        var back = view.MayGoBack ? "; or go back: ./build.sh Rollback" : "";
+        return new(
+            $"{view.NameOf(slot)} came back as {Describe(view.Cluster.Nodes[slot]!.Roles)}, but is planned as "
+                + Describe(view.Goal.Slots[slot].Roles),
+            $"remove what sets node.roles from images/elasticsearch, then ./build.sh Deploy{back}");
+
+        static string Kind(SlotRoles roles) => Duties(roles).HoldsData ? "a data node" : "a node without data";
+
+        static string Describe(SlotRoles roles) => Kind(roles) + Duties(roles).Voice switch
+        {
+            SlotRoles.None => " that is not master-eligible",
+            SlotRoles.Master => " that is master-eligible",
+            _ => " that only votes",
+        };
+    }
+
+    /// <summary>Slots that got their revision in this roll and do not do their part. The plan says nothing of older revisions.</summary>
+    internal static SlotSet WithOtherRoles(RollView view)
+    {
+        var others = SlotSet.Empty;
+        if (view.Record.Direction == RollDirection.Back || view.Goal.Refreshes) return others;
+        foreach (var slot in view.Up & view.Record.TouchedSlots)
+        {
+            if (view.Cluster.Nodes[slot] is { } node && Duties(node.Roles) != Duties(view.Goal.Slots[slot].Roles))
+                others |= SlotSet.Of(slot);
+        }
+        return others;
+    }
+
+    // Tiers and other roles may differ: a shard that is left without a node shows in the cluster's health.
+    private static (SlotRoles Voice, bool HoldsData) Duties(SlotRoles roles) =>
+        (roles & (SlotRoles.Master | SlotRoles.VotingOnly), (roles & SlotRoles.AnyData) != 0);
+
     /// <summary>
     /// A data path that a version has opened cannot be given back to an older one: the time to refuse is before. Asks
     /// <see cref="KnownVersions"/> once more, now with the versions that the nodes really run.
@@ -96,12 +133,12 @@ internal static class NodeRules
     /// <summary>Above the low watermark Elasticsearch puts no copy on a node, so that a shard may not find its way back.</summary>
     public static Obstacle? DiskLowWatermark(RollView view, SlotSet set)
     {
-        var limit = view.Cluster.LowWatermark;
         foreach (var node in view.Cluster.Nodes)
         {
-            if (node is null || (node.Roles & SlotRoles.AnyData) == 0 || !(node.DiskUsed >= limit)) continue;
+            if (node is null || (node.Roles & SlotRoles.AnyData) == 0 || node.Roles.IsFrozenOnly()) continue;
+            if (!(node.DiskUsed >= node.LowWatermark)) continue;
             return new(
-                $"the disk of {node.Name} is {node.DiskUsed * 100:0.#} % full, the low watermark is {limit * 100:0.#} %",
+                $"the disk of {node.Name} is {node.DiskUsed * 100:0.#} % full, the low watermark is {node.LowWatermark * 100:0.#} %",
                 $"delete or move data, or grow the volumes (VolumeSizeGiB); {OrSkip("disk-low-watermark")}");
         }
         return null;

@@ -33,16 +33,21 @@ internal static class TopologyRules
         var masters = set & view.Goal.Masters;
         if (masters.IsEmpty) return null;
         var total = cluster.Voters.Count + cluster.ForeignVoters + cluster.AbsentVoters;
-        var down = (cluster.Voters & (set | view.Away)).Count + cluster.AbsentVoters;
+        var unable = WithoutMasterRole(cluster);
+        var down = (cluster.Voters & (set | view.Away | unable)).Count + cluster.AbsentVoters;
         var name = view.NameOf(masters.First);
         if (down * 2 >= total)
             return new($"{down} of {Count(total, "voter")} would be down, half or more ({name} among them)", BringVotersBack);
         // A node that came back votes again only after a moment. Until then fewer vote, and one loss more would stop the cluster.
-        var (voters, whole) = (cluster.Voters.Count, WholeConfiguration(view.Goal.Masters & cluster.Joined));
+        var (voters, whole) = (cluster.Voters.Count, WholeConfiguration((view.Goal.Masters & cluster.Joined) - unable));
         return voters < whole
             ? new($"the voting configuration has {voters} of {Count(whole, "voter")}, and {name} is to be stopped", BringVotersBack)
             : null;
     }
+
+    /// <summary>Such a node cannot vote, though a voting configuration of three keeps it as a member.</summary>
+    private static SlotSet WithoutMasterRole(ClusterSnapshot cluster) =>
+        cluster.Joined.Where(slot => cluster.Nodes[slot] is { } node && (node.Roles & SlotRoles.Master) == 0);
 
     /// <summary>Voters that a cluster with these master-eligible slots has when all is well: an odd number.</summary>
     internal static int WholeConfiguration(SlotSet masters) => masters.Count % 2 == 0 ? masters.Count - 1 : masters.Count;

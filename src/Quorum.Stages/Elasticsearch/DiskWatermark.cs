@@ -3,15 +3,25 @@ using System.Globalization;
 namespace Quorum.Elasticsearch;
 
 /// <summary>The limit above which a node gets no new copies: either a share of the disk in use, or bytes that must stay free.</summary>
-public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null)
+/// <param name="Headroom">With a share: so many free bytes are enough, however large the disk is (since 8.5).</param>
+public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, double? Headroom = null)
 {
     public const string LowSetting = "cluster.routing.allocation.disk.watermark.low";
+
+    private const string HeadroomSetting = LowSetting + ".max_headroom";
 
     /// <summary>Elasticsearch's own default.</summary>
     private static readonly DiskWatermark Default = new(0.85);
 
-    private static readonly (string Unit, double Bytes)[] Units =
-        [("pb", 1L << 50), ("tb", 1L << 40), ("gb", 1L << 30), ("mb", 1L << 20), ("kb", 1L << 10), ("b", 1)];
+    private static readonly (string Prefix, double Bytes)[] Units =
+        [("p", 1L << 50), ("t", 1L << 40), ("g", 1L << 30), ("m", 1L << 20), ("k", 1L << 10), ("", 1)];
+
+    /// <summary>The low watermark in force; the default share when the settings are not known.</summary>
+    public static DiskWatermark Low(ClusterSettings? settings)
+    {
+        var headroom = settings?.Effective(HeadroomSetting);
+        return Parse(settings?.Effective(LowSetting)) with { Headroom = headroom is null ? null : Bytes(headroom) };
+    }
 
     /// <param name="text">E.g. <c>85%</c>, <c>0.85</c> or <c>20gb</c>; anything else counts as the default.</param>
     public static DiskWatermark Parse(string? text)
@@ -19,22 +29,20 @@ public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null)
         if (text is null) return Default;
         if (Number(text, "%") is { } percent) return new(percent / 100);
         if (Number(text, "") is { } share) return share is > 0 and <= 1 ? new(share) : Default;
-        foreach (var (unit, bytes) in Units)
-        {
-            if (Number(text, unit) is { } amount) return new(Default.UsedShare, amount * bytes);
-        }
-        return Default;
+        return Default with { FreeBytes = Bytes(text) };
     }
 
-    public bool IsReachedOn(NodeStats node) =>
-        FreeBytes is { } free ? node.DiskAvailableBytes < free : node.DiskUsedPercent >= 100 * UsedShare;
+    public bool IsReachedOn(NodeStats node) => node.DiskUsedPercent / 100 >= ShareOn(node);
 
-    /// <summary>The limit as a share in use that holds for every node: bytes weigh most on the smallest disk.</summary>
-    public double ShareOn(IReadOnlyList<NodeStats>? nodes)
-    {
-        var smallest = nodes?.Min(node => node.DiskTotalBytes);
-        return FreeBytes is { } free && smallest > free ? 1 - (free / smallest.Value) : UsedShare;
-    }
+    /// <summary>The limit as a share in use of this node's disk.</summary>
+    public double ShareOn(NodeStats? node) =>
+        node?.DiskTotalBytes is not (> 0 and var total) ? UsedShare
+        : FreeBytes is { } free ? Math.Max(0, 1 - (free / total))
+        : Math.Max(UsedShare, 1 - ((Headroom ?? total) / total));
+
+    /// <summary>Null for <c>-1</c>, which means no limit.</summary>
+    private static double? Bytes(string text) =>
+        Units.Select(unit => (Number(text, unit.Prefix + "b") ?? Number(text, unit.Prefix)) * unit.Bytes).FirstOrDefault(size => size >= 0);
 
     private static double? Number(string text, string unit) =>
         text.EndsWith(unit, StringComparison.OrdinalIgnoreCase)

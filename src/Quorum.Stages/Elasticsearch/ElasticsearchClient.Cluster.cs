@@ -174,12 +174,14 @@ public sealed partial class ElasticsearchClient
 
     public async Task<LocalView> LocalViewAsync(CancellationToken cancellation)
     {
-        const string fields = "master_node,nodes.*.name,routing_table.indices.*.shards.*.state,routing_table.indices.*.shards.*.primary";
+        const string copies = "routing_table.indices.*.shards.*";
+        const string fields =
+            $"master_node,nodes.*.name,{copies}.state,{copies}.primary,{copies}.recovery_source.type,{copies}.unassigned_info";
         var wire = await GetAsync<WireView>(
             $"/_cluster/state/master_node,nodes,routing_table?local=true&filter_path={fields}", cancellation);
         var red = from index in wire.RoutingTable?.Indices ?? []
                   from shard in index.Value.Shards
-                  where !shard.Value.Any(copy => copy is { Primary: true, State: ShardState.Started or ShardState.Relocating })
+                  where !shard.Value.Any(copy => copy.Primary && (copy.Serves || copy.IsBeingCreated))
                   select $"{index.Key}[{shard.Key}]";
         return new(wire.HasMaster, (wire.Nodes ?? []).Values.Select(node => node.Name).ToHashSet(StringComparer.Ordinal), [.. red]);
     }
@@ -231,7 +233,20 @@ public sealed partial class ElasticsearchClient
 
     private sealed record WireShards(Dictionary<string, List<WireCopy>> Shards);
 
-    private sealed record WireCopy(ShardState State, bool Primary, string? Node = null, WireAllocation? AllocationId = null);
+    private sealed record WireCopy(
+        ShardState State, bool Primary, string? Node = null, WireAllocation? AllocationId = null, WireSource? RecoverySource = null,
+        WireUnassigned? UnassignedInfo = null)
+    {
+        public bool Serves => State is ShardState.Started or ShardState.Relocating;
+
+        /// <summary>Of a new, restored or resized index. Elasticsearch calls that yellow, unless it failed or no node takes it.</summary>
+        public bool IsBeingCreated => RecoverySource?.Type is "EMPTY_STORE" or "SNAPSHOT" or "LOCAL_SHARDS"
+            && UnassignedInfo is { FailedAttempts: 0, AllocationStatus: not "deciders_no" };
+    }
+
+    private sealed record WireSource(string Type);
+
+    private sealed record WireUnassigned(string? AllocationStatus = null, int FailedAttempts = 0);
 
     private sealed record WireAllocation(string Id);
 }

@@ -94,7 +94,7 @@ public sealed record CertificateInfo(string Path, bool HasPrivateKey, DateTimeOf
 /// <summary>The cluster as one node knows it, without asking the master.</summary>
 /// <param name="HasMaster">False: what the node knows may be outdated.</param>
 /// <param name="Nodes">Names.</param>
-/// <param name="RedShards">Shards whose primary is neither started nor relocating, as <c>index[0]</c>.</param>
+/// <param name="RedShards">Shards that Elasticsearch counts as red, as <c>index[0]</c>.</param>
 public sealed record LocalView(bool HasMaster, IReadOnlySet<string> Nodes, IReadOnlyList<string> RedShards);
 
 [JsonConverter(typeof(AnyCaseEnum<ShardState>))]
@@ -124,6 +124,14 @@ public sealed record IndexSettings(string Name, IReadOnlyDictionary<string, stri
 {
     /// <returns>Null when the index does not have the setting.</returns>
     public string? this[string setting] => All.GetValueOrDefault(setting);
+
+    /// <summary>A searchable snapshot: its data is in the repository, and what nodes hold of it is a cache.</summary>
+    public bool IsMounted => this["index.store.type"] == "snapshot";
+
+    /// <summary>Closed after its shards were checked. Opening the index removes the mark.</summary>
+    public bool IsClosed => IsOn("index.verified_before_close");
+
+    public bool IsOn(string setting) => this[setting] == "true";
 }
 
 /// <summary>An index that index lifecycle management is moving, from <c>_ilm/explain</c>.</summary>

@@ -13,6 +13,7 @@ public sealed record UpgradeObstacle(string What, string WayOut);
 public sealed record UpgradeObstacles(
     IReadOnlyList<UpgradeObstacle> Indices, IReadOnlyList<UpgradeObstacle> Critical, string? Unread)
 {
+    private const string Created = "index.version.created";
     private const int Million = 1_000_000;
 
     /// <summary>From 9.0 on a node also starts with indices of two majors before that are read-only.</summary>
@@ -21,45 +22,57 @@ public sealed record UpgradeObstacles(
     /// <param name="major">Of the new version.</param>
     public static async Task<UpgradeObstacles> ReadAsync(ElasticsearchClient client, int major, CancellationToken cancellation)
     {
-        var old = (await client.IndexSettingsAsync(cancellation)).Where(index => !StartsWith(index, major)).ToList();
+        var old = (await client.IndexSettingsAsync(cancellation)).Where(index => MajorOf(index) < major - 1)
+            .ToDictionary(index => index.Name, index => AgainstOld(index, major));
         var assistant = await client.CriticalDeprecationsAsync(cancellation);
         var features = await client.FeaturesToMigrateAsync(cancellation);
-        var names = old.Select(index => index.Name).ToHashSet(StringComparer.Ordinal);
         return new(
-            [.. old.Select(index => Old(index, major))],
+            [.. old.Values.OfType<UpgradeObstacle>()],
             [
-                .. (assistant ?? []).Where(each => !names.Contains(each.Where))
+                .. (assistant ?? []).Where(each => !IsJudged(each.Where, each.Message))
                     .Select(each => new UpgradeObstacle($"{each.Where}: {each.Message}", each.Url)),
                 .. (features ?? []).Select(feature => new UpgradeObstacle(
                     $"the system indices of {feature} are too old", "POST /_migration/system_features migrates them")),
             ],
             assistant is null || features is null ? "this Elasticsearch has no Upgrade Assistant to ask" : null);
+
+        // Whether an index is too old is for the server's rule to say.
+        bool IsJudged(string index, string message) =>
+            old.TryGetValue(index, out var obstacle) && (obstacle is not null || message.StartsWith("Old index", StringComparison.Ordinal));
     }
 
-    private static bool StartsWith(IndexSettings index, int major)
+    /// <summary>
+    /// What a starting node asks of an index older than the last major (IndexMetadataVerifier in Elasticsearch); null when it is accepted.
+    /// </summary>
+    private static UpgradeObstacle? AgainstOld(IndexSettings index, int major)
     {
-        var made = MajorOf(index);
-        var readOnly = Is(index, "index.store.type", "snapshot")
-            || (Is(index, "index.verified_read_only", "true")
-                && (Is(index, "index.blocks.write", "true") || Is(index, "index.blocks.read_only", "true")));
-        return made >= major - 1 || (major >= ReadsOlderIndices && made == major - 2 && readOnly);
-    }
+        const string reindex = "reindex or delete each", assistant = "Kibana's Upgrade Assistant does it too";
+        const string block = "make it read-only: PUT /<index>/_block/write (on 8.18 or later)";
+        var (name, made) = (index.Name, MajorOf(index));
+        var what = $"index {name} was made by {made}.x, and {major}.x starts with none of those";
+        if (major < ReadsOlderIndices || made < major - 2) return new(what, $"{reindex}; {assistant}");
 
-    private static UpgradeObstacle Old(IndexSettings index, int major) => new(
-        $"index {index.Name} was made by {MajorOf(index)}.x, and {major}.x starts with none of those"
-            + (major >= ReadsOlderIndices ? " that can be written to" : ""),
-        "reindex or delete each"
-            + (major >= ReadsOlderIndices ? ", or make it read-only: PUT /<index>/_block/write (on 8.18 or later)" : "")
-            + "; Kibana's Upgrade Assistant does it too");
+        var isArchive = Major(index.All[Created]) < major - 2;
+        var isImmutable = index.IsMounted || isArchive;
+        if (!isImmutable && index.IsOn("index.frozen"))
+            return new($"{what} that are frozen", $"POST /{name}/_unfreeze, then {block}");
+        if (!isImmutable && index.IsOn("index.xpack.ccr.following_index"))
+        {
+            return new(
+                $"{what} that follow another cluster",
+                $"follow a reindexed leader instead, or end the replication for good: POST /{name}/_ccr/pause_follow, "
+                    + $"POST /{name}/_close, POST /{name}/_ccr/unfollow, POST /{name}/_open, then {block}");
+        }
+        var isBlocked = index.IsOn("index.blocks.write") || index.IsOn("index.blocks.read_only");
+        return index.IsClosed || (isBlocked && (isImmutable || index.IsOn("index.verified_read_only")))
+            ? null
+            : new($"{what} that can be written to", $"{reindex}, or {block}; {assistant}");
+    }
 
     // Of an index restored from an archive, the version it is compatible with counts.
-    private static int MajorOf(IndexSettings index)
-    {
-        var made = index["index.version.compatibility"] ?? index.All["index.version.created"];
-        return int.Parse(made, CultureInfo.InvariantCulture) / Million;
-    }
+    private static int MajorOf(IndexSettings index) => Major(index["index.version.compatibility"] ?? index.All[Created]);
 
-    private static bool Is(IndexSettings index, string name, string value) => index[name] == value;
+    private static int Major(string indexVersion) => int.Parse(indexVersion, CultureInfo.InvariantCulture) / Million;
 }
 
 // What Kibana's Upgrade Assistant asks.

@@ -42,7 +42,7 @@ internal sealed class ClusterReader(ElasticsearchClient client, Goal goal, Dicti
         var (health, nodes, voting, settings) = (await healthRead, await nodesRead, await votingRead, await settingsRead);
         var (master, stats, shutdowns) = (await masterRead, await statsRead, await shutdownsRead);
 
-        var views = Views(nodes, stats);
+        var views = Views(nodes, stats, DiskWatermark.Low(settings));
         var (voters, foreign, absent) = Voters(voting.LastCommitted, views);
         return new ClusterSnapshot
         {
@@ -83,7 +83,6 @@ internal sealed class ClusterReader(ElasticsearchClient client, Goal goal, Dicti
                    where settings.Given(name) is { Length: > 0 } and not "all"
                    select $"{name}={settings.Given(name)}",
             ],
-            LowWatermark = DiskWatermark.Parse(settings.Effective(DiskWatermark.LowSetting)).ShareOn(stats),
             SnapshotsInFlight = await snapshots,
             Shrinking =
             [
@@ -94,17 +93,17 @@ internal sealed class ClusterReader(ElasticsearchClient client, Goal goal, Dicti
         };
     }
 
-    private NodeView?[] Views(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<NodeStats>? stats)
+    private NodeView?[] Views(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<NodeStats>? stats, DiskWatermark low)
     {
-        var disk = stats?.ToDictionary(each => each.Name, each => (each.DiskUsedPercent ?? double.NaN) / 100, StringComparer.Ordinal) ?? [];
         var views = new NodeView?[goal.Slots.Length];
         foreach (var node in nodes)
         {
             var slot = slotOfId[node.Id] = ShardTable.SlotOf(goal, node.Name);
             if (slot < 0) continue;
+            var disk = stats?.FirstOrDefault(each => each.Name == node.Name);
             views[slot] = new NodeView(
-                node.Id, node.Name, node.Ip, ElasticsearchVersion.Parse(node.Version), Roles.Parse(node.Roles),
-                disk.GetValueOrDefault(node.Name, double.NaN), node.Started);
+                node.Id, node.Name, node.Ip, ElasticsearchVersion.Parse(node.Version), Roles.Reported(node.Roles),
+                (disk?.DiskUsedPercent ?? double.NaN) / 100, node.Started, low.ShareOn(disk));
         }
         return views;
     }

@@ -12,15 +12,19 @@ public static class ShardTable
         Goal goal, IReadOnlyList<ShardCopy> copies, IReadOnlyList<InSyncShard>? inSync, IReadOnlyList<IndexSettings>? indices)
     {
         var sets = inSync?.ToDictionary(shard => (shard.Index, shard.Shard), shard => shard.NodeIds) ?? [];
-        var waits = indices?.ToDictionary(index => index.Name, index => index["index.write.wait_for_active_shards"]) ?? [];
+        var byName = indices?.ToDictionary(index => index.Name) ?? [];
         return
         [
             .. from copy in copies
                group copy by (copy.Index, copy.Shard) into shard
                let set = sets.GetValueOrDefault(shard.Key)
                let views = shard.Select(copy => View(goal, copy, set)).ToImmutableArray()
-               select new ShardView(
-                   shard.Key.Index, shard.Key.Shard, views, Wait(waits.GetValueOrDefault(shard.Key.Index), views.Length)),
+               let index = byName.GetValueOrDefault(shard.Key.Index)
+               let wait = Wait(index?["index.write.wait_for_active_shards"], views.Length)
+               select index is { IsMounted: true }
+                   // Nobody writes to it, whatever its settings demand of a write.
+                   ? new ShardView(shard.Key.Index, shard.Key.Shard, views) { IsMounted = true }
+                   : new ShardView(shard.Key.Index, shard.Key.Shard, views, wait),
         ];
     }
 

@@ -28,6 +28,9 @@ public sealed record SmokeObservation
 
     public required Reading<IReadOnlyList<ShardCopy>> Shards { get; init; }
 
+    /// <summary>Indices mounted from a snapshot. Asked for only when a shard has no replica; empty when it could not be read.</summary>
+    public IReadOnlySet<string> Mounted { get; init; } = new HashSet<string>();
+
     public required Reading<IReadOnlyList<PendingTask>> PendingTasks { get; init; }
 
     public required Reading<HealthReport> HealthReport { get; init; }
@@ -75,6 +78,7 @@ public sealed record SmokeObservation
             Settings = await settings,
             Shutdowns = await shutdowns,
             Shards = await shards,
+            Mounted = await MountedAsync(client, (await shards).Value ?? [], cancellation),
             PendingTasks = await pending,
             HealthReport = await report,
             Repositories = await repositories,
@@ -94,6 +98,14 @@ public sealed record SmokeObservation
         {
             return new Failed(e.Message);
         }
+    }
+
+    private static async Task<HashSet<string>> MountedAsync(
+        ElasticsearchClient client, IReadOnlyList<ShardCopy> copies, CancellationToken cancellation)
+    {
+        if (copies.CountBy(copy => copy.ShardName).All(shard => shard.Value > 1)) return [];
+        var indices = await TryAsync(client.IndexSettingsAsync(cancellation)!);
+        return [.. (indices.Value ?? []).Where(index => index.IsMounted).Select(index => index.Name)];
     }
 
     private static async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(ElasticsearchClient client, CancellationToken cancellation)

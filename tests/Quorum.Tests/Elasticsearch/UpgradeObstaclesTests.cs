@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using System.Text.Json;
 using Quorum.Elasticsearch;
 
 namespace Quorum.Tests.Elasticsearch;
@@ -14,7 +15,7 @@ public sealed class UpgradeObstaclesTests
         "old-blocked-by-setting":{"settings":{"index.version.created":"7172999","index.blocks.write":"true"}},
         "old-read-only":{"settings":{"index.version.created":"7172999","index.blocks.write":"true","index.verified_read_only":"true"}},
         "old-sealed":{"settings":{"index.version.created":"7172999","index.blocks.read_only":"true","index.verified_read_only":"true"}},
-        "old-snapshot":{"settings":{"index.version.created":"7172999","index.store.type":"snapshot"}},
+        "old-snapshot":{"settings":{"index.version.created":"7172999","index.store.type":"snapshot","index.blocks.write":"true"}},
         "old-unblocked":{"settings":{"index.version.created":"7172999","index.verified_read_only":"true"}},
         "older":{"settings":{"index.version.created":"6082399","index.blocks.read_only":"true","index.verified_read_only":"true"}},
         "archived":{"settings":{"index.version.created":"6082399","index.version.compatibility":"8536000"}}}
@@ -67,11 +68,33 @@ public sealed class UpgradeObstaclesTests
         Assert.NotNull(found.Unread);
     }
 
-    private static async Task<UpgradeObstacles> ReadAsync(int major, string? deprecations, string? features)
+    /// <param name="wayOut">Null: 9.x starts with it.</param>
+    [Theory]
+    [InlineData("verified_before_close", null)]
+    [InlineData("blocks.write version.created=6082399 version.compatibility=7172999", null)]
+    [InlineData("blocks.write frozen store.type=snapshot", null)]
+    [InlineData("store.type=snapshot", "_block/write")]
+    [InlineData("blocks.write verified_read_only frozen", "POST /old/_unfreeze")]
+    [InlineData("verified_before_close frozen", "POST /old/_unfreeze")]
+    [InlineData("blocks.write verified_read_only xpack.ccr.following_index", "POST /old/_ccr/unfollow")]
+    [InlineData("verified_before_close version.created=6082399", "reindex or delete each;")]
+    public async Task Read_IndexOfSevenBeforeNine_IsJudgedAsTheServerDoes(string has, string? wayOut)
+    {
+        var settings = new Dictionary<string, string> { ["index.version.created"] = "7172999" };
+        foreach (var pair in has.Split(' ').Select(each => $"{each}=true".Split('='))) settings[$"index.{pair[0]}"] = pair[1];
+
+        var found = await ReadAsync(9, Deprecations, Features, JsonSerializer.Serialize(new { old = new { settings } }));
+
+        if (wayOut is null) Assert.Empty(found.Indices);
+        else Assert.Contains(wayOut, Assert.Single(found.Indices).WayOut);
+        Assert.DoesNotContain(found.Critical, each => each.What.StartsWith("old:", StringComparison.Ordinal));
+    }
+
+    private static async Task<UpgradeObstacles> ReadAsync(int major, string? deprecations, string? features, string settings = Settings)
     {
         using var http = new HttpMessageInvoker(new Scripted(path => path switch
         {
-            "/_settings" => Settings,
+            "/_settings" => settings,
             "/_migration/deprecations" => deprecations,
             "/_migration/system_features" => features,
             _ => throw new ArgumentException(path),

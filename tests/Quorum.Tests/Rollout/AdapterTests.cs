@@ -215,7 +215,11 @@ public sealed class EcsReadingTests
     {
         var slot = Read(new EcsTask
         {
-            TaskArn = "t1", TaskDefinitionArn = "td:1", LastStatus = "DEACTIVATING", DesiredStatus = "STOPPED", CreatedAt = Then,
+            TaskArn = "t1",
+            TaskDefinitionArn = "td:1",
+            LastStatus = "DEACTIVATING",
+            DesiredStatus = "STOPPED",
+            CreatedAt = Then,
             StoppingAt = Then,
         });
         Assert.Equal((1, TaskPhase.Stopping, "d2"), (slot.LiveTasks, slot.Task!.Phase, slot.Deployment));
@@ -307,5 +311,5 @@ public sealed class ShardTableTests
     [InlineData(null, 0.85)]
     [InlineData("nonsense", 0.85)]
     public void Watermark_InAnyNotation_IsAFractionInUse(string? text, double expected) =>
-        Assert.Equal(expected, DiskWatermark.Parse(text).ShareOn([new NodeStats("n", DiskTotalBytes: 100L << 30)]), 6);
+        Assert.Equal(expected, DiskWatermark.Parse(text).ShareOn(new NodeStats("n", DiskTotalBytes: 100L << 30)), 6);
 }

@@ -21,7 +21,7 @@ internal static class DataChecks
         new("copies-in-two-zones",
             "Give the index at least one replica (PUT /<index>/_settings {\"index.number_of_replicas\": 1}); with replicas: allocation "
                 + "awareness on zone must be set on every node",
-            (seen, _) => seen.Nodes.Judge(_ => seen.Shards.Judge(copies => TwoZones(copies, seen.Zones))))
+            (seen, _) => seen.Nodes.Judge(_ => seen.Shards.Judge(copies => TwoZones(copies, seen.Zones, seen.Mounted))))
         {
             // Only a person can fix an index without replicas. A copy that starts or moves may be in place soon.
             Settles = seen => seen.Shards.Value is not { } copies
@@ -34,7 +34,7 @@ internal static class DataChecks
         new("disk-below-low-watermark",
             "Above the low watermark a node gets no new copies, so a roll cannot recover onto it: delete or move indices, or enlarge the "
                 + "volumes (VolumeSize, ./build.sh ProvisionInfra)",
-            (seen, _) => seen.Stats.Judge(stats => Disk(stats, seen.Settings.Value?.Effective(DiskWatermark.LowSetting))))
+            (seen, _) => seen.Stats.Judge(stats => Disk(stats, seen.Nodes.Value ?? [], seen.Settings.Value)))
         {
             Settles = seen => seen.Stats.Error is not null,
         },
@@ -52,17 +52,20 @@ internal static class DataChecks
                 + $"initializing{(missing.Count > 0 ? $": {Some(missing)}" : "")}");
     }
 
-    private static Finding TwoZones(IReadOnlyList<ShardCopy> copies, IReadOnlyDictionary<string, string> zones)
+    private static Finding TwoZones(
+        IReadOnlyList<ShardCopy> copies, IReadOnlyDictionary<string, string> zones, IReadOnlySet<string> mounted)
     {
         var shards = copies.GroupBy(copy => copy.ShardName).ToList();
         if (shards.Count == 0) return Skip("there is no shard yet");
+        var inRepository = shards.RemoveAll(shard => shard.Count() == 1 && mounted.Contains(shard.First().Index));
         var narrow = from shard in shards
                      where Zones(shard, zones) < 2
                      let started = shard.Count(copy => copy.Serves)
                      select $"{shard.Key} has {started} started {(started == 1 ? "copy" : "copies in one zone")}";
         return narrow.ToList() is { Count: > 0 } found
             ? Fail($"{found.Count} of {shards.Count} shards would not survive the loss of a zone: {Some(found)}")
-            : Pass($"{shards.Count} shards, each in two zones or more");
+            : Pass($"{shards.Count} shards, each in two zones or more"
+                + (inRepository > 0 ? $"; {inRepository} more mounted from snapshots" : ""));
     }
 
     private static string Some(List<string> all) =>
@@ -91,17 +94,23 @@ internal static class DataChecks
             (settings.Given(name) ?? node.Settings.GetValueOrDefault(name) ?? "").Split(',', StringSplitOptions.TrimEntries);
     }
 
-    private static Finding Disk(IReadOnlyList<NodeStats> stats, string? low)
+    private static Finding Disk(IReadOnlyList<NodeStats> stats, IReadOnlyList<NodeInfo> nodes, ClusterSettings? settings)
     {
-        var known = stats.Where(node => node.DiskUsedPercent is not null).ToList();
+        var low = DiskWatermark.Low(settings);
+        var frozen = nodes.Where(node => Roles.Reported(node.Roles).IsFrozenOnly()).Select(node => node.Name).ToList();
+        var known = stats.Where(node => node.DiskUsedPercent is not null && !frozen.Contains(node.Name)).ToList();
         return known.Count == 0
             ? Skip("no node reported its disk")
             : Of(
                 [
-                    .. known.Where(DiskWatermark.Parse(low).IsReachedOn)
-                        .Select(node => $"{node.Name} uses {Percent(node.DiskUsedPercent)} (low watermark {low ?? "85%"})"),
+                    .. known.Where(low.IsReachedOn)
+                        .Select(node => $"{node.Name} uses {Percent(node.DiskUsedPercent)} (low watermark {Limit(node)})"),
                 ],
                 $"at most {Percent(known.Max(node => node.DiskUsedPercent))} used");
+
+        string Limit(NodeStats node) => low.FreeBytes is null && low.ShareOn(node) > low.UsedShare
+            ? $"{Percent(100 * low.ShareOn(node))} on a disk of this size"
+            : settings?.Effective(DiskWatermark.LowSetting) ?? "85%";
     }
 
     private static string Percent(double? value) => string.Create(CultureInfo.InvariantCulture, $"{value:0.#} %");

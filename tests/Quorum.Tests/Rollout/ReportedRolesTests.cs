@@ -1,0 +1,56 @@
+using Quorum.Rollout;
+
+namespace Quorum.Tests.Rollout;
+
+/// <summary>The first master-eligible slot is back, with the roles that its configuration gave it.</summary>
+public sealed class ReportedRolesTests
+{
+    private const SlotRoles DataOnly = SlotRoles.Hot | SlotRoles.Content;
+    private static readonly Goal Goal = Make.Goal(3, 1);
+    private static readonly SlotSet B1 = SlotSet.Of(1);
+
+    [Theory]
+    [InlineData(DataOnly, "a data node that is not master-eligible")]
+    [InlineData(SlotRoles.None, "a node without data that is not master-eligible")]
+    [InlineData(SlotRoles.Master, "a node without data that is master-eligible")]
+    [InlineData(SlotRoles.All | SlotRoles.VotingOnly, "a data node that only votes")]
+    public void Slot_BackWithOtherRoles_HaltsThere(SlotRoles roles, string words)
+    {
+        var decision = Decider.Decide(BackAs(roles), Goal, Make.Quick);
+        Assert.Equal((DecisionKind.Halt, B1, "planned-roles"), (decision.Kind, decision.Slots, decision.Why?.Name));
+        Assert.Equal($"es-b1 came back as {words}, but is planned as a data node that is master-eligible", decision.Why!.Text);
+    }
+
+    [Fact]
+    public void Slot_BackWithFewerTiers_GoesOn() =>
+        Assert.Equal(DecisionKind.CloseSet, Decider.Decide(BackAs(SlotRoles.Master | DataOnly), Goal, Make.Quick).Kind);
+
+    [Fact]
+    public void Slot_BackWithOtherRolesOnTheWayBack_IsNotHeldToThePlan()
+    {
+        var seen = BackAs(DataOnly);
+        var back = seen with { Record = seen.Record with { Direction = RollDirection.Back } };
+        Assert.Equal(DecisionKind.CloseSet, Decider.Decide(back, Goal, Make.Quick).Kind);
+    }
+
+    // It stays in the voting configuration and cannot vote: stopping either of the others would leave no master.
+    [Fact]
+    public void NextRoll_AVoterLostItsRole_BeginsWithThatSlot()
+    {
+        var decision = Decider.Decide(Make.Calm(Goal, cluster: cluster => WithRoles(cluster, DataOnly)), Goal, Make.Quick);
+        Assert.Equal((DecisionKind.OpenSet, B1), (decision.Kind, decision.Slots));
+    }
+
+    private static ClusterSnapshot WithRoles(ClusterSnapshot cluster, SlotRoles roles) =>
+        cluster with { ElectedMaster = 2, Nodes = cluster.Nodes.SetItem(1, cluster.Nodes[1]! with { Roles = roles }) };
+
+    private static Observation BackAs(SlotRoles roles)
+    {
+        var target = Goal.Slots[1].Target!;
+        return Make.Calm(
+            Goal,
+            cluster: cluster => WithRoles(cluster, roles),
+            ecs: ecs => ecs.With(1, slot => slot with { TaskDefinition = target, Task = slot.Task! with { TaskDefinition = target } }),
+            record: record => record.Open(B1));
+    }
+}
