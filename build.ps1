@@ -221,11 +221,6 @@ function Enter-Lock {
     }
 }
 
-# The engine takes each word for a target.
-if ($buildArguments.Count -gt 1 -and $buildArguments[0] -eq 'Curl' -and -not $buildArguments[1].StartsWith('-')) {
-    $buildArguments = @('Curl', '--curl-path') + $buildArguments[1..($buildArguments.Count - 1)]
-}
-
 if (-not (Test-Current)) {
     $lock = Enter-Lock
     try {

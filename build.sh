@@ -223,15 +223,6 @@ unlock() {
   exec 9>&-
 }
 
-# The engine takes each word for a target.
-case "${1:-} ${2:-}" in
-  [Cc]url\ [!-]*)
-    path=$2
-    shift 2
-    set -- Curl --curl-path "$path" "$@"
-    ;;
-esac
-
 if ! is_current; then
   lock
   if is_current; then unlock; else refresh; fi

@@ -1,8 +1,6 @@
-using System;
-using System.Collections.Generic;
-using System.Linq;
-using Nuke.Common;
+using Nuke.Common.Execution;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Reporting;
 using Quorum.Settings;
 
@@ -11,68 +9,59 @@ static class BadInput
 {
     private const int ExitCode = 255;
 
-    /// <summary>
-    /// Checks the command line and the parameters files before the engine reads them: it ignores some mistakes and prints stack traces for
-    /// others.
-    /// </summary>
-    /// <returns>The exit code; null when there is nothing to say.</returns>
-    public static int? Refused(IEnumerable<string> values, IEnumerable<string> switches)
+    /// <summary>For what is found before the engine starts.</summary>
+    /// <returns>The exit code.</returns>
+    public static int Refuse(BuildInput input, StageException error)
     {
-        var problems = ArgumentCheck.Problems(Environment.GetCommandLineArgs()[1..], values, switches).ToList();
-        var (root, profiles) = ("", Array.Empty<string>());
-        try
-        {
-            (root, profiles) = (NukeBuild.RootDirectory, NukeBuild.LoadedLocalProfiles ?? []);
-            // The engine's verbose output has the parameters' values.
-            foreach (var file in ParameterFile.Of(root, profiles).Where(file => file.Flaw() is null))
-                SecretVariables.Register(Redaction.Shared, file.Keys().ToDictionary(key => key, file.TextOf));
-            problems.AddRange(ArgumentCheck.FileProblems(root, profiles, values.Concat(switches)));
-        }
-        catch (TypeInitializationException error)
-        {
-            // The engine could not read a parameter of its own. The command line's problems name it, unless it came from the environment.
-            var why = error.GetBaseException().Message.ReplaceLineEndings(" ");
-            if (problems.Count == 0) problems.Add(new("Environment", "(a variable)", $"one that the build engine can read: {why}"));
-        }
-
-        if (problems.Count == 0) return null;
-        var refusal = new InputException(problems);
-        Console.Error.WriteLine(refusal);
-        ToActions(root, profiles, refusal);
+        Console.Error.WriteLine(Told(input, error).Message);
         return ExitCode;
     }
 
-    /// <summary>Runs the checks; what they throw is annotated on the file and line that has the value, and thrown on.</summary>
-    public static void Annotate(string root, IReadOnlyList<string> profiles, Action check)
+    /// <summary>Tells Actions, and returns the error for the engine, which prints the message alone.</summary>
+    public static StageException Told(BuildInput input, StageException error)
     {
-        try
+        if (error is InputException refusal) error = input.Located(refusal);
+        ToActions(error);
+        return new(NextCommand.For($"{error}", input.Profile, Environment.GetCommandLineArgs()[1..]), "", error);
+    }
+
+    /// <summary>On standard error, because programs read the output of <c>Status --json</c> and <c>Curl</c>.</summary>
+    public static void Warn(QuorumSettings settings)
+    {
+        foreach (var warning in GivenSettings.Warnings(settings))
+            Console.Error.WriteLine($"Warning: {NextCommand.For(warning, settings.Profile, [])}");
+    }
+
+    /// <summary>Checks the values that are right or wrong depending on which targets run.</summary>
+    /// <exception cref="InputException">One of them is wrong.</exception>
+    public static void CheckAgainst(IReadOnlyCollection<ExecutableTarget> plan, BuildInput input)
+    {
+        // The engine passes over a name that it cannot skip, and runs everything.
+        var skipped = input.Items(BuildShape.Skip);
+        var possible = plan.Where(target => !target.Invoked).Select(target => target.Name).ToList();
+        var expected = possible.Count == 0 ? "nothing: this run has no other target" : $"one of {string.Join(", ", possible)}";
+        if (skipped.Except(possible).Select(name => new InputProblem(BuildShape.Skip, name, expected)).ToList() is [_, ..] problems)
+            throw new InputException(problems);
+
+        // The smoke test would only read its file after the roll.
+        var since = input.Text(EarlierResult.Parameter);
+        foreach (var target in plan.Select(target => target.Name).Except(skipped))
         {
-            check();
-        }
-        catch (StageException error)
-        {
-            ToActions(root, profiles, error);
-            // The engine prints the message alone.
-            var profile = profiles is [.., var last] ? last : "local";
-            throw new StageException(NextCommand.For($"{error}", profile, Environment.GetCommandLineArgs()[1..]), "", error);
+            if (target is nameof(IPlan.Plan)) EarlierResult.OfPlan(input.Root, since);
+            if (target is nameof(ISmokeTestCluster.Smoke) or nameof(ISmokeTestCluster.SmokeTestCluster))
+                EarlierResult.OfSmoke(input.Root, since);
         }
     }
 
     /// <summary>For a run whose stages do not tell it: annotation, summary and output.</summary>
-    public static void ToActions(string root, IReadOnlyList<string> profiles, StageException error)
+    public static void ToActions(StageException error)
     {
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
         if (!github.IsActive) return;
-        var files = root.Length == 0 ? [] : ParameterFile.Of(root, profiles);
         var lines = error is InputException input
-            ? input.Problems.Select(problem => (problem.Parameter, Text: $"{problem}"))
-            : [("", $"{error}")];
-        foreach (var (parameter, text) in lines)
-        {
-            var (file, line) = files.Select(each => (each.Name, each.LineOf(parameter))).FirstOrDefault(each => each.Item2 is not null);
-            github.Annotate(AnnotationLevel.Error, text, "Nothing was changed", file, line);
-        }
-
+            ? input.Problems.Select(problem => (File: problem.Place is { IsFile: true } place ? place : null, Text: $"{problem}"))
+            : [(null, $"{error}")];
+        foreach (var (file, text) in lines) github.Annotate(AnnotationLevel.Error, text, "Nothing was changed", file?.Name, file?.Line);
         github.AppendSummary(StepSummary.RenderRefusal([.. lines.Select(line => line.Text)]));
         github.SetOutput("result", "failed");
     }

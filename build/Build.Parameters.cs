@@ -1,12 +1,8 @@
 using Nuke.Common;
-using Quorum.Drills;
-using Quorum.Rehearsal.Running;
-using Quorum.Rollout;
-using Quorum.Smoke;
-using Quorum.Snapshots;
+using Quorum.Settings;
 
-// Every parameter is text here and is converted, with all others, by SettingsReader: the engine only warns about a value that it
-// cannot convert, and goes on with another. The defaults are in .nuke/parameters.json (the local profile).
+// The fields only declare the parameters, for the reader and for --help. SettingsReader takes the values by name from what was read,
+// and converts them. The defaults are in .nuke/parameters.json (the local profile).
 partial class Build
 {
     [Parameter("Where to deploy: 'local' (the embedded AWS on this machine) or 'aws'")]
@@ -17,6 +13,9 @@ partial class Build
 
     [Parameter("AWS region")]
     readonly string? DeployRegion;
+
+    [Parameter("A region that AWS opened after this version of Quorum came out; DeployRegion may then name it")]
+    readonly string? NewRegion;
 
     [Parameter("The 12 digits of the AWS account to deploy into; any other account is refused")]
     readonly string? DeployAccount;
@@ -52,6 +51,7 @@ partial class Build
     readonly string? BaseImage;
 
     [Parameter("Platform of the image: 'linux/amd64', 'linux/arm64' or, in one index, 'linux/amd64+linux/arm64'")]
+    [ReadAs(ParameterKind.Names)]
     readonly string? ImagePlatform;
 
     [Parameter("How REST calls reach the cluster: 'direct' or 'ssm' (through the bastion)")]
@@ -61,18 +61,23 @@ partial class Build
     readonly string? ClusterSecurity;
 
     [Parameter("Rollout rules to leave out, by name, joined by +; recorded in the outcome")]
+    [ReadAs(ParameterKind.Names)]
     readonly string? SkipRules;
 
     [Parameter("Whether the smoke test may write to an index of its own")]
+    [ReadAs(ParameterKind.Switch)]
     readonly string? WriteProbe;
 
     [Parameter("Known problems of a version to accept, by name, joined by +; recorded in the outcome")]
+    [ReadAs(ParameterKind.Names)]
     readonly string? AllowVersions;
 
     [Parameter("Options of the infrastructure as key=value pairs joined by ;, e.g. natGateways=one;kmsKey=own (infra/README.md)")]
+    [ReadAs(ParameterKind.Pairs)]
     readonly string? InfraOptions;
 
     [Parameter("Volumes and others that ProvisionInfra may replace or delete this time, by name, joined by +, e.g. es-a2-data")]
+    [ReadAs(ParameterKind.Names)]
     readonly string? Allow;
 
     [Parameter("Tells what the targets would change, and changes nothing")]

@@ -1,13 +1,9 @@
-using System;
-using System.Linq;
-using System.Reflection;
 using Nuke.Common;
 using Nuke.Common.Execution;
 using Nuke.Common.IO;
 using Quorum.Foundation;
 using Quorum.Local;
 using Quorum.Pipeline;
-using Quorum.Provisioning;
 using Quorum.Settings;
 
 /// <summary>
@@ -26,8 +22,11 @@ using Quorum.Settings;
 partial class Build : NukeBuild, IBuildImage, IPushToEcr, IProvisionInfra, IRollService, ISmokeTestCluster, IOperate, IDestroy, IDrill,
     IRehearse, ILocalCloud, ITest, ITestContainers, IMutate, IBench
 {
+    private static BuildInput _input = null!;
     private BuildSession? _session;
     private AbsolutePath? _logFolder;
+
+    public Build() => EngineInput.SkipFiles(this);
 
     public static int Main()
     {
@@ -38,15 +37,24 @@ partial class Build : NukeBuild, IBuildImage, IPushToEcr, IProvisionInfra, IRoll
         SecretVariables.Register(Redaction.Shared);
         Console.SetOut(new RedactingWriter(Console.Out, Redaction.Shared));
         Console.SetError(new RedactingWriter(Console.Error, Redaction.Shared));
-        var parameters = ParameterNames.Of(typeof(Build));
-        return BadInput.Refused(parameters.WithValue, parameters.Switches) ?? Execute<Build>(build => build.Deploy);
+        _input = EngineInput.Read(typeof(Build));
+        try
+        {
+            if (_input.Problems.Count > 0) throw new InputException(GivenSettings.AllProblems(_input));
+            EngineInput.HandOver(_input);
+            return Execute<Build>(build => build.Deploy);
+        }
+        catch (StageException error)
+        {
+            return BadInput.Refuse(_input, error);
+        }
     }
 
     /// <summary>
     /// The engine writes the schema when it knows its project file, at each run and in the shape of its version. The schema is a tracked
     /// file: only ./build.sh --shell-completion writes it.
     /// </summary>
-    AbsolutePath? INukeBuild.BuildProjectFile => Environment.GetCommandLineArgs().Contains("--shell-completion") ? BuildProjectFile : null;
+    AbsolutePath? INukeBuild.BuildProjectFile => _input.IsOn("ShellCompletion") ? BuildProjectFile : null;
 
     AbsolutePath INukeBuild.TemporaryDirectory => _logFolder ??= LogFolder.Claim(TemporaryDirectory);
 
@@ -59,15 +67,17 @@ partial class Build : NukeBuild, IBuildImage, IPushToEcr, IProvisionInfra, IRoll
     protected override void OnBuildInitialized()
     {
         RedactedLog.Install(Redaction.Shared);
-        string[] profiles = LoadedLocalProfiles ?? [];
-        BadInput.Annotate(RootDirectory, profiles, () =>
+        try
         {
-            var skipped = SkipParameter.Problems(ExecutionPlan);
-            if (skipped.Count > 0) throw new InputException(skipped);
-            var settings = SettingsReader.Read(
-                RootDirectory, profiles is [.., var last] ? last : "local", Value, SettingsCheck.Problems);
-            _session = new BuildSession(LocalCloudProcess.Locate(settings), DryRun, ShowsEverything);
-        });
+            var settings = GivenSettings.Read(_input);
+            BadInput.CheckAgainst(ExecutionPlan, _input);
+            BadInput.Warn(settings);
+            _session = new BuildSession(LocalCloudProcess.Locate(settings), _input.IsOn(nameof(DryRun)), ShowsEverything);
+        }
+        catch (StageException error)
+        {
+            throw BadInput.Told(_input, error);
+        }
     }
 
     // The variable is for tests, which look for single steps: the engine's verbose output would be in their way.
@@ -80,20 +90,4 @@ partial class Build : NukeBuild, IBuildImage, IPushToEcr, IProvisionInfra, IRoll
         _session?.Finish(
             [.. SkippedTargets.Select(target => target.Name)],
             [.. ExecutionPlan.Where(target => target.Status == ExecutionStatus.NotRun).Select(target => target.Name)]);
-
-    private string? Value(string name)
-    {
-        var value = GetType().GetField(name, BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(this) as string;
-        if (name != nameof(InfraOptions)) return value;
-        // The engine takes the value of one source. A single option on the command line must not drop all others of the profile.
-        var files = ParameterFile.Of(RootDirectory, LoadedLocalProfiles ?? []).Reverse().Select(file => file.TextOf(name));
-        return ProvisionOptions.Merge([.. files, Variable(name), value, Allow is null ? null : $"allow={Allow}"]);
-    }
-
-    // By the engine's rule: INFRA_OPTIONS is InfraOptions, and so is NUKE_INFRA_OPTIONS.
-    private static string? Variable(string name) => Environment.GetEnvironmentVariables().Cast<System.Collections.DictionaryEntry>()
-        .Where(pair => string.Concat($"{pair.Key}".Where(char.IsLetterOrDigit)) is var plain
-            && (plain.Equals(name, StringComparison.OrdinalIgnoreCase) || plain.Equals($"NUKE{name}", StringComparison.OrdinalIgnoreCase)))
-        .Select(pair => $"{pair.Value}")
-        .FirstOrDefault();
 }

@@ -1,11 +1,6 @@
-using System;
-using System.Collections.Generic;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using System.Linq;
 using System.Runtime.InteropServices;
-using System.Threading;
-using System.Threading.Tasks;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
@@ -196,7 +191,7 @@ sealed class BuildSession : IDisposable
                 error = new StageException("It was interrupted.", StageException.SameCommand);
             var (told, outcome) = Explained(name, error);
             _notShown.Add(outcome);
-            BadInput.ToActions(Settings.Root, [Settings.Profile], told);
+            BadInput.ToActions(told);
             throw told;
         }
     }

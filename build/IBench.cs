@@ -1,12 +1,12 @@
-using System.Linq;
-using System.Threading.Tasks;
 using Nuke.Common;
+using Quorum.Settings;
 
 /// <summary>The numbers of docs/benchmarks.md, measured beside what people would use instead.</summary>
 interface IBench : IStage
 {
     [Parameter(
         "Bench: what to measure, names joined by +: warm-start, deploy, roll, embedded-aws; all when not given")]
+    [ReadAs(ParameterKind.Names)]
     string? BenchPoints => TryGetValue(() => BenchPoints);
 
     [Parameter("Bench: how often each thing is measured; 3 when not given")]

@@ -1,11 +1,12 @@
-using System;
 using Nuke.Common;
 using Quorum.Pipeline;
+using Quorum.Settings;
 
 /// <summary>Takes everything down but what holds data.</summary>
 interface IDestroy : IStage
 {
     [Parameter("Destroy: names of data volumes, the snapshot bucket or keys to delete too, joined by +; without it they stay")]
+    [ReadAs(ParameterKind.Names)]
     string? DeleteData => TryGetValue(() => DeleteData);
 
     [Parameter("Destroy: answers the question with the cluster's name, where nobody can be asked")]

@@ -1,8 +1,7 @@
-using System.IO;
-using System.Threading.Tasks;
 using Nuke.Common;
 using Quorum.Foundation;
 using Quorum.Reporting;
+using Quorum.Settings;
 
 /// <summary>Whether the tests notice when a decision is wrong: docs/mutation.md.</summary>
 interface IMutate : IStage
@@ -10,6 +9,7 @@ interface IMutate : IStage
     [Parameter(
         "Mutate: what to put faults into, names joined by +: rollout, driver, versions, drift-guard, registry, secrets, images, smoke, "
             + "upgrade; all when not given")]
+    [ReadAs(ParameterKind.Names)]
     string? Areas => TryGetValue(() => Areas);
 
     Target Mutate => _ => _

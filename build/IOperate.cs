@@ -1,9 +1,7 @@
-using System;
-using System.Threading;
-using System.Threading.Tasks;
 using Nuke.Common;
 using Quorum.Foundation;
 using Quorum.Pipeline;
+using Quorum.Settings;
 using Quorum.Verification;
 
 /// <summary>
@@ -31,6 +29,7 @@ interface IOperate : IStage, IPlan
     string? ConnectPort => TryGetValue(() => ConnectPort);
 
     [Parameter("Curl: the path; a word behind Curl does as well")]
+    [Follows(nameof(Curl))]
     string CurlPath => TryGetValue(() => CurlPath) ?? "/";
 
     [Parameter("Logs: name of the slot; all when not given")]
@@ -45,7 +44,7 @@ interface IOperate : IStage, IPlan
         .DependsOn<ILocalCloud>(local => local.LocalUp)
         .Executes(() => Session.ShowAsync("Plan", async (_, cancellation) =>
         {
-            var since = RunReports.Earlier(Session.Settings, Since, PlanJson.Default.KeptPlan);
+            var since = EarlierResult.OfPlan(Session.Settings.Root, Since);
             Session.Reports.ShowPlan(
                 since is null
                     ? await Session.Preview.PlanAsync(new Progress<StageProgress>(), cancellation)

@@ -1,6 +1,3 @@
-using System;
-using System.Threading;
-using System.Threading.Tasks;
 using Nuke.Common;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -31,7 +28,7 @@ interface ISmokeTestCluster : IStage
     private async Task<StageRun<SmokeResult>> TestAsync(
         IProgress<StageProgress> progress, CancellationToken cancellation, bool writeProbe = true)
     {
-        var since = RunReports.Earlier(Session.Settings, Since, SmokeJson.Default.SmokeResult);
+        var since = EarlierResult.OfSmoke(Session.Settings.Root, Since);
         var cluster = await Session.ClusterAsync(cancellation);
         var digest = Session.Values.Find<PushedImage>()?.Digest;
         try

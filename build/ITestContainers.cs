@@ -1,16 +1,14 @@
-using System;
-using System.Collections.Generic;
-using System.IO;
-using System.Linq;
 using Nuke.Common;
 using Quorum.ContainerTests;
 using Quorum.Foundation;
+using Quorum.Settings;
 using Serilog;
 
 /// <summary>Every promise, proven on real nodes; one table.</summary>
 interface ITestContainers : IStage
 {
     [Parameter("TestContainers: 'short', or names of tests joined by +; all when not given")]
+    [ReadAs(ParameterKind.Names)]
     string? Trials => TryGetValue(() => Trials);
 
     Target TestContainers => _ => _

@@ -1,9 +1,3 @@
-using System;
-using System.Collections.Generic;
-using System.IO;
-using System.Linq;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Quorum.Drills;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -54,23 +48,6 @@ sealed class RunReports(QuorumSettings settings, StageValues values, IAnsiConsol
         if (values.Find<VerifyResult>() is not { } result) return;
         VerifyView.Write(console, $"{settings.ClusterName} ({settings.Profile})", result);
         _artifacts.WriteJson("verify-checks.json", result, VerifyJson.Default.VerifyResult);
-    }
-
-    /// <summary>An earlier run's result; null when none is asked for.</summary>
-    public static T? Earlier<T>(QuorumSettings settings, string? path, JsonTypeInfo<T> type) where T : class
-    {
-        if (path is null) return null;
-        try
-        {
-            var text = File.ReadAllText(Path.Combine(settings.Root, path));
-            return JsonSerializer.Deserialize(text, type) ?? throw new JsonException("it is null");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
-        {
-            throw new InputException([
-                new InputProblem("Since", path, $"a file that the same target wrote, e.g. artifacts/smoke.json ({e.Message})"),
-            ]);
-        }
     }
 
     /// <summary>The HTML report, and in Actions annotations, summary and outputs.</summary>

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Quorum.Foundation;
 
 /// <summary>
@@ -39,6 +41,12 @@ public sealed class InputException(IReadOnlyList<InputProblem> problems)
 /// <param name="Right">What a correct value looks like, with an example.</param>
 public sealed record InputProblem(string Parameter, string Value, string Right)
 {
+    /// <summary>Stands for a value that must not be shown.</summary>
+    public const string Secret = "(secret)";
+
+    /// <summary>Where the value was given; null when it was not.</summary>
+    public InputPlace? Place { get; init; }
+
     /// <summary>A value that would do, where there is one that the person may have meant.</summary>
     public string? Instead { get; init; }
 
@@ -46,5 +54,23 @@ public sealed record InputProblem(string Parameter, string Value, string Right)
     public static string Kebab(string name) =>
         string.Concat(name.Select((ch, i) => char.IsUpper(ch) && i > 0 ? $"-{char.ToLowerInvariant(ch)}" : $"{char.ToLowerInvariant(ch)}"));
 
-    public override string ToString() => $"{Parameter} = {(Value.Length == 0 ? "(empty)" : Value)}: {Right}";
+    public override string ToString() => string.Concat(
+        $"{Parameter} = {(Value.Length == 0 ? "(empty)" : Value)}: {Right}{(Place is null ? "" : $" ({Place})")}".Select(Visible));
+
+    // A character that cannot be seen may be the whole problem.
+    private static string Visible(char ch) =>
+        ch != ' ' && (char.IsWhiteSpace(ch) || char.GetUnicodeCategory(ch) is UnicodeCategory.Control or UnicodeCategory.Format)
+            ? $"<U+{(int)ch:X4}>"
+            : $"{ch}";
+}
+
+/// <param name="Name">The command line, an environment variable, or a file's path from the repository root.</param>
+/// <param name="Line">Of a file, from 1.</param>
+public sealed record InputPlace(string Name, int? Line = null)
+{
+    public static InputPlace CommandLine { get; } = new("command line");
+
+    public bool IsFile => Line is not null;
+
+    public override string ToString() => IsFile ? $"{Name}, line {Line}" : Name;
 }

@@ -40,8 +40,8 @@ public sealed partial record BaseLock(Dictionary<string, LockedBase> Images)
         LockFile.Write(root, FileName, new BaseLock(new Dictionary<string, LockedBase>(images)));
     }
 
-    private static string? Flaw(BaseLock read) => read.Images
-        .Where(image => image.Value.Digest is { } digest ? !Digest().IsMatch(digest) : string.IsNullOrWhiteSpace(image.Value.Why))
+    private static string? Flaw(BaseLock read) => read.Images is null ? "it has no \"images\"" : read.Images
+        .Where(image => image.Value?.Digest is { } digest ? !Digest().IsMatch(digest) : string.IsNullOrWhiteSpace(image.Value?.Why))
         .Select(image => $"{image.Key} needs sha256: and 64 hexadecimal digits, or a \"why\"")
         .FirstOrDefault();
 

@@ -19,7 +19,7 @@ public sealed class Drill
     {
         (_context, _slot) = (context, slot);
         if (!DrillKinds.Names.Contains(kind ?? ""))
-            throw new InputException([ArgumentCheck.OneOf("DrillKind", kind ?? "", DrillKinds.Names)]);
+            throw new InputException([TypedText.OneOf("DrillKind", kind ?? "", DrillKinds.Names)]);
         _kind = Enum.Parse<DrillKind>(kind!, ignoreCase: true);
         if (context.Settings.WriteProbe) return;
         const string right = "true: a drill writes to an index of its own, to prove that nothing is lost";

@@ -1,10 +1,12 @@
+using System.Text.RegularExpressions;
 using Quorum.Foundation;
-using Quorum.Rollout;
+using Quorum.Infra;
+using Quorum.Settings;
 
 namespace Quorum.Provisioning;
 
 /// <summary>Options of this stage alone, written as <c>key=value</c> pairs in the parameter <see cref="Parameter"/>.</summary>
-public sealed record ProvisionOptions
+public sealed partial record ProvisionOptions
 {
     public const string Parameter = "InfraOptions";
 
@@ -32,7 +34,7 @@ public sealed record ProvisionOptions
     public bool AsDeployRole { get; init; }
 
     /// <param name="text">
-    /// Pairs separated by spaces or semicolons; null and empty mean none. <c>allow</c> takes names joined by +.
+    /// Pairs separated by semicolons, spaces or commas; null and empty mean none. The items of a list are joined by commas, spaces or +.
     /// </param>
     /// <exception cref="InputException">A pair is malformed or given twice.</exception>
     public static ProvisionOptions Parse(string? text)
@@ -47,10 +49,10 @@ public sealed record ProvisionOptions
                 problems.Add(new(Parameter, pair, "key=value, e.g. natGateways=one"));
             else if (!seen.Add(key))
                 problems.Add(new(Parameter, pair, $"{key} once"));
-            else if (key == "allow") options = options with { Allow = value.Split('+', StringSplitOptions.RemoveEmptyEntries) };
-            else if (key == "refresh" && bool.TryParse(value, out var refresh)) options = options with { Refresh = refresh };
+            else if (key == "allow") options = options with { Allow = TypedText.Items(value) };
+            else if (key == "refresh" && TypedText.Truth(value) is { } refresh) options = options with { Refresh = refresh };
             else if (key == "refresh") problems.Add(new(Parameter, pair, "refresh=true or refresh=false"));
-            else infra[key] = value;
+            else infra[key] = Normalized(key, value);
         }
 
         return problems.Count == 0 ? options with { Infra = infra } : throw new InputException(problems);
@@ -72,8 +74,45 @@ public sealed record ProvisionOptions
         return string.Join(';', merged);
     }
 
-    private static string[] Pairs(string? text) =>
-        (text ?? "").Split([' ', ';', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+    private static string[] Pairs(string? text) => [.. (text ?? "").Split(';').SelectMany(PairsOfPart)];
+
+    private static List<string> PairsOfPart(string part)
+    {
+        var pairs = new List<string>();
+        var spaced = JoinedKey().Replace(part, joined => TypeOf(joined.Groups["key"].Value) is null ? joined.Value : " ");
+        foreach (var word in spaced.Split().Select(TypedText.Trim).Where(word => word.Length > 0))
+        {
+            if (pairs is [.., var last] && last.Contains('=') && IsList(KeyOf(last)) && !word.Contains('=')) pairs[^1] += $",{word}";
+            else pairs.Add(word);
+        }
+
+        return pairs;
+    }
+
+    /// <summary>As the infrastructure reads it.</summary>
+    private static string Normalized(string key, string value)
+    {
+        if (TypeOf(key) == typeof(bool) && TypedText.Truth(value) is { } truth) return truth ? "true" : "false";
+        if (!IsList(key)) return value;
+        // The name of an IAM role may have a plus sign in it.
+        var items = value.Contains("arn:", StringComparison.Ordinal)
+            ? value.Replace("+arn:", ",arn:", StringComparison.Ordinal).Split(',', StringSplitOptions.RemoveEmptyEntries)
+            : TypedText.Items(value);
+        return items.Length == 0 ? value : string.Join(',', items);
+    }
+
+    private static bool IsList(string key) => TypeOf(key) == typeof(IReadOnlyList<string>);
+
+    private static Type? TypeOf(string key) => key switch
+    {
+        "" => null,
+        "allow" => typeof(IReadOnlyList<string>),
+        "refresh" => typeof(bool),
+        _ => typeof(InfraConfig).GetProperty(char.ToUpperInvariant(key[0]) + key[1..])?.PropertyType,
+    };
 
     private static string KeyOf(string pair) => pair.Split('=', 2)[0];
+
+    [GeneratedRegex(@"[,+](?=\s*(?<key>\w+)=)")]
+    private static partial Regex JoinedKey();
 }

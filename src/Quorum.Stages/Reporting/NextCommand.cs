@@ -27,8 +27,8 @@ public static partial class NextCommand
         var line = arguments.ToList();
         foreach (var option in options.Select(option => option.Value.Split(' ')))
         {
-            var name = ArgumentCheck.Plain(option[0]);
-            var at = line.FindIndex(argument => argument.StartsWith('-') && ArgumentCheck.Plain(argument) == name);
+            var name = TypedText.Plain(option[0]);
+            var at = line.FindIndex(argument => argument.StartsWith('-') && TypedText.Plain(argument) == name);
             if (at < 0) line.AddRange(option);
             else line[at + 1] = option[1];
         }

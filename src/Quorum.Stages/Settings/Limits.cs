@@ -16,4 +16,7 @@ public static class Limits
 
     /// <summary>Longest cluster name for which the names made from it fit AWS (load balancer and target group: 32 characters).</summary>
     public const int ClusterNameLength = 24;
+
+    /// <summary>Largest parameters file. One with every parameter has about 2 KiB.</summary>
+    public const int ParameterFileKiB = 256;
 }

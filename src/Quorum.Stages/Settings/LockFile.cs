@@ -10,6 +10,7 @@ internal static class LockFile
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,
+        AllowDuplicateProperties = false,
         NewLine = "\n",
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
@@ -28,10 +29,14 @@ internal static class LockFile
             var read = JsonSerializer.Deserialize<T>(File.ReadAllText(file), Json) ?? throw new JsonException("it is empty");
             return flaw(read) is { } wrong ? throw new JsonException(wrong) : read;
         }
-        catch (Exception error) when (error is JsonException or IOException)
+        catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
         {
+            // The parser's own message names .NET types and counts lines from 0.
+            var why = error is JsonException { LineNumber: { } line }
+                ? $"line {line + 1} has broken JSON, a repeated key or a value of the wrong kind"
+                : error.Message;
             throw new StageException(
-                $"{name} cannot be used: {error.Message}", $"git checkout -- {name}, or delete it and run ./build.sh {pin}", error);
+                $"{name} cannot be used: {why}", $"git checkout -- {name}, or delete it and run ./build.sh {pin}", error);
         }
     }
 

@@ -1,20 +1,11 @@
 using System.Globalization;
 using Quorum.Foundation;
-using Quorum.Infra.Components;
-using Quorum.Rollout;
-using Quorum.Smoke;
 
 namespace Quorum.Settings;
 
-/// <summary>
-/// Converts the build's parameters from text to settings and reports every wrong value. The build engine would only warn about a value that
-/// it cannot convert, and use the default.
-/// </summary>
+/// <summary>Converts the build's parameters from text to settings and reports every wrong value.</summary>
 public static class SettingsReader
 {
-    /// <summary>The names of all parameters that <see cref="Read"/> asks for.</summary>
-    public static IReadOnlyList<string> All { get; } = Asked();
-
     /// <param name="value">Returns a parameter's text by name; null when it is not set.</param>
     /// <param name="check">Finds what only others can know to be wrong.</param>
     /// <exception cref="InputException">At least one value is missing or wrong; the message has a line for each.</exception>
@@ -42,7 +33,7 @@ public static class SettingsReader
             RepositoryName = Text("RepositoryName"),
             ElasticsearchVersion = version,
             BaseImage = image ?? $"{QuorumSettings.OfficialImages}{version}",
-            Platform = Text("ImagePlatform"),
+            Platform = string.Join('+', Text("ImagePlatform").Split('+').Order(StringComparer.Ordinal)),
             Access = Text("ClusterAccess"),
             Security = value("ClusterSecurity") is { Length: > 0 } security ? security : "on",
             SkipRules = Names("SkipRules"),
@@ -54,13 +45,13 @@ public static class SettingsReader
         var unreadable = problems.Select(problem => problem.Parameter).ToHashSet();
         // An image that follows the version is wrong only when the version is.
         if (image is null) unreadable.Add("BaseImage");
-        problems.AddRange(SettingsValidator.Problems(settings).Where(problem => !unreadable.Contains(problem.Parameter)));
+        problems.AddRange(
+            SettingsValidator.Problems(settings, value("NewRegion")).Where(problem => !unreadable.Contains(problem.Parameter)));
         var told = problems.Select(problem => problem.Parameter).ToHashSet();
         problems.AddRange((check?.Invoke(settings) ?? []).Where(problem => !told.Contains(problem.Parameter)));
         return problems.Count == 0 ? settings : throw new InputException(problems);
 
-        string[] Names(string name) =>
-            (value(name) ?? "").Split(['+', ',', ' '], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        string[] Names(string name) => TypedText.Items(value(name) ?? "");
 
         string Text(string name) => value(name) is { Length: > 0 } text ? text : Missing(name, "");
 
@@ -87,24 +78,10 @@ public static class SettingsReader
         }
     }
 
-    private static List<string> Asked()
-    {
-        var names = new List<string>();
-        try
-        {
-            Read("", "", name => { names.Add(name); return null; });
-        }
-        catch (InputException)
-        {
-            // Nothing is set, so everything is missing.
-        }
-        return [.. names.Distinct()];
-    }
-
     private static CloudKind Cloud(List<InputProblem> problems, Func<string, string?> value)
     {
         var text = value("Cloud") ?? "";
-        if (Enum.TryParse<CloudKind>(text, ignoreCase: true, out var kind) && !char.IsDigit(text[0])) return kind;
+        if (Enum.TryParse<CloudKind>(text, ignoreCase: true, out var kind) && text.All(char.IsAsciiLetter)) return kind;
         problems.Add(new("Cloud", text, "local (the embedded AWS) or aws"));
         return CloudKind.Local;
     }

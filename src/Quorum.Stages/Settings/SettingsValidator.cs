@@ -1,14 +1,15 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using Amazon;
 using Quorum.Foundation;
-using Quorum.Rollout;
 
 namespace Quorum.Settings;
 
 /// <summary>Checks every value before the first stage runs, and finds all problems at once.</summary>
 public static class SettingsValidator
 {
-    public static IReadOnlyList<InputProblem> Problems(QuorumSettings settings)
+    /// <param name="newRegion">A region that counts as known, although the AWS SDK does not list it.</param>
+    public static IReadOnlyList<InputProblem> Problems(QuorumSettings settings, string? newRegion = null)
     {
         var problems = new List<InputProblem>();
         foreach (var (parameter, value, pattern, right) in new[]
@@ -17,7 +18,7 @@ public static class SettingsValidator
                 "ClusterName", settings.ClusterName, @"^(?=.{2,24}$)[a-z][a-z0-9]*(-[a-z0-9]+)*\z",
                 $"2 to {Limits.ClusterNameLength} lower-case letters, digits and single hyphens, beginning with a letter, "
                     + "e.g. quorum-staging"),
-            ("DeployRegion", settings.Region, @"^[a-z]{2}(-[a-z]+)+-[1-9]\z", "an AWS region, e.g. eu-central-1"),
+            ("DeployRegion", settings.Region, Region, "an AWS region, e.g. eu-central-1"),
             (
                 "DeployAccount", settings.AccountId, @"^[0-9]{12}\z",
                 "the 12 digits of the AWS account to deploy into, e.g. 123456789012"),
@@ -25,7 +26,7 @@ public static class SettingsValidator
                 "RepositoryName", settings.RepositoryName, @"^(?=.{2,256}$)[a-z0-9]+([._-][a-z0-9]+)*(/[a-z0-9]+([._-][a-z0-9]+)*)*\z",
                 "an ECR repository name: 2 to 256 lower-case letters, digits, and . _ - between them, parts separated by /, e.g. "
                     + "quorum/elasticsearch"),
-            ("ElasticsearchVersion", settings.ElasticsearchVersion, Version, "major.minor.patch, e.g. 8.19.26"),
+            ("ElasticsearchVersion", settings.ElasticsearchVersion, Version, "major.minor.patch without leading zeros, e.g. 8.19.26"),
             ("SlotInstanceType", settings.InstanceType, InstanceType, "an EC2 instance type, e.g. m7g.large"),
         })
             if (!Regex.IsMatch(value, pattern)) problems.Add(new(parameter, value, right));
@@ -46,6 +47,8 @@ public static class SettingsValidator
                     $"{Limits.Zones}: one master-eligible node in each of three zones survives the loss of a zone; fewer cannot, more "
                         + "add none")
                 { Instead = $"{Limits.Zones}" });
+        if (settings.Region != newRegion) CheckRegion(problems, settings.Region);
+        CheckRepository(problems, settings.RepositoryName);
         CheckCidr(problems, settings.VpcCidr);
         CheckImage(problems, settings);
         CheckArchitecture(problems, settings);
@@ -64,7 +67,12 @@ public static class SettingsValidator
 
     private const string LocalAccount = "000000000000";
 
-    private const string Version = @"^[1-9][0-9]?\.[0-9]{1,3}\.[0-9]{1,3}\z";
+    private const string Version = @"^[1-9][0-9]?(\.(0|[1-9][0-9]{0,2})){2}\z";
+
+    private const string Region = @"^[a-z]{2}(-[a-z]+)+-[1-9]\z";
+
+    private const string RepositoryUri =
+        @"^(https?://)?([0-9]+\.dkr[.-]ecr[^/]*|public\.ecr\.aws/[^/]+|127\.0\.0\.1:[0-9]+)(/(?<name>[a-z0-9._/-]+))?";
 
     private const string InstanceType =
         @"^(?<family>[a-z]{1,3}?)[1-9](?<options>[a-z-]*)\.(nano|micro|small|medium|large|([0-9]+)?xlarge|metal)\z";
@@ -77,7 +85,28 @@ public static class SettingsValidator
 
     private static void OneOf(List<InputProblem> problems, string parameter, string value, params ReadOnlySpan<string> choices)
     {
-        if (!choices.Contains(value)) problems.Add(ArgumentCheck.OneOf(parameter, value, choices.ToArray()));
+        if (!choices.Contains(value)) problems.Add(TypedText.OneOf(parameter, value, choices.ToArray()));
+    }
+
+    private static void CheckRegion(List<InputProblem> problems, string region)
+    {
+        // Not EnumerableAllRegions: that also has every name that the SDK was ever asked for.
+        var known = typeof(RegionEndpoint).GetFields().Where(field => field.IsStatic).Select(field => field.GetValue(null))
+            .OfType<RegionEndpoint>().Select(each => each.SystemName).Distinct().ToList();
+        if (known.Contains(region) || !Regex.IsMatch(region, Region)) return;
+        var near = TypedText.Nearest(region, known);
+        var hint = near is null ? "." : $"; did you mean {near}?";
+        problems.Add(
+            new("DeployRegion", region, $"no known AWS region{hint} For one that AWS has just opened, add --new-region {region}"));
+    }
+
+    // The URI is a valid name too: ECR would make a second repository of it.
+    private static void CheckRepository(List<InputProblem> problems, string repository)
+    {
+        if (Regex.Match(repository, RepositoryUri) is not { Success: true } uri) return;
+        problems.RemoveAll(problem => problem.Parameter == "RepositoryName");
+        var name = uri.Groups["name"] is { Success: true } found ? found.Value : null;
+        problems.Add(new("RepositoryName", repository, "the repository's name without the registry's address") { Instead = name });
     }
 
     private static void CheckCidr(List<InputProblem> problems, string cidr)

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Quorum.Verification;
 
 namespace Build.Tests.BadInput;
 
@@ -18,12 +17,13 @@ public sealed class BadInputProcessTests
     [InlineData("Deploy --verbosity loud", "", "Verbosity = loud: one of verbose, normal, minimal, quiet")]
     [InlineData("Deploy --profile nosuch", "", "Profile = nosuch: a profile with a file: there is no .nuke/parameters.nosuch.json")]
     [InlineData(
-        "Deploy --skip Nothing",
+        "Deploy --skip Status",
         "",
-        "Skip = Nothing: one of LocalUp, BuildImage, PushToEcr, ProvisionInfra, RollService, SmokeTestCluster")]
+        "Skip = Status: one of LocalUp, BuildImage, PushToEcr, ProvisionInfra, RollService, SmokeTestCluster")]
     [InlineData("Deploy", "NUKE_SKIP=SmokeTestCluster+Deploy", "Skip = Deploy: one of LocalUp,")]
-    [InlineData("Deploy", "HOST=foo", "Environment = (a variable): one that the build engine can read: Resolving parameter 'Host' failed.")]
-    [InlineData("Deploi", "", "Target with name 'Deploi' does not exist")]
+    [InlineData("Deploy", "NUKE_HOST=foo", "Host = foo: one of ")]
+    [InlineData("Deploi", "", "Argument = Deploi: no target of this build; did you mean Deploy?")]
+    [InlineData("Deploy --since .nuke/parameters.json", "", "this file is not a result of Smoke")]
     [InlineData(
         "Plan --skip-rules nosuch",
         "",
@@ -51,9 +51,9 @@ public sealed class BadInputProcessTests
     [Theory]
     [InlineData("{ \"Cloud\": ", ".nuke/parameters.json = (unreadable): a JSON object: ")]
     [InlineData("[]", ".nuke/parameters.json = (unreadable): a JSON object: it holds a JSON array")]
-    [InlineData("", ".nuke/parameters.json = (unreadable): a JSON object: The input does not contain any JSON")]
+    [InlineData("", ".nuke/parameters.json = (unreadable): a JSON object: the file is empty")]
     [InlineData("{}", "ZoneCount = (empty): must be set: --zone-count, the environment, or .nuke/parameters.json")]
-    [InlineData("{ \"Clowd\": \"local\" }", "Clowd = in .nuke/parameters.json: no parameter of this build; Cloud is meant?")]
+    [InlineData("{ \"Clowd\": \"local\" }", "Key = Clowd: no parameter of this build; did you mean Cloud?")]
     public async Task ParametersFile_Corrupt_IsSaidAndNothingChanges(string text, string said)
     {
         await using var copy = new RepositoryCopy();
@@ -64,6 +64,21 @@ public sealed class BadInputProcessTests
 
         Assert.Equal(before, copy.Fingerprint());
         Assert.Null(copy.CloudPid);
+    }
+
+    /// <summary>Each of these stops the engine when it reads it by itself, or makes it deploy.</summary>
+    [Fact]
+    public async Task Engine_GetsOnlyWhatWasRead()
+    {
+        await using var copy = new RepositoryCopy();
+        copy.Write(".nuke/parameters.mine.json", """{ "InfraOptions": { "natGateways": "one" }, "DryRun": "yes" }""");
+        var environment = new Dictionary<string, string?> { ["HOST"] = "desk", ["TARGET"] = "x86_64", ["ROOT"] = "/", ["SKIP"] = "mypy" };
+
+        var run = await copy.RunWithAsync(environment, ["--local-port", $"{copy.Port}", "--profile", "mine", "LocalUp"]);
+
+        Assert.True(run.ExitCode == 0 && run.Error.Length == 0, run.All);
+        Assert.Contains("would start", run.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("BuildImage", run.Output, StringComparison.Ordinal);
     }
 
     /// <summary>One option on the command line used to drop all others of the profile.</summary>
@@ -124,7 +139,8 @@ public sealed class BadInputProcessTests
         using var runner = new TemporaryFolder();
         var environment = new Dictionary<string, string?>
         {
-            ["GITHUB_ACTIONS"] = "true", ["GITHUB_STEP_SUMMARY"] = runner.Write("summary", ""),
+            ["GITHUB_ACTIONS"] = "true",
+            ["GITHUB_STEP_SUMMARY"] = runner.Write("summary", ""),
             ["GITHUB_OUTPUT"] = runner.Write("output", ""),
         };
 

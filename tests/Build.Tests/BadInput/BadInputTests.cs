@@ -1,8 +1,5 @@
 using Quorum.Foundation;
-using Quorum.Rollout;
 using Quorum.Settings;
-using Quorum.Smoke;
-using Quorum.Verification;
 
 namespace Build.Tests.BadInput;
 
@@ -12,12 +9,8 @@ namespace Build.Tests.BadInput;
 /// </summary>
 public sealed class BadInputTests
 {
-    private static readonly string[] Values = [.. SettingsReader.All, "DeleteData", "Confirm", "TestProject"];
-
     /// <summary>The values of .nuke/parameters.json itself, so that the table is about what people really have.</summary>
-    private static readonly IReadOnlyDictionary<string, string> Good = new ParameterFile(
-        "", File.ReadAllText(Path.Combine(ProcessRun.Repository, ".nuke", "parameters.json"))) is var file
-        ? System.Text.Json.JsonSerializer.Deserialize<Dictionary<string, string>>(file.Text)! : throw new InvalidOperationException();
+    private static readonly BuildInput Good = Given.Read("");
 
     /// <summary>parameter | value | a part of what is said to be right</summary>
     public static TheoryData<string, string, string> Parameters => new()
@@ -32,7 +25,7 @@ public sealed class BadInputTests
         { "DeployAccount", "", "must be set" }, { "DeployAccount", "123", "12 digits" },
         { "DeployAccount", "1234-5678-9012", "12 digits" }, { "DeployAccount", "arn:aws:iam::123456789012:root", "12 digits" },
         { "LocalPort", "", "must be set" }, { "LocalPort", "0", "1024" }, { "LocalPort", "443", "1024" },
-        { "LocalPort", "65536", "65535" }, { "LocalPort", "http", "digits" }, { "LocalPort", "4599 ", "digits" },
+        { "LocalPort", "65536", "65535" }, { "LocalPort", "http", "digits" }, { "LocalPort", "45 99", "digits" },
         { "LocalPort", "0x1234", "digits" },
         { "LocalRuntime", "", "must be set" }, { "LocalRuntime", "podman", "simulated" }, { "LocalRuntime", "Auto", "auto" },
         { "ZoneCount", "", "must be set" }, { "ZoneCount", "1", "3" }, { "ZoneCount", "2", "3" }, { "ZoneCount", "6", "3" },
@@ -55,43 +48,33 @@ public sealed class BadInputTests
         { "ImagePlatform", "", "must be set" }, { "ImagePlatform", "arm64", "linux/arm64" },
         { "ImagePlatform", "linux/arm64", "linux/amd64" }, { "ImagePlatform", "windows/amd64", "linux/amd64" },
         { "ClusterAccess", "", "must be set" }, { "ClusterAccess", "ssh", "ssm" },
-        { "WriteProbe", "", "must be set" }, { "WriteProbe", "yes", "true or false" }, { "WriteProbe", "1", "true or false" },
+        { "WriteProbe", "", "must be set" }, { "WriteProbe", "maybe", "true or false" }, { "WriteProbe", "2", "true or false" },
     };
 
     /// <summary>command line | what is named | a part of what is said to be right</summary>
     public static TheoryData<string, string, string> Arguments => new()
     {
         { "Deploy --zone-count=3", "--zone-count=3", "--zone-count 3" }, { "Deploy --ZoneCount:3", "--ZoneCount:3", "--ZoneCount 3" },
-        { "Deploy --zone-cuont 3", "--zone-cuont", "--zonecount is meant" }, { "Deploy --zones 3", "--zones", "--help" },
+        { "Deploy --zone-cuont 3", "--zone-cuont", "mean --zone-count?" }, { "Deploy --zones 3", "--zones", "--help" },
         { "Deploy --local-port", "--local-port", "a value after it" },
         { "Deploy --local-port --cloud local", "--local-port", "a value after it" },
         { "Deploy --local-port 4620 --local-port 4621", "--local-port", "only once" },
         { "Deploy --localport 4620 --LocalPort 4621", "--LocalPort", "only once" },
-        { "Deploy --profile", "--profile", "a value after it" }, { "Deploy --profil staging", "--profil", "--profile is meant" },
+        { "Deploy --profile", "--profile", "a value after it" }, { "Deploy --profil staging", "--profil", "mean --profile?" },
         { "Deploy -x", "-x", "no parameter" },
-        { "Deploy --force", "--force", "no parameter" }, { "Deploy --dry-runs", "--dry-runs", "--dryrun is meant" },
-        { "LocalDown --forgot", "--forgot", "--forget is meant" },
+        { "Deploy --force", "--force", "no parameter" }, { "Deploy --dry-runs", "--dry-runs", "mean --dry-run?" },
+        { "LocalDown --forgot", "--forgot", "mean --forget?" },
         { "Deploy --verbosity loud", "loud", "verbose, normal, minimal, quiet" },
         { "Test --test-project", "--test-project", "a value after it" }, { "Destroy --confirm", "--confirm", "a value after it" },
-    };
-
-    /// <summary>text of parameters.json | the key named | a part of what is said to be right</summary>
-    public static TheoryData<string, string, string> Files => new()
-    {
-        { """{ "ZoneCuont": "3" }""", "ZoneCuont", "ZoneCount is meant" },
-        { """{ "zonecount": "3" }""", "zonecount", "ZoneCount is meant" },
-        { """{ "zone-count": "3" }""", "zone-count", "ZoneCount is meant" },
-        { """{ "Passwort": "x" }""", "Passwort", "no parameter of this build" },
-        { """{ "cluster": { "name": "x" } }""", "cluster", "no parameter of this build" },
     };
 
     [Theory]
     [MemberData(nameof(Parameters))]
     public void Parameter_Wrong_IsNamedWithItsValueAndWhatIsRight(string parameter, string value, string right)
     {
-        Assert.NotEqual(value, Good.GetValueOrDefault(parameter));
+        Assert.NotEqual(value, Good.Text(parameter));
         var refused = Assert.Throws<InputException>(
-            () => SettingsReader.Read("/repository", "local", name => name == parameter ? value : Good.GetValueOrDefault(name)));
+            () => SettingsReader.Read("/repository", "local", name => name == parameter ? value : Good.Text(name)));
         Said(Assert.Single(refused.Problems), parameter, value, right);
     }
 
@@ -99,38 +82,20 @@ public sealed class BadInputTests
     [MemberData(nameof(Arguments))]
     public void Argument_Wrong_IsNamedWithWhatIsRight(string line, string named, string right)
     {
-        var problem = Assert.Single(ArgumentCheck.Problems(line.Split(' '), Values, ["Forget", "DryRun"]));
+        var problem = Assert.Single(Given.Read(line).Problems);
         Said(problem, problem.Parameter, named, right);
     }
 
-    [Theory]
-    [MemberData(nameof(Files))]
-    public void ParametersFile_WithAWrongKey_IsNamedWithWhatIsRight(string text, string key, string right)
-    {
-        using var folder = new TemporaryFolder();
-        folder.Write(".nuke/parameters.json", text);
-        Said(Assert.Single(ArgumentCheck.FileProblems(folder.Path, [], Values)), key, "in .nuke/parameters.json", right);
-    }
+    [Fact]
+    public void Arguments_ThatAreRight_PassWithoutAWord() => Assert.Empty(
+        Given.Read("Deploy Smoke --zone-count 3 --LocalPort -1 --profile prod --skip --forget --no-logo --verbosity Quiet").Problems);
 
     [Fact]
-    public void Arguments_ThatAreRight_PassWithoutAWord() =>
-        Assert.Empty(
-            ArgumentCheck.Problems(
-                [
-                    "Deploy", "Smoke", "--zone-count", "3", "--LocalPort", "-1", "--profile", "prod", "--skip", "--forget", "--no-logo",
-                    "--verbosity", "Quiet",
-                ],
-                Values,
-                ["Forget", "DryRun"]));
-
-    [Fact]
-    public void ParametersFiles_OfTheRepository_HaveNoWrongKey()
+    public void ParametersFiles_OfTheRepository_HaveNoWrongKeyAndTheLastProfileWins()
     {
-        string[] profiles = ["staging", "prod"];
-        Assert.Equal(
-            [".nuke/parameters.prod.json", ".nuke/parameters.staging.json", ".nuke/parameters.json"],
-            ParameterFile.Of(ProcessRun.Repository, profiles).Select(file => file.Name));
-        Assert.Empty(ArgumentCheck.FileProblems(ProcessRun.Repository, profiles, Values));
+        var input = Given.Read("--profile staging prod");
+        Assert.Empty(input.Problems);
+        Assert.Equal(".nuke/parameters.prod.json", Assert.Single(input.Of("ClusterName")).Place.Name);
     }
 
     private static void Said(InputProblem problem, string parameter, string value, string right)

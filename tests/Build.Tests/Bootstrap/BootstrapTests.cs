@@ -45,7 +45,7 @@ public sealed class BootstrapTests
         var second = await tree.RunAsync("Curl", "/_cat/nodes?v", "--flag");
 
         Assert.Equal("", second.Error);
-        Assert.StartsWith($"run [{program}] [Curl] [--curl-path] [/_cat/nodes?v] [--flag]\n", second.Output.ReplaceLineEndings("\n"));
+        Assert.StartsWith($"run [{program}] [Curl] [/_cat/nodes?v] [--flag]\n", second.Output.ReplaceLineEndings("\n"));
         foreach (var (file, isInput) in Changes)
         {
             var before = tree.Calls.Count;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Build.Tests.BadInput;
-using Quorum.Verification;
 
 namespace Build.Tests.Documents;
 
@@ -54,7 +53,7 @@ public sealed class ApprovedTests
         Match("docs/parameters.md", $"""
             # Parameters
 
-            A value comes from the command line, the environment, the profile's file `.nuke/parameters.<profile>.json`, or `.nuke/parameters.json`, in this order. What is wrong is told all at once, before anything is changed.
+            A value comes from the command line, the environment, the profile's file `.nuke/parameters.<profile>.json`, or `.nuke/parameters.json`, in this order. What is wrong is told all at once, before anything is changed. [input.md](input.md) has the forms that a value may take.
 
             | on the command line | in a file | local profile | what it is |
             | --- | --- | --- | --- |

@@ -25,10 +25,6 @@ internal static class BuildSchema
         .Where(parameter => !OfTheEngine.Contains(parameter.Name))
         .ToDictionary(parameter => parameter.Name, parameter => parameter.Value.GetProperty("description").GetString()!);
 
-    /// <summary>Parameters without a value.</summary>
-    public static IReadOnlyList<string> Switches { get; } =
-        [.. Parameters.Keys.Where(name => Properties.GetProperty(name).GetProperty("type").GetString() == "boolean")];
-
     private static JsonElement Read()
     {
         using var schema = JsonDocument.Parse(File.ReadAllText(Path.Combine(ProcessRun.Repository, ".nuke", "build.schema.json")));

@@ -1,7 +1,5 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
-using Quorum.Provisioning;
-using Quorum.Provisioning.Plan;
+using Build.Tests.BadInput;
 using Quorum.Rollout;
 using Quorum.Settings;
 
@@ -23,11 +21,10 @@ public sealed partial class CommandTests
         {
             var arguments = Page.Arguments(
                 command.Text.Replace("[", "", StringComparison.Ordinal).Replace("]", "", StringComparison.Ordinal));
-            var targets = arguments.TakeWhile(word => word[0] is not ('-' or '/'));
-            Assert.True(BuildSchema.Targets.IsSupersetOf(targets), command.At);
-            Assert.Empty(ArgumentCheck.Problems(arguments, BuildSchema.Parameters.Keys.Except(BuildSchema.Switches), BuildSchema.Switches));
+            var input = Given.Read([.. arguments.TakeWhile(word => word != "|")], "DEPLOY_ACCOUNT=123456789012");
+            Assert.Empty(input.Problems);
             if (Page.Given(arguments, "Profile") is not { } profile) return;
-            var settings = Settings(profile, name => Page.Given(arguments, name));
+            var settings = SettingsReader.Read(input.Root, input.Profile, input.Text);
             Assert.Equal((CloudKind.Aws, profile), (settings.Cloud, settings.Profile));
         });
     }
@@ -64,20 +61,6 @@ public sealed partial class CommandTests
                 row => row.Split('|')[1].Replace(" ", "", StringComparison.Ordinal)
                     .Contains($"\"{end}\"", StringComparison.OrdinalIgnoreCase));
         Assert.All(rows, row => Assert.NotEmpty(row.Split('|')[3].Trim()));
-    }
-
-    // As the build reads the profile's file and the one below it.
-    private static QuorumSettings Settings(string profile, Func<string, string?> given)
-    {
-        var files = ParameterFile.Of(ProcessRun.Repository, [profile])
-            .Select(file => System.Text.Json.JsonSerializer.Deserialize<Dictionary<string, string>>(file.Text)!)
-            .ToList();
-        Assert.Equal(2, files.Count);
-        return SettingsReader.Read(
-            ProcessRun.Repository,
-            profile,
-            name => given(name) ?? (name == "DeployAccount" ? "123456789012" : files.Select(file => file.GetValueOrDefault(name))
-                .FirstOrDefault(value => value is not null)));
     }
 
     [GeneratedRegex(@"\]\((?<to>[^)\s]+)\)")]

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorum.Settings;
+using Build.Tests.BadInput;
 
 namespace Build.Tests.Workflows;
 
@@ -39,12 +39,8 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
                 $"{profile}'s ImagePlatform is not the one of {job.Runner}: with a RUN in the Dockerfile, its image cannot be built there (deploy.yml, runner)");
     }
 
-    private static bool Fits(string runner, string profile)
-    {
-        var files = ParameterFile.Of(ProcessRun.Repository, [profile]).Select(file => JsonNode.Parse(file.Text)!["ImagePlatform"]);
-        return files.First(platform => platform is not null)!.ToString().Contains(
-            runner.EndsWith("-arm", StringComparison.Ordinal) ? "arm64" : "amd64", StringComparison.Ordinal);
-    }
+    private static bool Fits(string runner, string profile) => Given.Read($"--profile {profile}").Items("ImagePlatform")
+        .Contains(runner.EndsWith("-arm", StringComparison.Ordinal) ? "linux/arm64" : "linux/amd64");
 
     [Theory]
     [InlineData("Test", "")]
@@ -122,11 +118,14 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
         _repository.Set("plan", "AWS_ACCOUNT_ID", "123456789012");
         _repository.Set("plan", "NIGHTLY_ROLE_ARN", "arn:aws:iam::123456789012:role/staging-nightly");
         _repository.EventName = "pull_request";
-        _repository.Event = new() { ["pull_request"] = new JsonObject
+        _repository.Event = new()
         {
-            ["head"] = new JsonObject { ["repo"] = new JsonObject { ["full_name"] = from } },
-            ["user"] = new JsonObject { ["login"] = author },
-        } };
+            ["pull_request"] = new JsonObject
+            {
+                ["head"] = new JsonObject { ["repo"] = new JsonObject { ["full_name"] = from } },
+                ["user"] = new JsonObject { ["login"] = author },
+            }
+        };
 
         var jobs = await _repository.PlayAsync("plan.yml");
 

@@ -19,6 +19,13 @@ public static class AmiLock
         return pin?.Region == settings.Region && pin.Architecture == ArchitectureOf(settings.InstanceType) ? pin.Ami : null;
     }
 
+    /// <summary>Says why the profile's pin is not used; null when it is, or when there is none.</summary>
+    public static string? WhyUnused(QuorumSettings settings) =>
+        Read(settings.Root).GetValueOrDefault(settings.Profile) is { } pin && AmiFor(settings) is null
+            ? $"{FileName} is not used: it pins {settings.Profile} for {pin.Region} and {pin.Architecture}, not for {settings.Region} and "
+                + $"{ArchitectureOf(settings.InstanceType)}; ./build.sh {AmiPinner.Stage} pins it again"
+            : null;
+
     /// <summary>Replaces the profile's entry and leaves the others as they are.</summary>
     /// <exception cref="Foundation.StageException">The file cannot be used or written; it is unchanged.</exception>
     public static void Write(string root, string profile, PinnedAmi pin) =>
@@ -32,8 +39,14 @@ public static class AmiLock
         LockFile.Read<Dictionary<string, PinnedAmi>>(
             root,
             FileName,
-            pins => pins.Where(pin => !EcsAmi.IsId(pin.Value?.Ami ?? "")).Select(pin => $"{pin.Key} has no AMI id").FirstOrDefault(),
+            pins => pins.Select(pin => Lacks(pin.Value) is { } what ? $"{pin.Key} has no {what}" : null).OfType<string>().FirstOrDefault(),
             AmiPinner.Stage) ?? [];
+
+    private static string? Lacks(PinnedAmi? pin) =>
+        pin is null || !EcsAmi.IsId(pin.Ami ?? "") ? "AMI id"
+        : string.IsNullOrWhiteSpace(pin.Region) ? "\"region\""
+        : pin.Architecture is not ("x86_64" or "arm64") ? "\"architecture\" (x86_64 or arm64)"
+        : null;
 }
 
 /// <param name="Region">AMI ids are a region's own.</param>

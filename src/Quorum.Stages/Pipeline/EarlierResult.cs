@@ -1,0 +1,46 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Quorum.Foundation;
+using Quorum.Smoke;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Reads the file of <c>--since</c>. Without a path there is no result; a wrong file is bad input.</summary>
+public static class EarlierResult
+{
+    public const string Parameter = "Since";
+
+    public static KeptPlan? OfPlan(string root, string? path) => Read(
+        root,
+        path,
+        PlanJson.Default.KeptPlan,
+        "Plan",
+        plan => plan is { Tag: not null, Graph.ValueKind: JsonValueKind.Object or JsonValueKind.Array });
+
+    public static SmokeResult? OfSmoke(string root, string? path) => Read(
+        root,
+        path,
+        SmokeJson.Default.SmokeResult,
+        "Smoke",
+        smoke => smoke is { ClusterName: not null, Checks: not null } && smoke.Checks.All(check => check?.Name is not null));
+
+    private static T? Read<T>(string root, string? path, JsonTypeInfo<T> type, string target, Func<T, bool> isWhole) where T : class
+    {
+        if (path is null) return null;
+        try
+        {
+            var result = JsonSerializer.Deserialize(File.ReadAllText(Path.Combine(root, path)), type);
+            return result is not null && isWhole(result) ? result : throw new JsonException();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
+        {
+            var why = error switch
+            {
+                JsonException => $"this file is not a result of {target}",
+                FileNotFoundException or DirectoryNotFoundException => "there is no such file",
+                _ => error.Message.TrimEnd('.'),
+            };
+            throw new InputException([new(Parameter, path, $"{why}; {target} writes artifacts/{target.ToLowerInvariant()}.json")]);
+        }
+    }
+}

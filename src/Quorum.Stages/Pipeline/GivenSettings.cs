@@ -1,0 +1,52 @@
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Provisioning.Pinning;
+using Quorum.Settings;
+
+namespace Quorum.Pipeline;
+
+/// <summary>From what was given to the checked settings of a run.</summary>
+public static class GivenSettings
+{
+    /// <exception cref="StageException">Values are wrong, each named with its place; or a file that they refer to is.</exception>
+    public static QuorumSettings Read(BuildInput input)
+    {
+        try
+        {
+            return SettingsReader.Read(input.Root, input.Profile, Text, SettingsCheck.Problems);
+        }
+        catch (InputException refusal)
+        {
+            throw input.Located(refusal);
+        }
+
+        // A single option on the command line must not drop all others of the profile.
+        string? Text(string name) => name != ProvisionOptions.Parameter ? input.Text(name) : ProvisionOptions.Merge(
+        [
+            .. input.Of(name).Reverse().Select(value => value.Text),
+            input.Text("Allow") is { Length: > 0 } names ? $"allow={names}" : null,
+        ]);
+    }
+
+    /// <summary>Files of the repository that are valid, but not used.</summary>
+    public static IEnumerable<string> Warnings(QuorumSettings settings)
+    {
+        if (AmiLock.WhyUnused(settings) is { } pin) yield return pin;
+    }
+
+    /// <summary>The reader's problems, and those of the values that it could read: people get them all at once.</summary>
+    public static IReadOnlyList<InputProblem> AllProblems(BuildInput input)
+    {
+        try
+        {
+            Read(input);
+            return input.Problems;
+        }
+        catch (StageException error)
+        {
+            // A value that is missing may be one that could not be read.
+            var more = ((error as InputException)?.Problems ?? []).Where(problem => problem.Place is not null && problem.Value.Length > 0);
+            return [.. input.Problems, .. more.Where(problem => input.Problems.All(told => told.Parameter != problem.Parameter))];
+        }
+    }
+}

@@ -1,0 +1,34 @@
+using Quorum.Foundation;
+
+namespace Quorum.Settings;
+
+/// <summary>What a run was asked to do, and with which values.</summary>
+/// <param name="Values">Those that count: one for each parameter, but the pairs of every source, the strongest source first.</param>
+/// <param name="OtherVariables">The environment without the variables that are named like a parameter.</param>
+/// <param name="Problems">Nothing may run unless this is empty.</param>
+public sealed record BuildInput(
+    string Root, IReadOnlyList<GivenValue> Values, IReadOnlyDictionary<string, string> OtherVariables, IReadOnlyList<InputProblem> Problems)
+{
+    /// <summary>Empty for the default target.</summary>
+    public IReadOnlyList<string> Targets => Items(BuildShape.Target);
+
+    public string Profile => Items(BuildShape.Profile) is [.., var last] ? last : "local";
+
+    public IEnumerable<GivenValue> Of(string name) => Values.Where(value => value.Parameter.Name == name);
+
+    /// <returns>Null when it is not set.</returns>
+    public string? Text(string name) => Of(name).FirstOrDefault()?.Text;
+
+    public IReadOnlyList<string> Items(string name) => Of(name).FirstOrDefault()?.Items ?? [];
+
+    public bool IsOn(string name) => Text(name) == "true";
+
+    /// <summary>Adds to each problem that a later check found where its value was given.</summary>
+    public InputException Located(InputException refusal) =>
+        new([.. refusal.Problems.Select(problem => problem with { Place = problem.Place ?? PlaceOf(problem) })]);
+
+    private InputPlace? PlaceOf(InputProblem problem) => Of(problem.Parameter)
+        .FirstOrDefault(value =>
+            value.Parameter.Kind != ParameterKind.Pairs || value.Text.Contains(problem.Value.Split('=')[0], StringComparison.Ordinal))
+        ?.Place;
+}

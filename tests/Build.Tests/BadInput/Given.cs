@@ -1,0 +1,35 @@
+using System.Reflection;
+using Quorum.Settings;
+
+namespace Build.Tests.BadInput;
+
+/// <summary>Reads input as the built program does, with its targets and parameters and this repository's files, but in process.</summary>
+internal static class Given
+{
+    public const string FileName = ".nuke/parameters.mine.json";
+
+    public static BuildShape Build { get; } = Shape();
+
+    /// <param name="variables">NAME=VALUE, joined by |.</param>
+    /// <param name="file">Text of a profile that is selected.</param>
+    public static BuildInput Read(string line, string variables = "", string? file = null) =>
+        Read(line.Length == 0 ? [] : line.Split(' '), variables, file);
+
+    public static BuildInput Read(IReadOnlyList<string> arguments, string variables = "", string? file = null)
+    {
+        var environment = variables.Split('|', StringSplitOptions.RemoveEmptyEntries)
+            .Select(variable => variable.Split('=', 2))
+            .ToDictionary(parts => parts[0], parts => parts[1]);
+        if (file is not null) environment["NUKE_PROFILE"] = "mine";
+        return InputReader.Read(Build, new(arguments, environment, ProcessRun.Repository, Directory.Exists, Text));
+
+        string? Text(string path) =>
+            path.EndsWith(FileName, StringComparison.Ordinal) ? file : File.Exists(path) ? File.ReadAllText(path) : null;
+    }
+
+    private static BuildShape Shape()
+    {
+        var program = Assembly.LoadFrom(Path.Combine(ProcessRun.Repository, "build", "bin", "Debug", "_build.dll"));
+        return (BuildShape)program.GetType("BuildMembers")!.GetMethod("ShapeOf")!.Invoke(null, [program.GetType("Build")])!;
+    }
+}

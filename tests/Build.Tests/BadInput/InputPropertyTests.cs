@@ -1,0 +1,118 @@
+using System.Text.Json;
+using CsCheck;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+
+namespace Build.Tests.BadInput;
+
+/// <summary>No input makes a run that was not asked for, and each refusal names the value and its place.</summary>
+public sealed class InputPropertyTests
+{
+    private const ulong Seed = 20261225;
+    private const int Cases = 2000;
+
+    private static readonly Gen<string> Padding = Gen.OneOf("", "", "", " ", "\r\n", "\t", "\u00a0", "\u200b", "\ufeff");
+    private static readonly Gen<string> Noise = Gen.String[Gen.Char["ab1-+,;=: \"\\{}[]/*\n\u00a0\u2014\u201c"], 0, 4];
+
+    private static readonly Gen<string> Word = Gen.Frequency(
+        (4, Gen.OneOf("Plan", "Status", "Destroy", "plan")),
+        (3, Gen.OneOf("--dry-run", "--dry-run", "-DryRun", "\u2014dry-run", "--dry-run=1", "x\u00a0--dry-run")),
+        (3, Gen.OneOf("--json", "--allow", "--since", "--infra-options", "--confirm", "--target")),
+        (3, Gen.OneOf("1", "yes", "-5", "a=1", "es-a1", "")),
+        (1, Noise));
+
+    [Fact]
+    public void Read_AnIntentInAnySpellingOrderAndSource_IsThatIntent()
+    {
+        var spelling = Gen.Select(Gen.Int[0, 2], Padding, Padding, Gen.Int);
+        var intents = Gen.Select(
+            Gen.OneOf(Given.Build.Targets.ToArray()),
+            Gen.OneOf(("1", true), ("Yes", true), ("on", true), ("true", true), ("0", false), ("OFF", false)),
+            Gen.Int[10, 9999],
+            Gen.OneOf("+", ",", ", ", " "),
+            spelling.Array[4]);
+        Assert.All(Draw(intents), intent =>
+        {
+            var (target, (word, dry), size, joint, spellings) = intent;
+            (string Name, string Text)[] values = [("DryRun", word), ("VolumeSize", $"{size}"), ("Allow", $"es-a1{joint}es-b1")];
+            var written = values.Zip(spellings, (value, how) =>
+                (Source: how.Item1, Order: how.Item4, value.Name, Text: how.Item2 + value.Text + how.Item3)).ToLookup(each => each.Source);
+            var arguments = written[0]
+                .Select(each => (each.Order, Words: $"--{InputProblem.Kebab(each.Name)} {each.Text.Trim(' ')}".Split(' ')))
+                .Append((Order: spellings[3].Item4, Words: [target]));
+
+            var input = Given.Read(
+                [.. arguments.OrderBy(each => each.Order).SelectMany(each => each.Words)],
+                string.Join('|', written[1].Select(each => $"{each.Name.ToUpperInvariant()}={each.Text}")),
+                JsonSerializer.Serialize(written[2].ToDictionary(each => each.Name, each => each.Text)));
+
+            Assert.Empty(input.Problems);
+            Assert.Equal([target], input.Targets);
+            Assert.Equal((dry, $"{size}", "es-a1+es-b1"), (input.IsOn("DryRun"), input.Text("VolumeSize"), input.Text("Allow")));
+        });
+    }
+
+    [Fact]
+    public void Read_AnyWords_RunWhatTheyAskForOrAreRefusedByName()
+    {
+        var taken = 0;
+        Assert.All(Draw(Word.Array[1, 5]), words =>
+        {
+            var input = Given.Read(words);
+            Assert.All(input.Problems, problem =>
+            {
+                Assert.Equal(InputPlace.CommandLine, problem.Place);
+                Assert.Contains(words, word => word.Contains(problem.Value, StringComparison.OrdinalIgnoreCase));
+                Assert.DoesNotContain('\n', $"{problem}");
+            });
+            if (input.Problems.Count > 0) return;
+            taken++;
+            var named = Given.Build.Targets.Intersect(words, StringComparer.OrdinalIgnoreCase).ToHashSet();
+            Assert.Subset(named, input.Targets.ToHashSet());
+            Assert.Equal(named.Count == 0, input.Targets.Count == 0);
+            Assert.Equal(words.Any(word => word.Contains("dry", StringComparison.OrdinalIgnoreCase)), input.IsOn("DryRun"));
+        });
+        Assert.InRange(taken, Cases / 10, Cases * 9 / 10);
+    }
+
+    [Fact]
+    public void Read_ADamagedFile_KeepsItsDryRunOrIsRefusedWithItsLine()
+    {
+        const string whole = "{\n\"DryRun\": \"yes\",\n\"VolumeSize\": 300,\n\"InfraOptions\": { \"natGateways\": [\"one\"] }\n}";
+        var damaged = Gen.Select(
+            Gen.Int[0, whole.Length - 2], Gen.Int[0, 2], Noise, (at, cut, put) => whole.Remove(at, cut).Insert(at, put));
+        Assert.All(Draw(damaged.Where(text => !text.Contains("//", StringComparison.Ordinal))), text =>
+        {
+            var input = Given.Read("", "", text);
+            var problems = input.Problems.Count > 0 ? input.Problems : GivenSettings.AllProblems(input);
+            Assert.True(problems.Count > 0 || input.IsOn("DryRun"));
+            Assert.All(problems, problem =>
+            {
+                Assert.Equal(Given.FileName, problem.Place?.Name);
+                Assert.InRange(problem.Place!.Line ?? 0, 1, text.Split('\n').Length);
+            });
+        });
+    }
+
+    [Fact]
+    public void InfraOptions_AnyText_LoseNoLetterOrAreRefused()
+    {
+        var texts = Gen.OneOf<string>(Noise, Gen.OneOf("clientCidrs=", "kmsKey=", "own", ", ", ";"))
+            .Array[1, 6].Select(all => string.Concat(all));
+        Assert.All(Draw(texts), text =>
+        {
+            var read = "";
+            var error = Record.Exception(() => read = string.Concat(ProvisionOptions.Parse(ProvisionOptions.Merge([text])).Infra));
+            if (error is null) Assert.Equal(text.Where(char.IsLetterOrDigit), read.Where(char.IsLetterOrDigit));
+            else Assert.IsType<InputException>(error);
+        });
+    }
+
+    // Sample would fix the seed of its first case only.
+    private static List<T> Draw<T>(Gen<T> generator)
+    {
+        var random = new PCG(1, Seed);
+        return [.. Enumerable.Range(0, Cases).Select(index => generator.Generate(random, null, out _))];
+    }
+}

@@ -1,0 +1,46 @@
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Provisioning.Pinning;
+using Quorum.Settings;
+
+namespace Build.Tests.BadInput;
+
+/// <summary>Files of the repository that people edit and merge by hand.</summary>
+public sealed class RepositoryFileTests : IDisposable
+{
+    private const string Ami = "ami-0123456789abcdef0";
+    private readonly TemporaryFolder _root = new();
+
+    [Theory]
+    [InlineData("{}", "it has no \"images\"")]
+    [InlineData("""{ "images": { "es:1": null } }""", "es:1 needs sha256:")]
+    [InlineData("{ \"images\": {},\n\"images\": {} }", "line 2 has")]
+    [InlineData("{\n<<<<<<< HEAD", "line 2 has")]
+    public void BaseLock_Damaged_SaysWhatIsWrong(string text, string said)
+    {
+        _root.Write("images/elasticsearch/base.lock.json", text);
+        Assert.Contains($"base.lock.json cannot be used: {said}", Assert.Throws<StageException>(() => BaseLock.Read(_root.Path)).Message);
+    }
+
+    [Theory]
+    [InlineData("\"architecture\": \"x86_64\"", "local has no \"region\"")]
+    [InlineData("\"region\": \"us-east-1\", \"architecture\": \"amd64\"", "local has no \"architecture\" (x86_64 or arm64)")]
+    public void AmiLock_WithoutAField_NamesIt(string fields, string said)
+    {
+        _root.Write(AmiLock.FileName, $$"""{ "local": { "ami": "{{Ami}}", {{fields}} } }""");
+        Assert.EndsWith(said, Assert.Throws<StageException>(() => Settings()).Message);
+    }
+
+    [Fact]
+    public void AmiLock_OfAnotherRegion_IsAWarning()
+    {
+        _root.Write(AmiLock.FileName, $$"""{ "local": { "ami": "{{Ami}}", "region": "eu-west-1", "architecture": "x86_64" } }""");
+        Assert.Empty(GivenSettings.Warnings(Settings("--deploy-region eu-west-1")));
+        Assert.Contains("for eu-west-1 and x86_64, not for us-east-1", Assert.Single(GivenSettings.Warnings(Settings())));
+    }
+
+    public void Dispose() => _root.Dispose();
+
+    private QuorumSettings Settings(string line = "") => GivenSettings.Read(Given.Read(line) with { Root = _root.Path });
+}

@@ -1,0 +1,48 @@
+namespace Build.Tests.BadInput;
+
+/// <summary>The reader in front of the real engine, with a build that is not ours: tests/Shared/TeamBuild.</summary>
+public sealed class TeamBuildTests : IDisposable
+{
+    private const string Encrypted = "v1:poPCIL3HO0RAoxOMdz3NbQ==", Password = "only-for-this-test";
+    private readonly TemporaryFolder _root = new();
+
+    [Fact]
+    public async Task Parameters_OfAnyTypeAndSource_ReachTheBuild()
+    {
+        var run = await RunAsync(
+            $$"""{ "Readers": ["Ann Lee", "-bo"], "Notes": "notes.md", "Day": "friday ", "Hook": "{{Encrypted}}" }""",
+            "--offset -5 --chat-loud Announce Idle",
+            new() { ["PORTS"] = "80, 443", ["DAY"] = "", ["HOST"] = "desk", ["PARAMS_KEY"] = Password });
+
+        Assert.True(run.ExitCode == 0, run.All);
+        Assert.Contains("offset -5, Friday, loud True, readers Ann Lee|-bo, ports 80|443", run.Lines);
+        Assert.Contains($"notes {_root.At("notes.md")}, hook open sesame, host desk", run.Lines);
+    }
+
+    [Fact]
+    public async Task Parameters_ThatDoNotFitTheirType_AreAllRefused()
+    {
+        var run = await RunAsync("""{ "Day": 9 }""", "Announce --offset x --hook=sesame", new() { ["PORTS"] = "80,http" });
+
+        BadInputProcessTests.Refused(run, "Offset = x: a whole number in digits (command line)");
+        Assert.Contains("Ports = http: a whole number in digits (environment variable PORTS)", run.Error);
+        Assert.Contains("Day = 9: one of sunday, monday,", run.Error);
+        Assert.Contains("--hook=(secret)", run.Error);
+        Assert.DoesNotContain("sesame", run.All);
+    }
+
+    [Fact]
+    public async Task Secret_WithAWrongPassword_IsRefused() => BadInputProcessTests.Refused(
+        await RunAsync($$"""{ "Hook": "{{Encrypted}}" }""", "Announce", new() { ["PARAMS_KEY"] = "another" }), "Hook = (secret): ");
+
+    public void Dispose() => _root.Dispose();
+
+    private Task<ProcessResult> RunAsync(string file, string line, Dictionary<string, string?> environment)
+    {
+        _root.Write(".nuke/parameters.json", file);
+        environment["NUKE_TELEMETRY_OPTOUT"] = "1";
+        var program = Path.Combine(ProcessRun.Repository, "tests", "Shared", "TeamBuild", "bin", "Debug", "TeamBuild.dll");
+        var below = Directory.CreateDirectory(_root.At("below")).FullName;
+        return ProcessRun.RunAsync(ProcessRun.Start(ProcessRun.OnPath("dotnet")!, below, [program, .. line.Split(' ')], environment));
+    }
+}

@@ -1,0 +1,50 @@
+using Nuke.Common;
+using Nuke.Common.IO;
+using Quorum.Foundation;
+
+/// <summary>A build with targets and parameters of its own, which prints what the engine has put into them.</summary>
+sealed class TeamBuild : CompanyBuild, IChat
+{
+    [Parameter] readonly DayOfWeek? Day;
+    [Parameter] readonly string[] Readers = [];
+    [Parameter(Name = "Ports", Separator = ",")] readonly int[] OpenPorts = [];
+    [Parameter] readonly AbsolutePath? Notes;
+    [Parameter, Secret] readonly string? Hook;
+
+    public TeamBuild() => EngineInput.SkipFiles(this);
+
+    public static int Main()
+    {
+        var input = EngineInput.Read(typeof(TeamBuild));
+        try
+        {
+            if (input.Problems.Count > 0) throw new InputException(input.Problems);
+            EngineInput.HandOver(input);
+            return Execute<TeamBuild>(build => build.Idle);
+        }
+        catch (StageException error)
+        {
+            Console.Error.WriteLine(error);
+            return 1;
+        }
+    }
+
+    Target Announce => _ => _.Executes(() => Console.WriteLine(
+        $"""
+        offset {Offset}, {Day}, loud {((IChat)this).Loud}, readers {string.Join('|', Readers)}, ports {string.Join('|', OpenPorts)}
+        notes {Notes}, hook {Hook}, host {Environment.GetEnvironmentVariable("HOST")}
+        """));
+}
+
+abstract class CompanyBuild : NukeBuild
+{
+    [Parameter] protected readonly int Offset = 7;
+
+    protected Target Idle => _ => _;
+}
+
+[ParameterPrefix("Chat")]
+interface IChat : INukeBuild
+{
+    [Parameter] bool Loud => TryGetValue<bool?>(() => Loud) ?? false;
+}
