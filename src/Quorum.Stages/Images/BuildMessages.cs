@@ -23,24 +23,23 @@ public sealed partial class BuildMessages(IProgress<StageProgress> progress) : E
         (
             "no such host|i/o timeout|connection refused",
             "The engine cannot reach the base image's registry: check its network and proxy."),
-        ("COPY failed|ADD failed|build context", "A path in COPY or ADD is not in the context: look at .dockerignore."),
+        ("no match for platform|no matching manifest", "Give a BaseImage that has this platform, or change ImagePlatform."),
+        ("COPY failed|ADD failed|build context|compute cache key", "A path in COPY or ADD is not in the context: look at .dockerignore."),
         (
-            "manifest unknown|manifest for|pull access denied|repository does not exist",
+            "manifest unknown|manifest for|pull access denied|repository does not exist|resolve source metadata",
             "The base image does not exist: correct BaseImage, or refresh base.lock.json with ./build.sh PinBaseImage."),
     ];
 
     private readonly List<string> _lines = [];
     private string _partial = "";
-
-    /// <summary><c>sha256:…</c> of the last image that was named. Each stage names one; the last is the result.</summary>
-    private string? _image;
+    private bool _namedAnImage;
 
     public List<BuildStep> Steps { get; } = [];
 
     public override void Report(JSONMessage value)
     {
         base.Report(value);
-        _image = Aux(value, "ID") ?? _image;
+        _namedAnImage |= Aux(value, "ID") is not null;
         var lines = (_partial + value.Stream).Split('\n');
         _partial = lines[^1];
         foreach (var line in lines[..^1]) AddLine(line.TrimEnd('\r'));
@@ -50,9 +49,8 @@ public sealed partial class BuildMessages(IProgress<StageProgress> progress) : E
 
     /// <summary>Call this when the answer has ended.</summary>
     /// <param name="failure">Why it ended, when it did not end by itself.</param>
-    /// <returns>The image's id.</returns>
     /// <exception cref="StageException">A step failed, or the answer ended without naming an image.</exception>
-    public string Finish(string engine, Exception? failure)
+    public void Finish(string engine, Exception? failure)
     {
         AddLine(_partial);
         var step = Steps.LastOrDefault();
@@ -61,15 +59,16 @@ public sealed partial class BuildMessages(IProgress<StageProgress> progress) : E
         if (Error is not null || failure is Docker.DotNet.DockerApiException)
         {
             var said = Error ?? ((Docker.DotNet.DockerApiException)failure!).ResponseBody ?? failure!.Message;
+            // That a program is for another processor shows only in the step's own output.
+            var cause = _lines.Find(line => line.Contains("exec format error", StringComparison.Ordinal)) ?? said;
             throw new StageException(
                 string.Join($"{Environment.NewLine}  ", [$"The build failed {where}:", said.Trim(), .. _lines.TakeLast(ShownLines)]),
-                WayOut(said, Known, "Correct the Dockerfile and run the build again; nothing was pushed."),
+                WayOut(cause, Known, "Correct the Dockerfile and run the build again; nothing was pushed."),
                 failure);
         }
 
-        return failure is null && _image is not null
-            ? _image
-            : throw new StageException(
+        if (failure is not null || !_namedAnImage)
+            throw new StageException(
                 $"The answer of the {engine} broke off {where}: {failure?.Message ?? "it ended without an image and without an error"}",
                 "Check that the engine still runs, look at its log, then run the build again. Nothing was pushed.",
                 failure);
@@ -83,17 +82,27 @@ public sealed partial class BuildMessages(IProgress<StageProgress> progress) : E
             _lines.Clear();
             var (number, of) = (int.Parse(match.Groups[1].Value), int.Parse(match.Groups[2].Value));
             var step = new BuildStep(number, of, match.Groups[3].Value, Cached: false);
+            // BuildKit repeats a step's heading when its output goes on.
+            Steps.Remove(step);
             Steps.Add(step);
             progress.Report(new("build", $"step {number}/{of}", (number - 1) / (double)of, step.Instruction));
             return;
         }
 
-        if (line.Contains("Using cache", StringComparison.Ordinal) && Steps.Count > 0) Steps[^1] = Steps[^1] with { Cached = true };
+        _namedAnImage |= Named().IsMatch(line);
+        if (Cached().IsMatch(line) && Steps.Count > 0) Steps[^1] = Steps[^1] with { Cached = true };
         _lines.Add(line);
     }
 
-    [GeneratedRegex(@"^Step (\d+)/(\d+) : (.*)$")]
+    // The classic builder: "Step 1/2 : FROM x". Podman: "STEP 1/2: FROM x". BuildKit: "#4 [1/2] FROM x". The last two may name a stage.
+    [GeneratedRegex(@"^(?:Step |(?:\[\S+\] )?STEP |#\d+ \[(?:\S* )*)([0-9]{1,4})/([0-9]{1,4})(?: ?:|\]) (.*)$")]
     private static partial Regex Step();
+
+    [GeneratedRegex(@"Using cache|^#\d+ CACHED$")]
+    private static partial Regex Cached();
+
+    [GeneratedRegex(@"^#\d+ naming to ")]
+    private static partial Regex Named();
 }
 
 public sealed record BuildStep(int Number, int Of, string Instruction, bool Cached);

@@ -54,7 +54,7 @@ public sealed class EngineFinder(string? host = null)
         DockerClient client;
         try
         {
-            var builder = new DockerClientBuilder();
+            var builder = new DockerClientBuilder().WithAuthProvider(new LoopbackPush());
             client = (_host.Length == 0 ? builder : builder.WithEndpoint(new Uri(_host))).Build();
         }
         catch (Exception error)

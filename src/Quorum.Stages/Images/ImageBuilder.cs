@@ -4,8 +4,9 @@ using Quorum.Foundation;
 
 namespace Quorum.Images;
 
-/// <summary>Builds on the engine's classic builder through its API.</summary>
-public sealed class ImageBuilder(DockerEngine engine, BuildContext context)
+/// <summary>Builds on the engine's classic builder through its API, and with <see cref="BuildKit"/> what that one cannot.</summary>
+/// <param name="dockerCommand">Starts BuildKit.</param>
+public sealed class ImageBuilder(DockerEngine engine, BuildContext context, string dockerCommand = "docker")
 {
     /// <summary>Installing packages is silent for a few minutes at most.</summary>
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(20);
@@ -52,8 +53,14 @@ public sealed class ImageBuilder(DockerEngine engine, BuildContext context)
         var messages = new BuildMessages(progress);
         var failure = await messages.ReadAsync(
             SilenceLimit,
-            (sink, limit) => engine.Client.Images.BuildImageFromDockerfileAsync(
-                parameters, new MemoryStream(_archive), [], new Dictionary<string, string>(), sink, limit),
+            async (sink, limit) =>
+            {
+                if (await BuildKit.IsNeededAsync(engine, parameters.Platform!, limit))
+                    await new BuildKit(dockerCommand).BuildAsync(parameters, context, sink, limit);
+                else
+                    await engine.Client.Images.BuildImageFromDockerfileAsync(
+                        parameters, new MemoryStream(_archive), [], new Dictionary<string, string>(), sink, limit);
+            },
             cancellation);
         messages.Finish(engine.Name, failure);
         return messages.Steps;

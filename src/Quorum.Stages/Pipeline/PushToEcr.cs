@@ -70,9 +70,7 @@ public sealed class PushToEcr(StageContext context, BuiltImage built)
                 ? await registry.PushAsync(built.Packed!, part, cancellation)
                 : await new ImagePusher(engine, _login, context.Clock).PushAsync(part.Name, uri, part.Tag, progress, cancellation);
             await ConfirmAsync(part.Tag, result.Digest);
-            done.Add(
-                $"{(built.Parts.Count > 1 ? $"{part.Platform}: " : "")}pushed {Durations.Count(result.Pushed, "layer")}, {result.Present} "
-                    + $"{(result.Present == 1 ? "was" : "were")} there{(result.Attempts > 1 ? $", in {result.Attempts} attempts" : "")}");
+            done.Add($"{(built.Parts.Count > 1 ? $"{part.Platform}: " : "")}{result.Describe()}");
         }
 
         if (built.Parts.Count == 1) return await ConfirmAsync(built.Tag, null);

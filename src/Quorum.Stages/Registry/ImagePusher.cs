@@ -10,7 +10,15 @@ using Quorum.Images;
 namespace Quorum.Registry;
 
 /// <param name="Digest">As reported by the engine; null when the registry has the tag already and refuses to change it.</param>
-public sealed record PushResult(string? Digest, int Pushed, int Present, int Attempts = 1);
+public sealed record PushResult(string? Digest, int Pushed, int Present, int Attempts = 1)
+{
+    /// <summary>Podman says nothing about layers.</summary>
+    private string What => Pushed + Present == 0
+        ? "the image"
+        : $"{Durations.Count(Pushed, "layer")}, {Present} {(Present == 1 ? "was" : "were")} there";
+
+    public string Describe() => $"pushed {What}{(Attempts > 1 ? $", in {Attempts} attempts" : "")}";
+}
 
 /// <summary>Pushes through the engine. A repeated push sends only the missing layers.</summary>
 /// <param name="firstDelay">Wait before the second attempt; it doubles each time. Null for a second.</param>
@@ -20,13 +28,16 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
 
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(5), MaxDelay = TimeSpan.FromSeconds(30);
 
-    // Engines pass on the registry's answer only as text.
+    // Engines pass on the registry's answer only as text. A status code follows a space; digits in a digest or an address do not.
     private const string TagTaken = "tag is immutable|repository is immutable|ImageTagAlreadyExists|cannot be overwritten";
 
-    private const string LoginRefused = "no basic auth credentials|unauthorized|token has expired|authentication required|401";
+    // With the containerd image store the engine leaves out the registry's reason.
+    private const string ManifestRefused = @"/manifests/\S+ 400 Bad Request";
+
+    private const string LoginRefused = @"no basic auth credentials|unauthorized|token has expired|authentication required| 401\b";
 
     private const string Passing =
-        "toomanyrequests|429|throttl|rate exceeded|50[0234] |50[234]|internal server error|bad gateway|service unavailable|timeout"
+        @"toomanyrequests| 429\b|throttl|rate exceeded| 50[0234]\b|internal server error|bad gateway|service unavailable|timeout"
         + "|EOF|connection reset|broken pipe|connection refused|use of closed|blob upload (unknown|invalid)";
 
     private static readonly (string, string)[] Known =
@@ -39,12 +50,13 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
         ("no space left on device", "The disk is full: docker system df, then docker system prune."),
         ("name unknown|repository.*not exist", "The repository was deleted meanwhile: run PushToEcr again."),
         (
-            "denied",
+            "denied|403 Forbidden",
             "Give the credentials ecr:InitiateLayerUpload, UploadLayerPart, CompleteLayerUpload, PutImage and "
                 + "BatchCheckLayerAvailability on the repository."),
         (
             "http response to https client|certificate",
-            "The engine requires TLS for this registry: add its host to the engine's insecure-registries, or use 127.0.0.1."),
+            "The engine does not trust this registry. Install the certificate authority of your proxy; for the embedded registry, add its "
+                + "address to insecure-registries in Docker's daemon.json, or mark it insecure in Podman's registries.conf."),
     ];
 
     /// <param name="localName">Of the image in the engine.</param>
@@ -106,7 +118,7 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
             return new(messages.Digest, messages.Pushed, messages.Present, attempt);
 
         var said = messages.Error ?? (failure as DockerApiException)?.ResponseBody ?? failure?.Message ?? "it ended without a digest";
-        if (Says(TagTaken)) return new(null, messages.Pushed, messages.Present, attempt);
+        if (Says(TagTaken) || (Says(ManifestRefused) && await IsThereAsync())) return new(null, messages.Pushed, messages.Present, attempt);
         // Without a message it was the connection to the engine that broke.
         var passes = messages.Error is null && failure is not DockerApiException { StatusCode: < HttpStatusCode.InternalServerError };
         if (!Says(LoginRefused)) throw new PushException(said, passes || Says(Passing), failure);
@@ -114,6 +126,12 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
         throw new PushException($"the registry refuses the login: {said}", attempt <= 2, failure);
 
         bool Says(string pattern) => Regex.IsMatch(said, pattern, RegexOptions.IgnoreCase);
+
+        async Task<bool> IsThereAsync()
+        {
+            using var registry = new OciRegistry(repository, login);
+            return await registry.DescribeAsync(tag, cancellation) is not null;
+        }
     }
 
     /// <param name="passes">Trying again may help.</param>

@@ -114,7 +114,7 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
     private static Uri Endpoint(string repository)
     {
         var parts = repository.Split('/', 2);
-        return new($"{(parts[0].StartsWith("127.", StringComparison.Ordinal) ? "http" : "https")}://{parts[0]}/v2/{parts[1]}/");
+        return new($"{(LoopbackPush.IsLoopback(parts[0]) ? "http" : "https")}://{parts[0]}/v2/{parts[1]}/");
     }
 
     private async Task<HttpResponseMessage> SendAsync(

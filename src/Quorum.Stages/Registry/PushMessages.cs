@@ -23,17 +23,18 @@ public sealed class PushMessages(IProgress<StageProgress> progress, IClock clock
     public override void Report(JSONMessage value)
     {
         base.Report(value);
+        // Only the classic image store repeats the digest in an aux message. The containerd store and Podman have just this line.
+        if (value.Status?.Split(' ') is [.., "digest:", var digest, "size:", _]) Digest = digest;
         Digest = Aux(value, "Digest") ?? Digest;
         var state = value.Status switch
         {
             "Pushing" => "pushing",
             "Pushed" => "pushed",
-            "Layer already exists" => "present",
+            "Layer already exists" or "Already exists" => "present",
             "Preparing" or "Waiting" => "waiting",
             ['M', 'o', 'u', 'n', 't', 'e', 'd', ' ', ..] => "present",
             _ => null,
         };
-        // Anything else is the summary line ("<tag>: digest: …"), whose id is the tag.
         if (state is null || value.ID is not { Length: > 0 } id) return;
         _layers[id] = (state, Math.Max(_layers.GetValueOrDefault(id).Bytes, value.Progress?.Current ?? 0));
         var sent = _layers.Values.Sum(layer => layer.Bytes) / BytesPerMiB;

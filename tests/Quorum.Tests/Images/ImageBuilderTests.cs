@@ -45,6 +45,18 @@ public sealed class ImageBuilderTests
     }
 
     [Fact]
+    public async Task Build_OnPodman_CountsItsSteps()
+    {
+        var steps = await Build(FakeEngine.Build(
+            """{"stream":"STEP 1/2: FROM base:1\n"}""",
+            """{"stream":"[2/2] STEP 2/2: RUN make\n"}""",
+            """{"stream":"--\u003e Using cache 7c9545596c04\n"}""",
+            Id));
+
+        Assert.Equal([new(1, 2, "FROM base:1", false), new(2, 2, "RUN make", true)], steps);
+    }
+
+    [Fact]
     public async Task Build_StepFails_SaysWhichAndShowsItsLastLinesOnly()
     {
         var lines = Enumerable.Range(1, 30).Select(line => $$"""{"stream":"out {{line:00}}\n"}""");

@@ -1,6 +1,5 @@
-using System.Text;
-using Amazon.ECR.Model;
 using Quorum.Foundation;
+using Quorum.Images;
 using Quorum.Registry;
 using Quorum.Tests.Images;
 
@@ -14,18 +13,19 @@ public sealed class ImagePusherTests
     private readonly List<StageProgress> seen = [];
     private readonly FakeEcr ecr = new();
     private string heads = "";
+    private string repository = "127.0.0.1:5000/q/es";
     private int pushes;
 
     private async Task<PushResult> Push(params FakeEngine.Reply?[] replies)
     {
         using var fake = new FakeEngine(request =>
-            request.EndsWith("/push", StringComparison.Ordinal) ? replies[Math.Min(pushes++, replies.Length - 1)] : new(201, ""));
-        using var engine = fake.Open();
+            request.EndsWith("/push", StringComparison.Ordinal) ? replies[Math.Min(pushes++, replies.Length - 1)] : new(200, "{}"));
+        using var engine = await new EngineFinder(fake.Address).DockerAsync(TestContext.Current.CancellationToken);
         var login = new RegistryLogin(ecr, SystemClock.Instance);
         try
         {
             return await new ImagePusher(engine, login, SystemClock.Instance, TimeSpan.FromMilliseconds(1))
-                .PushAsync("q/es:t", "127.0.0.1:5000/q/es", "t", new SynchronousProgress<StageProgress>(seen.Add), default)
+                .PushAsync("q/es:t", repository, "t", new SynchronousProgress<StageProgress>(seen.Add), default)
                 .WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
         }
         finally
@@ -55,6 +55,35 @@ public sealed class ImagePusherTests
         Assert.Contains(seen, progress => progress is { Item: "layer l2", State: "present", Fraction: 1 });
         Assert.Contains("X-Registry-Auth:", heads, StringComparison.OrdinalIgnoreCase);
         Assert.DoesNotContain("secret-1", heads);
+    }
+
+    /// <summary>As Docker with the containerd image store and Podman answer.</summary>
+    [Fact]
+    public async Task Push_DigestOnlyInTheLastStatus_SucceedsAtOnce()
+    {
+        var result = await Push(FakeEngine.Messages(
+            """{"status":"Pushed","progressDetail":{},"id":"l1"}""",
+            """{"status":"Already exists","progressDetail":{},"id":"l2"}""",
+            $$"""{"status":"t: digest: {{Digest}} size: 1857"}"""));
+
+        Assert.Equal(new PushResult(Digest, 1, 1, 1), result);
+    }
+
+    [Fact]
+    public async Task Push_EngineNamesNoLayers_CountsNone() =>
+        Assert.Equal("pushed the image", (await Push(FakeEngine.Messages(Done))).Describe());
+
+    [Theory]
+    [InlineData("127.0.0.1:5000/q/es", true)]
+    [InlineData("127.0.0.1.registry.test/q/es", false)]
+    [InlineData("registry.test/images/127.0.0.1:5000/es", false)]
+    public async Task Push_ToARegistry_AllowsPlainHttpOnLoopbackOnly(string address, bool allowed)
+    {
+        repository = address;
+
+        await Push(FakeEngine.Messages(Done));
+
+        Assert.Contains(allowed ? "/push?tag=t&tlsVerify=false HTTP" : "/push?tag=t HTTP", heads);
     }
 
     /// <summary>Trouble that passes → the engine's answer.</summary>
@@ -89,6 +118,8 @@ public sealed class ImagePusherTests
     [InlineData(ImagePusher.MaxRetries + 1, "received unexpected HTTP status: 502 Bad Gateway", "only the missing layers")]
     [InlineData(3, "unauthorized: authentication required", "clock is right")]
     [InlineData(1, "denied: User is not authorized to perform ecr:PutImage", "ecr:InitiateLayerUpload")]
+    [InlineData(1, "unexpected status from HEAD request to https://r.test/v2/es/blobs/sha256:a401b: 403 Forbidden", "ecr:InitiateLayer")]
+    [InlineData(1, "unexpected status from PUT request to https://150342.r.test/v2/es-429/blobs/uploads/1: 400 Bad Request", "again")]
     [InlineData(1, "An image does not exist locally with the tag: q/es", "BuildImage")]
     [InlineData(1, "http: server gave HTTP response to HTTPS client", "insecure-registries")]
     [InlineData(1, "write /var/lib/docker/tmp: no space left on device", "disk is full")]
