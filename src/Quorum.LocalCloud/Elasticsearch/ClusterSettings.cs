@@ -35,11 +35,19 @@ internal static class ClusterSettings
     private static readonly string[] Static =
         ["node.*", "path.*", "network.*", "discovery.*", "http.*", "bootstrap.*", "cluster.name", "cluster.initial_master_nodes"];
 
+    /// <summary>The defaults that depend on the version and on other settings.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> Headrooms(ElasticsearchNode node, ClusterState state) =>
+        from mark in new[] { Watermark.Low, Watermark.High, Watermark.Flood }
+        where node.Version >= Watermark.FirstWithHeadroom
+        select KeyValuePair.Create($"{mark.Setting}.max_headroom", mark.Given(state) is null ? $"{mark.HeadroomGiB}GB" : "-1");
+
     /// <exception cref="RestError">As the real server refuses it.</exception>
     public static void Check(string scope, string key, string? value)
     {
         // A reset of several at once.
         if (key.EndsWith('*') && value is null) return;
+        if (key.EndsWith(".max_headroom", StringComparison.Ordinal))
+            throw RestError.Argument($"not modelled by the embedded Elasticsearch: {key} other than its default");
         if (!Defaults.ContainsKey(key) && !IsOneOf(ObeyedWithoutDefault, key) && !IsOneOf(KeptWithoutEffect, key))
             throw RestError.Argument($"{scope} setting [{key}], not {(IsOneOf(Static, key) ? "dynamically updateable" : "recognized")}");
         if (key == "cluster.routing.allocation.enable" && value is not null && AllocationSettings.ParseEnable(value) is null)

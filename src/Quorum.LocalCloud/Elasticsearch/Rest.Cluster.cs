@@ -79,7 +79,7 @@ public sealed partial class Rest
         // The node's own settings come before the built-in ones.
         defaults = call.Flag("include_defaults")
             ? call.Nest(call.Node.Start.Settings
-                .UnionBy(ClusterSettings.Defaults, setting => setting.Key)
+                .UnionBy(ClusterSettings.Defaults.Concat(ClusterSettings.Headrooms(call.Node, state)), setting => setting.Key)
                 .Where(setting => state.Setting(setting.Key) is null))
             : null,
     };
@@ -220,7 +220,7 @@ public sealed partial class Rest
     private static (string, string) Disks(ClusterState state)
     {
         var blocked = state.Indices.Count(index => index.ReadOnlyAllowDelete);
-        var full = state.Nodes.Count(node => node.Volume.UsedBytes > node.Volume.TotalBytes * state.HighWatermark);
+        var full = state.Nodes.Count(node => Watermark.High.IsExceeded(state, node.Volume));
         return blocked > 0 ? ("red", $"{blocked} indices are not allowed to be updated.")
             : full > 0 ? ("yellow", $"{full} nodes with data role are out of disk space or running low on disk space.")
             : ("green", "The cluster has enough available disk space.");

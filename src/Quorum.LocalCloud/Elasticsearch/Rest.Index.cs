@@ -135,7 +135,8 @@ public sealed partial class Rest
 
     private Task<RestReply> BlockWritesAsync(RestCall call)
     {
-        var changes = new Dictionary<string, string?> { [IndexState.WriteBlockSetting] = "true", [IndexState.VerifiedSetting] = "true" };
+        var changes = new Dictionary<string, string?> { [IndexState.WriteBlockSetting] = "true" };
+        if (call.Node.Version >= new ElasticsearchVersion(8, 18, 0)) changes[IndexState.VerifiedSetting] = "true";
         return UpdateAsync(
             call,
             state => Each(Find(state, call["index"]), index => model.PutIndexSettings(call.Node, index, changes)),

@@ -70,6 +70,7 @@ public sealed partial class Rest
         new("DELETE", "/_snapshot/{repository}/{snapshot}", "cluster:admin/snapshot/delete", Change(DeleteSnapshot)),
         new("GET", "/_snapshot/{repository}/{snapshot}/_status", "cluster:admin/snapshot/status", FromState(SnapshotStatus)),
         new("POST", "/_snapshot/{repository}/{snapshot}/_restore", "cluster:admin/snapshot/restore", RestoreAsync, "wait_for_completion"),
+        new("POST", "/_snapshot/{repository}/{snapshot}/_mount", "cluster:admin/snapshot/mount", MountAsync, "wait_for_completion"),
 
         new("GET", "/_slm/status", "cluster:admin/slm/status", FromState((_, state) => new { operation_mode = state.SlmMode })),
         new("POST", "/_slm/start", "cluster:admin/slm/start", Change((call, _) => model.SetSlmMode(call.Node, "RUNNING"))),

@@ -172,11 +172,39 @@ public sealed partial class Rest
         return UpdateOutcome.Done;
     }
 
-    private async Task<RestReply> RestoreAsync(RestCall call)
+    private Task<RestReply> RestoreAsync(RestCall call)
     {
         var json = call.Json(
             "indices", "include_global_state", "include_aliases", "rename_pattern", "rename_replacement", "ignore_index_settings");
         if ((bool?)json["include_global_state"] == true) throw RestError.NotModelled(call, "include_global_state");
+        var ignored = Names(json["ignore_index_settings"])?.Split(',') ?? [];
+        return RestoreAsync(call, Names(json["indices"])?.Split(',') ?? ["*"], index => index with
+        {
+            Name = json["rename_pattern"] is { } pattern && json["rename_replacement"] is { } replacement
+                ? Regex.Replace(index.Name, $"{pattern}", $"{replacement}", RegexOptions.None, RenameLimit)
+                : index.Name,
+            Settings = index.Settings.Where(each => !ignored.Contains(each.Key)).ToDictionary(),
+        });
+    }
+
+    // Stricter than the real one: a mounted shard waits for its node, and is not read from the repository a second time.
+    private Task<RestReply> MountAsync(RestCall call)
+    {
+        var json = call.Json("index", "renamed_index");
+        return RestoreAsync(call, [$"{json["index"] ?? throw RestError.Argument("Required [index]")}"], index => index with
+        {
+            Name = (string?)json["renamed_index"] ?? index.Name,
+            Replicas = 0,
+            Settings = new Dictionary<string, string>(index.Settings)
+            {
+                [IndexState.StoreSetting] = "snapshot",
+                [IndexState.WriteBlockSetting] = "true",
+            },
+        });
+    }
+
+    private async Task<RestReply> RestoreAsync(RestCall call, string[] wanted, Func<SnapshotIndex, SnapshotIndex> change)
+    {
         List<string> restored = [];
         await UpdateAsync(call, state =>
         {
@@ -187,10 +215,9 @@ public sealed partial class Rest
                     $"[{call["repository"]}:{call["snapshot"]}] cannot restore a snapshot that is in progress");
             restored.Clear();
             var content = files.Read(state.Master!, from.Repository, from.Snapshot);
-            var wanted = Names(json["indices"])?.Split(',') ?? ["*"];
             if (Array.Find(wanted, each => !each.Contains('*') && content.All(index => index.Name != each)) is { } missing)
                 throw RestError.IndexNotFound(missing);
-            return content.Where(index => Matches(wanted, index.Name)).All(index => Restore(call, state, index, json, restored))
+            return content.Where(index => Matches(wanted, index.Name)).All(index => Restore(call, state, change(index), restored))
                 ? UpdateOutcome.Done
                 : UpdateOutcome.NoMaster;
         });
@@ -204,11 +231,9 @@ public sealed partial class Rest
             ?? throw RestError.NoMaster();
     }
 
-    private bool Restore(RestCall call, ClusterState state, SnapshotIndex index, JsonObject json, List<string> restored)
+    private bool Restore(RestCall call, ClusterState state, SnapshotIndex index, List<string> restored)
     {
-        var name = json["rename_pattern"] is { } pattern && json["rename_replacement"] is { } replacement
-            ? Regex.Replace(index.Name, $"{pattern}", $"{replacement}", RegexOptions.None, RenameLimit)
-            : index.Name;
+        var name = index.Name;
         CheckName(name);
         if (state.Index(name) is not null)
             throw new RestError(
@@ -217,10 +242,9 @@ public sealed partial class Rest
                 $"[{call["snapshot"]}] cannot restore index [{name}] because an open index with same name already exists in the cluster. "
                     + "Either close or delete the existing index or restore the index under a different name by providing a rename pattern "
                     + "and replacement name");
-        var ignored = Names(json["ignore_index_settings"])?.Split(',') ?? [];
         restored.Add(name);
-        var settings = index.Settings.Where(each => !ignored.Contains(each.Key)).ToDictionary(each => each.Key, each => each.Value);
-        return model.CreateIndex(state.Master!, name, index.Documents.Count, index.Replicas, settings, seed: index.Documents) is not null;
+        var shards = index.Documents;
+        return model.CreateIndex(state.Master!, name, shards.Count, index.Replicas, index.Settings, seed: shards) is not null;
     }
 
     // "a,b" or ["a","b"].

@@ -67,16 +67,18 @@ public sealed partial class Rest
         shard = copy.Group.Number,
         index = copy.Group.Index.Name,
         allocation_id = copy.Stored is { } stored ? new { id = Identifiers.Allocation(stored.AllocationId) } : null,
-        unassigned_info = copy.Active ? null : Unassigned(copy),
+        recovery_source = copy.Active ? null : new { type = !copy.Primary ? "PEER" : copy.IsNew ? "EMPTY_STORE" : "EXISTING_STORE" },
+        unassigned_info = copy.Active ? null : Unassigned(copy, copy.IsRefused ? "deciders_no" : copy.IsNew ? "no_attempt" : null),
     };
 
-    private object Unassigned(ShardCopy copy) => new
+    private object Unassigned(ShardCopy copy, string? status = null) => new
     {
         reason = Upper(copy.Reason),
         at = Iso(copy.UnassignedAt),
         delayed = copy.Delayed,
         last_node = copy.LastNodeId,
         details = copy.Details,
+        allocation_status = status,
     };
 
     private object Explain(RestCall call, ClusterState state)

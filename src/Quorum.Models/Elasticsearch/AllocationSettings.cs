@@ -13,9 +13,6 @@ public sealed record AllocationSettings(
     AllocationEnable Enable,
     bool RebalanceEnabled,
     IReadOnlyList<(string Kind, string Attribute, string Values)> Filters,
-    double LowWatermark,
-    double HighWatermark,
-    double FloodWatermark,
     bool DiskThreshold,
     int? ConcurrentRecoveries,
     bool? AwareOfZones,
@@ -37,9 +34,6 @@ public sealed record AllocationSettings(
             ParseEnable(state.Setting(Prefix + "enable")) ?? AllocationEnable.All,
             state.Setting("cluster.routing.rebalance.enable") is null or "all",
             [.. filters],
-            Ratio(state.Setting(Prefix + "disk.watermark.low"), 0.85),
-            Ratio(state.Setting(Prefix + "disk.watermark.high"), 0.90),
-            Ratio(state.Setting(Prefix + "disk.watermark.flood_stage"), 0.95),
             state.Setting(Prefix + "disk.threshold_enabled") != "false",
             Number(state.Setting(Prefix + "node_concurrent_recoveries")),
             List(state.Setting(Prefix + "awareness.attributes"))?.Contains("zone"),
@@ -62,10 +56,4 @@ public sealed record AllocationSettings(
 
     private static int? Number(string? text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : null;
-
-    // 85% or 0.85; absolute byte values are refused when they are set.
-    private static double Ratio(string? text, double otherwise) =>
-        !double.TryParse(text?.TrimEnd('%'), NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? otherwise
-        : text.EndsWith('%') ? number / 100
-        : number;
 }

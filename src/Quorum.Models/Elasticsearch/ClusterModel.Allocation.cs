@@ -26,24 +26,24 @@ public sealed partial class ClusterModel
         var changed = false;
         var nextDelay = TimeSpan.MaxValue;
         foreach (var index in state.Indices)
-        foreach (var group in index.Shards)
-        {
-            var primary = group.Primary;
-            if (primary.State == CopyState.Unassigned) changed |= AllocatePrimary(state, primary);
-        }
-        foreach (var index in state.Indices)
-        foreach (var group in index.Shards)
-        foreach (var copy in group.Copies)
-        {
-            if (copy.Primary || copy.State != CopyState.Unassigned)
+            foreach (var group in index.Shards)
             {
-                if (copy is { Primary: true, State: CopyState.Unassigned, Delayed: true }) CheckDelay(copy);
-                continue;
+                var primary = group.Primary;
+                if (primary.State == CopyState.Unassigned) changed |= AllocatePrimary(state, primary);
             }
-            if (copy.Delayed) CheckDelay(copy);
-            if (group.Primary.Active) changed |= AllocateReplica(state, copy);
-            if (copy is { Delayed: true, State: CopyState.Unassigned }) nextDelay = Min(nextDelay, RemainingDelay(state, copy));
-        }
+        foreach (var index in state.Indices)
+            foreach (var group in index.Shards)
+                foreach (var copy in group.Copies)
+                {
+                    if (copy.Primary || copy.State != CopyState.Unassigned)
+                    {
+                        if (copy is { Primary: true, State: CopyState.Unassigned, Delayed: true }) CheckDelay(copy);
+                        continue;
+                    }
+                    if (copy.Delayed) CheckDelay(copy);
+                    if (group.Primary.Active) changed |= AllocateReplica(state, copy);
+                    if (copy is { Delayed: true, State: CopyState.Unassigned }) nextDelay = Min(nextDelay, RemainingDelay(state, copy));
+                }
         changed |= MoveAndBalance(state);
         if (nextDelay != TimeSpan.MaxValue) state.DelayTimer = _queue.After(nextDelay, () => Reroute(state));
         if (changed) Commit(state, metadata: false);
@@ -58,7 +58,9 @@ public sealed partial class ClusterModel
         var group = copy.Group;
         if (group.InSync.Count == 0)
         {
-            if (BestNode(state, copy) is not { } chosen) return false;
+            var chosen = BestNode(state, copy);
+            copy.IsRefused = chosen is null;
+            if (chosen is null) return false;
             Begin(state, copy, chosen, RecoveryKind.EmptyStore, null);
             return true;
         }
@@ -120,11 +122,11 @@ public sealed partial class ClusterModel
     {
         foreach (var node in state.Nodes) node.CopiesOfIndex = 0;
         foreach (var group in index.Shards)
-        foreach (var copy in group.Copies)
-        {
-            if (copy.Node is not null) copy.Node.CopiesOfIndex++;
-            if (copy.Target is not null) copy.Target.CopiesOfIndex++;
-        }
+            foreach (var copy in group.Copies)
+            {
+                if (copy.Node is not null) copy.Node.CopiesOfIndex++;
+                if (copy.Target is not null) copy.Target.CopiesOfIndex++;
+            }
     }
 
     private bool MoveAndBalance(ClusterState state)

@@ -61,7 +61,7 @@ public sealed partial class ClusterModel
     private static bool CanRemain(ClusterState state, ShardCopy copy)
     {
         var (at, settings) = (new Placement(state, copy, copy.Node!), state.Allocation);
-        var full = settings.DiskThreshold && copy.Node!.Volume.OtherBytes > 0 && Used(copy.Node) > settings.HighWatermark;
+        var full = settings.DiskThreshold && copy.Node!.Volume.OtherBytes > 0 && Watermark.High.IsExceeded(state, copy.Node.Volume);
         return !IsRemoved(at) && PassesFilters(at) && IsOnTier(at) && !full && FitsZone(at, joins: false);
     }
 
@@ -143,8 +143,7 @@ public sealed partial class ClusterModel
         if (!at.Settings.DiskThreshold || at.Copy is { Primary: true, Active: false } && !at.IsFresh) return true;
         var (group, volume) = (at.Copy.Group, at.Node.Volume);
         var more = volume.Find(group.Index.Uuid, group.Number) is null ? group.Bytes : 0;
-        var limit = at.IsFresh ? at.Settings.HighWatermark : at.Settings.LowWatermark;
-        return (double)(volume.UsedBytes + more) / volume.TotalBytes < limit;
+        return volume.UsedBytes + more < (at.IsFresh ? Watermark.High : Watermark.Low).MostBytes(at.State, volume);
     }
 
     private static double Used(ElasticsearchNode node) => (double)node.Volume.UsedBytes / node.Volume.TotalBytes;

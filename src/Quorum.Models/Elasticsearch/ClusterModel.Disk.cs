@@ -21,12 +21,12 @@ public sealed partial class ClusterModel
             {
                 var (flooded, high) = (false, false);
                 foreach (var group in index.Shards)
-                foreach (var copy in group.Copies)
-                    if (copy.Node is { } node)
-                    {
-                        flooded |= Used(node) > state.Allocation.FloodWatermark;
-                        high |= Used(node) > state.Allocation.HighWatermark;
-                    }
+                    foreach (var copy in group.Copies)
+                        if (copy.Node is { } node)
+                        {
+                            flooded |= Watermark.Flood.IsExceeded(state, node.Volume);
+                            high |= Watermark.High.IsExceeded(state, node.Volume);
+                        }
                 if (flooded && !index.ReadOnlyAllowDelete)
                 {
                     index.Settings[IndexState.BlockSetting] = "true";

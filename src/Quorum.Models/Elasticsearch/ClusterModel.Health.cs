@@ -44,7 +44,8 @@ public sealed partial class ClusterModel
                         if (copy.Primary) unassignedPrimaries++;
                         if (copy.Delayed) delayed++;
                     }
-                    var worst = copy.Primary && !IsFresh(copy) ? HealthStatus.Red : HealthStatus.Yellow;
+                    // The primary of a new index is yellow, unless no node may take it.
+                    var worst = copy.Primary && (!copy.IsNew || copy.IsRefused) ? HealthStatus.Red : HealthStatus.Yellow;
                     if (worst > status) status = worst;
                 }
         foreach (var node in state.Nodes)
@@ -66,8 +67,4 @@ public sealed partial class ClusterModel
     /// <summary>Health of the main cluster; red while none has formed or it has no master.</summary>
     public ClusterHealth Health() =>
         Cluster is { Master: not null } state ? Health(state) : new ClusterHealth(HealthStatus.Red, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
-
-    // A primary of a new index that has not failed to allocate is yellow, not red (ClusterShardHealth.getInactivePrimaryHealth).
-    private static bool IsFresh(ShardCopy copy) =>
-        copy.Group.InSync.Count == 0 && copy.Reason == UnassignedReason.IndexCreated;
 }

@@ -34,9 +34,6 @@ public sealed class ClusterState
     /// <summary>Users and roles: what Elasticsearch keeps in its security index, by the documents' ids.</summary>
     public SortedDictionary<string, string> Security { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The high disk watermark in force, as a share of the disk.</summary>
-    public double HighWatermark => Allocation.HighWatermark;
-
     /// <summary>Queued cluster state updates a host wants seen (an overloaded master); 0 as a rule.</summary>
     public int PendingTasks { get; set; }
 

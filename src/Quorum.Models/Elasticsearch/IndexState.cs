@@ -34,13 +34,17 @@ public sealed class IndexState
     /// <summary>Set by the write block's own API, which waits for writes under way; the setting alone does not count.</summary>
     public const string VerifiedSetting = "index.verified_read_only";
 
+    /// <summary>Is <c>snapshot</c> for an index that is mounted from one.</summary>
+    public const string StoreSetting = "index.store.type";
+
     internal int CreatedMajor => int.Parse(Settings[CreatedSetting], CultureInfo.InvariantCulture) / 1_000_000;
 
     /// <summary>A version takes what its own major and the last one made; from 9.0 on also what is a major older and read-only.</summary>
     public bool IsCompatibleWith(ElasticsearchVersion version) =>
         CreatedMajor >= version.Major - 1
         || (version.Major >= 9 && CreatedMajor == version.Major - 2
-            && Settings.GetValueOrDefault(WriteBlockSetting) == "true" && Settings.GetValueOrDefault(VerifiedSetting) == "true");
+            && Settings.GetValueOrDefault(WriteBlockSetting) == "true"
+            && (Settings.GetValueOrDefault(VerifiedSetting) == "true" || Settings.GetValueOrDefault(StoreSetting) == "snapshot"));
 
     /// <summary><c>index.unassigned.node_left.delayed_timeout</c>; null: the default.</summary>
     public TimeSpan? DelayedTimeout { get; internal set; }
@@ -139,6 +143,12 @@ public sealed class ShardCopy(ShardGroup group)
     public UnassignedReason Reason { get; internal set; }
     public TimeSpan UnassignedAt { get; internal set; }
     public string? Details { get; internal set; }
+
+    /// <summary>Of a shard that has never started.</summary>
+    public bool IsNew => Group.InSync.Count == 0 && Reason == UnassignedReason.IndexCreated;
+
+    /// <summary>A new primary that no node was allowed to take at the last attempt.</summary>
+    public bool IsRefused { get; internal set; }
 
     /// <summary>Waiting for the node that left; counted in <c>delayed_unassigned_shards</c>.</summary>
     public bool Delayed { get; internal set; }

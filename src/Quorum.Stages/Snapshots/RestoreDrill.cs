@@ -20,8 +20,8 @@ public sealed class RestoreDrill(ElasticsearchClient client, ClusterSnapshots sn
     /// <summary>False on a cluster that nobody has written to yet: then there is nothing to restore.</summary>
     public async Task<bool> HasDocumentsAsync(CancellationToken cancellation)
     {
-        foreach (var index in (await client.IndexSettingsAsync(cancellation)).Select(each => each.Name))
-            if (!index.StartsWith('.') && await client.CountAsync(index, cancellation) > 0) return true;
+        foreach (var index in await ComparableAsync(cancellation))
+            if (await client.CountAsync(index, cancellation) > 0) return true;
         return false;
     }
 
@@ -67,9 +67,9 @@ public sealed class RestoreDrill(ElasticsearchClient client, ClusterSnapshots sn
                 : throw new StageException(
                     $"Snapshot {snapshot.Snapshot} holds no index {wanted}; it holds: {Listed(snapshot.Indices)}.",
                     "name one of them, or ./build.sh Snapshot first");
-        var there = (await client.IndexSettingsAsync(cancellation)).Select(each => each.Name).ToHashSet(StringComparer.Ordinal);
+        var there = await ComparableAsync(cancellation);
         var candidates = new List<(string Index, long Count)>();
-        foreach (var index in snapshot.Indices.Where(each => !each.StartsWith('.') && there.Contains(each)))
+        foreach (var index in snapshot.Indices.Where(there.Contains))
             candidates.Add((index, await client.CountAsync(index, cancellation)));
         var best = candidates.Where(each => each.Count is > 0 and <= IndexDigest.MostDocuments)
             .OrderByDescending(each => each.Count)
@@ -82,6 +82,14 @@ public sealed class RestoreDrill(ElasticsearchClient client, ClusterSnapshots sn
                     + $"holds: {Listed(snapshot.Indices)}.",
                 "./build.sh Snapshot takes one of what there is now");
     }
+
+    // A closed index cannot be read. Of a mounted one, a snapshot holds only a reference.
+    private async Task<HashSet<string>> ComparableAsync(CancellationToken cancellation) =>
+    [
+        .. from index in await client.IndexSettingsAsync(cancellation)
+           where index is { IsClosed: false, IsMounted: false } && !index.Name.StartsWith('.')
+           select index.Name,
+    ];
 
     private static string Listed(IReadOnlyList<string> names) => names.Count == 0 ? "nothing" : string.Join(", ", names);
 
@@ -108,9 +116,8 @@ public sealed class RestoreDrill(ElasticsearchClient client, ClusterSnapshots sn
                 : throw new StageException(
                     $"{index} restored from {own.Snapshot} differs from the original: {digest.Count} documents instead of "
                         + $"{before.Count}, checksum {digest.Sha256} instead of {before.Sha256}.",
-                    "do not rely on this repository's snapshots until the cause is known; GET /_snapshot/"
-                        + goal.Name
-                        + "/_verify_integrity (8.16 on) reads it through");
+                    "do not rely on this repository's snapshots until the cause is known; "
+                        + $"POST /_snapshot/{goal.Name}/_verify_integrity (8.16 on) checks the whole repository");
         }
         finally
         {

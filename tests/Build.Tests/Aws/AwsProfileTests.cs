@@ -20,7 +20,9 @@ public sealed class AwsProfileTests
         var person = new JsonObject(account.Administrator.Where(variable => variable.Value is not null)
             .Select(variable => KeyValuePair.Create(variable.Key, (JsonNode?)variable.Value)))
         {
-            ["GIT_AUTHOR_NAME"] = "o", ["GIT_COMMITTER_NAME"] = "o", ["EMAIL"] = "o@example.org",
+            ["GIT_AUTHOR_NAME"] = "o",
+            ["GIT_COMMITTER_NAME"] = "o",
+            ["EMAIL"] = "o@example.org",
         };
         desk.Configure(Profile, $"\"DeployAccount\": \"{AwsAccount.Id}\", \"DeployRegion\": \"{AwsAccount.Region}\"");
         desk.Configure(Profile, $"\"InfraOptions\": \"{AwsAccount.InfraOptions}{AwsAccount.Quick};gitHubEnvironment=staging;gitHubPlans=true\"");
@@ -55,6 +57,10 @@ public sealed class AwsProfileTests
         foreach (var said in (string[])["nothing to build or push", "\nnothing to change\n"])
             Assert.Contains(said, plan, StringComparison.Ordinal);
         Assert.DoesNotContain("s3:PutObject", await account.ActionsAsync($"{Role}-nightly"));
+
+        // A CLI that cannot keep the volumes is refused while the cluster still runs.
+        await RunAsync("PULUMI_DOUBLE_VERSION=3.157.0 ./build.sh Destroy --profile staging --confirm quorum-staging >said 2>&1 || true\n"
+            + "cat said\ngrep -q 'Destroy needs 3.158' said\n./build.sh Smoke --profile staging");
 
         async Task RunAsync(string command)
         {

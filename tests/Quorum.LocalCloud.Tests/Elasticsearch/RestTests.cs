@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
 using Quorum.LocalCloud.Elasticsearch;
 
 namespace Quorum.LocalCloud.Tests.Elasticsearch;
@@ -59,6 +60,26 @@ public sealed class RestTests
         Assert.Equal((408, true), (timedOut.Status, timedOut.Json!["timed_out"]!.GetValue<bool>()));
         Assert.Equal("green", (await cluster.GetAsync("es-a1", "_cluster/health/book*")).Json!["status"]!.ToString());
         Assert.Equal("red", (await cluster.GetAsync("es-a1", "_cluster/health/other?timeout=0")).Json!["status"]!.ToString());
+    }
+
+    // As a real 8.17.2 answers.
+    [Fact]
+    public async Task Client_HeadroomAndAnIndexThatNoNodeMayTake_ReadsWhatTheServerWouldSay()
+    {
+        await using var cluster = await new SimulatedCluster().StartAllAsync();
+        using var http = new HttpMessageInvoker(new SocketsHttpHandler { UseProxy = false });
+        var client = new ElasticsearchClient(http, [.. cluster.Nodes.Values]);
+        Assert.Equal(200L << 30, DiskWatermark.Low(await client.SettingsAsync(default)).Headroom);
+        await client.PutSettingsAsync(new Dictionary<string, string?> { [DiskWatermark.LowSetting] = "85%" }, default);
+        Assert.Null(DiskWatermark.Low(await client.SettingsAsync(default)).Headroom);
+
+        await cluster.PutAsync("es-a1", "nowhere?wait_for_active_shards=0", """{"settings":{"routing.allocation.enable":"none"}}""");
+        Assert.Equal(["nowhere[0]"], (await client.LocalViewAsync(default)).RedShards);
+        Assert.Equal("red", $"{(await cluster.GetAsync("es-a1", "_cluster/health")).Json!["status"]}");
+        await client.DeleteIndexAsync("nowhere", default);
+
+        await cluster.PutAsync("es-a1", "new?wait_for_active_shards=0", """{"settings":{"number_of_shards":6}}""");
+        Assert.Empty((await client.LocalViewAsync(default)).RedShards);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.Smoke;
 using Quorum.Snapshots;
 
 namespace Quorum.LocalCloud.Tests.Elasticsearch;
@@ -148,6 +149,7 @@ public sealed class SnapshotTests
         Assert.Equal(2, tampering.Changed);
         Assert.Contains("49 documents instead of 49", failed.Message, StringComparison.Ordinal);
         Assert.Contains("checksum", failed.Message, StringComparison.Ordinal);
+        Assert.Contains("POST /_snapshot/quorum/_verify_integrity", failed.WayOut, StringComparison.Ordinal);
         Assert.Equal(["books"], (await cluster.GetAsync("es-a1", "_settings")).Json!.AsObject().Select(each => each.Key));
     }
 
@@ -165,6 +167,21 @@ public sealed class SnapshotTests
         Assert.Equal(name, policy["last_success"]!["snapshot_name"]!.ToString());
         var hourly = """{"name":"<x>","schedule":"0 0 * * * ?","repository":"quorum"}""";
         Assert.Equal(400, (await cluster.PutAsync("es-a1", "_slm/policy/other", hourly)).Status);
+    }
+
+    [Fact]
+    public async Task Snapshot_Mounted_IsReadOnlyWithoutReplicasAndNotChosenForTheDrill()
+    {
+        await using var cluster = await BooksAsync();
+        var client = Client(cluster);
+        var taken = await Snapshots(client).TakeAsync("test", null, Progress, default);
+        var mount = $"_snapshot/quorum/{taken.Snapshot}/_mount?wait_for_completion=true";
+        Assert.Equal(200, (await cluster.SendAsync("es-a1", "POST", mount, """{"index":"books","renamed_index":"archive"}""")).Status);
+
+        Assert.Equal(403, (await cluster.PutAsync("es-a1", "archive/_doc/1", "{}")).Status);
+        Assert.Equal(["archive"], (await SmokeObservation.ReadAsync(client, tls: false, default, default)).Mounted);
+        await Snapshots(client).TakeAsync("test", null, Progress, default);
+        Assert.Equal("books", (await DrillAsync(client)).Index);
     }
 
     private static ElasticsearchClient Client(SimulatedCluster cluster, HttpMessageHandler? handler = null) =>

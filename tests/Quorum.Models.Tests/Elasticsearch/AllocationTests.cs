@@ -229,6 +229,23 @@ public sealed class AllocationTests
         Assert.Equal(allocated, Scene.Replica(index).Active);
     }
 
+    [Theory]
+    [InlineData("8.17.2", 201, true)]
+    [InlineData("8.17.2", 199, false)]
+    [InlineData("7.17.29", 573, false)]
+    public void LowWatermark_OnFourTerabytes_HasAHeadroomInNewerVersions(string version, long freeGiB, bool allocated)
+    {
+        var scene = new Scene();
+        foreach (var name in scene.Masters)
+        {
+            scene.Model.SetDisk(scene.Volume(name), 4096L << 30, (4096 - freeGiB) << 30);
+            scene.Start(name, ElasticsearchVersion.Parse(version), bootstrap: true);
+        }
+        scene.Run(31);
+
+        Assert.Equal(allocated, Scene.Replica(scene.Index()).Active);
+    }
+
     [Fact]
     public void FloodStage_BlocksWritesAndReleasesThemWhenFreed()
     {

@@ -1,0 +1,29 @@
+using System.Globalization;
+
+namespace Quorum.Models.Elasticsearch;
+
+/// <summary>A disk watermark with its defaults.</summary>
+/// <param name="HeadroomGiB">From 8.5 on so much free space is enough, unless somebody has set the watermark.</param>
+public sealed record Watermark(string Setting, double Share, long HeadroomGiB)
+{
+    private const string Prefix = "cluster.routing.allocation.disk.watermark.";
+
+    public static readonly ElasticsearchVersion FirstWithHeadroom = new(8, 5, 0);
+
+    public static readonly Watermark Low = new(Prefix + "low", 0.85, 200), High = new(Prefix + "high", 0.90, 150);
+    public static readonly Watermark Flood = new(Prefix + "flood_stage", 0.95, 100);
+
+    /// <summary>Null when nobody has set it. The master's own configuration counts.</summary>
+    public string? Given(ClusterState state) => state.Setting(Setting) ?? state.Master?.Start.Settings.GetValueOrDefault(Setting);
+
+    public bool IsExceeded(ClusterState state, Volume volume) => volume.UsedBytes > MostBytes(state, volume);
+
+    internal double MostBytes(ClusterState state, Volume volume)
+    {
+        // 85% or 0.85; absolute values are not modelled.
+        if (Given(state) is { } text && double.TryParse(text.TrimEnd('%'), CultureInfo.InvariantCulture, out var number))
+            return volume.TotalBytes * (text.EndsWith('%') ? number / 100 : number);
+        var byShare = volume.TotalBytes * Share;
+        return state.Master?.Version >= FirstWithHeadroom ? Math.Max(byShare, volume.TotalBytes - (HeadroomGiB << 30)) : byShare;
+    }
+}
