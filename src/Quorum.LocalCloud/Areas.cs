@@ -12,6 +12,7 @@ public static class Areas
     public static void All(WebApplication app, World world, AwsOperations operations)
     {
         Ssm.SsmArea.Map(world, operations);
+        Ssm.RelocatedCertificates.Renew(world);
         Ssm.CommandArea.Map(app, world, operations);
         Iam.StsArea.Map(app, world, operations);
         Logs.LogsArea.Map(world, operations);

@@ -91,6 +91,9 @@ internal sealed partial class GraphApplier(World world, Inventory inventory, Gra
         }
         foreach (var twice in _groups.GroupBy(GroupOf).Where(group => group.Count() > 1))
             problems.Add($"slot {twice.Key}: {twice.Count()} auto scaling groups have it");
+        foreach (var volume in graph.OfType(VolumeType))
+            if (inventory.Volumes.Find(known => known.Slot == volume.Slot)?.SizeGiB is { } size && volume.Number("size") < size)
+                problems.Add($"InvalidParameterValue: {volume.Name}: New size cannot be smaller than existing size ({size} GiB)");
         foreach (var targets in graph.OfType(TargetsType)) problems.AddRange(WrongHealthCheck(targets));
         foreach (var cluster in leaving.Where(cluster => cluster.Services.Exists(service => service.Status != EcsServiceStatus.Inactive)))
             problems.Add($"ClusterContainsServicesException: {cluster.Name} cannot be deleted while services are active");

@@ -51,15 +51,23 @@ internal static class RuntimeArea
             world.Set<INodeFaults>(new SimulatedFaults(world, nodes));
             return;
         }
-        // The folder tells two checkouts and two profiles apart; the hash keeps its path out of labels.
-        var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(world.Folder)).AsSpan(0, IdBytes));
-        var runtime = new ContainerRuntime(
-            world, engine!, id, () => PrivateNames(world), () => Login(world), volume => VolumeGiB(world, volume));
+        // A process that was killed before its folder was moved has left its containers on these volumes.
+        foreach (var former in (world.State.Relocation?.FormerFolders ?? []).Where(folder => !Directory.Exists(folder)))
+            RuntimeOf(IdOf(former)).ReconcileAsync(() => new HashSet<string>()).GetAwaiter().GetResult();
+        var id = IdOf(world.Folder);
+        var runtime = RuntimeOf(id);
         runtime.ReconcileAsync(() => LiveTasks(world)).GetAwaiter().GetResult();
         world.Set(runtime);
         world.Set<ITaskRuntime>(runtime);
         world.Set<INodeFaults>(new ContainerFaults(world, engine!, id));
+
+        ContainerRuntime RuntimeOf(string worldId) =>
+            new(world, engine!, worldId, () => PrivateNames(world), () => Login(world), volume => VolumeGiB(world, volume));
     }
+
+    // The folder tells two checkouts and two profiles apart; the hash keeps its path out of labels.
+    private static string IdOf(string folder) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(folder)).AsSpan(0, IdBytes));
 
     private static async Task<RuntimeChoice> FindAsync(IReadOnlyList<string> baseImages, IDockerClient engine)
     {

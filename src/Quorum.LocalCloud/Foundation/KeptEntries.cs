@@ -30,8 +30,13 @@ internal sealed class KeptEntries
     /// <summary>What is still here no longer holds the bytes of the whole file.</summary>
     public void Detach()
     {
-        foreach (var entries in _parts.Values)
-            foreach (var (key, (order, value)) in entries.ToList()) entries[key] = (order, value.Clone());
+        foreach (var part in _parts.Keys) Rewrite(part, value => value.Clone());
+    }
+
+    public void Rewrite(string part, Func<JsonElement, JsonElement> change)
+    {
+        if (!_parts.TryGetValue(part, out var entries)) return;
+        foreach (var (key, (order, value)) in entries.ToList()) entries[key] = (order, change(value));
     }
 
     public IEnumerable<(string Part, string Key, JsonElement Value)> Except(IReadOnlyCollection<string> parts) =>

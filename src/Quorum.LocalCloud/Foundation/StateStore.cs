@@ -27,10 +27,13 @@ public sealed class StateStore(World world) : IDisposable
     private List<(string Part, string Key)> _changed = [];
     private HashSet<(string Part, string Key)> _marked = [];
     private Task _last = Task.CompletedTask;
-    private bool _disposed;
+    private bool _disposed, _snapshotDue;
     private volatile bool _closed;
 
     internal const string FolderName = "state";
+
+    /// <summary>Null when the state was written in this folder and for this port.</summary>
+    internal Relocation? Relocation { get; private set; }
 
     private string Folder => Path.Combine(world.Folder, FolderName);
 
@@ -134,6 +137,12 @@ public sealed class StateStore(World world) : IDisposable
                 ExitCodes.DamagedState,
                 $"state/journal is damaged in line {e.Number} ({e.Message}); it was copied to {aside}; run the command again: {rest}");
         }
+
+        if (new Relocation(_kept, world.Options) is not { IsNeeded: true } relocation) return;
+        relocation.Apply(_kept);
+        // The next write replaces the whole file, so that it never mixes two places.
+        (Relocation, _snapshotDue) = (relocation, true);
+        world.Log.Write("the state was written in another folder or for another port: adapted");
     }
 
     private async Task SaveOrLogAsync()
@@ -172,7 +181,7 @@ public sealed class StateStore(World world) : IDisposable
         {
             if (_changed.Count == 0) return null;
             (taken, _changed, _marked) = (_changed, [], []);
-            anew = _journal!.Empty || _journal.Tail > Math.Max(SmallTail, _journal.Snapshot);
+            anew = _snapshotDue || _journal!.Empty || _journal.Tail > Math.Max(SmallTail, _journal.Snapshot);
             return anew ? Snapshot() : Lines(taken);
         });
         if (line is null) return;
@@ -200,6 +209,7 @@ public sealed class StateStore(World world) : IDisposable
         }
         Directory.CreateDirectory(Folder);
         _journal!.Replace(bytes);
+        _snapshotDue = false;
         const int keptBuffer = 1 << 20;
         if (line.Capacity <= keptBuffer) return;
         line.SetLength(0);

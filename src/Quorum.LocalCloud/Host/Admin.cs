@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Quorum.LocalCloud.Containers;
 using Quorum.LocalCloud.Foundation;
+using Quorum.Models.Kernel;
 
 namespace Quorum.LocalCloud.Host;
 
@@ -22,6 +23,8 @@ internal static class Admin
             {
                 status = "ok",
                 version = typeof(Admin).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion,
+                modules = new[] { typeof(Admin).Module, typeof(EventQueue).Module }
+                    .Select(module => new { name = module.ScopeName, id = module.ModuleVersionId }),
                 pid = Environment.ProcessId,
                 folder = world.Folder,
                 port = world.Port,

@@ -27,6 +27,19 @@ internal sealed class Callers
         OwnFile.Write(Path.Combine(world.Folder, FileName), Encoding.ASCII.GetBytes(profile));
     }
 
+    /// <summary>True when the folder was deleted, moved or replaced: it no longer has the administrator's key.</summary>
+    public bool KeyIsGone()
+    {
+        try
+        {
+            return !File.ReadAllText(Path.Combine(_world.Folder, FileName)).Contains(_secret, StringComparison.Ordinal);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return e is FileNotFoundException or DirectoryNotFoundException;
+        }
+    }
+
     /// <exception cref="AwsException">The request is not signed by anybody who is known here.</exception>
     public Signature Identify(HttpRequest request, byte[] body)
     {

@@ -14,10 +14,12 @@ namespace Quorum.LocalCloud.Host;
 /// <summary>One running embedded AWS. The process has one; tests start as many as they like, each with its own folder and port 0.</summary>
 public sealed class LocalCloudHost : IAsyncDisposable
 {
-    private static readonly TimeSpan IdleCheckInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan IdleCheckInterval = TimeSpan.FromSeconds(30), FolderCheckInterval = TimeSpan.FromSeconds(2);
     private readonly WebApplication _app;
     private readonly FileStream _folderLock;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Callers _callers;
+    private Timer? _folderWatch;
     private bool _forget;
     private int _disposed;
 
@@ -26,13 +28,14 @@ public sealed class LocalCloudHost : IAsyncDisposable
         _app = app;
         World = world;
         _folderLock = folderLock;
+        _callers = new Callers(world);
     }
 
     public World World { get; }
 
     public Uri Address => new($"http://127.0.0.1:{World.Port}/");
 
-    /// <summary>Completes when a shutdown was asked for or the idle timeout passed; the owner then disposes.</summary>
+    /// <summary>Completes when a shutdown was asked for, the idle timeout passed or the folder is gone; the owner then disposes.</summary>
     public Task Ended => _ended.Task;
 
     /// <param name="areas">What each area adds; the process passes <see cref="Areas.All"/>.</param>
@@ -62,7 +65,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
             world.Touch();
             var operations = new AwsOperations();
             app.RefuseWebPages();
-            var callers = new Callers(world);
+            var callers = host._callers;
             callers.GuardOwnInterface(app);
             app.UseRouting();
             areas(app, world, operations);
@@ -73,6 +76,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
             await File.WriteAllTextAsync(Path.Combine(options.Folder, "pid"), $"{Environment.ProcessId}\n{world.Port}\n");
             world.Do(host.WatchIdle);
             world.Start();
+            host._folderWatch = new Timer(_ => host.WatchFolder(), null, FolderCheckInterval, FolderCheckInterval);
             world.Log.Write($"listening on {host.Address}, pid {Environment.ProcessId}");
             return host;
         }
@@ -97,6 +101,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) != 0) return;
+        _folderWatch?.Dispose();
         await _app.StopAsync();
         if (_forget) World.State.Forget();
         World.State.Dispose();
@@ -106,6 +111,8 @@ public sealed class LocalCloudHost : IAsyncDisposable
         World.Log.Write("ended");
         World.Log.Dispose();
         _folderLock.Dispose();
+        // Whatever is at this path now belongs to another process.
+        if (_callers.KeyIsGone()) return;
         File.Delete(Path.Combine(World.Folder, "pid"));
         if (!_forget) return;
         foreach (var name in new[] { "state", "volumes", "blobs", World.Buckets })
@@ -119,6 +126,13 @@ public sealed class LocalCloudHost : IAsyncDisposable
     {
         _forget |= forget;
         _ended.TrySetResult();
+    }
+
+    private void WatchFolder()
+    {
+        if (!_callers.KeyIsGone()) return;
+        World.Log.Write("the folder was moved or deleted: ending");
+        RequestEnd(forget: false);
     }
 
     private void WatchIdle()

@@ -134,19 +134,14 @@ public sealed class Inventory(World world) : IStatePart
         return Address(FirstHost + index);
     }
 
-    private string Address(int host)
-    {
-        const int lowest = 64, span = 63;
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(world.Folder));
-        return $"127.{lowest + hash[0] % span}.{hash[1]}.{host}";
-    }
+    private string Address(int host) => $"{Relocation.NetworkOf(world.Folder)}{host}";
 
     public string VolumeFolder(string slot) => Path.Combine(world.Folder, "volumes", slot);
 
     /// <summary>An id as EC2 makes them, the same for the same mock id in this world.</summary>
     public string IdFor(string prefix, string? mockId)
     {
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{world.Folder}\n{mockId}"));
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{_all.Origin ?? world.Folder}\n{mockId}"));
         return $"{prefix}-0{Convert.ToHexStringLower(hash.AsSpan(0, HashBytes))}";
     }
 
@@ -155,7 +150,11 @@ public sealed class Inventory(World world) : IStatePart
 
     public void Write(Utf8JsonWriter writer) => JsonSerializer.Serialize(writer, _all);
 
-    public void Read(JsonElement json) => _all = json.Deserialize<Contents>() ?? throw new JsonException("it is empty");
+    public void Read(JsonElement json)
+    {
+        _all = json.Deserialize<Contents>() ?? throw new JsonException("it is empty");
+        _all.Origin ??= world.State.Relocation?.FormerFolders.FirstOrDefault();
+    }
 
     private sealed record Contents
     {
@@ -168,5 +167,8 @@ public sealed class Inventory(World world) : IStatePart
         public SortedSet<string> ClosedZones { get; init; } = [];
         public string PrivateZone { get; set; } = "";
         public InventoryBalancer? Balancer { get; set; }
+
+        /// <summary>The first folder of state that has moved: ids are derived from it, and must stay.</summary>
+        public string? Origin { get; set; }
     }
 }

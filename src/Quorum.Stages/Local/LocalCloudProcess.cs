@@ -8,8 +8,12 @@ using Quorum.Settings;
 namespace Quorum.Local;
 
 /// <summary>The running embedded AWS's answer to <c>/_quorum/health</c>.</summary>
+/// <param name="Modules">The code that it runs; null from a version that does not tell.</param>
 public sealed record LocalCloudHealth(
-    string Status, string Version, int Pid, string Folder, string Runtime, string RuntimeReason, string BaseImage = "");
+    string Status, string Version, int Pid, string Folder, string Runtime, string RuntimeReason, string BaseImage = "",
+    IReadOnlyList<ProgramModule>? Modules = null);
+
+public sealed record ProgramModule(string Name, Guid Id);
 
 /// <summary>
 /// Starts the embedded AWS as a separate process and leaves it running, so that the next command finds the cluster. There is one for each
@@ -20,6 +24,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30), StopLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5), FirstPoll = TimeSpan.FromMilliseconds(20);
     private const int LogLines = 5, TakenCode = 3, DamagedCode = 4, FolderCode = 5, PortsTried = 20;
+    private readonly LocalCloudFolder _folder = new(settings);
 
     /// <summary>
     /// The settings with the port that this folder's embedded AWS really has, so that no command needs to name it: it may have been started
@@ -47,18 +52,21 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         throw new LocalCloudProcess(settings, clock).PortTaken("by the embedded AWS of another checkout, and so are the next ones");
     }
 
-    /// <summary>True when this call started it; false when it was running already.</summary>
+    /// <summary>Starts it unless it runs. An outdated one is ended first, and the new one goes on with its state.</summary>
     /// <exception cref="StageException">Another process has the port, the program is not built, or it did not answer in time.</exception>
     public async Task<(LocalCloudHealth Health, bool Started)> EnsureStartedAsync(string programFile, CancellationToken cancellation)
     {
-        if (await FindAsync(cancellation) is { } running) return (running, false);
-        CheckFolder();
+        var running = await FindSettledAsync(cancellation);
+        if (running is not null && !IsOutdated(running, programFile)) return (running, false);
+        _folder.RequireWritable();
         if (!File.Exists(programFile))
             throw new StageException(
                 $"The embedded AWS is not built: {Path.GetRelativePath(settings.Root, programFile)} is missing.",
                 "./build.sh --help builds everything");
 
-        using var process = Start(programFile);
+        if (running is not null) await ShutDownAsync(running, forget: false, cancellation);
+        // A cluster does not move between runtimes, whatever "auto" would choose today.
+        using var process = Start(programFile, running?.Runtime ?? settings.LocalRuntime);
         var deadline = clock.Now + StartLimit;
         for (var wait = FirstPoll; clock.Now < deadline; wait = wait * 1.5)
         {
@@ -90,8 +98,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     {
         TakenCode => $"{StageException.SameCommand} --local-port {settings.LocalPort + 1}",
         DamagedCode => $"{StageException.SameCommand}: the damaged part starts empty, everything else is kept",
-        FolderCode =>
-            $"make {Path.GetRelativePath(settings.Root, settings.LocalFolder)} writable for this user, or ./build.sh LocalDown --forget",
+        FolderCode => $"make {Path.GetRelativePath(settings.Root, settings.LocalFolder)} writable for this user and run again",
         _ => "fix the cause above and run again",
     };
 
@@ -101,53 +108,72 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     /// </summary>
     public async Task<bool> StopAsync(bool forget, CancellationToken cancellation)
     {
-        if (await FindAsync(cancellation) is not { } running)
-        {
-            if (forget) await ForgetAsync(cancellation);
-            return false;
-        }
-
-        var shutdown = $"{settings.LocalEndpoint}/_quorum/shutdown{(forget ? "?forget=true" : "")}";
-        using (var http = Client())
-        using (var told = await http.PostAsync(shutdown, null, cancellation))
-            told.EnsureSuccessStatusCode();
-        var deadline = clock.Now + StopLimit;
-        for (var wait = FirstPoll; IsAlive(running.Pid); wait = wait * 1.3)
-        {
-            if (clock.Now > deadline)
-                throw new StageException(
-                    $"The embedded AWS (pid {running.Pid}) did not end within {StopLimit.TotalSeconds:0} s.", $"kill {running.Pid}");
-            await clock.Delay(wait, cancellation);
-        }
-
-        if (forget) await ForgetAsync(cancellation);
-        return true;
+        var running = await FindAsync(cancellation);
+        // After a move, the process would delete what is at its former path.
+        if (running is not null) await ShutDownAsync(running, forget && _folder.IsAt(running.Folder), cancellation);
+        if (forget) await _folder.DeleteAsync(cancellation);
+        return running is not null;
     }
 
-    // A killed process leaves its volumes mounted, and nothing below a mount point can be deleted.
-    private async Task ForgetAsync(CancellationToken cancellation)
+    /// <summary>Ends processes whose checkout was deleted or moved away, and that are in the way of this one.</summary>
+    public async Task EndOrphansAsync(CancellationToken cancellation)
     {
-        if (!Directory.Exists(settings.LocalFolder)) return;
-        if (File.Exists("/proc/self/mounts"))
+        foreach (var pid in _folder.Orphans())
         {
-            var below = Path.GetFullPath(settings.LocalFolder).TrimEnd('/') + "/";
-            foreach (var point in File.ReadLines("/proc/self/mounts")
-                    .Select(line => line.Split(' ')[1].Replace("\\040", " ", StringComparison.Ordinal))
-                    .Where(point => point.StartsWith(below, StringComparison.Ordinal))
-                    .ToList())
-            {
-                using var umount = Process.Start("umount", [point]);
-                await umount.WaitForExitAsync(cancellation);
-            }
+            // SIGTERM, which .NET cannot send, lets it take its containers along.
+            using var kill = Process.Start("/bin/sh", ["-c", $"kill {pid} 2>/dev/null"]);
+            await UntilEndedAsync(pid, cancellation);
+        }
+    }
+
+    /// <summary>Whether it must be replaced: it is of another version, or was started before the checkout was moved.</summary>
+    public bool IsOutdated(LocalCloudHealth running, string? programFile = null) =>
+        !_folder.IsAt(running.Folder) || LocalCloudProgram.Differs(programFile ?? LocalCloudProgram.Find(settings), running);
+
+    private async Task ShutDownAsync(LocalCloudHealth running, bool forget, CancellationToken cancellation)
+    {
+        try
+        {
+            using var http = Client();
+            using var told = await http.PostAsync(
+                $"{settings.LocalEndpoint}/_quorum/shutdown{(forget ? "?forget=true" : "")}", null, cancellation);
+            told.EnsureSuccessStatusCode();
+        }
+        catch (HttpRequestException silent) when (silent.StatusCode is null)
+        {
+            // It is ending already.
         }
 
-        Directory.Delete(settings.LocalFolder, recursive: true);
+        await UntilEndedAsync(running.Pid, cancellation);
+    }
+
+    private async Task UntilEndedAsync(int pid, CancellationToken cancellation)
+    {
+        var deadline = clock.Now + StopLimit;
+        for (var wait = FirstPoll; IsAlive(pid); wait = wait * 1.3)
+        {
+            if (clock.Now > deadline)
+                throw new StageException($"The embedded AWS (pid {pid}) did not end within {StopLimit.TotalSeconds:0} s.", $"kill {pid}");
+            await clock.Delay(wait, cancellation);
+        }
+    }
+
+    // A process that holds the folder and does not answer is starting or ending.
+    private async Task<LocalCloudHealth?> FindSettledAsync(CancellationToken cancellation)
+    {
+        var deadline = clock.Now + StopLimit;
+        for (var wait = FirstPoll; ; wait = wait * 1.3)
+        {
+            var running = await FindAsync(cancellation);
+            if (running is not null || !_folder.IsLocked() || clock.Now > deadline) return running;
+            await clock.Delay(wait, cancellation);
+        }
     }
 
     /// <summary>The embedded AWS of this folder; null when it does not run.</summary>
     public async Task<LocalCloudHealth?> FindAsync(CancellationToken cancellation) => (await AskAsync(cancellation)).Health;
 
-    private async Task<(LocalCloudHealth? Health, bool IsOthers)> AskAsync(CancellationToken cancellation)
+    private async Task<(LocalCloudHealth? Health, bool IsOthers)> AskAsync(CancellationToken cancellation, bool again = true)
     {
         try
         {
@@ -155,7 +181,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             var health = await http.GetFromJsonAsync<LocalCloudHealth>(
                 $"{settings.LocalEndpoint}/_quorum/health?baseImages={Uri.EscapeDataString(string.Join(',', settings.BaseImages))}",
                 cancellation);
-            return (health, false);
+            return health?.Folder is { } served && _folder.IsCopyOf(served) ? (null, true) : (health, false);
         }
         catch (HttpRequestException refused) when (refused.HttpRequestError is HttpRequestError.ConnectionError)
         {
@@ -165,6 +191,11 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         catch (HttpRequestException refused) when (refused.StatusCode is HttpStatusCode.Forbidden)
         {
             return (null, true);
+        }
+        // A process that is ending drops its connections.
+        catch (HttpRequestException dropped) when (again && dropped.StatusCode is null)
+        {
+            return await AskAsync(cancellation, again: false);
         }
         catch (Exception other)
             when (other is HttpRequestException or System.Text.Json.JsonException or TaskCanceledException
@@ -178,30 +209,13 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         $"LocalPort = {settings.LocalPort}: the port is taken {by}.",
         $"{StageException.SameCommand} --local-port {settings.LocalPort + 1}");
 
-    private void CheckFolder()
-    {
-        try
-        {
-            Directory.CreateDirectory(settings.LocalFolder);
-            var probe = Path.Combine(settings.LocalFolder, ".writable");
-            File.WriteAllText(probe, "");
-            File.Delete(probe);
-        }
-        catch (Exception denied) when (denied is UnauthorizedAccessException or IOException)
-        {
-            throw new StageException(
-                $"The folder of the embedded AWS cannot be written: {denied.Message}",
-                $"Make {settings.LocalFolder} writable for this user, or free disk space");
-        }
-    }
-
     // The server must outlive this build and must not receive its Ctrl+C.
-    private Process Start(string programFile)
+    private Process Start(string programFile, string runtime)
     {
         string[] command =
         [
             Environment.ProcessPath is { } self && Path.GetFileNameWithoutExtension(self) == "dotnet" ? self : "dotnet",
-            programFile, "serve", "--folder", settings.LocalFolder, "--port", $"{settings.LocalPort}", "--runtime", settings.LocalRuntime,
+            programFile, "serve", "--folder", settings.LocalFolder, "--port", $"{settings.LocalPort}", "--runtime", runtime,
             "--base-images", string.Join(',', settings.BaseImages),
         ];
         // setsid, if installed, keeps the terminal's SIGINT and SIGHUP away from the server.

@@ -69,7 +69,8 @@ public sealed class DeploymentPreview(StageContext context)
         CancellationToken cancellation)
     {
         await context.RequireAccountOnAwsAsync(progress, cancellation);
-        var changes = await new ProvisionStage(context.Clock).PreviewAsync(context.Settings, context.InfraOptions, progress, cancellation);
+        var stage = new ProvisionStage(context.Clock, check: await IsDownAsync(cancellation) ? null : new SlotGuard(context).RequireAsync);
+        var changes = await stage.PreviewAsync(context.Settings, context.InfraOptions, progress, cancellation);
         var kinds = string.Join(", ", changes.GroupBy(change => change.Change).Select(group => $"{group.Key} {group.Count()}"));
         var outcome = changes.Count == 0
             ? StageOutcome.Unchanged(ProvisionStage.Name, "nothing to change")
@@ -145,10 +146,13 @@ public sealed class DeploymentPreview(StageContext context)
         return caller.Value is null ? caller.Error : null;
     }
 
-    /// <summary>True when the embedded AWS is meant and does not run.</summary>
-    public async Task<bool> IsDownAsync(CancellationToken cancellation) =>
-        _down ??= context.Settings.Cloud == CloudKind.Local
-            && await new LocalCloudProcess(context.Settings, context.Clock).FindAsync(cancellation) is null;
+    /// <summary>True when the embedded AWS is meant and would have to be started: none runs, or an outdated one.</summary>
+    public async Task<bool> IsDownAsync(CancellationToken cancellation)
+    {
+        var process = new LocalCloudProcess(context.Settings, context.Clock);
+        return _down ??= context.Settings.Cloud == CloudKind.Local
+            && (await process.FindAsync(cancellation) is not { } running || process.IsOutdated(running));
+    }
 
     // Three stages ask for it.
     private async Task<(string Tag, string? Digest)> ContentAsync(CancellationToken cancellation) =>

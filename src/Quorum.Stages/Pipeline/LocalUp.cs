@@ -4,7 +4,7 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Starts the embedded AWS unless it runs.</summary>
+/// <summary>Starts the embedded AWS unless it runs, and takes over from an outdated one.</summary>
 public sealed class LocalUp(QuorumSettings settings, IClock clock)
 {
     /// <returns>
@@ -13,20 +13,23 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
     /// </returns>
     public async Task<StageRun<QuorumSettings>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        await new LocalCloudProcess(settings, clock).EndOrphansAsync(cancellation);
         var here = await LocalCloudProcess.OnFreePortAsync(settings, clock, cancellation);
         progress.Report(new("embedded AWS", "looking", Detail: here.LocalEndpoint));
-        var (health, started) = await new LocalCloudProcess(here, clock).EnsureStartedAsync(Program, cancellation);
+        var (health, started) = await new LocalCloudProcess(here, clock).EnsureStartedAsync(LocalCloudProgram.Find(here), cancellation);
         if (settings.LocalRuntime != "auto" && health.Runtime != settings.LocalRuntime)
         {
             throw new StageException(
                 $"LocalRuntime = {settings.LocalRuntime}, but the embedded AWS that is running has {health.RuntimeReason}.",
-                "./build.sh LocalDown --forget, then run again: a cluster does not move between runtimes");
+                $"keep this cluster: {StageException.SameCommand} --local-runtime {health.Runtime}\n"
+                    + "or delete it with all its data, since it cannot move between runtimes: ./build.sh LocalDown --forget");
         }
         if (health is { Runtime: "containers", BaseImage: "" })
         {
             throw new StageException(
                 $"The Docker engine has neither {string.Join(" nor ", settings.BaseImages)}.",
-                $"docker pull {settings.BaseImage}, or run with --local-runtime simulated after ./build.sh LocalDown --forget");
+                $"docker pull {settings.BaseImage}\n"
+                    + "or delete this cluster with all its data (./build.sh LocalDown --forget) and run with --local-runtime simulated");
         }
 
         var found = here with
@@ -48,18 +51,5 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
             ? StageOutcome.Changed(nameof(LocalUp), $"started on {where}, {health.RuntimeReason}", facts)
             : StageOutcome.Unchanged(nameof(LocalUp), $"running on {where}, {health.RuntimeReason}", facts);
         return new(outcome, found);
-    }
-
-    private string Program
-    {
-        get
-        {
-            var folder = Path.Combine(settings.Root, "src", "Quorum.LocalCloud", "bin");
-            const string name = "Quorum.LocalCloud.dll";
-            var built = Directory.Exists(folder)
-                ? Directory.EnumerateFiles(folder, name, SearchOption.AllDirectories).MaxBy(File.GetLastWriteTimeUtc)
-                : null;
-            return built ?? Path.Combine(folder, name);
-        }
     }
 }

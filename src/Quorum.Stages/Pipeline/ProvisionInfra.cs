@@ -22,9 +22,12 @@ public sealed class ProvisionInfra(StageContext context)
         KeyValuePair<string, string> account, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var options = context.InfraOptions with { AsDeployRole = await IsDeployRoleAsync(cancellation) };
-        var result = await new ProvisionStage(context.Clock).RunAsync(context.Settings, options, progress, cancellation);
+        var guard = new SlotGuard(context);
+        var stage = new ProvisionStage(context.Clock, check: guard.RequireAsync);
+        var result = await stage.RunAsync(context.Settings, options, progress, cancellation);
         var cluster = new ProvisionedCluster(context, result.Outputs);
         var outcome = await SecureAsync(result.Outcome.With(account), cluster, progress, cancellation);
+        await guard.LiftExclusionAsync(cluster, cancellation);
         return new(outcome, new(cluster, result.Changes));
     }
 

@@ -1,5 +1,6 @@
 using Quorum.Aws;
 using Quorum.Foundation;
+using Quorum.Local;
 using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Rollout;
@@ -11,6 +12,7 @@ namespace Quorum.Pipeline;
 /// <summary>What all stages of a run need. It holds nothing that a stage made: that travels as a return value.</summary>
 public sealed class StageContext : IDisposable
 {
+    private static readonly TimeSpan RestartLimit = TimeSpan.FromMinutes(2), RestartPoll = TimeSpan.FromSeconds(1);
     private KeyValuePair<string, string>? _account;
 
     public StageContext(QuorumSettings settings, IClock clock)
@@ -73,19 +75,27 @@ public sealed class StageContext : IDisposable
     /// <exception cref="StageException">Nothing is provisioned yet, or the embedded AWS does not run.</exception>
     public async Task<ProvisionedCluster> ReadClusterAsync(CancellationToken cancellation)
     {
-        await RequireLocalCloudAsync(cancellation);
-        return new(this, await new ProvisionStage(Clock).ReadOutputsAsync(Settings, InfraOptions, cancellation));
+        var restarted = await RequireLocalCloudAsync(cancellation);
+        var cluster = new ProvisionedCluster(this, await new ProvisionStage(Clock).ReadOutputsAsync(Settings, InfraOptions, cancellation));
+        var deadline = Clock.Now + RestartLimit;
+        while (restarted && Clock.Now < deadline && await cluster.HasFormedAsync(cancellation)
+            && await cluster.StatusOrNullAsync(cancellation) is not { Health: HealthStatus.Green or HealthStatus.Yellow })
+            await Clock.Delay(RestartPoll, cancellation);
+        return cluster;
     }
 
     /// <summary>
     /// For commands that do not start our embedded AWS: another checkout's may have the port, and its cluster must not be touched.
     /// </summary>
     /// <exception cref="StageException">The profile is local, and its embedded AWS does not run.</exception>
-    public async Task RequireLocalCloudAsync(CancellationToken cancellation)
+    /// <returns>True when an outdated one was running, and the present one has just taken over.</returns>
+    public async Task<bool> RequireLocalCloudAsync(CancellationToken cancellation)
     {
-        if (Settings.Cloud == CloudKind.Local && await new Local.LocalCloudProcess(Settings, Clock).FindAsync(cancellation) is null)
-            throw new StageException(
-                "The embedded AWS of this checkout does not run.", "./build.sh Deploy");
+        if (Settings.Cloud != CloudKind.Local) return false;
+        var process = new LocalCloudProcess(Settings, Clock);
+        var running = await process.FindAsync(cancellation)
+            ?? throw new StageException("The embedded AWS of this checkout does not run.", "./build.sh Deploy");
+        return process.IsOutdated(running) && (await process.EnsureStartedAsync(LocalCloudProgram.Find(Settings), cancellation)).Started;
     }
 
     public void Dispose() => Aws.Dispose();

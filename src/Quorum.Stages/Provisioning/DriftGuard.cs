@@ -11,6 +11,9 @@ public sealed record PlannedStep(string Urn, string Type, OperationType Operatio
     public string Name => Urn[(Urn.LastIndexOf("::", StringComparison.Ordinal) + 2)..];
 }
 
+/// <summary>Sees a plan before the drift guard does, whatever a person has allowed, and throws to stop it.</summary>
+public delegate Task PlanCheck(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation);
+
 /// <param name="Why">What would be lost.</param>
 public sealed record GuardFinding(PlannedStep Step, string Why)
 {
@@ -22,10 +25,12 @@ public sealed record GuardFinding(PlannedStep Step, string Why)
 /// </summary>
 public static class DriftGuard
 {
+    private const string VolumeType = "aws:ebs/volume:Volume", VolumeSuffix = "-data";
+
     /// <summary>By type, or where only one of a type matters by logical name.</summary>
     private static readonly IReadOnlyDictionary<string, string> Guarded = new Dictionary<string, string>
     {
-        ["aws:ebs/volume:Volume"] = "the slot's data would be lost",
+        [VolumeType] = "the slot's data would be lost",
         ["aws:autoscaling/group:Group"] = "the slot's instance would be terminated without the roll's rules, and its node with it",
         ["aws:ec2/instance:Instance"] = "the instance would be terminated while somebody may use it",
         ["aws:ecs/cluster:Cluster"] = "every task would be stopped at once",
@@ -84,12 +89,23 @@ public static class DriftGuard
 
         // Who gives up a slot's data gives up its instance too: one name is enough for both.
         bool GoesWithItsVolume(string name) =>
-            name.EndsWith("-group", StringComparison.Ordinal) && names.Contains($"{name[..^"-group".Length]}-data");
+            name.EndsWith("-group", StringComparison.Ordinal) && names.Contains($"{name[..^"-group".Length]}{VolumeSuffix}");
     }
 
     /// <summary>URNs of the guarded resources that a person named.</summary>
     public static IEnumerable<string> Named(IEnumerable<PlannedStep> resources, IReadOnlyCollection<string> allowed) =>
         resources.Where(each => Why(each) is not null && allowed.Contains(each.Name)).Select(each => each.Urn).Distinct();
+
+    public static bool ChangesVolumes(IEnumerable<PlannedStep> plan) => plan.Any(step =>
+        step is { Type: VolumeType, Operation: not (OperationType.Same or OperationType.Read or OperationType.Refresh) });
+
+    /// <summary>Slots whose volume the plan deletes or replaces.</summary>
+    public static IReadOnlyList<string> SlotsLosingData(IEnumerable<PlannedStep> plan) =>
+    [
+        .. plan.Where(step => step.Type == VolumeType && Destroys(step.Operation))
+            .Where(step => step.Name.EndsWith(VolumeSuffix, StringComparison.Ordinal))
+            .Select(step => step.Name[..^VolumeSuffix.Length]).Distinct().Order(StringComparer.Ordinal),
+    ];
 
     private static string? Why(PlannedStep step) =>
         Bastion.Contains(step.Name) ? null : Guarded.GetValueOrDefault(step.Type) ?? Guarded.GetValueOrDefault(step.Name);

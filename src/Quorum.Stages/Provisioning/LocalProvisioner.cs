@@ -27,7 +27,8 @@ internal sealed record RecordedOnly(string Type, int Count);
 internal sealed record SlotInstance(string Slot, string Address);
 
 /// <summary>Exports the graph of the program that also runs on AWS, and applies it to the embedded AWS.</summary>
-internal sealed class LocalProvisioner(QuorumSettings settings, HttpClient http, IReadOnlyCollection<string>? allowed = null)
+internal sealed class LocalProvisioner(
+    QuorumSettings settings, HttpClient http, IReadOnlyCollection<string>? allowed = null, PlanCheck? check = null)
 {
     public async Task<ProvisionResult> RunAsync(InfraConfig config, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -36,8 +37,9 @@ internal sealed class LocalProvisioner(QuorumSettings settings, HttpClient http,
         var json = applied?.Identity == identity ? applied.Json : await GraphExport.ExportAsync(config, settings.Profile);
         var graph = ResourceGraph.Parse(json);
         var diff = GraphDiff.Between(applied is null ? null : ResourceGraph.Parse(applied.Json), graph);
+        if (check is not null) await check(Steps(diff), cancellation);
         // The same guard as on an account: removing a slot removes its data volume.
-        DriftGuard.Require(diff.Removed.Select(gone => new PlannedStep(gone.Urn, gone.Type, OperationType.Delete)), allowed ?? []);
+        DriftGuard.Require(Steps(diff), allowed ?? []);
         var count = graph.Resources.Count(resource => resource.Custom);
         progress.Report(new("graph", "applying", Detail: $"{count} resources"));
         var report = await ApplyAsync(json, cancellation);
@@ -60,12 +62,21 @@ internal sealed class LocalProvisioner(QuorumSettings settings, HttpClient http,
     }
 
     public static async Task<IReadOnlyList<InfraChange>> PreviewAsync(
-        QuorumSettings settings, InfraConfig config, CancellationToken cancellation)
+        QuorumSettings settings, InfraConfig config, PlanCheck? check, CancellationToken cancellation)
     {
         var graph = ResourceGraph.Parse(await GraphExport.ExportAsync(config, settings.Profile));
         var applied = await AppliedGraph.ReadAsync(settings, cancellation);
-        return GraphDiff.Between(applied is null ? null : ResourceGraph.Parse(applied.Json), graph).Changes;
+        var diff = GraphDiff.Between(applied is null ? null : ResourceGraph.Parse(applied.Json), graph);
+        if (check is not null) await check(Steps(diff), cancellation);
+        return diff.Changes;
     }
+
+    private static List<PlannedStep> Steps(GraphDiff diff) =>
+    [
+        .. diff.Added.Select(each => new PlannedStep(each.Urn, each.Type, OperationType.Create)),
+        .. diff.Changed.Select(each => new PlannedStep(each.Key.Urn, each.Key.Type, OperationType.Update)),
+        .. diff.Removed.Select(each => new PlannedStep(each.Urn, each.Type, OperationType.Delete)),
+    ];
 
     /// <summary>Reads what there is now and repairs nothing, like reading a stack's outputs on an account.</summary>
     public Task<ApplyReport> LookAsync(CancellationToken cancellation) => AskAsync(null, cancellation);

@@ -8,7 +8,7 @@ namespace Quorum.Provisioning;
 public sealed record ProvisionResult(StageOutcome Outcome, InfraOutputs Outputs, IReadOnlyList<InfraChange> Changes);
 
 /// <summary>Makes the infrastructure match <c>infra/</c>: through Pulumi on AWS, through the exported graph on the embedded AWS.</summary>
-public sealed class ProvisionStage(IClock? clock = null, HttpMessageHandler? handler = null)
+public sealed class ProvisionStage(IClock? clock = null, HttpMessageHandler? handler = null, PlanCheck? check = null)
 {
     public const string Name = "ProvisionInfra";
 
@@ -25,7 +25,7 @@ public sealed class ProvisionStage(IClock? clock = null, HttpMessageHandler? han
             return await new PulumiProvisioner(settings, options ?? new(), clock ?? SystemClock.Instance).RunAsync(
                 config, progress, cancellation);
         using var http = Client(settings);
-        return await new LocalProvisioner(settings, http, options?.Allow).RunAsync(config, progress, cancellation);
+        return await new LocalProvisioner(settings, http, options?.Allow, check).RunAsync(config, progress, cancellation);
     }
 
     /// <summary>
@@ -40,7 +40,7 @@ public sealed class ProvisionStage(IClock? clock = null, HttpMessageHandler? han
         return settings.Cloud == CloudKind.Aws
             ? await new PulumiProvisioner(settings, options ?? new(), clock ?? SystemClock.Instance).PreviewAsync(
                 config, progress, cancellation)
-            : await LocalProvisioner.PreviewAsync(settings, config, cancellation);
+            : await LocalProvisioner.PreviewAsync(settings, config, check, cancellation);
     }
 
     /// <summary>Reads the outputs of the existing infrastructure without changing anything, for a later stage that runs alone.</summary>

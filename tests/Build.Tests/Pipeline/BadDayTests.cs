@@ -5,6 +5,7 @@ using Build.Tests.Documents;
 using Quorum.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.Provisioning;
 using Quorum.Rollout;
 using Quorum.Settings;
 using Task = System.Threading.Tasks.Task;
@@ -102,6 +103,12 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         using (var context = new StageContext(provision, SystemClock.Instance))
             await new ProvisionInfra(context).RunAsync(Deployment.Quiet, default);
         // As the page says: a volume never shrinks.
+        var smaller = await Assert.ThrowsAsync<StageException>(() => _deployment.DeployAsync());
+        Assert.Contains("es-a1 has 1000 GiB, the settings ask for 100", smaller.Message, StringComparison.Ordinal);
+        var unguarded = await Assert.ThrowsAsync<StageException>(
+            () => new ProvisionStage().RunAsync(_deployment.Settings, null, Deployment.Quiet, default));
+        Assert.Contains("New size cannot be smaller than existing size", unguarded.Message, StringComparison.Ordinal);
+        await _deployment.FollowAsync(smaller, "ProvisionInfra");
         _deployment.Copy.Configure(("VolumeSize", "1000"));
         page.Take("./build.sh Status --profile prod");
         await _deployment.UntilAsync(status => Deployment.Slot(status, "es-a1").DiskUsedPercent < 20);
@@ -162,7 +169,7 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         await File.WriteAllTextAsync(Path.Combine(folder, "journal"), "{");
         var damaged = await Assert.ThrowsAsync<StageException>(() => up.RunAsync(Deployment.Quiet, default));
         Assert.Contains("state/journal is damaged", damaged.Message, StringComparison.Ordinal);
-        await up.RunAsync(Deployment.Quiet, default);
+        await deployment.FollowAsync(damaged, "LocalUp");
         Assert.NotEmpty(Directory.GetFiles(folder, "journal.damaged-*"));
         page.Take("./build.sh LocalDown --forget");
         await new LocalDown(deployment.Settings, SystemClock.Instance, forget: true).RunAsync(default);

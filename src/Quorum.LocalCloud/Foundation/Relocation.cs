@@ -1,0 +1,80 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+
+namespace Quorum.LocalCloud.Foundation;
+
+/// <summary>
+/// Fits stored state to the place where it is opened. It names its folder, the nodes' addresses and the registry's port, and all three
+/// change when a checkout is moved or copied.
+/// </summary>
+internal sealed partial class Relocation
+{
+    private const string Ecs = "ecs", Inventory = "inventory";
+    private readonly HostOptions _here;
+    private readonly bool _otherPort;
+
+    public Relocation(KeptEntries kept, HostOptions here)
+    {
+        _here = here;
+        var specs = kept.Of(Ecs).Select(entry => Member(entry.Value, "Spec")).ToList();
+        FormerFolders =
+        [
+            .. specs.Select(spec => VolumePath.Match($"{Member(spec, "VolumePath")}")).Where(match => match.Success)
+                .Select(match => match.Groups["folder"].Value).Except([here.Folder]),
+        ];
+        _otherPort = specs.Select(spec => $"{Member(spec, "Containers")}").Any(containers => WithPort(containers) != containers);
+    }
+
+    public IReadOnlyList<string> FormerFolders { get; }
+
+    public bool IsNeeded => FormerFolders.Count > 0 || _otherPort;
+
+    /// <summary><c>127.A.B.</c>: each folder has loopback addresses of its own, so that several can run side by side.</summary>
+    public static string NetworkOf(string folder)
+    {
+        const int lowest = 64, span = 63;
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(folder));
+        return $"127.{lowest + hash[0] % span}.{hash[1]}.";
+    }
+
+    public void Apply(KeptEntries kept)
+    {
+        foreach (var part in (string[])[Ecs, Inventory])
+            kept.Rewrite(part, value => JsonSerializer.SerializeToElement(Rewritten(JsonSerializer.SerializeToNode(value))));
+    }
+
+    /// <summary>The text with this folder's addresses in place of the former ones.</summary>
+    public string WithAddresses(string text) =>
+        FormerFolders.Aggregate(text, (now, former) => now.Replace(NetworkOf(former), NetworkOf(_here.Folder), StringComparison.Ordinal));
+
+    private JsonNode? Rewritten(JsonNode? node) => node switch
+    {
+        JsonObject members => new JsonObject(members.Select(member => KeyValuePair.Create(member.Key, Rewritten(member.Value)))),
+        JsonArray items => new JsonArray([.. items.Select(Rewritten)]),
+        // The request that made a definition is stored as JSON within a string.
+        JsonValue value when value.TryGetValue(out string? text) => value.GetPath() == "$.Spec.Document"
+            ? Rewritten(JsonNode.Parse(text))?.ToJsonString()
+            : WithFolder(WithAddresses(WithPort(text))),
+        _ => node?.DeepClone(),
+    };
+
+    private string WithFolder(string text) =>
+        FormerFolders.FirstOrDefault(former => text.StartsWith(former + Path.DirectorySeparatorChar, StringComparison.Ordinal)) is { } found
+            ? _here.Folder + text[found.Length..]
+            : text;
+
+    // Port 0 stands for one that is not known yet.
+    private string WithPort(string text) => _here.Port == 0 ? text : RegistryPort.Replace(text, $"{_here.Port}");
+
+    private static JsonElement Member(JsonElement value, string name) =>
+        value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out var member) ? member : default;
+
+    [GeneratedRegex(@"^(?<folder>.+)[/\\]volumes[/\\][^/\\]+\z")]
+    private static partial Regex VolumePath { get; }
+
+    [GeneratedRegex(@"(?<=127\.0\.0\.1:)\d+(?=/[\w./-]+@sha256:)")]
+    private static partial Regex RegistryPort { get; }
+}

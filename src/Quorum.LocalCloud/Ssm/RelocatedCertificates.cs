@@ -1,0 +1,59 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Quorum.LocalCloud.Foundation;
+
+namespace Quorum.LocalCloud.Ssm;
+
+/// <summary>
+/// Local certificates name their node's address, which changes with the folder. They are signed again by their own CA before a node
+/// starts; key, names and validity stay.
+/// </summary>
+internal static class RelocatedCertificates
+{
+    public static void Renew(World world) => world.Do(() =>
+    {
+        if (world.State.Relocation is not { FormerFolders.Count: > 0 } relocation) return;
+        var store = world.Get<ParameterStore>();
+        var authorities = store.All.Where(each => each.Name.StartsWith("/quorum-ca/", StringComparison.Ordinal)).ToList();
+        foreach (var parameter in store.All.Where(each => each.Name.EndsWith("/certificate", StringComparison.Ordinal)).ToList())
+        {
+            try
+            {
+                var signed = authorities.Select(authority => SignedAgain(store.Plain(parameter), store.Plain(authority), relocation));
+                if (signed.OfType<string>().FirstOrDefault() is { } pem) store.Put(parameter with { Kept = pem });
+            }
+            catch (Exception e) when (e is CryptographicException or InvalidOperationException)
+            {
+                world.Log.Write($"{parameter.Name} keeps its former addresses: {e.Message}");
+            }
+        }
+    });
+
+    /// <returns>Null when another CA issued it.</returns>
+    private static string? SignedAgain(string certificatePem, string authorityPem, Relocation relocation)
+    {
+        using var certificate = X509Certificate2.CreateFromPem(certificatePem);
+        using var authority = X509Certificate2.CreateFromPem(authorityPem, authorityPem);
+        using var key = authority.GetECDsaPrivateKey();
+        var issuer = certificate.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().Single().KeyIdentifier.GetValueOrDefault();
+        var subject = authority.Extensions.OfType<X509SubjectKeyIdentifierExtension>().Single().SubjectKeyIdentifierBytes;
+        if (key is null || !issuer.Span.SequenceEqual(subject.Span)) return null;
+
+        var request = new CertificateRequest(certificate.SubjectName, certificate.PublicKey, HashAlgorithmName.SHA256);
+        foreach (var extension in certificate.Extensions)
+            request.CertificateExtensions.Add(extension is X509SubjectAlternativeNameExtension old ? Moved(old, relocation) : extension);
+        using var signed = request.Create(
+            authority.SubjectName, X509SignatureGenerator.CreateForECDsa(key), certificate.NotBefore, certificate.NotAfter,
+            Guid.NewGuid().ToByteArray());
+        return signed.ExportCertificatePem() + "\n";
+    }
+
+    private static X509Extension Moved(X509SubjectAlternativeNameExtension names, Relocation relocation)
+    {
+        var moved = new SubjectAlternativeNameBuilder();
+        foreach (var name in names.EnumerateDnsNames()) moved.AddDnsName(name);
+        foreach (var address in names.EnumerateIPAddresses()) moved.AddIpAddress(IPAddress.Parse(relocation.WithAddresses($"{address}")));
+        return moved.Build();
+    }
+}

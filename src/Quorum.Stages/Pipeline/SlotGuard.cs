@@ -1,0 +1,81 @@
+using Amazon.EC2.Model;
+using Quorum.Aws;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Roll;
+using Quorum.Secrets;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Checks a plan against the volumes and the cluster as they are now, by the rules of <see cref="SlotChange"/>.</summary>
+public sealed class SlotGuard(StageContext context)
+{
+    /// <summary>Slots of a running cluster that the checked plan may take away.</summary>
+    private IReadOnlyList<string> _leaving = [];
+
+    /// <summary>Only reads, and not even that when the plan leaves the volumes alone.</summary>
+    /// <exception cref="StageException">The plan would shrink a volume, lose a shard or cost the masters their quorum.</exception>
+    public async Task RequireAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
+    {
+        if (!DriftGuard.ChangesVolumes(plan)) return;
+        var (sizes, formed) = await AwsFailures.Told(
+            "The slots' volumes could not be checked", "ec2:DescribeVolumes, ssm:GetParameter",
+            async () => (await SizesAsync(cancellation), await HasFormedAsync(cancellation)));
+        var change = new SlotChange(InfraSettings.From(context.Settings, context.InfraOptions), sizes, DriftGuard.SlotsLosingData(plan));
+        change.RequireNoSmallerVolume();
+        if (!formed || !change.NeedsTheCluster) return;
+
+        var (nodes, voting, copies) = await AskAsync(change, cancellation);
+        change.RequireQuorum(nodes, voting);
+        change.RequireCopies(nodes, copies);
+        _leaving = change.Leaving;
+    }
+
+    /// <summary>After the plan was applied: lifts the exclusion that emptied the slots, which would halt the next roll.</summary>
+    public async Task LiftExclusionAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        if (_leaving.Count == 0) return;
+        var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        var given = (await client.SettingsAsync(cancellation)).Persistent.GetValueOrDefault(SlotChange.Exclusion, "");
+        var excluded = given.Split(',', StringSplitOptions.TrimEntries);
+        if (!excluded.Intersect(_leaving).Any()) return;
+        var others = string.Join(',', excluded.Except(_leaving));
+        await client.PutSettingsAsync(
+            new Dictionary<string, string?> { [SlotChange.Exclusion] = others.Length > 0 ? others : null }, cancellation);
+    }
+
+    private async Task<(IReadOnlyList<NodeInfo>, Coordination, IReadOnlyList<ShardCopy>)> AskAsync(
+        SlotChange change, CancellationToken cancellation)
+    {
+        try
+        {
+            var cluster = await context.ReadClusterAsync(cancellation);
+            if ((await cluster.NodesAsync(cancellation)).Count == 0) throw new StageException("no slot has an instance", "");
+            var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            var voting = await client.CoordinationAsync(cancellation);
+            // The nodes come last: one that left after the shards were read still counts as absent.
+            var copies = await client.ShardsAsync(cancellation);
+            return (await client.NodesAsync(cancellation), voting, copies);
+        }
+        catch (Exception silent) when (silent is ElasticsearchException or StageException)
+        {
+            throw change.Unanswered(silent);
+        }
+    }
+
+    private async Task<bool> HasFormedAsync(CancellationToken cancellation) =>
+        await new SsmRollStore(context.Aws.Ssm, context.Settings.ParameterPath).ReadBootstrappedAsync(cancellation) is not null;
+
+    private async Task<Dictionary<string, int>> SizesAsync(CancellationToken cancellation)
+    {
+        var request = new DescribeVolumesRequest
+        {
+            Filters = [new($"tag:{TaggedInstances.ClusterTag}", [context.Settings.ClusterName]), new("tag-key", [TaggedInstances.SlotTag])],
+        };
+        var answer = await AwsFailures.Sorted(
+            "ec2:DescribeVolumes", () => context.Aws.Ec2.DescribeVolumesAsync(request, cancellation), cancellation);
+        return (answer.Volumes ?? []).GroupBy(volume => volume.Tags.Value(TaggedInstances.SlotTag)!)
+            .ToDictionary(slot => slot.Key, slot => slot.Max(volume => (int?)volume.Size) ?? 0);
+    }
+}

@@ -1,0 +1,152 @@
+using System.Diagnostics;
+using System.Formats.Tar;
+using System.IO.Compression;
+using Build.Tests;
+using Quorum.Foundation;
+using Quorum.Local;
+using Quorum.Rollout;
+
+namespace Quorum.Pipeline.Tests;
+
+/// <summary>The embedded AWS after an update of Quorum, and in a checkout that was copied, moved or deleted.</summary>
+public sealed class TakeOverTests
+{
+    private const string Index = "books", Released = "shared/released/4be3468";
+
+    [Theory]
+    [InlineData("settled.tgz")]
+    [InlineData("mid-roll.tgz")]
+    public async Task ReleasedState_InAnotherFolder_EndsGreenWithItsDocuments(string name)
+    {
+        var above = Directory.GetParent(ProcessRun.Repository);
+        while (above is not null && !File.Exists(Path.Combine(above.FullName, Released, name))) above = above.Parent;
+        Assert.SkipWhen(above is null, $"../{Released}/{name} is absent: the released states are kept outside the repository");
+        await using var deployment = new Deployment(slotsPerZone: 2);
+        deployment.Copy.Configure(("ClusterName", "quorum-local"), ("DeployRegion", "us-east-1"));
+        await using (var archive = new GZipStream(File.OpenRead(Path.Combine(above.FullName, Released, name)), CompressionMode.Decompress))
+            await TarFile.ExtractToDirectoryAsync(archive, Directory.CreateDirectory(deployment.Copy.At(".nuke/temp")).FullName, false);
+        // The process id in it is of another machine, and the clean-up must not kill whoever has it here.
+        File.Delete(Path.Combine(deployment.Copy.LocalFolder, "pid"));
+
+        await deployment.DeployAsync(UpgradeTests.To(deployment, "8.19.26"));
+
+        Assert.Equal(HealthStatus.Green, (await deployment.StatusAsync()).Health);
+        Assert.Equal(20, await CountAsync(deployment));
+        Assert.Contains("Book 7", (await (await deployment.ClientAsync()).GetDocumentAsync(Index, "7", default)).Text);
+        await deployment.OnClusterAsync(
+            (context, cluster) => new RestoreDrill(context, cluster, Index).RunAsync(Deployment.Quiet, default));
+    }
+
+    [Fact]
+    public async Task Checkout_CopiedThenMovedThenUpdated_GoesOnWithItsDataAndLeavesTheOriginalAlone()
+    {
+        await using Deployment original = new(slotsPerZone: 1), copy = new(slotsPerZone: 1), moved = new(slotsPerZone: 1);
+        await original.DeployAsync();
+        await original.CreateIndexAsync(Index);
+        await WriteAsync(original, "1");
+        var first = await HealthAsync(original);
+
+        CopyFiles(original.Copy.LocalFolder, copy.Copy.LocalFolder);
+        var down = await new LocalDown(LocalCloudProcess.Locate(copy.Settings), SystemClock.Instance, forget: false).RunAsync(default);
+        Assert.Equal(StageResult.Unchanged, down.Result);
+        await GoesOnAsync(copy);
+        await WriteAsync(copy, "2");
+        Assert.Equal((first.Pid, 1, 2), ((await HealthAsync(original)).Pid, await CountAsync(original), await CountAsync(copy)));
+
+        Directory.Move(copy.Copy.At(".nuke/temp"), moved.Copy.At(".nuke/temp"));
+        moved.Copy.Configure(("LocalPort", $"{copy.Copy.Port}"));
+        await GoesOnAsync(moved);
+        Assert.Equal(2, await CountAsync(moved));
+
+        Update(original, first.Modules![0]);
+        await original.StatusAsync();
+        Assert.NotEqual(first.Modules[0], (await HealthAsync(original)).Modules![0]);
+        Assert.Equal(1, await CountAsync(original));
+        Assert.Equal(StageResult.Unchanged, (await UpAsync(original)).Result);
+    }
+
+    [Fact]
+    public async Task Checkout_Deleted_ItsEmbeddedAwsEndsByItself()
+    {
+        await using var deployment = new Deployment(slotsPerZone: 1);
+        await UpAsync(deployment);
+        using var process = Process.GetProcessById(deployment.Copy.CloudPid!.Value);
+
+        Directory.Delete(deployment.Copy.LocalFolder, recursive: true);
+
+        await process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(5));
+        Assert.False(Directory.Exists(deployment.Copy.LocalFolder));
+    }
+
+    /// <summary>An earlier version does not end by itself. A script with its command line stands for it.</summary>
+    [Fact]
+    public async Task Checkout_DeletedAndClonedAgain_EndsTheProcessOfTheDeletedOneAndNoOther()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "it is found through /proc");
+        await using var deployment = new Deployment(slotsPerZone: 1);
+        deployment.Copy.Write("Quorum.LocalCloud.dll", "echo listening; read line");
+        using Process orphan = Serve(deployment.Copy.LocalFolder), other = Serve(deployment.Copy.LocalFolder + "-other");
+        Directory.Delete(deployment.Copy.At(".nuke/temp"), recursive: true);
+
+        await UpAsync(deployment);
+
+        Assert.Equal((true, false), (orphan.HasExited, other.HasExited));
+        other.Kill();
+
+        Process Serve(string folder)
+        {
+            string[] arguments = [deployment.Copy.At("Quorum.LocalCloud.dll"), "serve", "--folder", folder];
+            var process = Process.Start(ProcessRun.Start("/bin/sh", Directory.CreateDirectory(folder).FullName, arguments, null))!;
+            process.StandardOutput.ReadLine();
+            return process;
+        }
+    }
+
+    private static async Task GoesOnAsync(Deployment deployment)
+    {
+        var (outcomes, _) = await deployment.DeployAsync();
+        // PushToEcr attaches another SBOM, which names the registry's port.
+        Assert.All(["BuildImage", "ProvisionInfra", "RollService"], stage => Assert.Equal(StageResult.Unchanged, outcomes[stage].Result));
+        Assert.Empty(outcomes["RollService"].Next);
+    }
+
+    /// <summary>Gives the checkout a program with the same version number and other content.</summary>
+    private static void Update(Deployment deployment, ProgramModule module)
+    {
+        const string built = "src/Quorum.LocalCloud/bin";
+        Directory.Delete(deployment.Copy.At("src"));
+        CopyFiles(Path.Combine(ProcessRun.Repository, built), deployment.Copy.At(built));
+        foreach (var file in Directory.GetFiles(deployment.Copy.At(built), module.Name, SearchOption.AllDirectories))
+        {
+            var bytes = File.ReadAllBytes(file);
+            if (bytes.AsSpan().IndexOf(module.Id.ToByteArray()) is var at and >= 0) bytes[at]++;
+            File.WriteAllBytes(file, bytes);
+        }
+    }
+
+    private static void CopyFiles(string from, string to)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(to)!);
+        using var copy = Process.Start("cp", ["-R", from, to]);
+        copy.WaitForExit();
+    }
+
+    private static async Task<StageOutcome> UpAsync(Deployment deployment) =>
+        (await new LocalUp(deployment.Settings, SystemClock.Instance).RunAsync(Deployment.Quiet, default)).Outcome;
+
+    private static async Task<LocalCloudHealth> HealthAsync(Deployment deployment) =>
+        (await new LocalCloudProcess(deployment.Settings, SystemClock.Instance).FindAsync(default))!;
+
+    private static async Task WriteAsync(Deployment deployment, string id)
+    {
+        await deployment.UntilAsync(status => status.Health == HealthStatus.Green);
+        await (await deployment.ClientAsync()).CreateDocumentAsync(Index, id, """{ "title": "a book" }""", default);
+    }
+
+    private static async Task<int> CountAsync(Deployment deployment)
+    {
+        var client = await deployment.ClientAsync();
+        await client.RefreshAsync(Index, default);
+        return (int)await client.CountAsync(Index, default);
+    }
+}

@@ -1,0 +1,78 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Provisioning;
+
+namespace Infra.Tests.Provisioning;
+
+public sealed class SlotChangeTests
+{
+    private static readonly InfraConfig One = Configs.Small with { SlotsPerZone = 1 }, Two = One with { SlotsPerZone = 2 };
+    private static readonly InfraConfig Dedicated = One with { DedicatedMasters = true, MasterVolumeSize = 30 };
+
+    /// <param name="refusal">Null when the slots may go.</param>
+    [Theory]
+    [InlineData("es-a2", ShardState.Started, "es-b1", "", null)]
+    [InlineData("es-a2", ShardState.Started, "es-b2", "", "books[0] on es-a2, es-b2")]
+    [InlineData("es-a2", ShardState.Initializing, "es-b1", "", "es-b1 (initializing)")]
+    [InlineData("es-a2", ShardState.Relocating, "es-b1", "", "es-b1 (relocating)")]
+    [InlineData("es-a2", ShardState.Unassigned, null, "es-b1", "books[0] on es-a2")]
+    [InlineData("es-a1", ShardState.Unassigned, null, "es-b2", null)]
+    [InlineData(null, ShardState.Unassigned, null, "es-b2", "may be on es-b2")]
+    [InlineData(null, ShardState.Unassigned, null, "es-b1", null)]
+    public void FewerSlots_WithAShardsCopies_NeedAStartedOneThatStays(
+        string? primary, ShardState state, string? replica, string down, string? refusal)
+    {
+        ShardCopy[] copies =
+        [
+            new("books", 0, true, primary is null ? ShardState.Unassigned : ShardState.Started, primary, primary),
+            new("books", 0, false, state, replica, replica),
+        ];
+        Expect(refusal, () => Change(Two, One).RequireCopies(Nodes(Two, down), copies));
+    }
+
+    [Theory]
+    [InlineData("abd", "", null)]
+    [InlineData("abd", "es-c1", null)]
+    [InlineData("abd", "es-a1", "1 of 3 votes")]
+    [InlineData("ade", "", "es-b1, es-c1 would no longer vote")]
+    public void OtherZones_WithAMasterDown_NeedAMajorityThatRunsAndStays(string zones, string down, string? refusal) => Expect(
+        refusal,
+        () => Change(One, One with { ZoneLetters = [.. zones.Select(zone => $"{zone}")] }).RequireQuorum(Nodes(One, down), Voting(One)));
+
+    [Fact]
+    public void DedicatedMasters_SwitchedEitherWay_AreRefusedUnlessTheyNeverVoted()
+    {
+        Expect("set dedicatedMasters=false", () => Change(One, Dedicated).RequireQuorum(Nodes(One), Voting(One)));
+        Expect("set dedicatedMasters=true", () => Change(Dedicated, One).RequireQuorum(Nodes(Dedicated), Voting(Dedicated)));
+        Expect(null, () => Change(Dedicated, One).RequireQuorum(Nodes(One), Voting(One)));
+        Assert.False(Change(Dedicated, Dedicated with { SlotsPerZone = 2 }).NeedsTheCluster);
+    }
+
+    [Fact]
+    public void Volume_Smaller_IsRefusedWithTheSettingThatKeepsIt()
+    {
+        Expect("--volume-size 900", Change(One with { VolumeSize = 900 }, One).RequireNoSmallerVolume);
+        Expect("masterVolumeSize=30", Change(Dedicated, Dedicated with { MasterVolumeSize = 29 }).RequireNoSmallerVolume);
+        Expect(null, Change(One, Two).RequireNoSmallerVolume);
+    }
+
+    private static void Expect(string? refusal, Action rule)
+    {
+        if (refusal is null) rule();
+        else Assert.Contains(refusal, $"{Assert.Throws<StageException>(rule)}", StringComparison.Ordinal);
+    }
+
+    private static SlotChange Change(InfraConfig from, InfraConfig to) => new(
+        to, from.Slots.ToDictionary(slot => slot.Name, slot => slot.VolumeSize),
+        [.. from.Slots.Select(slot => slot.Name).Except(to.Slots.Select(slot => slot.Name))]);
+
+    private static NodeInfo[] Nodes(InfraConfig config, string down = "") =>
+    [
+        .. config.Slots.Where(slot => slot.Name != down)
+            .Select(slot => new NodeInfo { Id = slot.Name, Name = slot.Name, Settings = new Dictionary<string, string>() }),
+    ];
+
+    private static Coordination Voting(InfraConfig config) =>
+        new("uuid", [.. config.Slots.Where(slot => slot.MasterEligible).Select(slot => slot.Name)], []);
+}
