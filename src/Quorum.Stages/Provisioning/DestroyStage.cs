@@ -15,11 +15,13 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
 {
     public const string Name = "Destroy";
 
-    public static async Task<DestroyPlan> PlanAsync(
-        QuorumSettings settings,
-        ProvisionOptions? options,
-        IReadOnlyCollection<string> named
-    ) => DestroyPlan.Of(ResourceGraph.Parse(await GraphExport.ExportAsync(InfraSettings.From(settings, options), settings.Profile)), named);
+    public static async Task<DestroyPlan> PlanAsync(QuorumSettings settings, ProvisionOptions? options, IReadOnlyCollection<string> named)
+    {
+        var config = InfraSettings.From(settings, options);
+        // What was applied counts where it is known: today's settings may have fewer slots or smaller volumes.
+        var applied = settings.Cloud == CloudKind.Local ? await AppliedGraph.ReadAsync(settings, CancellationToken.None) : null;
+        return DestroyPlan.Of(ResourceGraph.Parse(applied?.Json ?? await GraphExport.ExportAsync(config, settings.Profile)), named);
+    }
 
     /// <summary>Checks that Pulumi can carry the plan out, before the caller stops the cluster for it. Changes nothing.</summary>
     /// <exception cref="StageException">The CLI is missing or too old, or the stack cannot be opened.</exception>
@@ -41,7 +43,7 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
     {
         var plan = await PlanAsync(settings, options, named);
         if (settings.Cloud == CloudKind.Aws) await OnAwsAsync(settings, options ?? new(), plan, progress, cancellation);
-        else await LocallyAsync(settings, options, plan, cancellation);
+        else await LocallyAsync(settings, plan, cancellation);
         var kept = plan.KeptNames;
         return StageOutcome.Changed(
             Name, $"{plan.Deleted.Count} resources deleted, {kept.Count} kept", ("deleted", $"{plan.Deleted.Count}"),
@@ -53,10 +55,10 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
         if (plan.Kept.Count > 0) PulumiCommandCheck.ThrowIfTooOld(stack.Workspace.PulumiVersion, PulumiCommandCheck.OldestToExclude, Name);
     }
 
-    private async Task LocallyAsync(QuorumSettings settings, ProvisionOptions? options, DestroyPlan plan, CancellationToken cancellation)
+    private async Task LocallyAsync(QuorumSettings settings, DestroyPlan plan, CancellationToken cancellation)
     {
-        if (await AppliedGraph.ReadAsync(settings, cancellation) is null) return;
-        var graph = JsonNode.Parse(await GraphExport.ExportAsync(InfraSettings.From(settings, options), settings.Profile))!;
+        if (await AppliedGraph.ReadAsync(settings, cancellation) is not { } applied) return;
+        var graph = JsonNode.Parse(applied.Json)!;
         var resources = graph["resources"]!.AsArray();
         foreach (var resource in resources.Where(resource => !plan.Kept.Contains(resource!["urn"]!.GetValue<string>())).ToArray())
             resources.Remove(resource);

@@ -22,7 +22,7 @@ public sealed class ProvisionStage(IClock? clock = null, HttpMessageHandler? han
     {
         var config = InfraSettings.From(settings, options);
         if (settings.Cloud == CloudKind.Aws)
-            return await new PulumiProvisioner(settings, options ?? new(), clock ?? SystemClock.Instance).RunAsync(
+            return await new PulumiProvisioner(settings, options ?? new(), clock ?? SystemClock.Instance, check).RunAsync(
                 config, progress, cancellation);
         using var http = Client(settings);
         return await new LocalProvisioner(settings, http, options?.Allow, check).RunAsync(config, progress, cancellation);
@@ -38,7 +38,7 @@ public sealed class ProvisionStage(IClock? clock = null, HttpMessageHandler? han
     {
         var config = InfraSettings.From(settings, options);
         return settings.Cloud == CloudKind.Aws
-            ? await new PulumiProvisioner(settings, options ?? new(), clock ?? SystemClock.Instance).PreviewAsync(
+            ? await new PulumiProvisioner(settings, options ?? new(), clock ?? SystemClock.Instance, check).PreviewAsync(
                 config, progress, cancellation)
             : await LocalProvisioner.PreviewAsync(settings, config, check, cancellation);
     }

@@ -10,7 +10,7 @@ using Quorum.Settings;
 namespace Quorum.Provisioning;
 
 /// <summary>Preview, guard, update, outputs: makes the account match <c>infra/</c>, or touches nothing.</summary>
-internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOptions options, IClock clock)
+internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOptions options, IClock clock, PlanCheck? check = null)
 {
     private readonly PulumiSession session = new(settings, options);
 
@@ -144,7 +144,7 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOption
         finally
         {
             // Also when the engine has refused the plan: the guard says what would be lost, and how to mean it.
-            Guard(steps);
+            await GuardAsync(steps, cancellation);
         }
     }
 
@@ -174,8 +174,9 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOption
         }
     }
 
-    private void Guard(IReadOnlyCollection<PlannedStep> steps)
+    private async Task GuardAsync(IReadOnlyCollection<PlannedStep> steps, CancellationToken cancellation)
     {
+        if (check is not null) await check(steps, cancellation);
         DriftGuard.Require(steps, options.Allow);
         if (options.AsDeployRole) DriftGuard.RequireNothingByHand(steps, settings.Profile);
     }

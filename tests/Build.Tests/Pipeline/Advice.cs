@@ -18,6 +18,9 @@ internal static partial class Advice
     public static Task<ProcessResult> FollowAsync(this Deployment deployment, StageException failed, params string[] typed) =>
         deployment.RunAsync(failed.Commands(typed)[0]);
 
+    public static Task<ProcessResult> FollowAsync(this Deployment deployment, ProcessResult failed) =>
+        deployment.RunAsync(Page.Arguments(Command().Match(failed.All, failed.All.IndexOf("→ ", StringComparison.Ordinal)).Value));
+
     public static async Task<ProcessResult> RunAsync(this Deployment deployment, params string[] arguments)
     {
         var run = await deployment.Copy.RunWithAsync(null, arguments);

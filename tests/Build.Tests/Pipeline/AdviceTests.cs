@@ -1,11 +1,15 @@
+using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Secrets;
 
 namespace Quorum.Pipeline.Tests;
 
-/// <summary>Commands given too early or in the wrong place: what each one prints leads on.</summary>
-public sealed class AdviceTests
+/// <summary>A failure prints a command; the test runs it, and the failure is gone.</summary>
+public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
 {
+    private readonly Deployment _shared = cluster.Deployment;
+
     [Fact]
     public async Task Newcomer_WhoOnlyFollowsWhatIsPrinted_GetsAClusterAndIsRidOfItAgain()
     {
@@ -36,6 +40,72 @@ public sealed class AdviceTests
 
         Task RefreshAsync() =>
             deployment.OnClusterAsync((context, cluster) => new RefreshInstances(context, cluster).RunAsync(Deployment.Quiet, default));
+    }
+
+    [Theory]
+    [InlineData("es-a1/key")]
+    [InlineData("ca-certificate")]
+    public async Task Parameter_Deleted_IsMadeAgainByThePrintedCommand(string name)
+    {
+        using var aws = new AwsClients(_shared.Settings);
+        var all = await new SecretStore(aws.Ssm, new Redaction()).NamesAsync(_shared.Settings.ParameterPath, default);
+        await aws.Ssm.DeleteParameterAsync(new() { Name = all.Single(each => each.EndsWith(name, StringComparison.Ordinal)) });
+
+        await _shared.FollowAsync(await RefusedAsync(name, LookAsync));
+
+        await LookAsync();
+
+        async Task LookAsync()
+        {
+            await _shared.StatusAsync();
+            await _shared.OnClusterAsync((context, there) => new Verify(context, there).RunAsync(write: true, Deployment.Quiet, default));
+        }
+    }
+
+    [Fact]
+    public async Task Curl_ForbiddenPath_PrintsOneThatAnswers()
+    {
+        var refused = await RefusedAsync(
+            "403", () => _shared.OnClusterAsync((_, there) => new Curl(there).RunAsync("/_security/user/elastic", default)));
+        Assert.Contains("es-a1", (await _shared.FollowAsync(refused)).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task RestoreDrill_OfAnIndexThatNoSnapshotHas_PassesAfterThePrintedCommand()
+    {
+        await _shared.CreateIndexAsync("late");
+        await _shared.FollowAsync(await RefusedAsync("napshot", DrillAsync));
+        await DrillAsync();
+
+        Task DrillAsync() =>
+            _shared.OnClusterAsync((context, there) => new RestoreDrill(context, there, "late").RunAsync(Deployment.Quiet, default));
+    }
+
+    [Fact]
+    public async Task Password_ThatTheClusterRefuses_IsReplacedByThePrintedCommand()
+    {
+        using var aws = new AwsClients(_shared.Settings);
+        var name = (await _shared.LoginAsync(ClusterUse.Smoke))!.PasswordParameter;
+        await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "not-the-password", Type = "SecureString", Overwrite = true });
+        var refused = await _shared.Copy.RunWithAsync(null, ["Curl", "--curl-path", "/"]);
+        Assert.Contains("refuses the pipeline's password", refused.All, StringComparison.Ordinal);
+
+        await _shared.FollowAsync(refused);
+
+        await _shared.SmokeAsync();
+    }
+
+    [Fact]
+    public async Task Smoke_SlotThatWasStopped_PassesAfterThePrintedCommands()
+    {
+        using var aws = new AwsClients(_shared.Settings);
+        await aws.Ecs.UpdateServiceAsync(new() { Cluster = "quorum-test", Service = "es-c1", DesiredCount = 0 });
+        await _shared.UntilAsync(status => !Deployment.Slot(status, "es-c1").InCluster);
+
+        var failed = await RefusedAsync("es-c1", () => _shared.SmokeAsync());
+        foreach (var command in failed.Commands().DistinctBy(command => command[0])) await _shared.RunAsync(command);
+
+        await _shared.SmokeAsync();
     }
 
     private static async Task<StageException> RefusedAsync(string words, Func<Task> command)

@@ -25,6 +25,19 @@ public sealed class DestroyTests(DeployedCluster cluster)
         Assert.Equal(0, await _deployment.StartedCopiesAsync("kept"));
     }
 
+    [Fact]
+    public async Task Destroy_WithFewerSlotsAndSmallerVolumesThanDeployed_KeepsEveryVolume()
+    {
+        await using var deployment = new Deployment(slotsPerZone: 1);
+        await new LocalUp(deployment.Settings, SystemClock.Instance).RunAsync(Deployment.Quiet, default);
+        using (var larger = new StageContext(deployment.Settings with { SlotsPerZone = 2, VolumeSizeGiB = 200 }, SystemClock.Instance))
+            await new ProvisionInfra(larger).RunAsync(Deployment.Quiet, default);
+
+        await deployment.OnClusterAsync((context, _) => new Destroy(context, []).RunAsync(_ => true, Deployment.Quiet, default));
+
+        Assert.Equal(6, Directory.GetDirectories(Path.Combine(deployment.Copy.LocalFolder, "volumes")).Length);
+    }
+
     private async Task<StageOutcome> DestroyAsync(params string[] named)
     {
         using var context = new StageContext(_deployment.Settings, SystemClock.Instance);

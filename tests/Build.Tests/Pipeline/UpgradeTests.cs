@@ -35,6 +35,7 @@ public sealed class UpgradeTests
         // Back, which Rollback refuses as long as the new version is the configured one.
         var refused = await Assert.ThrowsAnyAsync<StageException>(() => deployment.RollbackAsync());
         Assert.Contains("an older version cannot use its data path", refused.Message);
+        Assert.Equal(page.Take("./build.sh Rollback --profile prod --allow-versions downgrade"), refused.Commands()[0]);
         await BackAsync("./build.sh Rollback --profile prod --allow-versions downgrade");
 
         // The volume's folder is its mount point: what a person deletes there, the test deletes here.
@@ -60,6 +61,7 @@ public sealed class UpgradeTests
             Assert.Contains("8.17.2", ended.Message);
             string[] ways = ["(1) forward", "(2) back, if", "(3) wipe and replicate anew", "(4) restore the snapshot"];
             Assert.All(ways, way => Assert.Contains(way, ended.Report.WayOut));
+            Assert.Equal(deploy, ended.Commands()[0]);
             return Assert.Single(ended.Report.Touched);
         }
 

@@ -124,6 +124,16 @@ public sealed class PulumiProvisionerTests : IDisposable
         Assert.True(pulumi.Called("up"));
     }
 
+    [Fact]
+    public async Task RunAsync_CheckRefusesANamedVolume_LiftsNoProtectionAndUpdatesNothing()
+    {
+        pulumi.Plan("""{"replace":1}""", $"replace {Volume}");
+        var stage = new ProvisionStage(check: (plan, _) => throw new StageException(DriftGuard.SlotsLosingData(plan).Single(), ""));
+        var error = await Assert.ThrowsAsync<StageException>(() => stage.RunAsync(
+            settings, new() { Allow = ["es-a1-data"] }, new SynchronousProgress<StageProgress>(progress.Add), default));
+        Assert.Equal(("es-a1", false, false), (error.Message, pulumi.Called("state"), pulumi.Called("up")));
+    }
+
     /// <summary>The engine refuses to delete what is protected; the guard's message is the one that helps.</summary>
     [Theory]
     [InlineData("delete")]
