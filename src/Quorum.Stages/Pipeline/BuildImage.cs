@@ -53,7 +53,7 @@ public sealed class BuildImage(StageContext context)
         foreach (var part in image.Parts)
         {
             // A platform's image that an interrupted run pushed needs no second build. Only the content tag says that all are there.
-            if (await _repository.ImageAsync(part.Tag, cancellation) is not null || await IsOnEngineAsync(part.Name)) continue;
+            if (await _repository.ImageAsync(part.Tag, cancellation) is not null || await IsOnEngineAsync(part)) continue;
             steps.AddRange(await builder.BuildAsync(part, arguments, labels, progress, cancellation));
         }
 
@@ -66,11 +66,13 @@ public sealed class BuildImage(StageContext context)
 
         StageRun<BuiltImage> Ended(StageOutcome outcome, BuiltImage made) => new(outcome.With(upgrade), made);
 
-        async Task<bool> IsOnEngineAsync(string name)
+        async Task<bool> IsOnEngineAsync(ImagePart part)
         {
             try
             {
-                return (await engine.Client.Images.InspectImageAsync(name, cancellation)).Config?.Labels?[TagLabel] == tag;
+                // A build that was refused for its platform has left its image behind, too.
+                var left = await engine.Client.Images.InspectImageAsync(part.Name, cancellation);
+                return left.Config?.Labels?[TagLabel] == tag && left.Architecture == part.Architecture;
             }
             catch (Exception error) when (error is DockerApiException or KeyNotFoundException)
             {

@@ -134,6 +134,34 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
         Assert.Contains("Dockerfile line 2", (await Assert.ThrowsAsync<StageException>(() => BuildAsync(StageResult.Changed))).Message);
     }
 
+    [Fact]
+    public async Task Push_AnotherRunTakesTheTagMeanwhile_UsesItsImage()
+    {
+        await StartAsync(docker: true);
+        var built = await BuildAsync(StageResult.Changed);
+        var (_, theirs) = await PushAsync(built with { Packed = new(built.Context.ToTar(), new Dictionary<string, string>()) });
+        using var engine = await new EngineFinder().DockerAsync(Cancellation);
+        var pusher = new ImagePusher(engine, new(context!.Aws.Ecr, SystemClock.Instance), SystemClock.Instance);
+
+        var result = await pusher.PushAsync(built.Parts[0].Name, theirs.ByDigest.Split('@')[0], built.Tag, Progress, Cancellation);
+
+        Assert.Equal((null, 1), (result.Digest, result.Attempts));
+    }
+
+    [Fact]
+    public async Task Build_EngineKeptAnImageOfTheWrongPlatform_BuildsAgain()
+    {
+        await StartAsync(docker: true, "linux/amd64+linux/arm64");
+        var built = await BuildAsync(StageResult.Changed);
+        var (amd64, arm64) = (built.Parts[0], built.Parts[1]);
+        using var engine = await new EngineFinder().DockerAsync(Cancellation);
+        await engine.Client.Images.TagImageAsync(amd64.Name, new() { RepositoryName = arm64.Repository, Tag = arm64.Tag }, Cancellation);
+
+        await PushAsync(await BuildAsync(StageResult.Changed));
+
+        Assert.Equal("arm64", (await engine.Client.Images.InspectImageAsync(arm64.Name, Cancellation)).Architecture);
+    }
+
     /// <summary>Also when a run ended between the platforms: what it pushed is used, and does not count as the whole.</summary>
     [Theory]
     [InlineData(true)]
