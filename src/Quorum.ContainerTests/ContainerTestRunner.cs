@@ -17,6 +17,7 @@ public static class ContainerTestRunner
         [.. RollTests.Upgrade8, .. DrillTests.All, .. FailureTests.All],
         RollTests.Upgrade7,
         BalancerTests.All,
+        [RollTests.Small],
     ];
 
     public static IEnumerable<string> Names => Sequences.SelectMany(sequence => sequence).Select(test => test.Name);

@@ -33,6 +33,22 @@ internal static class RollTests
         new("upgrade-7.17-8.17", "7.17.29 → 8.17.2 is rolled by the allocation setting, the elected master last", MajorAsync),
     ];
 
+    /// <summary>The quickest way to learn whether an engine can build, push and run the image.</summary>
+    public static readonly ContainerTest Small =
+        new("small-deploy", "a first, an unchanged and a changed Deploy of three nodes", SmallAsync);
+
+    private static async Task<Sight> SmallAsync(TestLab lab, CancellationToken cancellation)
+    {
+        lab.SlotsPerZone = 1;
+        var first = await FirstAsync(lab.Version)(lab, cancellation);
+        var before = await lab.TasksAsync();
+        lab.Configure("indices.recovery.max_bytes_per_sec: 80mb");
+        var changed = await DeployedAsync(lab, cancellation);
+        Require(!before.Intersect(await lab.TasksAsync()).Any(), "the changed Deploy left a task as it was");
+        var push = changed.Outcomes.Single(outcome => outcome.Stage == nameof(Pipeline.PushToEcr));
+        return new($"{first.Saw}; changed: {push.Summary}; {Sets(changed)}", Proved(changed));
+    }
+
     private static Func<TestLab, CancellationToken, Task<Sight>> FirstAsync(string version) => async (lab, cancellation) =>
     {
         lab.Version = version;

@@ -76,8 +76,15 @@ internal sealed class TestLab : IAsyncDisposable
     /// <summary>As given to <c>--infra-options</c>.</summary>
     public string InfraOptions { get; set; } = "";
 
-    public QuorumSettings Settings =>
-        _base with { ElasticsearchVersion = Version, BaseImage = BaseOf(Version), InfraOptions = InfraOptions };
+    public int SlotsPerZone { get; set; } = 2;
+
+    public QuorumSettings Settings => _base with
+    {
+        ElasticsearchVersion = Version,
+        BaseImage = BaseOf(Version),
+        InfraOptions = InfraOptions,
+        SlotsPerZone = SlotsPerZone,
+    };
 
     public static string BaseOf(string version) => $"docker.elastic.co/elasticsearch/elasticsearch:{version}";
 
