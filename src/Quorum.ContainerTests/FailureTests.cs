@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
+using Quorum.Images;
 using Quorum.Pipeline;
 using Quorum.Roll;
 using Quorum.Rollout;
@@ -155,8 +156,10 @@ internal static class FailureTests
     private static async Task<Sight> OtherNodeIdAsync(TestLab lab, CancellationToken cancellation)
     {
         // The entry point itself refuses a path that somebody configured, so it is the one that errs.
-        const string entryPoint = "quorum-entrypoint.sh", right = "path.data=$data\"", wrong = "path.data=$data/elsewhere\"";
+        const string entryPoint = EntryPointFiles.Script, right = "path.data=$data\"", wrong = "path.data=$data/elsewhere\"";
         var before = await RollTests.NodeIdsAsync(lab, cancellation);
+        var copy = Path.Combine(lab.Settings.ImageFolder, entryPoint);
+        await File.WriteAllBytesAsync(copy, EntryPointFiles.Read(entryPoint), cancellation);
         lab.Replace(entryPoint, right, wrong);
         DeployRun halted;
         try
@@ -165,7 +168,7 @@ internal static class FailureTests
         }
         finally
         {
-            lab.Replace(entryPoint, wrong, right);
+            File.Delete(copy);
         }
         Require(
             halted.Ended is RollEndedException { Report: { Outcome: "halted", Touched.Count: 1 } },

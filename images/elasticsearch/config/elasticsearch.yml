@@ -1,5 +1,5 @@
 # What is the same on every slot. A slot's own settings (name, zone, roles, address, seed hosts, TLS) come from its task definition as
-# environment variables under their dotted names and win over this file.
+# environment variables under their dotted names. ./build.sh Plan checks this file and names any that are here too.
 
 # path.data is not for this file: it is the slot's volume, and the task definition says where that is.
 path.logs: /usr/share/elasticsearch/logs

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Images.Config;
 using Quorum.Models.Ecs;
 using Quorum.Models.Elasticsearch;
 using YamlDotNet.Core;
@@ -26,26 +27,6 @@ public static partial class NodeSettings
     internal const string PleaseCheck =
         "please check that any required plugins are installed, or check the breaking changes documentation for removed settings";
 
-    /// <summary>Settings that a server knows. Those whose misspelling would cost a cluster are checked to the name.</summary>
-    private static readonly string[] Known = """
-        cluster.name cluster.initial_master_nodes cluster.auto_shrink_voting_configuration cluster.max_voting_config_exclusions
-        cluster.no_master_block cluster.max_shards_per_node cluster.election.* cluster.fault_detection.* cluster.routing.*
-        cluster.state.encryption.* cluster.publish.* cluster.join.* cluster.remote.* cluster.blocks.* cluster.info.update.*
-        cluster.indices.* cluster.persistent_tasks.* cluster.service.* cluster.snapshot.* cluster.follower_lag.*
-        cluster.deprecation_indexing.* cluster.nodes.* cluster.discovery_configuration_check.* cluster.lifecycle.* cluster.logsdb.*
-        node.name node.roles node.attr.* node.store.* node.processors node.maximum_shutdown_grace_period
-        node.maximum_reindexing_grace_period node.external_id node.bandwidth.* node._internal.* node.enable_lucene_segment_infos_trace
-        path.data path.logs path.repo path.home path.conf path.shared_data network.host network.bind_host network.publish_host
-        network.tcp.* network.server network.breaker.* discovery.type discovery.seed_hosts discovery.seed_providers
-        discovery.seed_resolver.* discovery.initial_state_timeout discovery.find_peers_interval discovery.find_peers_warning_timeout
-        discovery.request_peers_timeout discovery.probe.* discovery.cluster_formation_warning_timeout discovery.ec2.*
-        discovery.unconfigured_bootstrap_timeout bootstrap.memory_lock bootstrap.system_call_filter bootstrap.ctrlhandler
-
-        action.* async_search.* azure.* cache.* client.* gateway.* gcs.* health.* http.* indices.* ingest.* logger.* monitor.*
-        persistent_tasks.* processors.* readiness.* reindex.* remote_cluster.* repositories.* rest.* s3.* script.* search.* slm.*
-        snapshot.* stack.* thread_pool.* tracing.* transport.* xpack.* ml.* metrics.* telemetry.* write_load_forecaster.*
-        """.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-
     /// <summary>Never throws for the task's own faults: those become <see cref="NodeStart.ConfigurationError"/>.</summary>
     public static NodeStart Read(TaskLaunch launch, bool emptyVolume)
     {
@@ -59,13 +40,13 @@ public static partial class NodeSettings
         var first = emptyVolume && environment.GetValueOrDefault(Bootstrapped) is null or "" or NotBootstrapped;
         if (first && environment.GetValueOrDefault(InitialMasters) is { Length: > 0 } initial)
             settings.TryAdd("cluster.initial_master_nodes", initial);
-        foreach (var key in settings.Keys) error ??= Unknown(key);
 
         var versionText = launch.ImageConfig.Labels.GetValueOrDefault(VersionLabel)
             ?? environment.GetValueOrDefault("ELASTICSEARCH_VERSION")
             ?? DefaultVersion;
         if (!ElasticsearchVersion.TryParse(versionText, out var version))
             error ??= $"the image's label {VersionLabel} is not an Elasticsearch version: {versionText}";
+        foreach (var key in settings.Keys) error ??= Knows(version, key) ? null : $"unknown setting [{key}] {PleaseCheck}";
         error ??= WrongSecureSetting(environment, version);
         var roles = NodeRoles.All;
         if (settings.TryGetValue("node.roles", out var given))
@@ -105,16 +86,18 @@ public static partial class NodeSettings
         {
             var setting = key[Keystore.Length..];
             var encryptsState = setting.StartsWith("cluster.state.encryption.", StringComparison.Ordinal);
-            if (Unknown(setting) is not null || (encryptsState && version < new ElasticsearchVersion(9, 5, 0)))
+            if (!Knows(version, setting) || (encryptsState && version < new ElasticsearchVersion(9, 5, 0)))
                 return $"unknown secure setting [{setting}] {PleaseCheck}";
         }
         return null;
     }
 
-    private static string? Unknown(string key) =>
-        Array.Exists(Known, known => System.IO.Enumeration.FileSystemName.MatchesSimpleExpression(known, key, ignoreCase: false))
-            ? null
-            : $"unknown setting [{key}] {PleaseCheck}";
+    // A version without a list of its own may have more settings than the closest list.
+    private static bool Knows(ElasticsearchVersion version, string name)
+    {
+        var known = KnownSettings.For(version.Major, version.Minor);
+        return known.Has(name) || (known.Version != new System.Version(version.Major, version.Minor) && known.IsPlausible(name));
+    }
 
     private static string? SettingName(string key) =>
         Dotted().IsMatch(key) ? key

@@ -38,7 +38,27 @@ internal sealed partial class Dockerfile(string text)
 {
     private const string PluginTool = "elasticsearch-plugin";
 
+    private List<Func<string, bool>>? _sources;
+
     public List<Instruction> Instructions { get; } = [.. Join(text)];
+
+    /// <summary>True when a COPY or ADD may take this path of the context.</summary>
+    public bool Copies(string path) =>
+        (_sources ??= [.. Instructions.SelectMany(each => each.Sources).Select(Matcher)]).Exists(takes => takes(path));
+
+    /// <summary>Tells the paths that a source of COPY names. A variable may stand for anything; a malformed pattern names none.</summary>
+    public static Func<string, bool> Matcher(string source)
+    {
+        try
+        {
+            var pattern = DockerIgnore.Pattern(source.Split('$') is [var start, _, ..] ? start + "**" : source);
+            return path => pattern?.IsMatch(path) ?? true;
+        }
+        catch (ArgumentException)
+        {
+            return _ => false;
+        }
+    }
 
     /// <summary>The image that the last stage starts from, through earlier stages, with build arguments filled in.</summary>
     public (int Line, string Image) Base(IReadOnlyDictionary<string, string> arguments)

@@ -1,6 +1,4 @@
-using System.Text;
 using System.Text.RegularExpressions;
-using Quorum.Foundation;
 
 namespace Quorum.Images;
 
@@ -27,16 +25,6 @@ public static class DockerfileLint
         (@"^(COPY|ADD) (--\S+ +)*[^\s[-]\S*$", "has a source and no target", "name the target as the last word"),
     ];
 
-    /// <exception cref="StageException">There are findings: one line for each.</exception>
-    public static void Require(BuildContext context)
-    {
-        var findings = Check(Encoding.UTF8.GetString(context.Dockerfile), context.Entries);
-        if (findings.Count > 0)
-            throw new StageException(
-                string.Join(Environment.NewLine, findings),
-                $"Edit {Path.Combine(context.Folder, BuildContext.DockerfileName)}; nothing was built.");
-    }
-
     /// <returns>E.g. <c>Dockerfile line 3: COPY --chmod needs BuildKit → …</c>.</returns>
     public static IReadOnlyList<string> Check(string dockerfile, IReadOnlyList<ContextEntry> entries)
     {
@@ -62,5 +50,5 @@ public static class DockerfileLint
     }
 
     private static bool Exists(string source, IReadOnlyList<ContextEntry> entries) =>
-        DockerIgnore.Pattern(source) is not { } pattern || entries.Any(entry => pattern.IsMatch(entry.Path));
+        entries.Select(entry => entry.Path).Any(Dockerfile.Matcher(source));
 }

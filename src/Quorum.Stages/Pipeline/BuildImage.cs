@@ -1,7 +1,9 @@
 using Docker.DotNet;
 using Quorum.Foundation;
 using Quorum.Images;
+using Quorum.Provisioning;
 using Quorum.Registry;
+using Quorum.Roll;
 using Quorum.Settings;
 
 namespace Quorum.Pipeline;
@@ -15,7 +17,11 @@ public sealed class BuildImage(StageContext context)
     private readonly QuorumSettings _settings = context.Settings;
     private readonly EcrRepository _repository = new(context.Aws.Ecr, context.Settings);
 
-    /// <exception cref="StageException">Refused (lint, unpinned base, no engine) or failed; nothing was pushed.</exception>
+    /// <summary>The image's folder, read once.</summary>
+    /// <exception cref="StageException">It is refused.</exception>
+    public ImageSource Source => field ??= ReadSource(_settings);
+
+    /// <exception cref="StageException">Refused (configuration, unpinned base, no engine) or failed; nothing was pushed.</exception>
     public async Task<StageRun<BuiltImage>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         await context.RequireAccountOnAwsAsync(progress, cancellation);
@@ -64,7 +70,7 @@ public sealed class BuildImage(StageContext context)
                 : StageOutcome.Changed(nameof(BuildImage), built, facts),
             image);
 
-        StageRun<BuiltImage> Ended(StageOutcome outcome, BuiltImage made) => new(outcome.With(upgrade), made);
+        StageRun<BuiltImage> Ended(StageOutcome outcome, BuiltImage made) => new(outcome.With([upgrade, .. Source.Facts]), made);
 
         async Task<bool> IsOnEngineAsync(ImagePart part)
         {
@@ -98,16 +104,19 @@ public sealed class BuildImage(StageContext context)
         return image.Tag;
     }
 
+    internal static ImageSource ReadSource(QuorumSettings settings)
+    {
+        var slots = InfraSettings.From(settings, ProvisionOptions.Parse(settings.InfraOptions)).Slots;
+        var smallest = TaskDefinitionSpec.Smallest(slots.Select(slot => slot.InstanceType));
+        return ImageSource.Read(settings, new(smallest, TaskDefinitionSpec.MemoryMiB(smallest), slots.All(slot => slot.Roles.Count > 0)));
+    }
+
     private async Task<(BuiltImage Image, Dictionary<string, string> Arguments, DockerEngine? Engine, string? WhyNone)> ReadAsync(
         bool mustBePinned, CancellationToken cancellation)
     {
-        var files = ImageSource.Read(_settings).Context;
+        var files = Source.Context;
         var baseDigest = BaseLock.Read(_settings.Root).DigestOf(_settings.BaseImage, mustBePinned);
-        var arguments = new Dictionary<string, string>
-        {
-            ["BASE_IMAGE"] = baseDigest is null ? _settings.BaseImage : $"{_settings.BaseImage}@{baseDigest}",
-            ["ELASTICSEARCH_VERSION"] = _settings.ElasticsearchVersion,
-        };
+        var arguments = ImageSource.Arguments(_settings, baseDigest);
         // On an account only a Docker engine builds, but unchanged input must not require one. On the embedded AWS the tag tells whether
         // the image was built.
         var (engine, whyNone) = _settings.OnThisMachine ? await new EngineFinder().FindAsync(_settings, cancellation) : (null, null);

@@ -41,17 +41,20 @@ public sealed class DeploymentPreview(StageContext context)
     private (string Tag, string? Digest)? _content;
     private bool? _down;
 
+    private BuildImage Build => field ??= new(context);
+
     public async Task<StageOutcome> BuildImageAsync(CancellationToken cancellation)
     {
         context.Upgrade.RequireVersion();
+        var found = Build.Source.Facts;
         if (await IsDownAsync(cancellation))
-            return StageOutcome.Planned(nameof(BuildImage), $"would build, unless the registry has this content: {NotRunning}");
+            return StageOutcome.Planned(nameof(BuildImage), $"would build, unless the registry has this content: {NotRunning}").With(found);
         var upgrade = await context.Upgrade.RequireAsync(cancellation);
         var (tag, digest) = await ContentAsync(cancellation);
         var outcome = digest is null
             ? StageOutcome.Planned(nameof(BuildImage), $"would build {context.Settings.RepositoryName}:{tag}", ("tag", tag))
             : StageOutcome.Unchanged(nameof(BuildImage), "the registry has this content", ("tag", tag), ("digest", digest));
-        return outcome.With(upgrade);
+        return outcome.With([upgrade, .. found]);
     }
 
     public async Task<StageOutcome> PushToEcrAsync(CancellationToken cancellation)
@@ -97,7 +100,7 @@ public sealed class DeploymentPreview(StageContext context)
         {
             var content = await TagAsync(cancellation);
             var roll = $"cannot be told: {why}{Environment.NewLine}";
-            return new(Name(content), infra.Render(infra.RenderDiff()), roll, infra.Mermaid, Changes: true, Keep(content, infra));
+            return new(Warned(Name(content)), infra.Render(infra.RenderDiff()), roll, infra.Mermaid, Changes: true, Keep(content, infra));
         }
 
         var diff = infra.RenderDiff();
@@ -114,7 +117,7 @@ public sealed class DeploymentPreview(StageContext context)
         var image = digest is null ? $"build and push {Name(tag)}" : $"nothing to build or push: {Name(tag)} is in the registry";
         var (order, rolls) = await RollAsync(cancellation);
         order = await context.Upgrade.ChecklistAsync(_cluster, cancellation) + order;
-        return new(image, infra.Render(diff), order, infra.Mermaid, digest is null || changes || rolls, Keep(tag, infra));
+        return new(Warned(image), infra.Render(diff), order, infra.Mermaid, digest is null || changes || rolls, Keep(tag, infra));
     }
 
     /// <summary>What this checkout would do other than the one of an earlier plan. Asks no account.</summary>
@@ -124,7 +127,7 @@ public sealed class DeploymentPreview(StageContext context)
         var tag = await TagAsync(cancellation);
         var same = tag == since.Tag;
         return new(
-            same ? "the same as before" : $"another one: {Name(tag)}",
+            Warned(same ? "the same as before" : $"another one: {Name(tag)}"),
             infra.RenderDiff(),
             same ? $"none for the image{Environment.NewLine}" : $"every slot, for the image{Environment.NewLine}",
             infra.Mermaid,
@@ -134,9 +137,11 @@ public sealed class DeploymentPreview(StageContext context)
 
     private static KeptPlan Keep(string tag, InfraPlan infra) => new(tag, JsonElement.Parse(infra.Json));
 
+    private string Warned(string image) => image + string.Concat(Build.Source.Warnings.Select(warning => $"\n  warning: {warning}"));
+
     private string Name(string tag) => $"{context.Settings.RepositoryName}:{tag}";
 
-    private Task<string> TagAsync(CancellationToken cancellation) => new BuildImage(context).TagAsync(cancellation);
+    private Task<string> TagAsync(CancellationToken cancellation) => Build.TagAsync(cancellation);
 
     // Before there are credentials, a plan still tells resources and cost.
     private async Task<string?> WhyNoAccountAsync(CancellationToken cancellation)
@@ -156,7 +161,7 @@ public sealed class DeploymentPreview(StageContext context)
 
     // Three stages ask for it.
     private async Task<(string Tag, string? Digest)> ContentAsync(CancellationToken cancellation) =>
-        _content ??= await new BuildImage(context).LookAsync(cancellation);
+        _content ??= await Build.LookAsync(cancellation);
 
     private async Task<(string Text, bool Rolls)> RollAsync(CancellationToken cancellation)
     {

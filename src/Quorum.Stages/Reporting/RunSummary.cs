@@ -19,6 +19,8 @@ public static class RunSummary
         console.Write(new Text($"{stage.Result,-ResultWidth}", new Style(Colour(stage.Result))));
         var summary = stage.Result == StageResult.Failed ? "" : LiveProgress.Flat((redaction ?? Redaction.Shared).Apply(stage.Summary));
         output.WriteLine($" {Durations.Text(stage.Duration),TimeWidth}  {summary}".TrimEnd());
+        foreach (var warning in stage.Facts.Where(fact => fact.Key == StageOutcome.Warning))
+            output.WriteLine($"  warning: {(redaction ?? Redaction.Shared).Apply(warning.Value)}");
     }
 
     /// <param name="hasReport">Whether the report tells more than this.</param>

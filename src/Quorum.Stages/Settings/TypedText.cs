@@ -40,18 +40,5 @@ public static class TypedText
     /// <summary>A hyphen, or what a word processor or a chat program makes of one.</summary>
     internal static bool IsDash(char ch) => ch == '\u2212' || char.GetUnicodeCategory(ch) == UnicodeCategory.DashPunctuation;
 
-    private static int Distance(string a, string b)
-    {
-        if (Math.Abs(a.Length - b.Length) > MostTypos) return int.MaxValue;
-        var row = Enumerable.Range(0, b.Length + 1).ToArray();
-        for (var i = 1; i <= a.Length; i++)
-        {
-            var diagonal = row[0];
-            row[0] = i;
-            for (var j = 1; j <= b.Length; j++)
-                (diagonal, row[j]) = (row[j], Math.Min(Math.Min(row[j], row[j - 1]) + 1, diagonal + (a[i - 1] == b[j - 1] ? 0 : 1)));
-        }
-
-        return row[^1];
-    }
+    private static int Distance(string a, string b) => Math.Abs(a.Length - b.Length) > MostTypos ? int.MaxValue : Spelling.Distance(a, b);
 }

@@ -101,6 +101,21 @@ public sealed class SimulatedNodesTests
         Assert.Equal([reason], cluster.Reasons);
     }
 
+    [Theory]
+    [InlineData("8.17.2", "indices.not_in_this_version")]
+    [InlineData("8.19.26", "indices.recovery.max_byte_per_sec")]
+    [InlineData("8.19.26", "bootstrap.system_call_filter")]
+    [InlineData("8.19.26", "no.such.setting")]
+    [InlineData("7.17.29", "http.shutdown_grace_period")]
+    public async Task Setting_UnknownToTheVersion_EndsTheNode(string version, string name)
+    {
+        await using var cluster = new SimulatedCluster { Config = $"indexing_pressure.memory.limit: 15%\n{name}: 1" };
+        await cluster.StartAsync("es-a1", version: version);
+
+        Assert.Equal(1, await cluster.ExitAsync("es-a1"));
+        Assert.StartsWith($"unknown setting [{name}]", Assert.Single(cluster.Reasons));
+    }
+
     [Fact]
     public async Task GoodConfiguration_Starts()
     {

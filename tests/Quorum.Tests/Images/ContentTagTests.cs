@@ -195,16 +195,4 @@ public sealed class ContentTagTests
         using var busy = new FileStream(folder["busy"], FileMode.Create, FileAccess.Write, FileShare.None);
         Assert.Contains(folder["busy"], Assert.Throws<StageException>(() => BuildContext.Read(folder.Path)).Message);
     }
-
-    [Fact]
-    public void Read_ThisRepositorysImage_HasNothingThatTheDockerfileDoesNotCopy()
-    {
-        var context = BuildContext.Read(Repository.ImageFolder);
-
-        Assert.Equal(
-            ["NodeLock.java", "config", "config/elasticsearch.yml", "config/jvm.options.d", "config/jvm.options.d/quorum.options",
-                "quorum-entrypoint.sh"],
-            context.Entries.Select(entry => entry.Path));
-        Assert.Equal(["Dockerfile", ".dockerignore"], context.ControlFiles.Select(entry => entry.Path));
-    }
 }

@@ -1,4 +1,3 @@
-using Quorum.Foundation;
 using Quorum.Images;
 
 namespace Quorum.Tests.Images;
@@ -54,17 +53,4 @@ public sealed class DockerfileLintTests
     [InlineData("FROM a:1\nARG D\nCOPY ${D}/x run.[s]h /")]
     [InlineData("FROM a:1 AS one\nUSER root\nRUN true\nFROM b:1")]
     public void Check_WhatTheClassicBuilderKnows_FindsNothing(string dockerfile) => Assert.Empty(DockerfileLint.Check(dockerfile, Entries));
-
-    [Fact]
-    public void Require_SeveralProblems_AllAtOnce()
-    {
-        using var folder = new TempFolder().Write("Dockerfile", "FROM a:1\nCOPY nothing /\nRUN --mount=type=tmpfs true\nUSER root\n");
-
-        var error = Assert.Throws<StageException>(() => DockerfileLint.Require(BuildContext.Read(folder.Path)));
-
-        Assert.Equal(3, error.Message.Split(Environment.NewLine).Length);
-    }
-
-    [Fact]
-    public void Require_ThisRepositorysDockerfile_Passes() => DockerfileLint.Require(BuildContext.Read(Repository.ImageFolder));
 }

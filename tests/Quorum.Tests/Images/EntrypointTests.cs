@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Quorum.Images;
 
 namespace Quorum.Tests.Images;
 
@@ -12,6 +13,7 @@ public sealed class EntrypointTests : IDisposable
 
     public EntrypointTests()
     {
+        foreach (var file in (string[])[EntryPointFiles.Script, "NodeLock.java"]) folder.Write(file, EntryPointFiles.Read(file));
         Directory.CreateDirectory(folder["home/config"]);
         Directory.CreateDirectory(folder["home/data"]);
         folder.Write("proc/self/mountinfo", $"1 0 8:1 / / rw - ext4 /dev/a rw\n2 1 8:2 / {folder["home/data"]} rw - ext4 /dev/b rw\n")
@@ -50,7 +52,7 @@ public sealed class EntrypointTests : IDisposable
     {
         if (OperatingSystem.IsWindows()) Assert.Skip("the wrapper needs bash on Linux");
         var start = new ProcessStartInfo("/bin/bash") { RedirectStandardOutput = true, RedirectStandardError = true };
-        start.ArgumentList.Add(Path.Combine(Repository.ImageFolder, "quorum-entrypoint.sh"));
+        start.ArgumentList.Add(folder[EntryPointFiles.Script]);
         foreach (var argument in arguments) start.ArgumentList.Add(argument);
         foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("QUORUM_", StringComparison.Ordinal)).ToList())
             start.Environment.Remove(name);
@@ -289,6 +291,21 @@ public sealed class EntrypointTests : IDisposable
     }
 
     [Fact]
+    public async Task Tls_ListBelowAKeyThatIsReplaced_GoesWithItsKey()
+    {
+        environment["QUORUM_TLS_CA"] = environment["QUORUM_TLS_CERT"] = environment["QUORUM_TLS_KEY"] = Pem;
+        const string kept = "node.attr.a: b # not xpack.security.enabled: false";
+        folder.Write(
+            "home/config/elasticsearch.yml",
+            $"{kept}\nxpack.security.http.ssl.certificate_authorities:\n  - a.crt\n\n  - b.crt\npath.repo:\n- /a");
+
+        await Run("eswrapper");
+
+        Assert.Equal(
+            [kept, "path.repo:", "- /a", "xpack.security.enabled: true"], File.ReadLines(folder["home/config/elasticsearch.yml"]).Take(4));
+    }
+
+    [Fact]
     public async Task Keystore_SecureSettings_AreInItAndNowhereElse()
     {
         environment["ELASTIC_PASSWORD"] = "pass word'\"$";
@@ -341,7 +358,7 @@ public sealed class EntrypointTests : IDisposable
     {
         if (!File.Exists("/usr/bin/shellcheck")) Assert.Skip("shellcheck is not installed");
         using var process = Process.Start(
-            new ProcessStartInfo("/usr/bin/shellcheck", [Path.Combine(Repository.ImageFolder, "quorum-entrypoint.sh")])
+            new ProcessStartInfo("/usr/bin/shellcheck", [folder[EntryPointFiles.Script]])
             {
                 RedirectStandardOutput = true,
             }

@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.Text;
 using Quorum.Foundation;
 using Quorum.Images;
+using Quorum.Pipeline;
 using Quorum.Settings;
 
 namespace Quorum.Tests.Images;
@@ -32,7 +33,7 @@ internal sealed class TeamFolder : IDisposable
         return this;
     }
 
-    public ImageSource Read() => ImageSource.Read(Settings);
+    public ImageSource Read() => BuildImage.ReadSource(Settings);
 
     public string Refusal() => Assert.Throws<StageException>(Read).Message;
 

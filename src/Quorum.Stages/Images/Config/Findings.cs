@@ -15,7 +15,9 @@ internal sealed partial class Findings
     /// <param name="line">Counted from 1; null for the whole file.</param>
     public void Refuse(string file, int? line, string problem, string remedy) => _refusals.Add(Text(file, line, problem, remedy));
 
-    /// <inheritdoc cref="Refuse"/>
+    /// <param name="finding">Has file, line, problem and remedy already.</param>
+    public void Refuse(string finding) => _refusals.Add($"{Folder}/{finding}");
+
     public void Warn(string file, int? line, string problem, string remedy) => _warnings.Add(Text(file, line, problem, remedy));
 
     /// <exception cref="StageException">Something was refused. The warnings follow, so that one edit can settle everything.</exception>

@@ -238,11 +238,18 @@ hand_over_tls() {
 }
 
 # Into the file and not the environment: elasticsearch-reset-password and its like, run in this container, read only the file.
+# The pipeline writes the file without these settings, but an earlier start or a step of the Dockerfile may have added them.
 configure() {
-  local file="$home/config/elasticsearch.yml" pair kept
-  kept="$(cat "$file")"
-  for pair; do kept="$(grep -vF "${pair%%=*}:" <<<"$kept" || true)"; done
-  { printf '%s\n' "$kept"; for pair; do printf '%s: %s\n' "${pair%%=*}" "${pair#*=}"; done; } >"$file"
+  local file="$home/config/elasticsearch.yml" line pair replaced=false kept=()
+  while IFS= read -r line || [[ -n "$line" ]]; do
+    # Indented lines and items of a list belong to the key above them.
+    if [[ "$line" == [![:space:]#-]* ]]; then
+      replaced=false
+      for pair; do [[ "$line" != "${pair%%=*}:"* ]] || replaced=true; done
+    fi
+    "$replaced" || kept+=("$line")
+  done <"$file"
+  printf '%s\n' "${kept[@]}" "${@/=/: }" >"$file"
 }
 
 # The keystore is made anew at each start. Values go there as files: arguments can be read by everybody on the machine.

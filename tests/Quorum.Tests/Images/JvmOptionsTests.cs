@@ -1,0 +1,47 @@
+namespace Quorum.Tests.Images;
+
+public sealed class JvmOptionsTests : IDisposable
+{
+    private const string Heap = "config/jvm.options.d/heap.options";
+
+    private readonly TeamFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("-Xms2g -Xmx2g", "line 1: -Xms2g is not alone on its line")]
+    [InlineData("-Xms2g\n-Xmx2g # half", "line 2: -Xmx2g is not alone on its line")]
+    [InlineData("-Xms31g\n-Xmx31g", "line 2: -Xmx31g does not fit the 7168 MiB that Elasticsearch has on m6i.large")]
+    [InlineData("17-:-XX:MaxHeapSize=7168m", "line 1: -XX:MaxHeapSize=7168m does not fit")]
+    [InlineData("-Xms1g\n-Xmx2g", "line 2: -Xmx2g differs from -Xms1g")]
+    [InlineData("-Xmx2gb", "line 1: -Xmx2gb is not a heap size")]
+    [InlineData("-Xmx2048", "line 1: -Xmx2048 is not a heap size")]
+    [InlineData("–Xmx2g", "line 1: –Xmx2g is not a JVM option")]
+    [InlineData("ES_JAVA_OPTS=-Xmx2g", "line 1: ES_JAVA_OPTS is not a JVM option")]
+    public void Options_ThatDoNotStart_AreRefusedWithTheirLine(string text, string says) =>
+        Assert.Contains($"{Heap} {says}", _folder.Write(Heap, text).Refusal());
+
+    [Fact]
+    public void Heap_TooLargeForTheMastersOnly_IsRefused()
+    {
+        _folder.Settings = _folder.Settings with { InfraOptions = "dedicatedMasters=true;masterInstanceType=t3.medium" };
+
+        Assert.Contains("t3.medium", _folder.Write(Heap, "-Xms4g\n-Xmx4g").Refusal());
+    }
+
+    [Fact]
+    public void Heap_InTwoFiles_TheLastCounts() =>
+        Assert.Empty(_folder.Write("config/jvm.options", "-Xms31g\n-Xmx31g").Write(Heap, "-Xms2048m\n-Xmx2G").Read().Warnings);
+
+    [Theory]
+    [InlineData(Heap, "line 1: -Xmx2g has no")]
+    [InlineData("config/jvm.options.d/heap", "does not read")]
+    [InlineData("config/jvm.options.d/heap.options.txt", "does not read")]
+    [InlineData("config/heap.options", "does not read")]
+    public void Options_Doubtful_AreAWarning(string file, string says) =>
+        Assert.Matches($"{file}.*{says}", Assert.Single(_folder.Write(file, "-Xmx2g").Read().Warnings));
+
+    [Fact]
+    public void Options_WithAMarkAndStraySpaces_AreSentWithout() => Assert.Equal(
+        "-Xms2g\n-Xmx2g\n-XX:OnError=kill -9 %p", _folder.Write(Heap, "\uFEFF-Xms2g \r\n  -Xmx2g\r\n-XX:OnError=kill -9 %p").Sent(Heap));
+}
