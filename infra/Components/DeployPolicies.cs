@@ -24,6 +24,7 @@ internal static class DeployPolicies
                 PutImageScanningConfiguration PutImageTagMutability PutLifecyclePolicy StartImageScan TagResource UploadLayerPart
                 """,
                 [config.Arn("ecr", $"repository/{config.RepositoryName}")]),
+            Allow("EnhancedScansHaveNoResourceLevel", "inspector2:ListCoverage ListFindings", ["*"]),
             Allow("ServicesAndTasksOfThisClusterOnly",
                 "ecs:CreateService DeleteService PutAttributes StopTask TagResource UpdateContainerInstancesState UpdateService",
                 [.. OfCluster(config, "container-instance", "service", "task"), .. definitions]),

@@ -40,7 +40,6 @@ public sealed class Firewall : Part
             {
                 // The proof of a roll writes through the load balancer too, as the cluster's clients do.
                 Between("bastion-balancer", Bastion, Balancer, HttpPort, "Elasticsearch HTTP from the bastion");
-                Between("slots-balancer", Slots, Balancer, HttpPort, "The same from a slot that stands in for it");
             }
 
             Out("bastion-https", Bastion, "Session Manager through NAT or endpoints");
@@ -81,26 +80,46 @@ public sealed class Firewall : Part
     {
         _ = new SecurityGroupIngressRule($"{name}-in", new()
         {
-            SecurityGroupId = to.Id, ReferencedSecurityGroupId = from.Id, IpProtocol = "tcp", FromPort = port, ToPort = port,
-            Description = description, Tags = Tags($"{name}-in"),
+            SecurityGroupId = to.Id,
+            ReferencedSecurityGroupId = from.Id,
+            IpProtocol = "tcp",
+            FromPort = port,
+            ToPort = port,
+            Description = description,
+            Tags = Tags($"{name}-in"),
         }, Child);
         _ = new SecurityGroupEgressRule($"{name}-out", new()
         {
-            SecurityGroupId = from.Id, ReferencedSecurityGroupId = to.Id, IpProtocol = "tcp", FromPort = port, ToPort = port,
-            Description = description, Tags = Tags($"{name}-out"),
+            SecurityGroupId = from.Id,
+            ReferencedSecurityGroupId = to.Id,
+            IpProtocol = "tcp",
+            FromPort = port,
+            ToPort = port,
+            Description = description,
+            Tags = Tags($"{name}-out"),
         }, Child);
     }
 
     private void From(string cidr, string name, SecurityGroup to, int port, string description) =>
         _ = new SecurityGroupIngressRule(name, new()
         {
-            SecurityGroupId = to.Id, CidrIpv4 = cidr, IpProtocol = "tcp", FromPort = port, ToPort = port,
-            Description = description, Tags = Tags(name),
+            SecurityGroupId = to.Id,
+            CidrIpv4 = cidr,
+            IpProtocol = "tcp",
+            FromPort = port,
+            ToPort = port,
+            Description = description,
+            Tags = Tags(name),
         }, Child);
 
     private void Out(string name, SecurityGroup from, string description) => _ = new SecurityGroupEgressRule(name, new()
     {
-        SecurityGroupId = from.Id, CidrIpv4 = "0.0.0.0/0", IpProtocol = "tcp", FromPort = HttpsPort, ToPort = HttpsPort,
-        Description = description, Tags = Tags(name),
+        SecurityGroupId = from.Id,
+        CidrIpv4 = "0.0.0.0/0",
+        IpProtocol = "tcp",
+        FromPort = HttpsPort,
+        ToPort = HttpsPort,
+        Description = description,
+        Tags = Tags(name),
     }, Child);
 }

@@ -13,14 +13,17 @@ public sealed class Observability : Part
     public const string MetricNamespace = "Quorum";
 
     private const int Minute = 60, Report = 300, Quarter = 900, Hour = 3600;
-    private const int SlotDownMinutes = 5, CreditMinutes = 15;
-    private const double Credits = 20;
+    private const int SlotDownMinutes = 5, CreditReports = 3;
 
-    // Silence is a breach for all of them.
+    /// <summary>Half an hour at full load. A new instance has no credits, and borrows a few to start.</summary>
+    private const int BorrowedCreditsPerCpu = 30;
+
     private static readonly Watched[]
         OfSlot =
         [
             new("disk", "DiskUsedPercent", 80, Report, 3, "is over 80 % full: docs/runbooks/disk-full.md"),
+            // Instances with an earlier start-up script do not report it.
+            new("root-disk", "RootDiskUsedPercent", 80, Report, 3, "has a root disk over 80 % full: docs/alarms.md", Silence: "missing"),
             new("heap", "HeapUsedPercent", 85, Report, 3, "has had a heap over 85 % full for a quarter of an hour: docs/alarms.md"),
             new("rejected", "RejectedRequests", 0, Report, 3, "has refused requests for a quarter of an hour: docs/alarms.md"),
             new("restarts", "TaskStarts", 2, Quarter, 1, "starts over and over: docs/runbooks/slot-will-not-start.md", "Sum"),
@@ -62,15 +65,27 @@ public sealed class Observability : Part
         var group = new Dictionary<string, string> { ["AutoScalingGroupName"] = slot.GroupName };
         Alarm($"{name}/down", $"{name} has no instance in service: docs/runbooks/zone-lost.md", SlotDownMinutes, new()
         {
-            Namespace = "AWS/AutoScaling", MetricName = "GroupInServiceInstances", Dimensions = group, Statistic = "Minimum",
-            Period = Minute, ComparisonOperator = "LessThanThreshold", Threshold = 1, TreatMissingData = "breaching",
+            Namespace = "AWS/AutoScaling",
+            MetricName = "GroupInServiceInstances",
+            Dimensions = group,
+            Statistic = "Minimum",
+            Period = Minute,
+            ComparisonOperator = "LessThanThreshold",
+            Threshold = 1,
+            TreatMissingData = "breaching",
         });
         foreach (var watched in OfSlot) Alarm(watched, name);
-        if (InstanceTypes.Find(slot.Spec.InstanceType) is { Burstable: true })
-            Alarm($"{name}/credits", $"{name} has no CPU credits left: docs/alarms.md", CreditMinutes, new()
+        if (InstanceTypes.Find(slot.Spec.InstanceType) is { Burstable: true } shape)
+            Alarm($"{name}/credits", $"{name} has no CPU credits left: docs/alarms.md", CreditReports, new()
             {
-                Namespace = "AWS/EC2", MetricName = "CPUCreditBalance", Dimensions = group, Statistic = "Minimum",
-                Period = Minute, ComparisonOperator = "LessThanThreshold", Threshold = Credits, TreatMissingData = "missing",
+                Namespace = "AWS/EC2",
+                MetricName = "CPUSurplusCreditBalance",
+                Dimensions = group,
+                Statistic = "Minimum",
+                Period = Report,
+                ComparisonOperator = "GreaterThanThreshold",
+                Threshold = BorrowedCreditsPerCpu * shape.VirtualCpus,
+                TreatMissingData = "missing",
             });
     }
 
@@ -82,8 +97,13 @@ public sealed class Observability : Part
         Alarm(
             slot is null ? watched.Name : $"{slot}/{watched.Name}", $"{slot ?? Config.ClusterName} {watched.Means}", watched.Periods, new()
             {
-                Namespace = MetricNamespace, MetricName = watched.Metric, Dimensions = dimensions, Statistic = watched.Statistic,
-                Period = watched.Seconds, Threshold = watched.Limit, TreatMissingData = "breaching",
+                Namespace = MetricNamespace,
+                MetricName = watched.Metric,
+                Dimensions = dimensions,
+                Statistic = watched.Statistic,
+                Period = watched.Seconds,
+                Threshold = watched.Limit,
+                TreatMissingData = watched.Silence,
                 ComparisonOperator = watched.Metric == "CertificateDays" ? "LessThanThreshold" : "GreaterThanThreshold",
             });
     }
@@ -108,5 +128,6 @@ public sealed class Observability : Part
     /// <param name="Periods">How many in a row must be over the limit.</param>
     /// <param name="Means">Behind the slot's or the cluster's name; ends with the page that helps.</param>
     private sealed record Watched(
-        string Name, string Metric, double Limit, int Seconds, int Periods, string Means, string Statistic = "Maximum");
+        string Name, string Metric, double Limit, int Seconds, int Periods, string Means, string Statistic = "Maximum",
+        string Silence = "breaching");
 }

@@ -28,10 +28,18 @@ public sealed class Slot : Part
 
     private Volume AddVolume(Encryption encryption)
     {
+        // The configured speed was checked for the data slots' size. A dedicated master's volume may be too small for it.
+        var iops = Math.Min(Config.VolumeIops, Spec.VolumeSize * InfraConfigValidator.IopsPerGiB);
+        var throughput = Math.Min(Config.VolumeThroughput, iops / InfraConfigValidator.IopsPerThroughput);
         var args = new VolumeArgs
         {
-            AvailabilityZone = Spec.Zone, Size = Spec.VolumeSize, Type = "gp3",
-            Iops = Config.VolumeIops, Throughput = Config.VolumeThroughput, Encrypted = true, Tags = SlotTags($"{Spec.Name}-data"),
+            AvailabilityZone = Spec.Zone,
+            Size = Spec.VolumeSize,
+            Type = "gp3",
+            Iops = iops,
+            Throughput = throughput,
+            Encrypted = true,
+            Tags = SlotTags($"{Spec.Name}-data"),
         };
         if (encryption.KeyArn is { } key) args.KmsKeyId = key;
         return new($"{Spec.Name}-data", args, Kept);
@@ -42,6 +50,9 @@ public sealed class Slot : Part
         var machine = Machine(GroupName, Spec.InstanceType, context.AmiOf(Spec.InstanceType), context.Access.InstanceProfile, hops: 2);
         machine.UserData = context.Discovery.Zone.ZoneId.Apply(zone => UserData.Base64(Config, Spec, zone));
         machine.VpcSecurityGroupIds = context.Firewall.Slots.Id;
+        // AWS's default, unless the account has another. A new instance has no credits, and would be throttled while it recovers shards.
+        if (InstanceTypes.Find(Spec.InstanceType) is { Burstable: true })
+            machine.CreditSpecification = new LaunchTemplateCreditSpecificationArgs { CpuCredits = "unlimited" };
         machine.Monitoring = new LaunchTemplateMonitoringArgs { Enabled = true };
         machine.TagSpecifications.Add(new LaunchTemplateTagSpecificationArgs { ResourceType = "instance", Tags = SlotTags(Spec.Name) });
         // Not tagged with the slot: user data finds the data volume by that tag.

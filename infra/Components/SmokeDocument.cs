@@ -17,10 +17,16 @@ public static class SmokeDocument
     private const int CurlSeconds = 60, CommandSeconds = 120, PieceCharacters = 20_000;
     private static readonly JsonSerializerOptions Options = new()
     {
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     };
 
-    public static string Name(string clusterName) => $"{clusterName}-smoke";
+    private static readonly string[] ReservedByAws = ["aws", "amazon", "amzn"];
+
+    /// <summary>With a prefix where AWS would refuse the name. No cluster's name has a dot, so it cannot be another cluster's.</summary>
+    public static string Name(string clusterName) => ReservedByAws.Any(start => clusterName.StartsWith(start, StringComparison.Ordinal))
+        ? $"quorum.{clusterName}-smoke"
+        : $"{clusterName}-smoke";
 
     public static string Arn(InfraConfig config) => config.Arn("ssm", $"document/{Name(config.ClusterName)}");
 

@@ -8,8 +8,8 @@ namespace Quorum.Infra;
 internal static class InfraConfigValidator
 {
     private const int ZoneCount = 3, MaxSlots = 30, MinMemoryMiB = 4096, MinVolume = 10, MaxVolume = 65_536;
-    private const int MinIops = 3000, MaxIops = 80_000, IopsPerGiB = 500;
-    private const int MinThroughput = 125, MaxThroughput = 2000, IopsPerThroughput = 4;
+    internal const int MinIops = 3000, MaxIops = 80_000, IopsPerGiB = 500;
+    internal const int MinThroughput = 125, MaxThroughput = 2000, IopsPerThroughput = 4;
     private const int WidestVpc = 16, NarrowestVpc = 20, WidestSsh = 8, MaxVersionDays = 3650;
 
     // arn:aws:service:region:account:…

@@ -135,6 +135,8 @@ register_name() {
     "{\"Changes\":[{\"Action\":\"UPSERT\",\"ResourceRecordSet\":{\"Name\":\"$HOST_NAME\",\"Type\":\"A\",\"TTL\":10,\"ResourceRecords\":[{\"Value\":\"$address\"}]}}]}" >/dev/null
 }
 
+# "once" uses an image that was pulled before a roll, and leaves the agent's clean-up of old images on.
+# ECS may want either security capability of an instance before it places a task with no-new-privileges there.
 configure_agent() {
   mkdir -p "$ROOT/etc/ecs"
   cat >"$ROOT/etc/ecs/ecs.config" <<CONFIG
@@ -143,8 +145,10 @@ ECS_INSTANCE_ATTRIBUTES={"quorum.slot":"$SLOT"}
 ECS_CONTAINER_STOP_TIMEOUT=5m
 ECS_ENABLE_TASK_IAM_ROLE=true
 ECS_ENABLE_TASK_IAM_ROLE_NETWORK_HOST=true
-ECS_IMAGE_PULL_BEHAVIOR=prefer-cached
+ECS_IMAGE_PULL_BEHAVIOR=once
 ECS_IMAGE_MINIMUM_CLEANUP_AGE=168h
+ECS_SELINUX_CAPABLE=true
+ECS_APPARMOR_CAPABLE=true
 CONFIG
 }
 
@@ -219,6 +223,7 @@ report() {
     xfs_growfs "$MOUNT" >/dev/null || log 'the file system could not grow' >&2
     put DiskUsedPercent "$(df --output=pcent "$MOUNT" | tr -dc 0-9)" Percent "$SLOT"
   fi
+  put RootDiskUsedPercent "$(df --output=pcent "$ROOT/" | tr -dc 0-9)" Percent "$SLOT"
   put TaskStarts "$(count_starts)" Count "$SLOT"
   if written=$(aws s3api head-object --region "$REGION" --bucket "$SNAPSHOT_BUCKET" --key "$SNAPSHOT_KEY" \
     --query LastModified --output text); then

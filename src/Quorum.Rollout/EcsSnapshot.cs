@@ -58,6 +58,9 @@ public sealed record SlotService
     /// <summary>The newest task that ended or failed to start on its own.</summary>
     public StopView? LastFailure { get; init; }
 
+    /// <summary>Why ECS finds no instance for the task; null when that is not the trouble.</summary>
+    public string? Unplaced { get; init; }
+
     /// <summary>An ACTIVE container instance with a connected agent carries the slot's attribute.</summary>
     public bool InstanceReady { get; init; } = true;
 

@@ -10,6 +10,7 @@ internal static partial class SlotFailure
     {
         if (slot >= view.Ecs.Slots.Length) return "";
         var service = view.Ecs.Slots[slot];
+        if (service.Unplaced is { } unplaced) return $": ECS cannot place its task: {unplaced}";
         // The end of an earlier deployment's task, perhaps of an instance that was lost last week, is not why this one failed.
         if (service.LastFailure is not { } failure || failure.StoppedAt < service.DeploymentStarted)
         {
@@ -24,7 +25,7 @@ internal static partial class SlotFailure
     }
 
     /// <summary>What Elasticsearch or ECS said, without what only programs need: times, class names, ECS's general remark.</summary>
-    internal static string Cause(string reason) => Noise().Replace(reason, "").Trim(' ', ';', ',', '.');
+    internal static string Cause(string reason) => Noise().Replace(reason, "").Trim(' ', ';', ':', ',', '.');
 
     [GeneratedRegex(
         """

@@ -70,7 +70,7 @@ internal sealed partial class GraphApplier(World world, Inventory inventory, Gra
 
     private void Check(string region, EcsCluster[] leaving)
     {
-        var problems = new List<string>();
+        var problems = ServiceRules.Problems(graph).ToList();
         // Slots name folders of this machine, and both names go into the configuration of the bastion's curl.
         var names = _groups.Concat(graph.OfType(VolumeType)).Select(each => each.Slot)
             .Concat(graph.OfType(ZoneType).Select(zone => zone.AwsName)).Where(name => name.Length > 0);
@@ -190,7 +190,7 @@ internal sealed partial class GraphApplier(World world, Inventory inventory, Gra
             var named = resource.Inputs["iamInstanceProfile"] is { } given ? $"{given["arn"] ?? given["name"]}" : "";
             versions.Add(new(
                 versions.Count + 1, content, resource.Text("instanceType") ?? "", resource.Text("imageId") ?? "",
-                named[(named.LastIndexOf('/') + 1)..]));
+                named[(named.LastIndexOf('/') + 1)..], AgentCapabilities.Of(resource.Text("userData"))));
         }
         inventory.Templates.Add(new(id, resource.AwsName, resource.Tags(), known?.CreatedAt ?? world.UtcNow, versions));
     }

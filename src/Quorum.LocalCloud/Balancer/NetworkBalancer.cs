@@ -119,7 +119,8 @@ internal sealed class NetworkBalancer(World world, Inventory inventory) : IAsync
 
     private async Task<bool> IsReadyAsync(InventoryInstance target, InventoryBalancer balancer, CancellationToken stop)
     {
-        if (world.Find<ContainerRuntime>() is null) return world.Get<SimulatedNodes>().IsReady(target.Slot, balancer.CheckPort);
+        // With kept state the first check may come before there is any runtime.
+        if (world.Find<ContainerRuntime>() is null) return world.Find<SimulatedNodes>()?.IsReady(target.Slot, balancer.CheckPort) == true;
         try
         {
             using var answered = await ConnectAsync(target.Address, ContainerSpec.ReadinessPort(target.Address), stop);

@@ -12,7 +12,7 @@ namespace Quorum.LocalCloud.Containers;
 /// engine is asked outside the world's lock; what it answers is told inside it. After a restart of this process a launch finds its
 /// container again by label and goes on with it.
 /// </summary>
-public sealed partial class ContainerRuntime(
+public sealed class ContainerRuntime(
     World world,
     IDockerClient engine,
     string worldId,
@@ -26,8 +26,6 @@ public sealed partial class ContainerRuntime(
         EngineLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan EndStop = TimeSpan.FromSeconds(20),
         LastWords = TimeSpan.FromSeconds(5);
-
-    private const int Terminated = 143, Killed = 137;
 
     private readonly ConcurrentDictionary<string, RunningContainer> _running = new();
     private readonly ConcurrentDictionary<string, bool> _forbidden = new();
@@ -257,8 +255,7 @@ public sealed partial class ContainerRuntime(
         {
             var state = (await engine.Containers.InspectContainerAsync(id, Limited())).State;
             if (state?.OOMKilled == true) return "OutOfMemoryError: Container killed due to memory usage";
-            if (exitCode != 0 && state?.Error is { Length: > 0 } error) return error;
-            return exitCode is 0 or Terminated or Killed ? null : await LastWordsAsync(id);
+            return exitCode != 0 && state?.Error is { Length: > 0 } error ? error : null;
         }
         catch (DockerApiException)
         {

@@ -79,6 +79,9 @@ internal static class GroupInstances
             world.Log.Write($"{instance.Slot}: the agent cannot join {cluster.Name}: {role.Name} may not {action}");
             return;
         }
+        var version = inventory.Templates.Find(template => template.Id == instance.TemplateId)?.Versions
+            .Find(each => each.Number == instance.TemplateVersion);
+        var capabilities = (version?.Capabilities ?? []).ToDictionary(name => name, _ => "");
         var capacity = InstanceCapacity.Of(instance.Type)!;
         world.Get<EcsModel>().RegisterInstance(cluster, new EcsInstanceSpec
         {
@@ -88,7 +91,7 @@ internal static class GroupInstances
             Address = instance.Address,
             VolumeId = inventory.Volumes.Find(v => v.Slot == instance.Slot)?.Id ?? "",
             VolumePath = inventory.VolumeFolder(instance.Slot),
-            Attributes = new SortedDictionary<string, string>(StringComparer.Ordinal)
+            Attributes = new SortedDictionary<string, string>(capabilities, StringComparer.Ordinal)
             {
                 [EcsInstance.SlotAttribute] = instance.Slot,
                 [EcsInstance.ZoneAttribute] = instance.Zone,

@@ -18,8 +18,10 @@ internal static class EcrArea
     /// <summary>The same refusal as the registry gives on its own wire, under the name it has in the API.</summary>
     private static readonly Dictionary<string, string> Codes = new()
     {
-        ["NAME_UNKNOWN"] = "RepositoryNotFoundException", ["MANIFEST_BLOB_UNKNOWN"] = "LayersNotFoundException",
-        ["BLOB_UNKNOWN"] = "LayersNotFoundException", ["MANIFEST_UNKNOWN"] = "ImageNotFoundException",
+        ["NAME_UNKNOWN"] = "RepositoryNotFoundException",
+        ["MANIFEST_BLOB_UNKNOWN"] = "LayersNotFoundException",
+        ["BLOB_UNKNOWN"] = "LayersNotFoundException",
+        ["MANIFEST_UNKNOWN"] = "ImageNotFoundException",
     };
 
     /// <summary>Registers after <see cref="RegistryArea.Map"/>, whose store it uses.</summary>
@@ -27,7 +29,11 @@ internal static class EcrArea
     {
         var store = world.Get<RegistryStore>();
         var tokens = world.Get<RegistryTokens>();
+        var scanning = new RegistryScanning(world);
+        world.Set(scanning);
+        world.State.Add(scanning);
         operations.AddService(Target, "ecr", Rights);
+        Add("PutRegistryScanningConfiguration", scanning.Configure);
 
         Add("GetAuthorizationToken", r =>
         {
@@ -117,6 +123,7 @@ internal static class EcrArea
         return request.Operation switch
         {
             "GetAuthorizationToken" => [new($"ecr:{request.Operation}", Right.Any)],
+            "DescribeImageScanFindings" => [On(request.Text("repositoryName")), .. request.World.Get<RegistryScanning>().Rights],
             "DescribeRepositories" => [.. request.Texts("repositoryNames").DefaultIfEmpty("*").Select(name => On(name))],
             "CreateRepository" when request.Items("tags").Count > 0 =>
                 [On(request.Text("repositoryName")), On(request.Text("repositoryName"), "TagResource")],

@@ -127,7 +127,8 @@ internal static class ImageOperations
             var (repository, id) = (Of(r), new ImageId(r.Body["imageId"]));
             var scan = id.Required(repository).Scan ?? throw new AwsException(
                 "ScanNotFoundException", $"Image scan does not exist for the image in the repository with name '{repository.Name}'");
-            return new { imageId = id.Show(), imageScanStatus = Complete, imageScanFindings = Findings(scan) };
+            var imageScanFindings = r.World.Get<RegistryScanning>().Findings(scan);
+            return new { imageId = id.Show(), imageScanStatus = Complete, imageScanFindings };
         });
 
         object Whole(Repository repository, Image image, string? tag) => new
@@ -141,9 +142,6 @@ internal static class ImageOperations
     }
 
     private static readonly object Complete = new { status = "COMPLETE", description = "The scan was completed successfully." };
-
-    private static object Findings(ImageScan scan) =>
-        new { imageScanCompletedAt = scan.At, findings = Array.Empty<object>(), findingSeverityCounts = new { } };
 
     private static object Detail(Repository repository, Image image) => new
     {

@@ -36,6 +36,7 @@ internal static class EcsAnswers
         revision = definition.Revision,
         status = "ACTIVE",
         registeredAt = definition.RegisteredAt,
+        requiresAttributes = definition.RequiredAttributes.Select(name => new { name }),
         compatibilities = new[] { "EXTERNAL", "EC2" },
     });
 

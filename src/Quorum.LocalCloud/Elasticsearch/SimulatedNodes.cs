@@ -150,10 +150,9 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         var why = node.ExitMessage;
         Log(run.Launch, why is null ? $"ended with {node.ExitCode}" : $"fatal exception while booting Elasticsearch: {why}");
         if (why is not null) _world.Log.Write($"node {node.Name}: exit {node.ExitCode}: {why}");
-        // A failed start has its cause in the log only, as in life; the model's host tells it as the container's reason so that nobody must
-        // search for it.
+        // As on ECS, the cause is in the log only.
         _world.Queue.After(TimeSpan.Zero, () =>
-            run.Events.Exited(run.Launch.TaskArn, node.ExitCode ?? ClusterModel.ExitStartError, node.ExitMessage));
+            run.Events.Exited(run.Launch.TaskArn, node.ExitCode ?? ClusterModel.ExitStartError, null));
     }
 
     // Instead of the image's own entry point. It is the one program of the image whose end is known without running it.

@@ -11,6 +11,9 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// </summary>
 internal sealed class SlotTimer(World world, SimulatedNodes nodes)
 {
+    /// <summary>A new instance's: images take no room here, and no load is simulated.</summary>
+    private const int RootDiskPercent = 15, BorrowedCredits = 10;
+
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
 
     /// <summary>Elections that were told, by cluster.</summary>
@@ -30,6 +33,12 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         var store = world.Get<AlarmStore>();
         var group = $"{instance.Cluster}-{instance.Slot}";
         store.Put(Alarm.MetricKey("AWS/AutoScaling", "GroupInServiceInstances", [("AutoScalingGroupName", group)]), 1);
+        if (instance.Type.StartsWith('t'))
+        {
+            store.Put(Alarm.MetricKey("AWS/EC2", "CPUCreditBalance", [("AutoScalingGroupName", group)]), 0);
+            store.Put(Alarm.MetricKey("AWS/EC2", "CPUSurplusCreditBalance", [("AutoScalingGroupName", group)]), BorrowedCredits);
+        }
+        OfSlot("RootDiskUsedPercent", RootDiskPercent);
         OfSlot("TaskStarts", nodes.CountStarts(instance.Slot));
         if (nodes.Node(instance.Slot) is not { HttpOpen: true, Paused: false } node) return;
         OfSlot("DiskUsedPercent", 100.0 * node.Volume.UsedBytes / node.Volume.TotalBytes);

@@ -28,6 +28,7 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
             ? (header[..Math.Max(0, dot)], header[(dot + 1)..])
             : ($"{fields["Version"]}", $"{fields["Action"]}");
         byte[] answer;
+        var answered = new TaskCompletionSource();
         try
         {
             if (operation.Length == 0)
@@ -36,7 +37,7 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
                     "The request has neither an X-Amz-Target header nor an Action: it is no AWS call that the embedded AWS knows.");
             var (region, key) = Identify(context.Request, body, operation);
             var handler = operations.Find(target, operation, isJson ? "UnknownOperationException" : "InvalidAction");
-            var request = new AwsRequest(world, operation, region, key, isJson ? ParseObject(body) : fields);
+            var request = new AwsRequest(world, operation, region, key, isJson ? ParseObject(body) : fields) { Answered = answered.Task };
             answer = await AnswerAsync(request, target, () =>
             {
                 var result = handler(request);
@@ -56,6 +57,10 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
             answer = isJson
                 ? JsonSerializer.SerializeToUtf8Bytes(new { __type = error.Code, message = error.Message }, HostJson.Wire)
                 : AwsXml.Error(target, requestId, error);
+        }
+        finally
+        {
+            answered.SetResult();
         }
         context.Response.ContentType = isJson ? "application/x-amz-json-1.1" : "text/xml;charset=UTF-8";
         context.Response.ContentLength = answer.Length;

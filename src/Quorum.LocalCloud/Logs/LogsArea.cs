@@ -32,6 +32,18 @@ internal static class LogsArea
             store.Append(Named(r, "logGroupName"), Named(r, "logStreamName"), events);
             return null;
         });
+        operations.Add(Target, "GetLogEvents", r =>
+        {
+            r.Refuse(Invalid, "startTime", "endTime");
+            if (r.Flag("startFromHead")) throw AwsException.NotModelled("GetLogEvents with startFromHead", Invalid);
+            var stream = Group(r).GetValueOrDefault(Named(r, "logStreamName")) ?? throw Missing("log stream");
+            var (page, next) = r.Page(Enumerable.Reverse(stream.Events).ToList(), PageForm.Logs, MaxEvents);
+            return new
+            {
+                events = page.Reverse().Select(e => new { timestamp = e.Timestamp, message = e.Message, ingestionTime = e.IngestedAt }),
+                nextBackwardToken = next ?? $"{stream.Events.Count}",
+            };
+        });
         operations.Add(Target, "FilterLogEvents", r =>
         {
             var pattern = r.Text("filterPattern")?.Trim().Trim('"') ?? "";

@@ -35,6 +35,9 @@ public sealed record Right(string Action, string Resource, IReadOnlyDictionary<s
 /// <param name="AccessKeyId">From the signature.</param>
 public sealed record AwsRequest(World World, string Operation, string Region, string AccessKeyId, JsonObject Body)
 {
+    /// <summary>Ends when what the call changed is on disk, just before the caller hears of it.</summary>
+    public Task Answered { get; init; } = Task.CompletedTask;
+
     /// <summary>A string member; null when absent.</summary>
     public string? Text(string name) => Body[name] is JsonValue v && v.TryGetValue<string>(out var text) ? text : null;
 

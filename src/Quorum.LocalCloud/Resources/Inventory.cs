@@ -9,7 +9,9 @@ namespace Quorum.LocalCloud.Resources;
 /// <summary>What one version of a launch template starts.</summary>
 /// <param name="Content">Hash of its inputs, its own tags left out: they make no version.</param>
 /// <param name="Profile">Instance profile's name; empty for an instance without one.</param>
-public sealed record TemplateVersion(long Number, string Content, string Type, string ImageId, string Profile);
+/// <param name="Capabilities">What its ECS agent registers; null when that is not known.</param>
+public sealed record TemplateVersion(
+    long Number, string Content, string Type, string ImageId, string Profile, string[]? Capabilities = null);
 
 /// <param name="Versions">From 1; the last one is the default, as infra/ wants it.</param>
 public sealed record InventoryTemplate(

@@ -60,11 +60,29 @@ internal sealed class BastionShell(World world)
         using var kill = stop.Register(() => End(shell));
         var output = shell.StandardOutput.ReadToEndAsync(CancellationToken.None);
         var error = shell.StandardError.ReadToEndAsync(CancellationToken.None);
-        await shell.StandardInput.WriteAsync(script.AsMemory(), CancellationToken.None);
+        await shell.StandardInput.WriteAsync((world.Do(() => OwnBalancer(instanceId)) + script).AsMemory(), CancellationToken.None);
         shell.StandardInput.Close();
         await shell.WaitForExitAsync(CancellationToken.None);
         stop.ThrowIfCancellationRequested();
         return (shell.ExitCode, await output, await error);
+    }
+
+    /// <summary>
+    /// On AWS a target's connection hangs whenever the load balancer picks that same target. Here it always does, and times out at once.
+    /// </summary>
+    private string OwnBalancer(string instanceId)
+    {
+        var inventory = world.Get<Inventory>();
+        if (inventory.Balancer?.Slots.Any(slot => inventory.InstanceOf(slot)?.Id == instanceId) != true) return "";
+        return $$"""
+            curl() {
+              case ${q_url#*://} in elasticsearch.*|{{inventory.BalancerAddress}}:*)
+                printf '000 '; echo 'Connection timed out' >&2; return 28;;
+              esac
+              command curl "$@"
+            }
+
+            """;
     }
 
     private static void End(Process shell)

@@ -32,8 +32,14 @@ public sealed record Parameter
 public sealed class ParameterStore(World world) : IEntryPart
 {
     private const string PublicImages = "/aws/service/ecs/optimized-ami/amazon-linux-2023/";
+    private const int KeptVersions = 100;
+    private static readonly TimeSpan NameRests = TimeSpan.FromSeconds(30);
     private readonly SecretBox _box = new(Path.Combine(world.Folder, "state", "ssm.key"));
     private readonly SortedDictionary<string, Parameter> _parameters = new(StringComparer.Ordinal);
+
+    // These two begin anew with the process.
+    private readonly Dictionary<(string Name, int Version), Parameter> _earlier = [];
+    private readonly Dictionary<string, DateTimeOffset> _deletedAt = new(StringComparer.Ordinal);
 
     public string Name => "ssm";
 
@@ -41,6 +47,10 @@ public sealed class ParameterStore(World world) : IEntryPart
 
     /// <summary>Null when there is none.</summary>
     public Parameter? Find(string name) => _parameters.GetValueOrDefault(name) ?? Public(name);
+
+    /// <summary>Null when that version does not exist, or no longer.</summary>
+    public Parameter? Find(string name, int version) =>
+        Find(name) is { } latest && latest.Version == version ? latest : _earlier.GetValueOrDefault((name, version));
 
     /// <summary>The plain value, as a task's secret; null when there is no such parameter.</summary>
     public string? Value(string name) => Find(name) is { } parameter ? Plain(parameter) : null;
@@ -56,7 +66,15 @@ public sealed class ParameterStore(World world) : IEntryPart
     public Parameter Put(Parameter given)
     {
         var former = _parameters.GetValueOrDefault(given.Name);
-        if (former is not null) Changed(former);
+        if (former is not null)
+        {
+            Changed(former);
+            _earlier[(former.Name, former.Version)] = former;
+            _earlier.Remove((former.Name, former.Version + 1 - KeptVersions));
+        }
+        // AWS does not say what happens then, so there is no error to imitate.
+        if (_deletedAt.Remove(given.Name, out var deleted) && world.UtcNow - deleted < NameRests)
+            world.Log.Write($"{given.Name} was created again too soon: SSM asks for {NameRests.TotalSeconds:0} s after a deletion");
         var parameter = given with
         {
             Kept = given.IsSecure ? _box.Seal(given.Kept) : given.Kept,
@@ -72,6 +90,8 @@ public sealed class ParameterStore(World world) : IEntryPart
     public bool Delete(string name)
     {
         if (!_parameters.Remove(name, out var parameter)) return false;
+        _deletedAt[name] = world.UtcNow;
+        foreach (var key in _earlier.Keys.Where(key => key.Name == name).ToList()) _earlier.Remove(key);
         Changed(parameter);
         return true;
     }

@@ -22,7 +22,16 @@ internal static partial class SsmArea
         world.Set(store);
         world.State.Add(store);
         operations.AddService(Target, "ssm", SsmRights.Of);
-        operations.Add(Target, "PutParameter", r => Put(store, r));
+        var lastWrites = new Dictionary<string, Task>(StringComparer.Ordinal);
+        operations.Add(Target, "PutParameter", r =>
+        {
+            var name = ParameterStore.NameOf(r.Required("Name"));
+            if (r.Flag("Overwrite") && lastWrites.GetValueOrDefault(name) is { IsCompleted: false })
+                throw new AwsException("TooManyUpdates", $"Another update of {name} is in progress.");
+            var answer = Put(store, r);
+            lastWrites[name] = r.Answered;
+            return answer;
+        });
         operations.Add(Target, "GetParameter", r => new { Parameter = Show(r, Find(r, r.Required("Name")) ?? throw NotFound(r)) });
         operations.Add(Target, "GetParameters", r =>
         {
@@ -54,8 +63,15 @@ internal static partial class SsmArea
             {
                 Parameters = page.Select(p => new
                 {
-                    p.Name, ARN = ParameterStore.Arn(r.Region, p.Name), p.Type, LastModifiedDate = p.LastModified, p.Version, p.Tier,
-                    p.KeyId, p.Description, DataType = "text",
+                    p.Name,
+                    ARN = ParameterStore.Arn(r.Region, p.Name),
+                    p.Type,
+                    LastModifiedDate = p.LastModified,
+                    p.Version,
+                    p.Tier,
+                    p.KeyId,
+                    p.Description,
+                    DataType = "text",
                 }),
                 NextToken = next,
             };
@@ -65,7 +81,11 @@ internal static partial class SsmArea
         Parameter? Find(AwsRequest r, string nameOrArn)
         {
             var name = ParameterStore.NameOf(nameOrArn);
-            return name.Contains(':') ? throw AwsException.NotModelled($"{r.Operation} of a version or label") : store.Find(name);
+            if (name.Split(':', 2) is not [var plain, var selector]) return store.Find(name);
+            if (r.Operation != "GetParameter" || !int.TryParse(selector, out var version))
+                throw AwsException.NotModelled($"{r.Operation} of a version or label");
+            return store.Find(plain) is null ? null
+                : store.Find(plain, version) ?? throw new AwsException("ParameterVersionNotFound", $"{plain} has no version {version}.");
         }
 
         object Show(AwsRequest r, Parameter parameter) => new
@@ -114,7 +134,11 @@ internal static partial class SsmArea
                     + (tier == "Standard" ? " To create a larger one, upgrade the parameter to use the advanced-parameter tier." : ""));
         var parameter = store.Put(new()
         {
-            Name = name, Type = type, Kept = value, Tier = tier, KeyId = request.Text("KeyId"),
+            Name = name,
+            Type = type,
+            Kept = value,
+            Tier = tier,
+            KeyId = request.Text("KeyId"),
             Description = request.Text("Description") ?? existing?.Description,
         });
         return new { parameter.Version, parameter.Tier };

@@ -48,6 +48,11 @@ public sealed class EcsInstance
     public const string SlotAttribute = "quorum.slot", ZoneAttribute = "ecs.availability-zone",
         ArchitectureAttribute = "ecs.cpu-architecture";
 
+    public const string Capability = "com.amazonaws.ecs.capability.";
+
+    /// <summary>The capabilities of an instance without this one are not known, as in kept state, and it takes any task.</summary>
+    public const string AnyAgentsCapability = Capability + "logging-driver.json-file";
+
     public required string Arn { get; init; }
 
     public required EcsInstanceSpec Spec { get; init; }

@@ -57,6 +57,8 @@ internal static class EcsPlacement
         if (definition.Spec.CpuArchitecture is { } wanted
             && instance.Spec.Attributes.TryGetValue(EcsInstance.ArchitectureAttribute, out var has)
             && !string.Equals(wanted, has, StringComparison.OrdinalIgnoreCase)) return "ATTRIBUTE";
+        if (instance.Spec.Attributes.ContainsKey(EcsInstance.AnyAgentsCapability)
+            && !definition.RequiredAttributes.All(instance.Spec.Attributes.ContainsKey)) return "ATTRIBUTE";
         if (!instance.AgentConnected) return "AGENT";
         var (cpu, memory) = instance.Remaining();
         if (memory < definition.Memory) return "RESOURCE:MEMORY";

@@ -94,6 +94,12 @@ public sealed record EcsTaskDefinition(string Arn, int Revision, EcsTaskDefiniti
     /// <summary>Host ports a task takes.</summary>
     [JsonIgnore] public int[] Ports { get; } = [.. Spec.Containers.SelectMany(c => c.HostPorts).Distinct()];
 
+    /// <summary>ECS does not say which of the two <c>no-new-privileges</c> needs, if any. The model assumes the worst.</summary>
+    [JsonIgnore]
+    public string[] RequiredAttributes { get; } = Spec.Containers.Any(c => c.SecurityOptions.Count > 0)
+        ? [EcsInstance.Capability + "selinux", EcsInstance.Capability + "apparmor"]
+        : [];
+
     /// <summary>The essential container, which the runtime runs.</summary>
     public EcsContainerSpec Main { get; } = Spec.Containers.First(c => c.Essential);
 

@@ -36,15 +36,24 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
     private DateTimeOffset _at;
 
     /// <exception cref="HttpRequestException">Nobody answers, or AWS cannot be asked; no request was sent.</exception>
-    public async Task<string> FindAsync(CancellationToken cancellation)
+    public async Task<string> FindAsync(CancellationToken cancellation) => (await FindWayAsync(cancellation)).InstanceId;
+
+    /// <summary>For requests to the load balancer. It keeps the client's address, so a slot's connection to itself would hang.</summary>
+    /// <exception cref="HttpRequestException">The bastion does not answer; no request was sent.</exception>
+    public async Task<string> FindBastionAsync(CancellationToken cancellation) => await FindWayAsync(cancellation) is { Slot: "" } bastion
+        ? bastion.InstanceId
+        : throw new HttpRequestException(
+            HttpRequestError.ConnectionError, "not sent: the bastion is down, and a slot cannot use its own load balancer");
+
+    private async Task<WayIn> FindWayAsync(CancellationToken cancellation)
     {
         await _one.WaitAsync(cancellation);
         try
         {
-            if (_last is { } last && clock.Now - _at < Life) return last.InstanceId;
+            if (_last is { } last && clock.Now - _at < Life) return last;
             var found = (await ReadAsync(cancellation)).FirstOrDefault(way => way.IsOnline) ?? throw Gone(clusterName);
             (_last, _at) = (found, clock.Now);
-            return found.InstanceId;
+            return found;
         }
         catch (AmazonServiceException e)
         {

@@ -126,5 +126,10 @@ internal sealed class RunCommand(
         {
             return null;
         }
+        catch (Exception e) when (e is IOException or HttpRequestException { InnerException: not null })
+        {
+            // The command was sent. A failed connection must not make the caller think that it may send it again.
+            throw new HttpRequestException(HttpRequestError.ResponseEnded, $"no word of command {commandId}: {e.Message}", e);
+        }
     }
 }

@@ -4,6 +4,7 @@ using Amazon.EC2;
 using Amazon.ECR;
 using Amazon.ECS;
 using Amazon.Runtime;
+using Amazon.Runtime.Internal;
 using Amazon.SecurityToken;
 using Amazon.SimpleSystemsManagement;
 using Quorum.Settings;
@@ -28,36 +29,37 @@ public sealed class AwsClients : IDisposable
 
     public AwsClients(QuorumSettings settings) => _settings = settings;
 
-    public IAmazonECS Ecs => Once(ref _ecs, () => new AmazonECSClient(At(new AmazonECSConfig())));
+    public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(At(new AmazonECSConfig())));
 
-    public IAmazonECR Ecr => Once(ref _ecr, () => new AmazonECRClient(At(new AmazonECRConfig())));
+    public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(At(new AmazonECRConfig())));
 
     public IAmazonEC2 Ec2 => Once(ref _ec2, () => new AmazonEC2Client(At(new AmazonEC2Config())));
 
     public IAmazonSimpleSystemsManagement Ssm =>
-        Once(ref _ssm, () => new AmazonSimpleSystemsManagementClient(At(new AmazonSimpleSystemsManagementConfig())));
+        Once(ref _ssm, () => new SsmClient(At(new AmazonSimpleSystemsManagementConfig())));
 
     public IAmazonSecurityTokenService Sts =>
         Once(ref _sts, () => new AmazonSecurityTokenServiceClient(At(new AmazonSecurityTokenServiceConfig())));
 
-    public IAmazonCloudWatchLogs Logs => Once(ref _logs, () => new AmazonCloudWatchLogsClient(At(new AmazonCloudWatchLogsConfig())));
+    public IAmazonCloudWatchLogs Logs => Once(ref _logs, () => new LogsClient(At(new AmazonCloudWatchLogsConfig())));
 
     /// <summary>Clients with the rights of an assumed role. The caller disposes of them.</summary>
     public RoleClients As(AWSCredentials role) => new(
-        new AmazonECRClient(role, At(new AmazonECRConfig())),
-        new AmazonSimpleSystemsManagementClient(role, At(new AmazonSimpleSystemsManagementConfig())),
-        new AmazonCloudWatchLogsClient(role, At(new AmazonCloudWatchLogsConfig())));
+        new EcrClient(At(new AmazonECRConfig(), role)),
+        new SsmClient(At(new AmazonSimpleSystemsManagementConfig(), role)),
+        new LogsClient(At(new AmazonCloudWatchLogsConfig(), role)));
 
     /// <summary>The embedded AWS has a key of its own, so no real one is ever sent to it.</summary>
     private LocalAccessKey LocalCredentials => new(_settings.LocalKeyFile);
 
     /// <summary>Signed for the configured region, also where <c>AWS_ENDPOINT_URL</c> names a host that says none.</summary>
-    private T At<T>(T config) where T : ClientConfig
+    private T At<T>(T config, AWSCredentials? role = null) where T : ClientConfig
     {
         config.AuthenticationRegion = _settings.Region;
         if (_settings.Cloud == CloudKind.Local)
             (config.ServiceURL, config.DefaultAWSCredentials) = (_settings.LocalEndpoint, LocalCredentials);
         else config.RegionEndpoint = RegionEndpoint.GetBySystemName(_settings.Region);
+        if (role is not null) config.DefaultAWSCredentials = role;
         return config;
     }
 
@@ -78,6 +80,43 @@ public sealed class AwsClients : IDisposable
             field = make();
             _made.Add(field);
             return field;
+        }
+    }
+
+    // All calls that we make to EC2 and STS may be repeated.
+    private sealed class EcsClient(AmazonECSConfig config) : AmazonECSClient(config)
+    {
+        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
+        {
+            base.CustomizeRuntimePipeline(pipeline);
+            SafeRetries.AddTo(pipeline);
+        }
+    }
+
+    private sealed class EcrClient(AmazonECRConfig config) : AmazonECRClient(config)
+    {
+        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
+        {
+            base.CustomizeRuntimePipeline(pipeline);
+            SafeRetries.AddTo(pipeline);
+        }
+    }
+
+    private sealed class SsmClient(AmazonSimpleSystemsManagementConfig config) : AmazonSimpleSystemsManagementClient(config)
+    {
+        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
+        {
+            base.CustomizeRuntimePipeline(pipeline);
+            SafeRetries.AddTo(pipeline);
+        }
+    }
+
+    private sealed class LogsClient(AmazonCloudWatchLogsConfig config) : AmazonCloudWatchLogsClient(config)
+    {
+        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
+        {
+            base.CustomizeRuntimePipeline(pipeline);
+            SafeRetries.AddTo(pipeline);
         }
     }
 }

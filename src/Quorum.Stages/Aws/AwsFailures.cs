@@ -8,10 +8,13 @@ namespace Quorum.Aws;
 /// <summary>Sorts failures of AWS clients: those that may pass when the call is repeated, and those that will not.</summary>
 internal static class AwsFailures
 {
+    /// <summary>Somebody else writes the same parameter at this moment.</summary>
+    public const string WriteConflict = "TooManyUpdates";
+
     private static readonly string[] Throttling =
     [
         "Throttl", "TooManyRequests", "RequestLimitExceeded", "LimitExceeded.Rate", "SlowDown", "ServerException", "ServiceUnavailable",
-        "InternalFailure", "InternalServerError",
+        "InternalFailure", "InternalServerError", WriteConflict,
     ];
 
     /// <summary>
@@ -29,7 +32,7 @@ internal static class AwsFailures
             var text = $"{what}: {e.ErrorCode ?? e.GetType().Name}: {e.Message}";
             throw IsTransient(e) ? new TransientPortException(text, e) : new RefusedPortException(text, e);
         }
-        catch (Exception e) when (e is AmazonClientException or HttpRequestException)
+        catch (Exception e) when (e is AmazonClientException or HttpRequestException or IOException)
         {
             throw new TransientPortException($"{what}: {e.Message}", e);
         }

@@ -1,7 +1,7 @@
 using Amazon.CloudWatchLogs;
 using Amazon.CloudWatchLogs.Model;
+using Quorum.Aws;
 using Quorum.Foundation;
-using Quorum.Infra.Components;
 
 namespace Quorum.Logs;
 
@@ -14,8 +14,24 @@ public sealed record LogLine(DateTimeOffset At, string Stream, string Text)
 /// <summary>Reads the slots' latest log lines from CloudWatch Logs.</summary>
 public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock clock)
 {
-    private const int MaxPages = 50;
+    private const int MaxPages = 50, TailLines = 200;
     private static readonly TimeSpan Since = TimeSpan.FromHours(1);
+
+    /// <summary>The last lines of one task, the oldest first.</summary>
+    internal async Task<IReadOnlyList<string>> TailAsync(string stream, CancellationToken cancellation)
+    {
+        var lines = new List<string>();
+        var request = new GetLogEventsRequest { LogGroupName = group, LogStreamName = stream, Limit = TailLines };
+        for (var page = 0; page < MaxPages && lines.Count < TailLines; page++)
+        {
+            var answer = await AwsFailures.Sorted("logs:GetLogEvents", () => logs.GetLogEventsAsync(request, cancellation), cancellation);
+            lines.InsertRange(0, (answer.Events ?? []).Select(each => each.Message));
+            // Any page may be empty. At the stream's beginning the token stays the same.
+            if (answer.NextBackwardToken == request.NextToken) break;
+            request.NextToken = answer.NextBackwardToken;
+        }
+        return lines;
+    }
 
     /// <param name="slot">Null for all slots.</param>
     /// <param name="lines">Number of newest lines to return at most.</param>

@@ -112,7 +112,7 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
         await Site.EndpointAsync(cancellation) is not { } endpoint
             ? null
             : new ElasticsearchClient(
-                new HttpMessageInvoker(Reach(await LoginAsync(ClusterUse.Deploy, cancellation), connectsAnew: true)),
+                new HttpMessageInvoker(Reach(await LoginAsync(ClusterUse.Deploy, cancellation), toBalancer: true)),
                 [endpoint],
                 ClientOptions,
                 context.Clock);
@@ -220,16 +220,17 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
     }
 
     /// <summary>The direct way carries the CA and the password itself; the bastion reads the parameters of these names.</summary>
-    internal HttpMessageHandler Reach(ClusterLogin? login, bool connectsAnew = false)
+    internal HttpMessageHandler Reach(ClusterLogin? login, bool toBalancer = false)
     {
-        if (!ThroughSsm) return DirectAccess.Create(login?.CaPem, login?.Credentials, Redaction.Shared, connectsAnew);
+        if (!ThroughSsm) return DirectAccess.Create(login?.CaPem, login?.Credentials, Redaction.Shared, connectsAnew: toBalancer);
         var looksOnly = login is not null && SmokeDocument.Users.Contains(login.User);
         var options = new SsmAccessOptions(login?.User, login?.PasswordParameter, login?.CaParameter)
         {
             // Whoever only looks has no right to run a script of its own on the bastion.
             Document = looksOnly ? SmokeDocument.Name(_settings.ClusterName) : null,
         };
-        return new SsmAccess(context.Aws.Ssm, Bastion.FindAsync, options, context.Clock, Bastion.IsSilent);
+        return new SsmAccess(
+            context.Aws.Ssm, toBalancer ? Bastion.FindBastionAsync : Bastion.FindAsync, options, context.Clock, Bastion.IsSilent);
     }
 
     private ElasticsearchClientOptions ClientOptions => ThroughSsm

@@ -40,12 +40,15 @@ public sealed record ScanException(string Name, DateOnly Until, string Reason)
 public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanException> exceptions)
 {
     /// <summary>Any other severity blocks: CRITICAL, and one that is not known here.</summary>
-    private static readonly string[] Passing = ["INFORMATIONAL", "UNDEFINED", "LOW", "MEDIUM", "HIGH"];
+    private static readonly string[] Passing = ["INFORMATIONAL", "UNDEFINED", "UNTRIAGED", "LOW", "MEDIUM", "HIGH"];
 
     private const int ShownFindings = 20;
 
     // A scan starts some time after the push. An older image may have no scan at all.
     private static readonly TimeSpan Poll = TimeSpan.FromSeconds(3), StartLimit = TimeSpan.FromSeconds(30), Limit = TimeSpan.FromMinutes(5);
+
+    // Amazon Inspector calls a scan complete before its findings are there, and they arrive bit by bit.
+    private static readonly TimeSpan FirstFindingWithin = TimeSpan.FromSeconds(30), NextFindingWithin = TimeSpan.FromSeconds(15);
 
     /// <returns>One clause for the summary: the findings, or why there was no scan.</returns>
     /// <exception cref="StageException">A finding blocks, or the scan took too long.</exception>
@@ -53,13 +56,21 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
         string repository, string digest, bool justPushed, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var started = clock.Now;
+        (int Count, DateTimeOffset Since)? seen = null;
         while (true)
         {
-            var (scan, findings) = await FindingsAsync(repository, digest, cancellation);
+            var (scan, findings, isBasic) = await FindingsAsync(repository, digest, cancellation);
             var waited = clock.Now - started;
             if (scan is null && (!justPushed || waited >= StartLimit)) return "not scanned: the registry has no scan of this image";
             var status = scan?.Status ?? ScanStatus.PENDING;
-            if (status == ScanStatus.COMPLETE || status == ScanStatus.ACTIVE) return Judge(repository, findings);
+            if (status == ScanStatus.COMPLETE || status == ScanStatus.ACTIVE)
+            {
+                var verdict = Judge(repository, findings);
+                if (isBasic || (findings.Count > 0 && !justPushed)) return verdict;
+                if (seen?.Count != findings.Count) seen = (findings.Count, clock.Now);
+                if (clock.Now - seen.Value.Since >= (findings.Count == 0 ? FirstFindingWithin : NextFindingWithin)) return verdict;
+                status = ScanStatus.IN_PROGRESS;
+            }
             if (status != ScanStatus.PENDING && status != ScanStatus.IN_PROGRESS)
                 return $"not scanned: {status.Value} {scan?.Description}".TrimEnd();
             if (waited >= Limit)
@@ -92,7 +103,7 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
         return $"scanned, {string.Join(", ", counts.Select(count => $"{count.Value} {count.Key}"))}, none blocking";
     }
 
-    private async Task<(ImageScanStatus? Status, List<(string Name, string Severity)> Findings)> FindingsAsync(
+    private async Task<(ImageScanStatus? Status, List<(string Name, string Severity)> Findings, bool IsBasic)> FindingsAsync(
         string repository, string digest, CancellationToken cancellation)
     {
         var findings = new List<(string, string)>();
@@ -108,12 +119,13 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
                 foreach (var finding in page.ImageScanFindings?.EnhancedFindings ?? [])
                     findings.Add((finding.PackageVulnerabilityDetails?.VulnerabilityId ?? finding.Title, finding.Severity ?? "UNDEFINED"));
                 request.NextToken = page.NextToken;
-                if (page.NextToken is null) return (page.ImageScanStatus, findings);
+                var isBasic = page.ImageScanFindings is { Findings.Count: > 0 } or { FindingSeverityCounts: { }, EnhancedFindings: null };
+                if (page.NextToken is null) return (page.ImageScanStatus, findings, isBasic);
             }
         }
         catch (ScanNotFoundException)
         {
-            return (null, findings);
+            return (null, findings, false);
         }
     }
 }

@@ -3,18 +3,19 @@ using Amazon.ECS;
 using Amazon.ECS.Model;
 using Quorum.Aws;
 using Quorum.Foundation;
-using Quorum.Infra.Components;
+using Quorum.Logs;
 using Quorum.Rollout;
 
 namespace Quorum.Roll;
 
 /// <summary>ECS behind <see cref="IEcsPort"/>: one service per slot, with the slot's name.</summary>
-public sealed class EcsAdapter(IAmazonECS ecs, string cluster, IClock clock) : IEcsPort
+public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IClock clock) : IEcsPort
 {
     /// <summary>Instances change rarely, and a rule that misses one waits longer than this anyway.</summary>
     private static readonly TimeSpan InstancesLife = TimeSpan.FromSeconds(10);
 
     private readonly EcsClusterReader _cluster = new(ecs, cluster);
+    private readonly FailedStarts _failedStarts = new(new(ecs, cluster), logs, clock);
     private readonly Dictionary<string, ElasticsearchVersion> _versions = [];
     private readonly Dictionary<string, SlotService> _seen = new(StringComparer.Ordinal);
     private Dictionary<string, string?> _readySlots = [];
@@ -41,6 +42,7 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, IClock clock) : I
             {
                 ReadyInstance = _readySlots.GetValueOrDefault(slot.Name),
             };
+            if (service is not null) view = await _failedStarts.ExplainAsync(service, view, cancellation);
             _seen[slot.Name] = view;
             slots.Add(view);
         }

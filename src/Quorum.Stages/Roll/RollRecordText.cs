@@ -150,7 +150,8 @@ public static class RollRecordText
         public List<string> Touched { get; init; } = [];
     }
 
-    internal sealed record LockText(string Name, string Token, DateTimeOffset Heartbeat, string Host, int Process);
+    /// <param name="Follows">The parameter's version that the writer had read; 0 for a write that always counts.</param>
+    internal sealed record LockText(string Name, string Token, DateTimeOffset Heartbeat, string Host, int Process, long Follows = 0);
 }
 
 [JsonSourceGenerationOptions(

@@ -25,7 +25,7 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
     private DateTimeOffset _addressesAt = DateTimeOffset.MinValue;
     private bool? _tls;
 
-    public EcsAdapter Ecs { get; } = new(aws.Ecs, settings.EcsClusterName, clock);
+    public EcsAdapter Ecs { get; } = new(aws.Ecs, settings.EcsClusterName, new(aws.Logs, infra.LogGroup, clock), clock);
 
     public Ec2Instances Instances { get; } = new(aws.Ec2, infra.ClusterName, clock);
 

@@ -1,6 +1,7 @@
 using Amazon.ECS;
 using Amazon.ECS.Model;
 using Quorum.Aws;
+using Quorum.Rollout;
 
 namespace Quorum.Roll;
 
@@ -23,6 +24,19 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
     }
 
     public async Task<string> RegisterAsync(RegisterTaskDefinitionRequest wanted, CancellationToken cancellation)
+    {
+        try
+        {
+            return await SendAsync(wanted, cancellation);
+        }
+        catch (TransientPortException)
+        {
+            // Each call makes a revision, and perhaps only the answer was lost.
+            return await FindAsync(wanted, null, cancellation) ?? await SendAsync(wanted, cancellation);
+        }
+    }
+
+    private async Task<string> SendAsync(RegisterTaskDefinitionRequest wanted, CancellationToken cancellation)
     {
         var answer = await AwsFailures.Sorted(
             $"ecs:RegisterTaskDefinition {wanted.Family}", () => ecs.RegisterTaskDefinitionAsync(wanted, cancellation), cancellation);

@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
 using Amazon.SimpleSystemsManagement.Model;
+using Build.Tests.Aws;
+using Quorum.ApiModels;
 using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Infra;
@@ -26,6 +28,20 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
         Assert.DoesNotContain(run.Calls, call => call.Resource.Length == 0);
         Assert.DoesNotContain(run.Calls, call => !run.Policies.Allow(call));
     }
+
+    [Fact]
+    public void Requests_OfAWholeRun_FitTheApiModels() =>
+        ApiModelTests.AssertNone(run.Requests.SelectMany(sent => ApiModel.Of(sent.Service).Problems(sent.Operation, sent.Request)));
+
+    /// <summary>A new call must be made in the run, so that it is checked too.</summary>
+    [Fact]
+    public void Requests_OfAWholeRun_AreOfEveryKindThatThePipelineMakes() => Assert.Equal(
+        // SessionTunnelTests and ImageRetentionTests check these.
+        "BatchDeleteImage StartSession TerminateSession",
+        string.Join(' ', SentRequests.Possible().Except(run.Requests.Select(sent => sent.Operation)).Order(StringComparer.Ordinal)));
+
+    [Fact]
+    public void Parameters_OfAWholeRun_AreNotCreatedRightAfterTheirDeletion() => Assert.Empty(run.CreatedTooSoon);
 
     [Fact]
     public void Deploy_ThroughTheBastion_RollsUnderTheWriteProof()
@@ -94,12 +110,14 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
             "logs:FilterLogEvents",
             "arn:aws:logs:eu-central-1:000000000000:log-group:/quorum/quorum-test/elasticsearch:log-stream:",
             new Dictionary<string, string>()),
+        ["EnhancedScansHaveNoResourceLevel"] = new("inspector2:ListFindings", "*", new Dictionary<string, string>()),
         ["ASlotStandsInForALostBastion"] = new(
             "ssm:SendCommand",
             "arn:aws:ec2:eu-central-1:000000000000:instance/i-1",
             new Dictionary<string, string>
             {
-                ["ssm:resourceTag/quorum:cluster"] = "quorum-test", ["ssm:resourceTag/quorum:slot"] = "es-a1",
+                ["ssm:resourceTag/quorum:cluster"] = "quorum-test",
+                ["ssm:resourceTag/quorum:slot"] = "es-a1",
             }),
     };
 
@@ -120,7 +138,9 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
 
         internal static InfraConfig Config { get; } = new()
         {
-            ClusterName = "quorum-test", Region = "eu-central-1", AccountId = "000000000000",
+            ClusterName = "quorum-test",
+            Region = "eu-central-1",
+            AccountId = "000000000000",
             GitHubRepository = "octo-org@1234/octo-repo@5678",
         };
 
@@ -158,6 +178,10 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
         /// <summary>Of a smoke test that only looks, as in the night.</summary>
         public IReadOnlyList<Call> SmokeCalls { get; private set; } = [];
 
+        public IReadOnlyList<(string Service, string Operation, JsonNode Request)> Requests { get; private set; } = [];
+
+        public IReadOnlyList<string> CreatedTooSoon { get; private set; } = [];
+
         public Policies Policies { get; private set; } = null!;
 
         /// <summary>The first deployment and a roll, each REST call by the bastion.</summary>
@@ -167,6 +191,7 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
         {
             Policies = await Policies.MakeAsync(Policies.Config);
             await using var deployment = new Deployment(slotsPerZone: 1);
+            using var requests = new SentRequests(deployment.Settings.LocalEndpoint);
             var ssm = deployment.Settings with { Access = "ssm" };
             var (first, _) = await deployment.DeployAsync(ssm);
             await deployment.ConfigureAsync("60mb");
@@ -190,9 +215,28 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
                 await http.DeleteAsync(new Uri($"{deployment.Settings.LocalEndpoint}/_quorum/calls"));
             await deployment.SmokeAsync(ssm with { WriteProbe = false });
             SmokeCalls = await RecordedAsync(deployment);
+
+            await RareCallsAsync(deployment);
+            Requests = [.. requests.All];
+            CreatedTooSoon = deployment.FilesWith(["created again too soon"]);
         }
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+        /// <summary>A repository that somebody changed, a slot that cannot start, its log, and the cluster's end.</summary>
+        private static async Task RareCallsAsync(Deployment deployment)
+        {
+            using var context = new StageContext(deployment.Settings, SystemClock.Instance);
+            var (ecr, name) = (context.Aws.Ecr, deployment.Settings.RepositoryName);
+            await ecr.PutImageTagMutabilityAsync(new() { RepositoryName = name, ImageTagMutability = "MUTABLE" });
+            await ecr.PutImageScanningConfigurationAsync(
+                new() { RepositoryName = name, ImageScanningConfiguration = new() { ScanOnPush = false } });
+            await deployment.BreakAsync();
+            await Assert.ThrowsAsync<Roll.RollEndedException>(() => deployment.DeployAsync());
+            await deployment.OnClusterAsync((_, cluster) => cluster.LogsAsync("es-a1", default));
+            await new EcsClusterReader(context.Aws.Ecs, "quorum-test").NewestRevisionsAsync("quorum-test-es-a1", 2, default);
+            await new Destroy(context, []).RunAsync(_ => true, Deployment.Quiet, default);
+        }
 
         private static async Task RefreshAsync(Deployment deployment)
         {

@@ -63,6 +63,7 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
 
         Assert.Equal("rolled back", ended.Report.Outcome);
         Assert.Contains("no.such.setting", ended.Message);
+        Assert.All(await _deployment.EndedAsync(), task => Assert.DoesNotContain("no.such.setting", $"{task.Containers[0].Reason}"));
         var after = await _deployment.TasksAsync();
         var touched = Assert.Single(ended.Report.Touched);
         Assert.Equal(before.Where(task => !task.Contains($":{touched} ")), after.Where(task => !task.Contains($":{touched} ")));

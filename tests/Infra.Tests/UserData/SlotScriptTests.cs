@@ -143,7 +143,7 @@ public sealed class SlotScriptTests : IDisposable
         Run();
         File.Delete(At("calls"));
         Stub("mountpoint", "exit 0");
-        Stub("df", "printf 'Use%%\\n 42%%\\n'");
+        Stub("df", "echo Use%; case $* in */data) echo ' 42%' ;; *) echo ' 17%' ;; esac");
         Stub("docker", "printf 'one\\ntwo\\n'");
         Stub("date", "case $* in *2026-01-01*) echo 3600 ;; *2026-04-10*) echo 8654400 ;; *) echo 14400 ;; esac");
         Stub("aws",
@@ -162,7 +162,7 @@ public sealed class SlotScriptTests : IDisposable
         string[] ofTheSlot =
         [
             "DiskUsedPercent 42 Percent", "TaskStarts 0 Count", "HeapUsedPercent 61 Percent", "RejectedRequests 0 Count",
-            "CertificateDays 100 None",
+            "CertificateDays 100 None", "RootDiskUsedPercent 17 Percent",
         ];
         Assert.Contains($"xfs_growfs {At("var/lib/quorum/data")}", Calls);
         Assert.Equal(

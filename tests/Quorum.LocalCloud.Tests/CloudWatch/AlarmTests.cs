@@ -9,14 +9,23 @@ public sealed class AlarmTests
     /// <summary>As many reports as an alarm looks back at most.</summary>
     private const int Long = 36;
 
-    private const string Credits = "CPUCreditBalance";
+    private const string Credits = "CPUSurplusCreditBalance", RootDisk = "RootDiskUsedPercent";
 
     /// <summary>By metric: a value of a good day, and one that somebody must hear of.</summary>
     private static readonly Dictionary<string, (double Good, double Bad)> Days = new()
     {
-        ["ClusterStatus"] = (0, 2), ["UnassignedShards"] = (0, 1), ["MasterChanges"] = (0, 1), ["SnapshotAgeHours"] = (20, 27),
-        ["GroupInServiceInstances"] = (1, 0), ["DiskUsedPercent"] = (70, 81), ["HeapUsedPercent"] = (75, 90), ["RejectedRequests"] = (0, 1),
-        ["TaskStarts"] = (0, 1), ["CertificateDays"] = (90, 29), [Credits] = (50, 5),
+        ["ClusterStatus"] = (0, 2),
+        ["UnassignedShards"] = (0, 1),
+        ["MasterChanges"] = (0, 1),
+        ["SnapshotAgeHours"] = (20, 27),
+        ["GroupInServiceInstances"] = (1, 0),
+        ["DiskUsedPercent"] = (70, 81),
+        ["HeapUsedPercent"] = (75, 90),
+        ["RejectedRequests"] = (0, 1),
+        ["TaskStarts"] = (0, 1),
+        ["CertificateDays"] = (90, 29),
+        [Credits] = (10, 61),
+        [RootDisk] = (70, 81),
     };
 
     [Fact]
@@ -24,7 +33,10 @@ public sealed class AlarmTests
     {
         var config = new InfraConfig
         {
-            ClusterName = "quorum-test", Region = "eu-west-1", AccountId = "000000000000", InstanceType = "t3.medium",
+            ClusterName = "quorum-test",
+            Region = "eu-west-1",
+            AccountId = "000000000000",
+            InstanceType = "t3.medium",
         };
         var alarms = JsonNode.Parse(await GraphExport.ExportAsync(config, "dev"))!["resources"]!.AsArray()
             .Where(resource => $"{resource!["type"]}" == "aws:cloudwatch/metricAlarm:MetricAlarm")
@@ -37,8 +49,8 @@ public sealed class AlarmTests
             Assert.Equal("OK", each.Alarm.Judge(good));
             Assert.Equal("ALARM", each.Alarm.Judge([.. good, .. bad]));
             Assert.Equal("OK", each.Alarm.Judge([.. bad, .. good]));
-            // EC2 tells the credits late; whoever else is silent is in trouble.
-            Assert.Equal(each.Metric == Credits ? "INSUFFICIENT_DATA" : "ALARM", each.Alarm.Judge([]));
+            // EC2 tells the credits late, and older instances do not tell the root disk; whoever else is silent is in trouble.
+            Assert.Equal(each.Metric is Credits or RootDisk ? "INSUFFICIENT_DATA" : "ALARM", each.Alarm.Judge([]));
         });
     }
 

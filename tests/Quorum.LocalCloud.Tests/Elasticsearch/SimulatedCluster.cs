@@ -25,6 +25,7 @@ public sealed class SimulatedCluster : INodeController, ITaskEvents
             .GetAwaiter()
             .GetResult();
         Runtime = new SimulatedNodes(World, options);
+        Runtime.Model.NodeEnded += node => { if (node.ExitMessage is { } why) Reasons.Add(why); };
         Names = names ?? ["es-a1", "es-b1", "es-c1"];
         Nodes = Names.ToDictionary(n => n, n => new Uri($"http://{Address(n)}:9200/"));
         _client = new(Nodes);
@@ -79,7 +80,8 @@ public sealed class SimulatedCluster : INodeController, ITaskEvents
             ["cluster.routing.allocation.awareness.attributes"] = "zone",
             ["cluster.routing.allocation.awareness.force.zone.values"] = "a,b,c",
             ["path.repo"] = SnapshotPath,
-            [NodeSettings.InitialMasters] = Bootstrap ? string.Join(",", Names) : "", [NodeSettings.Bootstrapped] = "",
+            [NodeSettings.InitialMasters] = Bootstrap ? string.Join(",", Names) : "",
+            [NodeSettings.Bootstrapped] = "",
         };
         Runtime.Start(
             new TaskLaunch(
@@ -137,7 +139,6 @@ public sealed class SimulatedCluster : INodeController, ITaskEvents
 
     public void Exited(string taskArn, int exitCode, string? reason)
     {
-        if (reason is not null) Reasons.Add(reason);
         _exits[taskArn].TrySetResult(exitCode);
     }
 

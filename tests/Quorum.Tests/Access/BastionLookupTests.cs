@@ -54,6 +54,16 @@ public sealed class BastionLookupTests
         Assert.Contains("nor a slot", (await Assert.ThrowsAsync<HttpRequestException>(() => _lookup.FindAsync(default))).Message);
     }
 
+    [Fact]
+    public async Task FindBastion_ASlotStandsIn_SendsNothingToTheLoadBalancer()
+    {
+        Assert.Equal("i-bastion", await _lookup.FindBastionAsync(default));
+        _lookup.IsSilent("i-bastion");
+        var refused = await Assert.ThrowsAsync<HttpRequestException>(() => _lookup.FindBastionAsync(default));
+        Assert.Equal(HttpRequestError.ConnectionError, refused.HttpRequestError);
+        Assert.Equal("i-b1", await _lookup.FindAsync(default));
+    }
+
     /// <summary>Systems Manager notices minutes later that a zone is lost.</summary>
     [Fact]
     public async Task Find_OnlineButSilent_TakesASlotInAnotherZoneForAWhile()
@@ -81,7 +91,8 @@ public sealed class BastionLookupTests
 
     private static Instance Machine(string id, string zone, string? slot = null) => new()
     {
-        InstanceId = id, Placement = new Placement { AvailabilityZone = zone },
+        InstanceId = id,
+        Placement = new Placement { AvailabilityZone = zone },
         Tags = slot is null ? [] : [new Tag("quorum:slot", slot)],
     };
 }

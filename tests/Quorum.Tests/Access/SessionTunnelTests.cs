@@ -1,6 +1,8 @@
+using Amazon.Runtime;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Access;
+using Quorum.ApiModels;
 using Quorum.Foundation;
 using Quorum.Verification;
 
@@ -15,7 +17,16 @@ public sealed class SessionTunnelTests : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("quorum-plugin-").FullName;
     private readonly Redaction _redaction = new();
     private readonly List<string> _terminated = [];
+    private readonly List<AmazonWebServiceRequest> _requests = [];
     private StartSessionRequest? _started;
+
+    [Fact]
+    public async Task Requests_OfATunnel_FitTheApiModel()
+    {
+        await new SessionTunnel(Ssm(), Plugin("exit 1"), "eu-west-1", _redaction).RunAsync("i-bastion", Node, 9201, () => { }, default);
+        Assert.Equal(2, _requests.Count);
+        Assert.Empty(_requests.SelectMany(ApiModel.Of("ssm").Problems));
+    }
 
     [Fact]
     public async Task Tunnel_Opened_TokenIsInTheEnvironmentAndInNoArgument()
@@ -110,6 +121,7 @@ public sealed class SessionTunnelTests : IDisposable
 
     private IAmazonSimpleSystemsManagement Ssm(Exception? refusal = null) => Scripted.Client<IAmazonSimpleSystemsManagement>(request =>
     {
+        _requests.Add((AmazonWebServiceRequest)request);
         if (request is TerminateSessionRequest end)
         {
             _terminated.Add(end.SessionId);

@@ -1,6 +1,9 @@
+using Amazon.ECR;
 using Amazon.ECR.Model;
+using Quorum.ApiModels;
 using Quorum.Foundation;
 using Quorum.Registry;
+using Quorum.Tests.Access;
 
 namespace Quorum.Tests.Registry;
 
@@ -28,6 +31,21 @@ public sealed class ImageRetentionTests
         var keeping = new ImageRetention(ecr, "q/es").KeepAsync(image, image.ImageTags[0], default);
         if (kept == LifecyclePolicy.MaxKept) Assert.Contains(told!, (await Assert.ThrowsAsync<StageException>(() => keeping)).Message);
         else Assert.Equal((told is not null, told), (await keeping, ecr.Changes.SingleOrDefault()));
+    }
+
+    [Fact]
+    public async Task Release_AsManyImagesAsMayBeKept_FitsTheApiModel()
+    {
+        var model = ApiModel.Of("ecr");
+        var ecr = Scripted.Client<IAmazonECR>(request =>
+        {
+            Assert.Empty(model.Problems((Amazon.Runtime.AmazonWebServiceRequest)request));
+            return request is BatchDeleteImageRequest
+                ? new BatchDeleteImageResponse()
+                : new DescribeImagesResponse { ImageDetails = Keeping(LifecyclePolicy.MaxKept).Images };
+        });
+        Assert.NotEmpty(
+            await new ImageRetention(ecr, "q/es").ReleaseAsync("", _ => Task.FromResult<IReadOnlyCollection<string>?>([]), default));
     }
 
     [Theory]

@@ -1,0 +1,87 @@
+using System.Text.Json.Nodes;
+using Quorum.ApiModels;
+using Quorum.Infra;
+
+namespace Build.Tests.Aws;
+
+/// <summary>The graph against AWS's API models. The pipeline's own requests are checked where a whole run is: DeployRoleTests.</summary>
+public sealed class ApiModelTests
+{
+    private static readonly InfraConfig Usual = new() { ClusterName = "quorum-test", Region = "eu-west-1", AccountId = "000000000000" };
+
+    private static readonly Dictionary<string, InfraConfig> Configs = new()
+    {
+        ["usual"] = Usual,
+        ["least"] = Usual with { ClusterName = "qq", RepositoryName = "rr", VolumeSize = 10, SnapshotVersionDays = 1, KmsKey = "own" },
+        ["most"] = Usual with
+        {
+            ClusterName = "amazon-abcdefghij-abcdef",
+            Region = "ap-southeast-7",
+            RepositoryName = new('r', 256),
+            SlotsPerZone = 10,
+            DedicatedMasters = true,
+            MasterInstanceType = "t3.medium",
+            VolumeSize = 65_536,
+            VolumeIops = 80_000,
+            VolumeThroughput = 2000,
+            InterfaceEndpoints = true,
+            KmsKey = "own",
+            BastionSshCidr = "203.0.113.0/24",
+            AlarmTopicArn = "arn:aws:sns:ap-southeast-7:000000000000:alarms",
+            ClientCidrs = ["10.7.0.0/16"],
+            EndpointPrincipals = ["arn:aws:iam::111111111111:root"],
+            GitHubRepository = "octo-org@1234/octo-repo@5678",
+            GitHubPlans = true,
+        },
+    };
+
+    public static TheoryData<string> Names => [.. Configs.Keys];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public async Task Graph_EveryInput_FitsTheApiModel(string config)
+    {
+        Assert.Empty(Configs[config].Validate());
+        var resources = JsonNode.Parse(await GraphExport.ExportAsync(Configs[config], "dev"))!["resources"]!.AsArray()
+            .Where(resource => (bool)resource!["custom"]!).ToList();
+        Assert.NotEmpty(resources);
+        AssertNone(resources.SelectMany(resource => ProviderCalls.Problems($"{resource!["type"]}", resource["inputs"]!.AsObject())));
+    }
+
+    [Fact]
+    public void InstanceTypes_ThatWeAccept_Exist()
+    {
+        // The advice for a wrong type lists all families, and that for a wrong size all sizes.
+        var types = (from family in InstanceTypes.Instead("").Split(' ', ',')
+                     from size in InstanceTypes.Instead(family).Split(' ', ',')
+                     where InstanceTypes.Find($"{family}.{size}") is not null
+                     select $"{family}.{size}").ToList();
+        Assert.Contains("m6i.large", types);
+        AssertNone(types.Where(type => ApiModel.Of("ec2").MemberProblems("RunInstances.InstanceType", type).Any()));
+    }
+
+    [Theory]
+    [InlineData("""{}""", "DocumentName is required")]
+    [InlineData("""{"DocumentName":"a b c"}""", "does not match")]
+    [InlineData("""{"DocumentName":"abc","Colour":"red"}""", "Colour does not exist")]
+    [InlineData("""{"DocumentName":"abc","TimeoutSeconds":29}""", "the value 29")]
+    [InlineData("""{"DocumentName":"abc","OutputS3BucketName":"b"}""", "a length of 1")]
+    [InlineData("""{"DocumentName":"abc","Targets":[{},{},{},{},{},{}]}""", "a count of 6")]
+    [InlineData("""{"DocumentName":"abc","DocumentHashType":"Md5"}""", "enumeration")]
+    [InlineData("""{"DocumentName":"abc","Parameters":{"commands":"ls"}}""", "is no list")]
+    public void Request_ThatAwsRefuses_IsFound(string request, string problem) =>
+        Assert.Contains(problem, Assert.Single(ApiModel.Of("ssm").Problems("SendCommand", JsonNode.Parse(request)!)));
+
+    [Theory]
+    [InlineData("""{"healthCheck":{"interval":4}}""", "HealthCheckIntervalSeconds has the value 4")]
+    [InlineData("""{"tags":{"a":"<"}}""", "does not match")]
+    [InlineData("""{"colour":"red"}""", "colour does not exist")]
+    public void Resource_ThatAwsRefuses_IsFound(string inputs, string problem) => Assert.Contains(
+        problem, Assert.Single(ProviderCalls.Problems("aws:lb/targetGroup:TargetGroup", JsonNode.Parse(inputs)!.AsObject()).ToList()));
+
+    /// <summary>Shows them all, and in full.</summary>
+    internal static void AssertNone(IEnumerable<string> problems)
+    {
+        if (string.Join('\n', problems.Distinct()) is { Length: > 0 } text) Assert.Fail(text);
+    }
+}

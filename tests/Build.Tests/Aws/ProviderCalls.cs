@@ -1,0 +1,104 @@
+using System.Text.Json.Nodes;
+using Quorum.ApiModels;
+
+namespace Build.Tests.Aws;
+
+/// <summary>Where Pulumi's provider puts each input of a resource when it calls AWS.</summary>
+internal static class ProviderCalls
+{
+    // TYPE SERVICE PLACE, and the inputs that are not a member of that name in that place. They go to another member there, to a member of
+    // another call (/…), or nowhere (-): only the provider reads those.
+    private const string Table = """
+        Group autoscaling CreateAutoScalingGroup name=AutoScalingGroupName vpcZoneIdentifiers[]=VPCZoneIdentifier waitForCapacityTimeout=-
+          launchTemplate.id=LaunchTemplate.LaunchTemplateId enabledMetrics=/EnableMetricsCollection.Metrics
+        Dashboard cloudwatch PutDashboard
+        MetricAlarm cloudwatch PutMetricAlarm name=AlarmName
+        LogGroup logs CreateLogGroup name=logGroupName retentionInDays=/PutRetentionPolicy.retentionInDays
+        Volume ec2 CreateVolume type=VolumeType
+        Eip ec2 AllocateAddress
+        InternetGateway ec2 AttachInternetGateway
+        LaunchTemplate ec2 CreateLaunchTemplate.LaunchTemplateData name=/CreateLaunchTemplate.LaunchTemplateName updateDefaultVersion=-
+          vpcSecurityGroupIds=SecurityGroupIds tagSpecifications[].tags=TagSpecifications.Tags
+        NatGateway ec2 CreateNatGateway
+        Route ec2 CreateRoute
+        RouteTable ec2 CreateRouteTable
+        RouteTableAssociation ec2 AssociateRouteTable
+        SecurityGroup ec2 CreateSecurityGroup name=GroupName
+        SecurityGroupEgressRule ec2 ModifySecurityGroupRules.SecurityGroupRules.SecurityGroupRule
+          securityGroupId=/AuthorizeSecurityGroupEgress.GroupId referencedSecurityGroupId=ReferencedGroupId
+        SecurityGroupIngressRule ec2 ModifySecurityGroupRules.SecurityGroupRules.SecurityGroupRule
+          securityGroupId=/AuthorizeSecurityGroupIngress.GroupId referencedSecurityGroupId=ReferencedGroupId
+        Subnet ec2 CreateSubnet mapPublicIpOnLaunch=/ModifySubnetAttribute.MapPublicIpOnLaunch.Value
+        Vpc ec2 ModifyVpcAttribute cidrBlock=/CreateVpc.CidrBlock enableDnsHostnames=EnableDnsHostnames.Value
+          enableDnsSupport=EnableDnsSupport.Value
+        VpcEndpoint ec2 CreateVpcEndpoint
+        VpcEndpointService ec2 CreateVpcEndpointServiceConfiguration
+          allowedPrincipals=/ModifyVpcEndpointServicePermissions.AddAllowedPrincipals
+        Cluster ecs CreateCluster name=clusterName
+        InstanceProfile iam CreateInstanceProfile name=InstanceProfileName role=/AddRoleToInstanceProfile.RoleName
+        OpenIdConnectProvider iam CreateOpenIDConnectProvider clientIdLists=ClientIDList
+        Policy iam CreatePolicy name=PolicyName policy=PolicyDocument
+        Role iam CreateRole name=RoleName assumeRolePolicy=AssumeRolePolicyDocument
+        RolePolicy iam PutRolePolicy name=PolicyName policy=PolicyDocument role=RoleName
+        RolePolicyAttachment iam AttachRolePolicy role=RoleName
+        Alias kms CreateAlias name=AliasName
+        Key kms CreateKey deletionWindowInDays=/ScheduleKeyDeletion.PendingWindowInDays enableKeyRotation=-
+          tags[].key=Tags.TagKey tags[].value=Tags.TagValue
+        Listener elbv2 CreateListener
+        LoadBalancer elbv2 CreateLoadBalancer loadBalancerType=Type internal=-
+          enableCrossZoneLoadBalancing=/ModifyLoadBalancerAttributes.Attributes.Value
+          enableDeletionProtection=/ModifyLoadBalancerAttributes.Attributes.Value
+          enforceSecurityGroupInboundRulesOnPrivateLinkTraffic=/SetSecurityGroups.EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic
+        TargetGroup elbv2 CreateTargetGroup healthCheck.protocol=HealthCheckProtocol healthCheck.port=HealthCheckPort
+          healthCheck.interval=HealthCheckIntervalSeconds healthCheck.healthyThreshold=HealthyThresholdCount
+          healthCheck.unhealthyThreshold=UnhealthyThresholdCount deregistrationDelay=/ModifyTargetGroupAttributes.Attributes.Value
+          targetHealthStates[].enableUnhealthyConnectionTermination=/ModifyTargetGroupAttributes.Attributes.Value
+          targetHealthStates[].unhealthyDrainingInterval=/ModifyTargetGroupAttributes.Attributes.Value
+        Record route53 ChangeResourceRecordSets.ChangeBatch.Changes.ResourceRecordSet zoneId=/ChangeResourceRecordSets.HostedZoneId
+          aliases=AliasTarget aliases[].name=AliasTarget.DNSName aliases[].zoneId=AliasTarget.HostedZoneId
+        Zone route53 CreateHostedZone comment=HostedZoneConfig.Comment vpcs[]=VPC forceDestroy=- tags=/ChangeTagsForResource.AddTags
+        Bucket s3 CreateBucket forceDestroy=- tags=/PutBucketTagging.Tagging.TagSet
+        BucketLifecycleConfiguration s3 PutBucketLifecycleConfiguration rules=LifecycleConfiguration.Rules
+        BucketPolicy s3 PutBucketPolicy
+        BucketPublicAccessBlock s3 PutPublicAccessBlock.PublicAccessBlockConfiguration bucket=/PutPublicAccessBlock.Bucket
+        BucketServerSideEncryptionConfiguration s3 PutBucketEncryption rules=ServerSideEncryptionConfiguration.Rules
+        BucketVersioning s3 PutBucketVersioning
+        Document ssm CreateDocument
+        Parameter ssm PutParameter insecureValue=Value
+        """;
+
+    private static readonly Dictionary<string, string[]> Rows = Table.ReplaceLineEndings("\n").Replace("\n  ", " ").Split('\n')
+        .Select(line => line.Split(' ')).ToDictionary(words => words[0]);
+
+    /// <param name="type">E.g. <c>aws:ec2/vpc:Vpc</c>.</param>
+    public static IEnumerable<string> Problems(string type, JsonObject inputs)
+    {
+        if (Rows.GetValueOrDefault(type.Split(':')[^1]) is not [_, var service, var place, .. var rest]) return [$"{type} has no row"];
+        var moved = rest.Select(word => word.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]);
+        if (service == "ec2") moved["tags"] = "/CreateTags.Tags";
+        return inputs.SelectMany(input => Check(input.Key, $"{place}.{input.Key}", input.Value!));
+
+        IEnumerable<string> Check(string input, string member, JsonNode value)
+        {
+            if (moved.TryGetValue(input, out var target))
+            {
+                if (target == "-") return [];
+                member = target.StartsWith('/') ? target[1..] : $"{place}.{target}";
+            }
+            // Maps in Pulumi, and lists in every service but one.
+            if (value is JsonObject map && input.Split('.')[^1] is "tags" or "dimensions" && service != "logs")
+                value = Pairs(map, input == "dimensions" ? "name" : "key");
+            var isSplit = moved.Keys.Any(key => key != input && key.StartsWith(input, StringComparison.Ordinal));
+            return value switch
+            {
+                JsonArray items when isSplit => items.SelectMany(item => Check($"{input}[]", member, item!)),
+                JsonObject parts when isSplit =>
+                    parts.SelectMany(part => Check($"{input}.{part.Key}", $"{member}.{part.Key}", part.Value!)),
+                _ => ApiModel.Of(service).MemberProblems(member, value),
+            };
+        }
+    }
+
+    private static JsonArray Pairs(JsonObject map, string key) =>
+        new([.. map.Select(pair => new JsonObject { [key] = pair.Key, ["value"] = $"{pair.Value}" })]);
+}

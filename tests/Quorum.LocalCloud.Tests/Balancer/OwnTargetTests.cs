@@ -1,0 +1,31 @@
+using System.Text.Json.Nodes;
+using Amazon.SimpleSystemsManagement;
+using Quorum.Access;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.LocalCloud.Resources;
+using Quorum.LocalCloud.Tests.Host;
+using Quorum.LocalCloud.Tests.Ssm;
+
+namespace Quorum.LocalCloud.Tests.Balancer;
+
+public sealed class OwnTargetTests
+{
+    [Fact]
+    public async Task Request_OfATargetToItsOwnBalancer_TimesOut()
+    {
+        Assert.SkipWhen(System.OperatingSystem.IsWindows(), "the embedded bastion needs a POSIX shell");
+        await using var cloud = await TestCloud.StartAsync();
+        var config = new InfraConfig { ClusterName = Graphs.Cluster, Region = Graphs.Region, AccountId = "000000000000" };
+        await Graphs.ApplyAsync(cloud, JsonNode.Parse(await GraphExport.ExportAsync(config, "dev"))!.AsObject());
+        var slot = cloud.World.Do(() => cloud.World.Get<Inventory>().InstanceOf("es-a1")!.Id);
+        using var ssm = new AmazonSimpleSystemsManagementClient(cloud.Key, cloud.Config<AmazonSimpleSystemsManagementConfig>());
+        await BastionFixture.AgentAsync(ssm, slot);
+        using var http = new HttpClient(new SsmAccess(ssm, _ => Task.FromResult(slot), new(null, null, null), SystemClock.Instance));
+
+        var failed = await Assert.ThrowsAsync<HttpRequestException>(
+            () => http.PostAsync($"http://elasticsearch.{config.DnsZone}:9200/", null));
+
+        Assert.Contains("ended with 28", failed.Message);
+    }
+}

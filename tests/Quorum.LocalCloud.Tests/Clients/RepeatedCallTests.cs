@@ -1,0 +1,124 @@
+using Amazon.Runtime;
+using Amazon.SimpleSystemsManagement.Model;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Quorum.Aws;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Settings;
+
+namespace Quorum.LocalCloud.Tests.Clients;
+
+/// <summary>The pipeline's own clients, with the SDK's retries as they are in production, against a server that fails.</summary>
+public sealed class RepeatedCallTests : IAsyncLifetime
+{
+    private const int Dropped = 0;
+
+    private static readonly Dictionary<string, Func<AwsClients, Task>> NotIdempotent = new()
+    {
+        ["SendCommand"] = aws => aws.Ssm.SendCommandAsync(new SendCommandRequest { DocumentName = "doc" }),
+        ["StartSession"] = aws => aws.Ssm.StartSessionAsync(new() { Target = "i-1" }),
+        ["StartTask"] = aws => aws.Ecs.StartTaskAsync(new() { TaskDefinition = "f" }),
+        ["RegisterTaskDefinition"] = aws => aws.Ecs.RegisterTaskDefinitionAsync(new() { Family = "f" }),
+        ["UpdateService"] = aws => aws.Ecs.UpdateServiceAsync(new() { Service = "s", ForceNewDeployment = true }),
+        ["CreateRepository"] = aws => aws.Ecr.CreateRepositoryAsync(new() { RepositoryName = "r" }),
+        ["PutLogEvents"] = aws => aws.Logs.PutLogEventsAsync(new() { LogGroupName = "g" }),
+    };
+
+    private WebApplication _server = null!;
+    private AwsClients _aws = null!;
+    private (int Status, string Code, int Times) _failure;
+    private int _requests;
+
+    public static MatrixTheoryData<string, int> LostAnswers => new(NotIdempotent.Keys, [503, Dropped]);
+
+    [Theory]
+    [MemberData(nameof(LostAnswers))]
+    public async Task Call_NotIdempotentAndItsAnswerIsLost_IsSentOnce(string call, int status)
+    {
+        _failure = (status, "ServiceUnavailable", int.MaxValue);
+        var failure = await Record.ExceptionAsync(() => NotIdempotent[call](_aws));
+        Assert.Equal(1, _requests);
+        Assert.Contains($"{call} may or may not", Assert.IsType<AmazonServiceException>(failure).Message);
+    }
+
+    [Fact]
+    public async Task Call_NotIdempotentButThrottled_IsSentAgain()
+    {
+        _failure = (400, "ThrottlingException", 1);
+        await NotIdempotent["SendCommand"](_aws);
+        Assert.Equal(2, _requests);
+    }
+
+    [Theory]
+    [InlineData(503, "ServiceUnavailable")]
+    [InlineData(Dropped, "")]
+    [InlineData(400, "TooManyUpdates")]
+    public async Task PutParameter_FailsOnce_IsSentAgain(int status, string code)
+    {
+        _failure = (status, code, 1);
+        await WriteAsync();
+        Assert.Equal(2, _requests);
+    }
+
+    [Theory]
+    [InlineData(Dropped, "")]
+    [InlineData(400, "TooManyUpdates")]
+    public async Task PutParameter_KeepsFailing_IsPassingTroubleForTheRoll(int status, string code)
+    {
+        _failure = (status, code, int.MaxValue);
+        await Assert.ThrowsAsync<TransientPortException>(WriteAsync);
+    }
+
+    public async ValueTask InitializeAsync()
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        _server = builder.Build();
+        _server.Run(AnswerAsync);
+        await _server.StartAsync();
+        _aws = new(new QuorumSettings
+        {
+            Root = AppContext.BaseDirectory,
+            Profile = "local",
+            Cloud = CloudKind.Local,
+            ClusterName = "quorum-test",
+            Region = "eu-west-1",
+            AccountId = "000000000000",
+            LocalPort = new Uri(_server.Urls.Single()).Port,
+            LocalRuntime = "simulated",
+            ZoneCount = 3,
+            SlotsPerZone = 1,
+            InstanceType = "m6i.large",
+            VolumeSizeGiB = 100,
+            VpcCidr = "10.42.0.0/16",
+            RepositoryName = "r",
+            ElasticsearchVersion = "8.17.2",
+            BaseImage = "es:8.17.2",
+            Platform = "linux/amd64",
+            Access = "direct",
+            WriteProbe = true,
+        });
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _aws.Dispose();
+        return _server.DisposeAsync();
+    }
+
+    private async Task WriteAsync() => await new SsmRollStore(_aws.Ssm, "/quorum/q").WriteBootstrappedAsync("uuid", default);
+
+    private async Task AnswerAsync(HttpContext context)
+    {
+        await context.Request.Body.CopyToAsync(Stream.Null);
+        if (Interlocked.Increment(ref _requests) > _failure.Times) await context.Response.WriteAsync("{}");
+        else if (_failure.Status == Dropped) context.Abort();
+        else
+        {
+            context.Response.StatusCode = _failure.Status;
+            await context.Response.WriteAsync($$"""{"__type":"{{_failure.Code}}","message":"not now"}""");
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using Amazon.SimpleSystemsManagement;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.LocalCloud.Tests.Host;
+using Quorum.Roll;
+using Quorum.Rollout;
+
+namespace Quorum.LocalCloud.Tests.Ssm;
+
+/// <summary>The cluster's lock in Parameter Store.</summary>
+public sealed class RollLockTests : IAsyncLifetime
+{
+    private const string Name = "/quorum/q/roll/lock";
+    private static readonly LockOwner Ann = new("Ann", "a"), Bob = new("Bob", "b"), Eve = new("Eve", "e");
+    private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero), Later = Start.AddHours(1);
+    private TestCloud _cloud = null!;
+    private Interrupted _ssm = null!;
+
+    private SsmRollStore Store => new(_ssm, "/quorum/q");
+
+    [Fact]
+    public async Task Lock_ReleasedExpiredOrForgotten_IsTakenAgainWithoutDeletingItsParameter()
+    {
+        Assert.True(await TakeAsync(Ann, Start));
+        await Store.ReleaseAsync(Ann, default);
+        Assert.Null(await Store.HolderAsync(Start, default));
+        Assert.True(await TakeAsync(Bob, Start));
+        Assert.True(await TakeAsync(Eve, Later));
+        await Store.ForgetClusterAsync(default);
+        Assert.True(await TakeAsync(Ann, Later));
+        Assert.Equal(6, (await _ssm.GetParameterAsync(new() { Name = Name })).Parameter.Version);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Acquire_TwoAtOnce_OnlyTheFirstWriterHasItAndKeepsIt(bool wasUsed)
+    {
+        if (wasUsed) await TakeAsync(Eve, Start);
+        _ssm.BeforeNextWrite = async () => Assert.True(await TakeAsync(Bob, Later));
+        Assert.False(await TakeAsync(Ann, Later));
+        Assert.Equal("Bob", await Store.HolderAsync(Later, default));
+        Assert.True((await Store.HeartbeatAsync(Bob, Later, default)).Held);
+        Assert.False(await TakeAsync(Ann, Later));
+    }
+
+    [Fact]
+    public async Task Heartbeat_WrittenAfterATakeOver_DoesNotTakeTheLockBack()
+    {
+        await TakeAsync(Ann, Start);
+        _ssm.BeforeNextWrite = async () => Assert.True(await TakeAsync(Bob, Later));
+        Assert.False((await Store.HeartbeatAsync(Ann, Later, default)).Held);
+        await Store.ReleaseAsync(Ann, default);
+        Assert.Equal("Bob", await Store.HolderAsync(Later, default));
+    }
+
+    [Fact]
+    public async Task Acquire_LockOfTheFirstRelease_IsRespectedUntilItExpires()
+    {
+        await PutAsync("""{"name":"Eve","token":"e","heartbeat":"2026-01-01T00:00:00+00:00","host":"elsewhere","process":1}""");
+        Assert.False(await TakeAsync(Ann, Start));
+        Assert.True(await TakeAsync(Ann, Later));
+    }
+
+    [Fact]
+    public async Task Acquire_UnreadableLock_BelongsToNobody()
+    {
+        await PutAsync("{");
+        Assert.True(await TakeAsync(Ann, Start));
+    }
+
+    [Fact]
+    public async Task Parameter_CreatedRightAfterItsDeletion_IsReportedInTheLog()
+    {
+        await PutAsync("1");
+        await _ssm.DeleteParameterAsync(new() { Name = Name });
+        await PutAsync("2");
+        Assert.Contains($"{Name} was created again too soon", await File.ReadAllTextAsync(Path.Combine(_cloud.Folder, "log.txt")));
+    }
+
+    [Fact]
+    public Task Parameter_WrittenByManyAtOnce_RefusesSome() => TestCloud.UntilAsync(
+        async () => await Record.ExceptionAsync(() => Task.WhenAll(Enumerable.Range(0, 8).Select(n => PutAsync($"{n}"))))
+            is TooManyUpdatesException,
+        "TooManyUpdates");
+
+    public async ValueTask InitializeAsync() => _ssm = new(_cloud = await TestCloud.StartAsync());
+
+    public ValueTask DisposeAsync()
+    {
+        _ssm.Dispose();
+        return _cloud.DisposeAsync();
+    }
+
+    private async Task<bool> TakeAsync(LockOwner owner, DateTimeOffset now) =>
+        (await Store.AcquireAsync(owner, now, Policy.Default.Lock.Expiry, default)).Held;
+
+    private Task<PutParameterResponse> PutAsync(string value) =>
+        _ssm.PutParameterAsync(new() { Name = Name, Value = value, Type = ParameterType.String, Overwrite = true });
+
+    private sealed class Interrupted(TestCloud cloud)
+        : AmazonSimpleSystemsManagementClient(cloud.Key, cloud.Config<AmazonSimpleSystemsManagementConfig>())
+    {
+        public Func<Task>? BeforeNextWrite { get; set; }
+
+        public override async Task<PutParameterResponse> PutParameterAsync(
+            PutParameterRequest request, CancellationToken cancellationToken = default)
+        {
+            (var rival, BeforeNextWrite) = (BeforeNextWrite, null);
+            if (rival is not null) await rival();
+            return await base.PutParameterAsync(request, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Globalization;
+using System.IO.Compression;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Amazon.Runtime;
+
+namespace Quorum.ApiModels;
+
+/// <summary>AWS's own description of a service, as botocore has it. The SDKs check almost none of its limits before they send.</summary>
+internal sealed class ApiModel(JsonNode model)
+{
+    private static readonly Lazy<string> Botocore = new(FindBotocore);
+    private static readonly ConcurrentDictionary<string, ApiModel> Loaded = new();
+
+    /// <summary>Skips the test where botocore is not installed.</summary>
+    /// <param name="service">As botocore names it.</param>
+    public static ApiModel Of(string service)
+    {
+        Assert.SkipWhen(Botocore.Value == "", "AWS's API models are not installed: python3 -m pip install botocore");
+        return Loaded.GetOrAdd(service, Load);
+    }
+
+    /// <summary>What AWS would refuse of a request. Values are not quoted: they may be secret.</summary>
+    public IEnumerable<string> Problems(string operation, JsonNode request) => Problems(Input(operation), request, operation, true);
+
+    /// <summary>The same for one member. Whoever sends it may add required members of its own.</summary>
+    /// <param name="path">The operation and the way to the member, with dots. Lists on the way are passed through.</param>
+    public IEnumerable<string> MemberProblems(string path, JsonNode value)
+    {
+        var steps = path.Split('.');
+        return Problems(steps.Skip(1).Aggregate(Input(steps[0]), Member), value, path, false);
+    }
+
+    public IEnumerable<string> Problems(AmazonWebServiceRequest request) =>
+        Problems(request.GetType().Name[..^"Request".Length], Json(request)!);
+
+    /// <summary>The members of an SDK's request that are set now.</summary>
+    public static JsonNode? Json(object? value) => value switch
+    {
+        null => null,
+        string or ConstantClass => $"{value}",
+        DateTime time => new DateTimeOffset(time).ToUnixTimeMilliseconds(),
+        ValueType => JsonSerializer.SerializeToNode(value),
+        IDictionary map => Members(map.Keys.Cast<string>().Select(key => (key, map[key]))),
+        IList list => new JsonArray([.. list.Cast<object>().Select(Json)]),
+        _ => Members(value.GetType().GetProperties().Select(property => (property.Name, property.GetValue(value)))),
+    };
+
+    private static JsonObject Members(IEnumerable<(string Name, object? Value)> members) =>
+        new(members.Where(each => each.Value is not null).Select(each => KeyValuePair.Create(each.Name, Json(each.Value))));
+
+    private JsonNode? Input(string operation) => Shape(model["operations"]![operation]?["input"]);
+
+    private JsonNode? Shape(JsonNode? reference) => reference is null ? null : model["shapes"]![$"{reference["shape"]}"];
+
+    // The SDK and Pulumi each have their own capitals.
+    private JsonNode? Member(JsonNode? shape, string name) => Shape((Shape(shape?["member"]) ?? shape)?["members"]?.AsObject()
+        .FirstOrDefault(member => member.Key.Equals(name, StringComparison.OrdinalIgnoreCase)).Value);
+
+    private IEnumerable<string> Problems(JsonNode? shape, JsonNode value, string path, bool isWhole)
+    {
+        if (shape is null) return [$"{path} does not exist"];
+        return ($"{shape["type"]}", value) switch
+        {
+            ("structure", JsonObject members) => (isWhole ? Texts(shape["required"]) : [])
+                .Except(members.Select(each => each.Key), StringComparer.OrdinalIgnoreCase).Select(name => $"{path}.{name} is required")
+                .Concat(members.SelectMany(each => Problems(Member(shape, each.Key), each.Value!, $"{path}.{each.Key}", isWhole))),
+            ("list", JsonArray items) => Range(items.Count, "a count of").Concat(items.SelectMany(item => Inner("member", item!))),
+            ("map", JsonObject pairs) => Range(pairs.Count, "a count of")
+                .Concat(pairs.SelectMany(pair => Inner("key", pair.Key).Concat(Inner("value", pair.Value!)))),
+            ("string", JsonValue) => Range($"{value}".Length, "a length of").Concat(TextProblems(shape, $"{value}", path)),
+            ("integer" or "long" or "double" or "timestamp", _) when value.GetValueKind() == JsonValueKind.Number =>
+                Range(double.Parse($"{value}", CultureInfo.InvariantCulture), "the value"),
+            ("boolean", _) when $"{value}" is "true" or "false" => [],
+            var (type, _) => [$"{path} is no {type}"],
+        };
+
+        IEnumerable<string> Inner(string part, JsonNode inner) => Problems(Shape(shape[part]), inner, path, isWhole);
+
+        IEnumerable<string> Range(double number, string what) => number < (double?)shape["min"] || number > (double?)shape["max"]
+            ? [$"{path} has {what} {number}, outside {shape["min"]}..{shape["max"]}"]
+            : [];
+    }
+
+    private static IEnumerable<string> TextProblems(JsonNode shape, string text, string path)
+    {
+        if (shape["enum"] is { } values && !Texts(values).Contains(text)) yield return $"{path} is not in its enumeration";
+        if ((string?)shape["pattern"] is not { } pattern) yield break;
+        // Java reads a surrogate pair as one character; .NET does not.
+        var readable = pattern.Replace(@"\uD800\uDC00-\uDBFF\uDFFF", @"\uD800-\uDFFF", StringComparison.Ordinal);
+        if (!Regex.IsMatch(text, $@"\A(?:{readable})\z")) yield return $"{path} does not match {pattern}";
+    }
+
+    private static IEnumerable<string> Texts(JsonNode? list) => list?.AsArray().Select(item => $"{item}") ?? [];
+
+    private static ApiModel Load(string service)
+    {
+        var newest = Directory.GetDirectories(Path.Combine(Botocore.Value, "data", service)).Max(StringComparer.Ordinal)!;
+        using var file = File.OpenRead(Directory.GetFiles(newest, "service-2.json*").Single());
+        using Stream json = Path.GetExtension(file.Name) == ".gz" ? new GZipStream(file, CompressionMode.Decompress) : file;
+        return new(JsonNode.Parse(json)!);
+    }
+
+    private static string FindBotocore()
+    {
+        try
+        {
+            using var python = Process.Start(new ProcessStartInfo("python3", ["-c", "import botocore; print(botocore.__path__[0])"])
+            {
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            })!;
+            return python.StandardOutput.ReadToEnd().Trim();
+        }
+        catch (Win32Exception)
+        {
+            return "";
+        }
+    }
+}
