@@ -31,11 +31,6 @@ $temp = [IO.Path]::Combine($root, '.nuke', 'temp')
 $state = Join-Path $temp 'build.inputs.ps1'
 $packages = Join-Path $temp 'packages'
 
-$env:DOTNET_CLI_TELEMETRY_OPTOUT = '1'
-$env:DOTNET_NOLOGO = '1'
-$env:NUKE_TELEMETRY_OPTOUT = '1'
-if (-not $env:NUKE_ROOT) { $env:NUKE_ROOT = $root }
-
 try { [void][IO.Directory]::CreateDirectory($temp) }
 catch { Fail $unusable @("$temp cannot be created: make $root writable.") }
 
@@ -43,6 +38,47 @@ $mode = $env:QUORUM_PACKAGES
 if (-not $mode -and (Test-Path -LiteralPath $packages)) { $mode = ([IO.File]::ReadAllText($packages)).Trim() }
 if ($mode -and $mode -cne 'real' -and $mode -cne 'standins') {
     Fail $misused @("QUORUM_PACKAGES or $packages is '$mode': it must be 'real' or 'standins'.")
+}
+
+# ---- the environment
+function Test-Writable([string] $folder) {
+    if (-not $folder) { return $false }
+    try { [IO.File]::Create((Join-Path $folder ([IO.Path]::GetRandomFileName())), 1, [IO.FileOptions]::DeleteOnClose).Dispose() }
+    catch { return $false }
+    return $true
+}
+
+function Set-Environment {
+    $env:DOTNET_CLI_TELEMETRY_OPTOUT = '1'
+    $env:DOTNET_NOLOGO = '1'
+    $env:NUKE_TELEMETRY_OPTOUT = '1'
+    if (-not $env:NUKE_ROOT) { $env:NUKE_ROOT = $root }
+
+    $properties = @(
+        'PLATFORM', 'PLATFORMTARGET', 'CONFIGURATION', 'VERSION', 'VERSIONPREFIX', 'VERSIONSUFFIX', 'PACKAGEVERSION', 'ASSEMBLYVERSION',
+        'FILEVERSION', 'OUTDIR', 'OUTPUTPATH', 'OUTPUTTYPE', 'BASEOUTPUTPATH', 'ARTIFACTSPATH', 'TARGETNAME', 'TARGETEXT', 'TARGETPATH',
+        'ASSEMBLYNAME', 'PROJECTNAME', 'PACKAGEID', 'TARGETFRAMEWORK', 'TARGETFRAMEWORKS', 'RUNTIMEIDENTIFIER', 'FEATURES')
+    $variables = [Environment]::GetEnvironmentVariables()
+    foreach ($name in @($variables.Keys | Where-Object { $_ -in $properties })) {
+        if (-not $variables["NUKE_$name"]) { [Environment]::SetEnvironmentVariable("NUKE_$name", $variables[$name]) }
+        [Environment]::SetEnvironmentVariable($name, [NullString]::Value)
+    }
+
+    if ($onWindows -or (Test-Writable $env:HOME)) { return }
+    $ownHome = [IO.Directory]::CreateDirectory((Join-Path $temp 'home')).FullName
+    if (-not $env:DOTNET_CLI_HOME -and -not (Test-Writable "$env:HOME/.dotnet")) { $env:DOTNET_CLI_HOME = $ownHome }
+    if (-not $env:PULUMI_HOME -and -not (Test-Writable "$env:HOME/.pulumi")) { $env:PULUMI_HOME = "$ownHome/.pulumi" }
+}
+
+# A script shares the variables of its session. A NUKE_ROOT that stayed would send another repository's build to this cluster.
+function Restore-Environment([Collections.IDictionary] $before) {
+    foreach ($name in @([Environment]::GetEnvironmentVariables().Keys)) {
+        if (-not $before.Contains($name)) { [Environment]::SetEnvironmentVariable($name, [NullString]::Value) }
+    }
+    foreach ($name in $before.Keys) {
+        if ([Environment]::GetEnvironmentVariable($name) -ceq $before[$name]) { continue }
+        [Environment]::SetEnvironmentVariable($name, $before[$name])
+    }
 }
 
 # ---- what the build is made of: one line per input, with its time and size
@@ -221,7 +257,7 @@ function Enter-Lock {
     }
 }
 
-if (-not (Test-Current)) {
+function Update-Build {
     $lock = Enter-Lock
     try {
         if (-not (Test-Current)) {
@@ -234,10 +270,14 @@ if (-not (Test-Current)) {
             foreach ($each in $state, (Join-Path $temp 'build.inputs'), (Join-Path $temp 'build.content')) { [IO.File]::Delete($each) }
             Update-Folder ([IO.Path]::Combine($root, 'build', 'bin', 'Debug'))
             Update-Folder ([IO.Path]::Combine($cloud, 'bin', 'Debug'))
+            if ([IO.File]::Exists($program)) { [IO.File]::Delete($program) }
             $compile = Invoke-Compile 'build' $mode
             if ($compile.Code -ne 0) {
                 Show-Errors $compile.Output
                 Fail 1 @('The build does not compile.')
+            }
+            if (-not [IO.File]::Exists($program)) {
+                Fail 1 @("The compiler did not write $program. Unset the variable or property that moves its output.")
             }
             [IO.File]::WriteAllText($state, "$($script:dotnet)`n$mode|$onPath`n$inputs")
         }
@@ -245,6 +285,13 @@ if (-not (Test-Current)) {
     finally { $lock.Dispose() }
 }
 
-if ($script:dotnet -ne $onPath) { $env:PATH = [IO.Path]::GetDirectoryName($script:dotnet) + [IO.Path]::PathSeparator + $env:PATH }
-& $script:dotnet $program @buildArguments
-exit $LASTEXITCODE
+if (-not (Test-Writable $temp)) { Fail $unusable @("$temp cannot be written: make it writable, or run this as its owner.") }
+$session = [Environment]::GetEnvironmentVariables()
+try {
+    Set-Environment
+    if (-not (Test-Current)) { Update-Build }
+    if ($script:dotnet -ne $onPath) { $env:PATH = [IO.Path]::GetDirectoryName($script:dotnet) + [IO.Path]::PathSeparator + $env:PATH }
+    & $script:dotnet $program @buildArguments
+    exit $LASTEXITCODE
+}
+finally { Restore-Environment $session }

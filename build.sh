@@ -3,6 +3,7 @@
 # Says nothing of its own when there is nothing to say. Works with bash 3.2 (macOS).
 #   QUORUM_PACKAGES=real|standins   overrides which packages are compiled against (else found out once, kept in .nuke/temp/packages)
 set -euo pipefail
+unset CDPATH # with it, cd may go elsewhere and prints where it went
 
 readonly unusable=69 # sysexits: a service (SDK, package feed) is unavailable
 readonly misused=64  # sysexits: usage
@@ -32,11 +33,36 @@ state=$temp/build.inputs    # header and input files of the last good compile; i
 content=$temp/build.content # checksums of the same
 packages=$temp/packages
 
+# ---- the environment -----------------------------------------------------------------------------------------------------------------
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 NUKE_TELEMETRY_OPTOUT=1
 # The engine looks for its root from the working directory upwards; this script may be called from anywhere.
 [ -n "${NUKE_ROOT:-}" ] || export NUKE_ROOT="$root"
 
 [ -d "$temp" ] || mkdir -p "$temp" || fail "$unusable" "$temp cannot be created: make $root writable."
+[ -w "$temp" ] || fail "$unusable" "$temp cannot be written: make it writable, or run this as its owner."
+
+# MSBuild takes every variable for a property, whatever its case: here, for the tests, and when Pulumi compiles infra/.
+# With NUKE_ in front, the value still reaches a parameter of that name.
+shopt -s nocasematch
+for name in $(env | LC_ALL=C sed -n 's/^\([A-Za-z]*\)=.*/\1/p'); do
+  case $name in
+    PLATFORM | PLATFORMTARGET | CONFIGURATION | VERSION | VERSIONPREFIX | VERSIONSUFFIX | PACKAGEVERSION | ASSEMBLYVERSION | \
+      FILEVERSION | OUTDIR | OUTPUTPATH | OUTPUTTYPE | BASEOUTPUTPATH | ARTIFACTSPATH | TARGETNAME | TARGETEXT | TARGETPATH | \
+      ASSEMBLYNAME | PROJECTNAME | PACKAGEID | TARGETFRAMEWORK | TARGETFRAMEWORKS | RUNTIMEIDENTIFIER | FEATURES)
+      renamed=NUKE_$name
+      [ -n "${!renamed:-}" ] || export "$renamed=${!name:-}"
+      unset "$name"
+      ;;
+  esac
+done
+shopt -u nocasematch
+
+# A container that runs as any user has no home to write to. HOME itself stays: credentials may be mounted there.
+if [ ! -w "${HOME:-}" ]; then
+  mkdir -p "$temp/home"
+  [ -w "${HOME:-}/.dotnet" ] || export DOTNET_CLI_HOME="${DOTNET_CLI_HOME:-$temp/home}"
+  [ -w "${HOME:-}/.pulumi" ] || export PULUMI_HOME="${PULUMI_HOME:-$temp/home/.pulumi}"
+fi
 
 mode=${QUORUM_PACKAGES:-}
 [ -n "$mode" ] || [ ! -f "$packages" ] || read -r mode <"$packages" || true
@@ -176,10 +202,12 @@ refresh() {
     rm -f "$state" "$state.ps1"
     renew "$root/build/bin/Debug"
     renew "$root/$cloud/bin/Debug"
+    rm -f "$program" # so that old code never runs, wherever the compiler writes
     if ! QUORUM_PACKAGES=$mode compile build "$temp/compile.log"; then
       show_errors "$temp/compile.log"
       fail 1 "The build does not compile."
     fi
+    [ -f "$program" ] || fail 1 "The compiler did not write $program. Unset the variable or property that moves its output."
     printf '%s\n' "$sums" >"$content"
   fi
   { printf '%s\n%s\n' "$dotnet" "$mode|$on_path" && inputs "$started"; } >"$state.$$"

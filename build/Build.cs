@@ -26,13 +26,14 @@ partial class Build : NukeBuild, IBuildImage, IPushToEcr, IProvisionInfra, IRoll
     private BuildSession? _session;
     private AbsolutePath? _logFolder;
 
-    public Build() => EngineInput.SkipFiles(this);
+    public Build() => EngineInput.RemoveOwnReaders(this);
 
     public static int Main()
     {
         // build.sh says it too, but an IDE and dotnet run do not go through it.
         Environment.SetEnvironmentVariable("NUKE_TELEMETRY_OPTOUT", "1");
         Quorum.Reporting.Terminal.TellEngine(Console.IsOutputRedirected);
+        LoopbackBypass.Install();
         // The one redaction point: nothing is written to the console but through it.
         SecretVariables.Register(Redaction.Shared);
         Console.SetOut(new RedactingWriter(Console.Out, Redaction.Shared));

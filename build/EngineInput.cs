@@ -53,12 +53,14 @@ static class EngineInput
         }
     }
 
-    /// <summary>Keeps the engine from reading the parameters files again. Call it in the build's constructor.</summary>
-    public static void SkipFiles(NukeBuild build)
+    /// <summary>Keeps the engine from reading files by itself. Call it in the build's constructor.</summary>
+    public static void RemoveOwnReaders(NukeBuild build)
     {
         const string reader = "ArgumentsFromParametersFileAttribute";
         var extensions = typeof(NukeBuild).GetProperty("BuildExtensions", Any)?.GetValue(build) as List<IBuildExtension>;
         if (extensions?.RemoveAll(extension => extension.GetType().Name == reader) is not > 0) throw Lacks(reader);
+        // Even when it is switched off, telemetry looks for the SDK that a global.json in the working folder names, and complains.
+        extensions.RemoveAll(extension => extension.GetType().Name == "TelemetryAttribute");
     }
 
     /// <summary>The engine lists the words that may follow a half-typed command, and ends.</summary>

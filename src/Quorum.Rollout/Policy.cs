@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Quorum.Rollout.Versions;
 
 namespace Quorum.Rollout;
 
@@ -49,6 +50,9 @@ public sealed record Policy
 
     /// <summary>Rules switched off by name; recorded in the outcome.</summary>
     public ImmutableHashSet<string> SkipRules { get; init; } = [];
+
+    /// <summary>Which steps between versions lose or block data.</summary>
+    public KnownVersions KnownVersions { get; init; } = KnownVersions.Default;
 
     /// <summary>Known problems of versions that are accepted by name.</summary>
     public ImmutableHashSet<string> AllowVersions { get; init; } = [];

@@ -79,7 +79,7 @@ internal static class NodeRules
         foreach (var slot in set)
         {
             var (running, wanted) = (view.RunningVersion(slot), view.Goal.Slots[slot].Version);
-            foreach (var problem in KnownVersions.Default.AgainstStep(running, wanted))
+            foreach (var problem in view.Policy.KnownVersions.AgainstStep(running, wanted))
             {
                 // A node outside the cluster may try: it has nothing to lose, and Elasticsearch itself refuses data that it cannot read.
                 var mayTry = !problem.NeverStarts || view.OutOfCluster.Contains(slot);

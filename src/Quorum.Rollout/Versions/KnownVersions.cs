@@ -8,7 +8,7 @@ namespace Quorum.Rollout.Versions;
 
 /// <summary>
 /// The one place that knows which Elasticsearch versions, and which steps between them, lose or block data. The list is the dated file
-/// <c>images/known-versions.json</c>, compiled in. The image, the checks before a deployment and the roll's rule all ask here.
+/// <c>images/known-versions.json</c>. The image, the checks before a deployment and the roll's rule all ask here.
 /// </summary>
 public sealed class KnownVersions
 {
@@ -25,7 +25,15 @@ public sealed class KnownVersions
     /// <summary>Elastic releases about every three weeks.</summary>
     private static readonly TimeSpan Life = TimeSpan.FromDays(60);
 
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        AllowDuplicateProperties = false,
+        AllowTrailingCommas = true,
+        ReadCommentHandling = JsonCommentHandling.Skip,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
     private static readonly Lazy<KnownVersions> Shipped = new(ReadShipped);
 
     private readonly ConcurrentDictionary<(ElasticsearchVersion From, ElasticsearchVersion To), ImmutableArray<KnownProblem>> _steps = new(
@@ -41,6 +49,7 @@ public sealed class KnownVersions
             .ToDictionary(release => ElasticsearchVersion.Parse(release.Version), release => release.Day);
     }
 
+    /// <summary>The list as it was compiled in. A run takes the one of its settings or its policy, which may be newer.</summary>
     public static KnownVersions Default => Shipped.Value;
 
     /// <summary>Day the file was last compared with Elasticsearch's release notes, yyyy-MM-dd.</summary>
@@ -67,15 +76,24 @@ public sealed class KnownVersions
             yield return $"Elasticsearch {running} runs, and images/known-versions.json does not know it: read its release notes";
     }
 
+    /// <exception cref="JsonException">Something is missing, or is not a version or a day.</exception>
     public static KnownVersions Parse(string json)
     {
-        var document = JsonSerializer.Deserialize<Document>(json, Json) ?? throw new JsonException("empty");
+        var document = JsonSerializer.Deserialize<Document>(json, Json) ?? throw new JsonException("it is empty");
+        if (document.Versions.Contains(null) || document.Steps.Contains(null) || document.Releases.Days.Values.Contains(null))
+            throw new JsonException("an entry is null");
+        // Days are compared as text.
+        foreach (var day in document.Releases.Days.Values.SelectMany(days => days).Prepend(document.AsOf))
+        {
+            if (!DateOnly.TryParseExact(day, "yyyy-MM-dd", out _)) throw new JsonException($"\"{day}\" is not a day like 2026-01-31");
+        }
         var limits = document.Versions.SelectMany(bad => new[] { bad.From, bad.To })
             .Concat(document.Steps.SelectMany(step => new[] { step.FromAtLeast, step.FromAtMost, step.ToAtLeast, step.ToAtMost }))
             .Concat(document.Releases.Days.Keys.Select(minor => $"{minor}.0"));
         foreach (var limit in limits)
         {
-            if (!ElasticsearchVersion.Parse(limit).IsKnown) throw new JsonException($"{limit} is not a version");
+            if (ElasticsearchVersion.Parse(limit) is not { IsKnown: true } version || $"{version}" != limit)
+                throw new JsonException($"{limit} is not a version");
         }
         return new(document);
     }

@@ -1,7 +1,6 @@
 using System.Net;
 using Quorum.Foundation;
 using Quorum.Rollout;
-using Quorum.Rollout.Versions;
 using Quorum.Settings;
 
 namespace Quorum.Images;
@@ -44,7 +43,7 @@ public sealed class BasePinner(HttpClient http, IClock clock)
         while (await FindAsync($"{repository}:{Next(newest)}", cancellation) is { } found) (newest, digest) = (Next(newest), found);
         if (digest.Length == 0) return StageOutcome.Unchanged(stage, $"the registry has no patch after {newest}");
 
-        KnownVersions.Default.Require([settings.ElasticsearchVersion], $"{newest}", settings.AllowVersions);
+        settings.KnownVersions.Require([settings.ElasticsearchVersion], $"{newest}", settings.AllowVersions);
         var signed = await SignedByAsync(settings, digest, cancellation);
         (string, string)[] facts =
         [

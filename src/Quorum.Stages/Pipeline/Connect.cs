@@ -68,7 +68,7 @@ public sealed class Connect
             var settings = _context.Settings;
             var health = new Uri(node, "_cluster/health?pretty");
             var line = login is null
-                ? $"curl --connect-to {node.Authority}:127.0.0.1:{_port} '{health}'"
+                ? $"curl --noproxy '*' --connect-to {node.Authority}:127.0.0.1:{_port} '{health}'"
                 : login.Curl(health, await _cluster.WriteCaAsync(login, cancellation), settings.Region, _port);
             var bastion = await _cluster.Bastion.FindAsync(cancellation);
             var tunnel = new SessionTunnel(_context.Aws.Ssm, plugin, settings.Region, Redaction.Shared);

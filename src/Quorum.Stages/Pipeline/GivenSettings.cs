@@ -32,6 +32,7 @@ public static class GivenSettings
     public static IEnumerable<string> Warnings(QuorumSettings settings)
     {
         if (AmiLock.WhyUnused(settings) is { } pin) yield return pin;
+        if (KnownVersionsFile.WhyUnused(settings.Root) is { } list) yield return list;
     }
 
     /// <summary>The reader's problems, and those of the values that it could read: people get them all at once.</summary>

@@ -1,6 +1,5 @@
 using Quorum.Foundation;
 using Quorum.Provisioning;
-using Quorum.Rollout.Versions;
 using Quorum.Settings;
 
 namespace Quorum.Pipeline;
@@ -22,7 +21,7 @@ public static class SettingsCheck
             problems.AddRange(wrong.Problems);
         }
         problems.AddRange(SkippableRules.Problems(settings));
-        var known = KnownVersions.Default.Names;
+        var known = settings.KnownVersions.Names;
         var names = $"names of known problems: {string.Join(", ", known)}";
         return problems.Concat(settings.AllowVersions.Except(known).Select(name => new InputProblem("AllowVersions", name, names)));
     }

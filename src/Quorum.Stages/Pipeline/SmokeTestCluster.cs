@@ -1,5 +1,4 @@
 using Quorum.Foundation;
-using Quorum.Rollout.Versions;
 using Quorum.Secrets;
 using Quorum.Smoke;
 
@@ -23,7 +22,7 @@ public sealed class SmokeTestCluster(StageContext context, ProvisionedCluster cl
             : null;
         var result = await new SmokeStage(client, context.Clock, writer).TestAsync(
             expected, async () => (await cluster.ExpectationAsync(digest, cancellation)).Expected, progress, cancellation);
-        var doubts = KnownVersions.Default.Doubts(context.Settings.ElasticsearchVersion, context.Clock.Now);
+        var doubts = context.Settings.KnownVersions.Doubts(context.Settings.ElasticsearchVersion, context.Clock.Now);
         // Warnings, not failures, and none after a roll: an alarm speaks of the minutes before.
         var alarms = digest is null ? await cluster.AlarmsAsync(cancellation) : [];
         var outcome = result.Outcome(since).With(

@@ -3,7 +3,6 @@ using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Rollout;
-using Quorum.Rollout.Versions;
 using Quorum.Secrets;
 
 namespace Quorum.Pipeline;
@@ -20,7 +19,7 @@ public sealed class UpgradeCheck(StageContext context)
 
     /// <summary>The version alone: needs no cluster, so it is also asked of an embedded AWS that does not run.</summary>
     /// <exception cref="StageException">It has a known problem.</exception>
-    public void RequireVersion() => KnownVersions.Default.Require([], Wanted, context.Settings.AllowVersions);
+    public void RequireVersion() => context.Settings.KnownVersions.Require([], Wanted, context.Settings.AllowVersions);
 
     /// <summary>The step from what runs now, before anything is built, pushed or rolled.</summary>
     /// <returns>The step, for the stage's outcome.</returns>
@@ -28,7 +27,7 @@ public sealed class UpgradeCheck(StageContext context)
     public async Task<KeyValuePair<string, string>> RequireAsync(CancellationToken cancellation)
     {
         var running = await RunningAsync(cancellation);
-        var allowed = KnownVersions.Default.Require(running, Wanted, context.Settings.AllowVersions);
+        var allowed = context.Settings.KnownVersions.Require(running, Wanted, context.Settings.AllowVersions);
         var byName = allowed.Count == 0 ? "" : $", allowed by name: {string.Join(", ", allowed)}";
         return new("upgrade", $"{(running.Count == 0 ? "none runs" : string.Join(" and ", running))} → {Wanted}{byName}");
     }

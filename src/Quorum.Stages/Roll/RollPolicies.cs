@@ -43,6 +43,7 @@ public static class RollPolicies
         return policy with
         {
             SkipRules = [.. settings.SkipRules],
+            KnownVersions = settings.KnownVersions,
             AllowVersions = [.. settings.AllowVersions],
             MaxSetSize = settings.MaxSetSize ?? policy.MaxSetSize,
         };

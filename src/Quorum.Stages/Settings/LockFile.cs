@@ -31,14 +31,19 @@ internal static class LockFile
         }
         catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
         {
-            // The parser's own message names .NET types and counts lines from 0.
-            var why = error is JsonException { LineNumber: { } line }
-                ? $"line {line + 1} has broken JSON, a repeated key or a value of the wrong kind"
-                : error.Message;
             throw new StageException(
-                $"{name} cannot be used: {why}", $"git checkout -- {name}, or delete it and run ./build.sh {pin}", error);
+                $"{name} cannot be used: {Why(error)}", $"git checkout -- {name}, or delete it and run ./build.sh {pin}", error);
         }
     }
+
+    /// <summary>Instead of the parser's own message, which names .NET types and counts lines from 0.</summary>
+    public static string Why(Exception error) => error switch
+    {
+        JsonException { LineNumber: { } line } when error.Message.Split("missing required properties including: ") is [_, var keys] =>
+            $"the object that ends in line {line + 1} lacks {keys}",
+        JsonException { LineNumber: { } line } => $"line {line + 1} has broken JSON, a repeated key or a value of the wrong kind",
+        _ => error.Message,
+    };
 
     /// <summary>Written under another name and then renamed, so that a killed run never leaves half a file.</summary>
     /// <exception cref="StageException">It cannot be written; it is unchanged.</exception>

@@ -1,6 +1,4 @@
-using Quorum.Infra.Components;
-using Quorum.Rollout;
-using Quorum.Smoke;
+using Quorum.Rollout.Versions;
 
 namespace Quorum.Settings;
 
@@ -87,6 +85,9 @@ public sealed record QuorumSettings
 
     /// <summary>True when the smoke test may create, write and delete an index of its own.</summary>
     public bool WriteProbe { get; init; }
+
+    /// <summary>The list of <see cref="KnownVersionsFile"/>, or the built-in one.</summary>
+    public KnownVersions KnownVersions { get; init; } = KnownVersions.Default;
 
     /// <summary>Names of known problems (images/known-versions.json) accepted for this run; recorded in the outcome.</summary>
     public IReadOnlyList<string> AllowVersions { get; init; } = [];

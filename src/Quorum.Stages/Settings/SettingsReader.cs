@@ -37,6 +37,7 @@ public static class SettingsReader
             Access = Text("ClusterAccess"),
             Security = value("ClusterSecurity") is { Length: > 0 } security ? security : "on",
             SkipRules = Names("SkipRules"),
+            KnownVersions = KnownVersionsFile.OrBuiltIn(root),
             AllowVersions = Names("AllowVersions"),
             InfraOptions = value("InfraOptions") ?? "",
             WriteProbe = Flag("WriteProbe"),

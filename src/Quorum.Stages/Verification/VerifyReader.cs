@@ -11,9 +11,9 @@ using Quorum.Infra.Components;
 using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Rollout;
-using Quorum.Rollout.Versions;
 using Quorum.Settings;
 using Quorum.Smoke;
+
 using static Quorum.Aws.TaggedInstances;
 using Failed = Quorum.Smoke.Failed;
 
@@ -122,7 +122,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
     {
         try
         {
-            KnownVersions.Default.Require(running, settings.ElasticsearchVersion, settings.AllowVersions);
+            settings.KnownVersions.Require(running, settings.ElasticsearchVersion, settings.AllowVersions);
             return $"{(running.Count == 0 ? "none runs" : string.Join(" and ", running))} → {settings.ElasticsearchVersion}";
         }
         catch (StageException refused)

@@ -81,6 +81,23 @@ public sealed class BadInputProcessTests
         Assert.DoesNotContain("BuildImage", run.Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Machine_WithAProxyAndAnotherSdksGlobalJson_RunsUndisturbed()
+    {
+        await using var copy = new RepositoryCopy();
+        copy.Write("global.json", """{ "sdk": { "version": "3.1.100", "rollForward": "disable" } }""");
+        using var proxy = new TcpListener(IPAddress.Loopback, 0);
+        proxy.Start();
+        var serving = ServeAsync(proxy);
+        var environment = new Dictionary<string, string?> { ["http_proxy"] = $"http://{proxy.LocalEndpoint}", ["NO_PROXY"] = ".example" };
+
+        var run = await copy.RunWithAsync(environment, ["PushToEcr", "--local-port", $"{copy.Port}", "--local-runtime", "simulated"]);
+
+        proxy.Stop();
+        await serving;
+        Assert.True(run.ExitCode == 0 && run.Error.Length == 0, run.All);
+    }
+
     /// <summary>One option on the command line used to drop all others of the profile.</summary>
     [Theory]
     [InlineData(true)]

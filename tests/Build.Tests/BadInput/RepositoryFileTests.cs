@@ -2,6 +2,8 @@ using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Pipeline;
 using Quorum.Provisioning.Pinning;
+using Quorum.Roll;
+using Quorum.Rollout.Versions;
 using Quorum.Settings;
 
 namespace Build.Tests.BadInput;
@@ -10,6 +12,13 @@ namespace Build.Tests.BadInput;
 public sealed class RepositoryFileTests : IDisposable
 {
     private const string Ami = "ami-0123456789abcdef0";
+
+    private const string OwnList = """
+        { "asOf": "2099-01-01",
+          "versions": [{ "name": "ours", "from": "8.19.0", "to": "8.19.1", "fixedIn": "8.19.2", "problem": "slow", "source": "we" }],
+          "steps": [], "releases": { "source": "we", "days": { "8.19": ["2025-07-29"] } } }
+        """;
+
     private readonly TemporaryFolder _root = new();
 
     [Theory]
@@ -38,6 +47,33 @@ public sealed class RepositoryFileTests : IDisposable
         _root.Write(AmiLock.FileName, $$"""{ "local": { "ami": "{{Ami}}", "region": "eu-west-1", "architecture": "x86_64" } }""");
         Assert.Empty(GivenSettings.Warnings(Settings("--deploy-region eu-west-1")));
         Assert.Contains("for eu-west-1 and x86_64, not for us-east-1", Assert.Single(GivenSettings.Warnings(Settings())));
+    }
+
+    [Theory]
+    [InlineData(-1, false)]
+    [InlineData(0, true)]
+    [InlineData(1, true)]
+    public void KnownVersions_OfTheRepository_CountUnlessTheyAreOlder(int daysLater, bool used)
+    {
+        Assert.Same(KnownVersions.Default, Settings().KnownVersions);
+        var day = DateOnly.ParseExact(KnownVersions.Default.AsOf, "O").AddDays(daysLater);
+        _root.Write(KnownVersionsFile.Name, OwnList.Replace("2099-01-01", $"{day:O}"));
+
+        Assert.Equal(used, RollPolicies.For(Settings()).KnownVersions.Names.Contains("ours"));
+        Assert.Equal(used, Record.Exception(() => Settings("--allow-versions ours")) is null);
+        Assert.Equal(used, !GivenSettings.Warnings(Settings()).Any());
+    }
+
+    [Theory]
+    [InlineData("2099-01-01", "1.1.2099", "\"1.1.2099\" is not a day")]
+    [InlineData("\"fixedIn\"", "\"fixed\"", "the object that ends in line 2 lacks 'fixedIn'")]
+    [InlineData("[]", "[null]", "an entry is null")]
+    [InlineData("[]", "null", "line 3 has")]
+    [InlineData("\"8.19\"", "\"8.019\"", "8.019.0 is not a version")]
+    public void KnownVersions_Damaged_SayWhatIsWrong(string right, string wrong, string said)
+    {
+        _root.Write(KnownVersionsFile.Name, OwnList.Replace(right, wrong));
+        Assert.Contains($"known-versions.json cannot be used: {said}", Assert.Throws<StageException>(() => Settings()).Message);
     }
 
     public void Dispose() => _root.Dispose();

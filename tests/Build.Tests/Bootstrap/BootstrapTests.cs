@@ -194,6 +194,55 @@ public sealed class BootstrapTests
         else Assert.Contains("That failed: could not resolve host", result.Error, StringComparison.Ordinal);
     }
 
+    [Theory, MemberData(nameof(Scripts))]
+    public async Task Machine_WithCompilerVariablesAndNoHome_GetsAnEnvironmentOfOurOwn(string script)
+    {
+        using var tree = Tree(script);
+
+        // Below a file, so that root cannot write there either. PowerShell needs folders of its own to start.
+        var result = await tree.RunAsync(new Dictionary<string, string?>
+        {
+            ["PLATFORM"] = "linux/amd64",
+            ["version"] = "v2",
+            ["FEED_USER"] = "me",
+            ["HOME"] = tree.At("home/nothing/home"),
+            ["XDG_CACHE_HOME"] = tree.At("home"),
+            ["XDG_CONFIG_HOME"] = tree.At("home"),
+            ["XDG_DATA_HOME"] = tree.At("home"),
+        });
+
+        Assert.True(result.ExitCode == 0, result.All);
+        Assert.All(["restore", "build", "_build.dll"], call =>
+        {
+            var variables = File.ReadAllLines(tree.At($"fake/{call}.env"));
+            string[] wanted = ["NUKE_PLATFORM=linux/amd64", "FEED_USER=me", $"DOTNET_CLI_HOME={tree.At("repository/.nuke/temp/home")}"];
+            Assert.Empty(variables.Intersect(["PLATFORM=linux/amd64", "version=v2"]));
+            Assert.Empty(wanted.Except(variables));
+        });
+    }
+
+    [Theory, MemberData(nameof(Scripts))]
+    public async Task Compiler_ThatWritesElsewhere_DoesNotLetOldCodeRun(string script)
+    {
+        using var tree = Tree(script);
+        tree.Write("repository/build/bin/Debug/_build.dll", "old");
+        tree.Write("fake/elsewhere", "");
+
+        var result = await tree.RunAsync("Deploy");
+
+        Assert.Equal((1, ""), (result.ExitCode, result.Output));
+        Assert.Contains("The compiler did not write", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task PowerShellSession_AfterARun_HasItsVariablesAsBefore()
+    {
+        using var tree = Tree("build.ps1");
+        var session = tree.Write("session.ps1", """$env:VERSION = 'v2'; ./build.ps1; "after [$env:VERSION] [$env:NUKE_ROOT]" """);
+
+        Assert.Contains("after [v2] []", (await tree.RunScriptAsync(session, tree.Repository, null)).Lines);
+    }
+
     private static BootstrapTree Tree(string script)
     {
         if (script.EndsWith(".ps1", StringComparison.Ordinal)) Assert.SkipWhen(ProcessRun.OnPath("pwsh") == null, "pwsh is not on PATH.");

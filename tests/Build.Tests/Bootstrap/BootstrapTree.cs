@@ -11,7 +11,9 @@ internal sealed class BootstrapTree : IDisposable
     private const string FakeDotnet = """
         #!/bin/sh
         # calls: one line per call. no-sdk: --version fails. restore.txt, compile.txt: what restore and build print before they fail.
+        # NAME.env: the environment of a call. elsewhere: build succeeds without writing the program.
         fake=${0%/*}
+        env >"$fake/${1##*/}.env"
         case $1 in
           --version)
             if [ -f global.json ] && [ -f "$fake/no-sdk" ]; then exit 145; fi
@@ -25,6 +27,7 @@ internal sealed class BootstrapTree : IDisposable
             if [ -f "$fake/slow" ]; then sleep 0.5; fi
             rmdir "$fake/compiling"
             if [ -f "$fake/compile.txt" ]; then cat "$fake/compile.txt"; exit 1; fi
+            if [ -f "$fake/elsewhere" ]; then exit; fi
             mkdir -p build/bin/Debug build/obj
             echo generated >build/obj/generated.cs
             # In place, as the compiler's copy does.
@@ -103,9 +106,9 @@ internal sealed class BootstrapTree : IDisposable
         var all = new Dictionary<string, string?>(environment ?? new Dictionary<string, string?>())
         {
             ["PATH"] = (PathPrefix.Length > 0 ? At(PathPrefix) + Path.PathSeparator : "") + (SystemPath ?? WithoutDotnet()),
-            ["HOME"] = At("home"),
             ["DOTNET_ROOT"] = null,
         };
+        all.TryAdd("HOME", At("home"));
         return ProcessRun.RunAsync(ProcessRun.Start(shell.Item1, folder, [.. shell.Item2, .. arguments], all));
     }
 

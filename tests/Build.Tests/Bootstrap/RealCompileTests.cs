@@ -1,5 +1,3 @@
-using Quorum.Verification;
-
 namespace Build.Tests.Bootstrap;
 
 /// <summary>build.sh with the real SDK on a program without packages.</summary>
@@ -27,6 +25,7 @@ public sealed class RealCompileTests
         folder.Write("Directory.Build.targets", "<Project />");
         folder.Write("build/_build.csproj", Project);
         folder.Write("build/Build.cs", """System.Console.WriteLine("got " + string.Join("|", args)); return args.Length;""");
+        var machine = new Dictionary<string, string?> { ["PLATFORM"] = "linux/amd64", ["VERSION"] = "v2", ["OUTDIR"] = "out" };
 
         var first = await RunAsync("a b", "c");
         Assert.True(first.ExitCode == 2, first.All);
@@ -45,6 +44,6 @@ public sealed class RealCompileTests
             StringComparison.Ordinal);
 
         Task<ProcessResult> RunAsync(params string[] arguments) =>
-            ProcessRun.RunAsync(ProcessRun.Start(folder.At("build.sh"), folder.Path, arguments, null));
+            ProcessRun.RunAsync(ProcessRun.Start(folder.At("build.sh"), folder.Path, arguments, machine));
     }
 }

@@ -11,7 +11,7 @@ sealed class TeamBuild : CompanyBuild, IChat
     [Parameter] readonly AbsolutePath? Notes;
     [Parameter, Secret] readonly string? Hook;
 
-    public TeamBuild() => EngineInput.SkipFiles(this);
+    public TeamBuild() => EngineInput.RemoveOwnReaders(this);
 
     public static int Main()
     {

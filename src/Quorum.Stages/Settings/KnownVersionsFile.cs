@@ -1,0 +1,34 @@
+using System.Text.Json;
+using Quorum.Foundation;
+using Quorum.Rollout.Versions;
+
+namespace Quorum.Settings;
+
+/// <summary>The repository's own list of known versions. It counts instead of the built-in one, unless it is older or absent.</summary>
+public static class KnownVersionsFile
+{
+    public const string Name = "images/known-versions.json";
+
+    /// <exception cref="StageException">The file is there and cannot be used.</exception>
+    public static KnownVersions OrBuiltIn(string root) => Read(root) is { } own && !IsOlder(own) ? own : KnownVersions.Default;
+
+    /// <summary>Says why the file is not used; null when it is, or when there is none.</summary>
+    public static string? WhyUnused(string root) => Read(root) is { } own && IsOlder(own)
+        ? $"{Name} is not used: its \"asOf\" is {own.AsOf}, and Quorum has a list of {KnownVersions.Default.AsOf}; update or delete it"
+        : null;
+
+    private static bool IsOlder(KnownVersions own) => string.CompareOrdinal(own.AsOf, KnownVersions.Default.AsOf) < 0;
+
+    private static KnownVersions? Read(string root)
+    {
+        var file = Path.Combine(root, Name);
+        try
+        {
+            return File.Exists(file) ? KnownVersions.Parse(File.ReadAllText(file)) : null;
+        }
+        catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
+        {
+            throw new StageException($"{Name} cannot be used: {LockFile.Why(error)}", $"correct it, or git checkout -- {Name}", error);
+        }
+    }
+}
