@@ -13,7 +13,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// </summary>
 public static partial class NodeSettings
 {
-    public const string VersionLabel = "org.opencontainers.image.version", ConfigLabel = "quorum.config";
+    public const string VersionLabel = "org.opencontainers.image.version", ConfigLabel = "quorum.config", StepsLabel = "quorum.steps";
     public const string DefaultVersion = "8.17.2";
 
     /// <summary>What the entrypoint reads: the names for a first start, and whether the cluster has been formed before.</summary>
@@ -73,6 +73,7 @@ public static partial class NodeSettings
             ForcedZones = List(settings.GetValueOrDefault("cluster.routing.allocation.awareness.force.zone.values")),
             HttpPort = int.TryParse(settings.GetValueOrDefault("http.port"), out var port) ? port : 9200,
             MemoryLocked = settings.GetValueOrDefault("bootstrap.memory_lock") == "true",
+            HasS3 = version.Major >= 8 || InstallsS3().IsMatch(launch.ImageConfig.Labels.GetValueOrDefault(StepsLabel, "")),
             MemoryMiB = launch.MemoryMiB,
             ConfigurationError = error,
             Settings = settings,
@@ -139,6 +140,9 @@ public static partial class NodeSettings
             .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
             .Select(t => t.Trim('"', '\''))
             .ToArray();
+
+    [GeneratedRegex(@"^(?!\s*#).*repository-s3", RegexOptions.Multiline)]
+    private static partial Regex InstallsS3();
 
     [GeneratedRegex(@"^[a-z0-9_]+(\.[a-z0-9_-]+)+$")]
     private static partial Regex Dotted();

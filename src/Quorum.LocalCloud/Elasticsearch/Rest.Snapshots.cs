@@ -39,6 +39,8 @@ public sealed partial class Rest
         SnapshotFiles.CheckLocation(call.Node, repository);
         return UpdateAsync(call, state =>
         {
+            if (type == "s3" && !state.Nodes.TrueForAll(node => node.Start.HasS3))
+                throw new RestError(500, "repository_exception", $"[{name}] repository type [s3] does not exist");
             if (call.Flag("verify", true)) files.Verify(repository, state);
             return model.PutRepository(call.Node, repository);
         });

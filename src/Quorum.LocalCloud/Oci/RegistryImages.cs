@@ -18,6 +18,9 @@ internal sealed partial class RegistryImages(World world, RegistryStore store) :
 {
     public const string ConfigLabel = "quorum.config";
 
+    /// <summary>The steps that made the image, which tell a simulated node its plugins: its history, or a packed Dockerfile.</summary>
+    public const string StepsLabel = "quorum.steps";
+
     /// <summary>
     /// On an image that nobody built: its one layer is the build context, as the pipeline packs it without a Docker engine.
     /// </summary>
@@ -72,7 +75,8 @@ internal sealed partial class RegistryImages(World world, RegistryStore store) :
     private ImageConfig Read(Image image)
     {
         var manifest = Manifest.Parse(store.Blobs.ReadSmall(image.Digest), image.MediaType);
-        var config = JsonNode.Parse(store.Blobs.ReadSmall(manifest.Config!.Digest))?["config"];
+        var description = JsonNode.Parse(store.Blobs.ReadSmall(manifest.Config!.Digest));
+        var config = description?["config"];
         var labels = (config?["Labels"] as JsonObject ?? []).ToDictionary(label => label.Key, label => $"{label.Value}");
         var environment = (config?["Env"] as JsonArray ?? []).Select(variable => $"{variable}=".Split('=', 2))
             .ToDictionary(parts => parts[0], parts => parts[1][..^1]);
@@ -83,6 +87,10 @@ internal sealed partial class RegistryImages(World world, RegistryStore store) :
             .Select(layer => ReadText(layer.Digest, isPacked ? PackedConfigFile : BuiltConfigFile))
             .FirstOrDefault(text => text is not null);
         if (text is not null) labels[ConfigLabel] = text;
+        var steps = isPacked
+            ? manifest.Layers!.Select(layer => ReadText(layer.Digest, "Dockerfile"))
+            : (description?["history"] as JsonArray ?? []).Select(step => (string?)step?["created_by"]);
+        if (string.Join('\n', steps) is { Length: > 0 } all) labels[StepsLabel] = all;
         return new ImageConfig(image.Digest, labels, environment);
     }
 

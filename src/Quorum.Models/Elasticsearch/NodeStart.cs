@@ -27,6 +27,9 @@ public sealed record NodeStart(string Name, string Address, ElasticsearchVersion
     /// <summary>Whom it trusts on the transport layer, and by whom it is known; null without TLS.</summary>
     public TransportTrust? Transport { get; init; }
 
+    /// <summary>Knows repositories of type <c>s3</c>: built in from 8.0 on, a plugin before.</summary>
+    public bool HasS3 { get; init; } = true;
+
     public int HttpPort { get; init; } = 9200;
     public bool MemoryLocked { get; init; }
     public int MemoryMiB { get; init; } = 2048;

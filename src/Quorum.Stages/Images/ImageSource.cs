@@ -35,6 +35,10 @@ public sealed partial record ImageSource(BuildContext Context, IReadOnlyList<str
         var config = new ConfigFolder(new(known, nodes, IsStock(from, dockerfile), findings), nodes, findings);
         context = config.Prepare(CopiedFiles.Select(context, dockerfile, findings));
         var plugins = PluginList.Read(settings.ImageFolder, findings);
+        // Snapshots on an account go to S3, which is a plugin before 8.0. Installing it twice fails, and another base may have it.
+        var isOfficial = from.StartsWith(QuorumSettings.OfficialImages, StringComparison.Ordinal);
+        if (settings.Cloud == CloudKind.Aws && version.Major < 8 && isOfficial)
+            PluginList.AddS3(plugins, dockerfile.Instructions.Select(each => each.Text));
         findings.Require();
         return new(
             context.WithDockerfile(dockerfile.Installing(plugins)),

@@ -32,6 +32,13 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
             var (policy, put) = await EnsurePolicyAsync(cancellation);
             return new(goal.Name, goal.Type, nodes, policy, changed || put);
         }
+        catch (ElasticsearchException e) when (e.Reason.Contains("repository type [s3] does not exist", StringComparison.Ordinal))
+        {
+            throw new StageException(
+                $"The snapshot repository {goal.Name} cannot be used: the nodes lack the plugin that Elasticsearch 7 needs for S3.",
+                "add the line repository-s3 to images/elasticsearch/plugins.txt, then ./build.sh Deploy with the version that runs now",
+                e);
+        }
         catch (ElasticsearchException e)
         {
             throw new StageException($"The snapshot repository {goal.Name} ({goal.Type}) cannot be used: {e.Message}",

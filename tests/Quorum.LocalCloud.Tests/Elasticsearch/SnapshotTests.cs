@@ -184,6 +184,19 @@ public sealed class SnapshotTests
         Assert.Equal("books", (await DrillAsync(client)).Index);
     }
 
+    [Fact]
+    public async Task Repository_S3OnSevenWithoutThePlugin_NamesThePluginAndNotTheRights()
+    {
+        await using var cluster = await new SimulatedCluster { Version = "7.17.29" }.StartAllAsync();
+        var bucket = Goal with { Type = "s3", Settings = new Dictionary<string, string?> { ["bucket"] = "snapshots" } };
+
+        var failed = await Assert.ThrowsAsync<StageException>(
+            () => new ClusterSnapshots(Client(cluster), bucket, SystemClock.Instance).EnsureAsync(Progress, default));
+
+        Assert.Contains("repository-s3", failed.WayOut, StringComparison.Ordinal);
+        Assert.DoesNotContain("rights", failed.WayOut, StringComparison.Ordinal);
+    }
+
     private static ElasticsearchClient Client(SimulatedCluster cluster, HttpMessageHandler? handler = null) =>
         new(new HttpMessageInvoker(handler ?? new SocketsHttpHandler()), [.. cluster.Nodes.Values]);
 

@@ -1,3 +1,5 @@
+using Quorum.Settings;
+
 namespace Quorum.Tests.Images;
 
 public sealed class PluginListTests : IDisposable
@@ -27,6 +29,19 @@ public sealed class PluginListTests : IDisposable
         File.AppendAllText(_folder["Dockerfile"], "RUN bin/elasticsearch-plugin install -b analysis-icu\n");
 
         Assert.Equal(File.ReadAllText(_folder["Dockerfile"]), _folder.Write("plugins.txt", "analysis-icu").Sent("Dockerfile"));
+    }
+
+    [Theory]
+    [InlineData(CloudKind.Aws, QuorumSettings.OfficialImages, "7.17.29", "", 1)]
+    [InlineData(CloudKind.Aws, QuorumSettings.OfficialImages, "7.17.29", "https://plugins.test/repository-s3-7.17.29.zip", 1)]
+    [InlineData(CloudKind.Aws, QuorumSettings.OfficialImages, "8.17.2", "", 0)]
+    [InlineData(CloudKind.Aws, "registry.test/ours:", "7.17.29", "", 0)]
+    [InlineData(CloudKind.Local, QuorumSettings.OfficialImages, "7.17.29", "", 0)]
+    public void S3Plugin_WhereSnapshotsLackIt_IsInstalledOnce(CloudKind cloud, string image, string version, string listed, int times)
+    {
+        _folder.Settings = _folder.Settings with { Cloud = cloud, BaseImage = image + version, ElasticsearchVersion = version };
+
+        Assert.Equal(times, _folder.Write("plugins.txt", listed).Sent("Dockerfile").AsSpan().Count("repository-s3"));
     }
 
     [Theory]

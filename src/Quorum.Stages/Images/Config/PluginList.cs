@@ -26,6 +26,13 @@ internal static partial class PluginList
         return plugins;
     }
 
+    /// <summary>Adds the plugin for S3, unless the list or a build step names it in some form.</summary>
+    public static void AddS3(List<string> plugins, IEnumerable<string> steps)
+    {
+        const string name = "repository-s3";
+        if (!plugins.Concat(steps).Any(each => each.Contains(name, StringComparison.Ordinal))) plugins.Add(name);
+    }
+
     [GeneratedRegex(@"^[^#]*://[^/\s]*@")]
     private static partial Regex Login();
 
