@@ -61,9 +61,10 @@ public sealed partial class BuildMessages(IProgress<StageProgress> progress) : E
             var said = Error ?? ((Docker.DotNet.DockerApiException)failure!).ResponseBody ?? failure!.Message;
             // That a program is for another processor shows only in the step's own output.
             var cause = _lines.Find(line => line.Contains("exec format error", StringComparison.Ordinal)) ?? said;
+            var file = where.Contains(Dockerfile.PluginTool, StringComparison.Ordinal) ? "plugins.txt or the Dockerfile" : "the Dockerfile";
             throw new StageException(
                 string.Join($"{Environment.NewLine}  ", [$"The build failed {where}:", said.Trim(), .. _lines.TakeLast(ShownLines)]),
-                WayOut(cause, Known, "Correct the Dockerfile and run the build again; nothing was pushed."),
+                WayOut(cause, Known, $"Correct {file} and run the build again; nothing was pushed."),
                 failure);
         }
 

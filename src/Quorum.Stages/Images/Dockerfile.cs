@@ -36,7 +36,7 @@ internal sealed partial record Instruction(int Line, int LastLine, string Text)
 /// <summary>A Dockerfile as the engine's classic builder reads it.</summary>
 internal sealed partial class Dockerfile(string text)
 {
-    private const string PluginTool = "elasticsearch-plugin";
+    public const string PluginTool = "elasticsearch-plugin";
 
     private List<Func<string, bool>>? _sources;
 

@@ -23,11 +23,14 @@ public sealed class LeakTests
         var planted = new PlantedSecrets();
         var environment = new Dictionary<string, string?>
         {
-            ["AWS_SECRET_ACCESS_KEY"] = planted.Make("aws-secret"), ["AWS_SESSION_TOKEN"] = planted.Make("aws-session/+="),
+            ["AWS_SECRET_ACCESS_KEY"] = planted.Make("aws-secret"),
+            ["AWS_SESSION_TOKEN"] = planted.Make("aws-session/+="),
             ["PULUMI_CONFIG_PASSPHRASE"] = planted.Make("passphrase"),
-            ["PULUMI_ACCESS_TOKEN"] = planted.Make("pulumi"), ["GITHUB_TOKEN"] = planted.Make("github"),
+            ["PULUMI_ACCESS_TOKEN"] = planted.Make("pulumi"),
+            ["GITHUB_TOKEN"] = planted.Make("github"),
             ["NPM_CONFIG_PROXY"] = $"http://robot:{planted.Make("proxy")}@127.0.0.1:9",
-            ["GITHUB_ACTIONS"] = "true", ["GITHUB_STEP_SUMMARY"] = runner.Write("summary", ""),
+            ["GITHUB_ACTIONS"] = "true",
+            ["GITHUB_STEP_SUMMARY"] = runner.Write("summary", ""),
             ["GITHUB_OUTPUT"] = runner.Write("output", ""),
         };
         var said = new List<ProcessResult>();
@@ -48,7 +51,9 @@ public sealed class LeakTests
             $"{SsmTarget}.PutParameter",
             new JsonObject
             {
-                ["Name"] = "/quorum/quorum-local/elastic-password", ["Type"] = "SecureString", ["Value"] = planted.Make("superuser"),
+                ["Name"] = "/quorum/quorum-local/elastic-password",
+                ["Type"] = "SecureString",
+                ["Value"] = planted.Make("superuser"),
             }.ToJsonString());
         Assert.True((await RunAsync("Deploy")).ExitCode == 0, said[^1].All);
         var running = await DigestAsync();
@@ -121,7 +126,7 @@ public sealed class LeakTests
         await File.AppendAllTextAsync(copy.At("images/elasticsearch/config/elasticsearch.yml"), $"\nno.such.{passphrase}: true\n");
         var failed = await RunAsync("Deploy");
         Assert.NotEqual(0, failed.ExitCode);
-        Assert.Contains($"no.such.{Redaction.Mark}", failed.All, StringComparison.Ordinal);
+        Assert.Contains($"unknown setting [no.such.{Redaction.Mark}", failed.All, StringComparison.Ordinal);
         // The workflow's output names what runs, not what was pushed.
         Assert.Equal(running, await DigestAsync());
         AssertNone(planted, said, copy.At("artifacts"), runner.Path);

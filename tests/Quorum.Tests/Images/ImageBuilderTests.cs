@@ -82,6 +82,8 @@ public sealed class ImageBuilderTests
         ["registry unreachable"] = (Failing("dial tcp: lookup r.test: no such host"), "cannot reach"),
         ["disk full"] = (Failing("write /x: no space left on device"), "disk is full"),
         ["platform cannot run here"] = (Failing("exec /bin/sh: exec format error"), "emulation"),
+        ["misspelt plugin"] = (
+            FakeEngine.Build("""{"stream":"Step 1/1 : RUN elasticsearch-plugin install icu\n"}""", Fails("code: 64")), "plugins.txt"),
         ["COPY of nothing"] = (Failing("COPY failed: file not found in build context"), ".dockerignore"),
         ["typo in the Dockerfile"] = (new(
             400, """{"message":"parse error line 3: unknown instruction: COPPY"}""", ReadBody: true), "COPPY"),
