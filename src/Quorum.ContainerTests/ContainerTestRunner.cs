@@ -17,6 +17,7 @@ public static class ContainerTestRunner
         [.. RollTests.Upgrade8, .. DrillTests.All, .. FailureTests.All],
         RollTests.Upgrade7,
         BalancerTests.All,
+        SlipTests.All,
         [RollTests.Small],
     ];
 

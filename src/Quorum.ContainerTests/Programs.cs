@@ -41,13 +41,7 @@ internal static class Programs
     /// <summary>Runs the build itself, a Deploy, until it says <paramref name="words"/>; then SIGKILL.</summary>
     public static async Task KillDeployAtAsync(TestLab lab, string words, CancellationToken cancellation)
     {
-        var parameters = lab.Parameters
-            .Append(new("ElasticsearchVersion", lab.Version))
-            .Append(new("BaseImage", TestLab.BaseOf(lab.Version)))
-            .SelectMany(each => new[] { $"--{InputProblem.Kebab(each.Key)}", each.Value });
-        using var build = Start(
-            "dotnet", [Assembly.GetEntryAssembly()!.Location, "Deploy", "--root", lab.Root, .. parameters],
-            ("NO_COLOR", "1"), ("QUORUM_PROGRESS", "all"));
+        using var build = StartBuild(lab, ["Deploy"], []);
         var last = "";
         var errors = build.StandardError.ReadToEndAsync(cancellation);
         while (await build.StandardOutput.ReadLineAsync(cancellation) is { } line)
@@ -59,5 +53,25 @@ internal static class Programs
             return;
         }
         throw new PromiseBrokenException($"the runner ended before it said '{words}': {last} {await errors}");
+    }
+
+    /// <summary>Runs the build itself, which must succeed.</summary>
+    public static async Task BuildAsync(TestLab lab, string[] arguments, (string, string)[] environment, CancellationToken cancellation)
+    {
+        using var build = StartBuild(lab, arguments, environment);
+        var said = await Task.WhenAll(build.StandardOutput.ReadToEndAsync(cancellation), build.StandardError.ReadToEndAsync(cancellation));
+        await build.WaitForExitAsync(cancellation);
+        PromiseBrokenException.Require(build.ExitCode == 0, $"{string.Join(' ', arguments)} failed: {string.Concat(said)}");
+    }
+
+    private static Process StartBuild(TestLab lab, string[] arguments, (string, string)[] environment)
+    {
+        var parameters = lab.Parameters
+            .Append(new("ElasticsearchVersion", lab.Version))
+            .Append(new("BaseImage", TestLab.BaseOf(lab.Version)))
+            .SelectMany(each => new[] { $"--{InputProblem.Kebab(each.Key)}", each.Value });
+        return Start(
+            "dotnet", [Assembly.GetEntryAssembly()!.Location, .. arguments, "--root", lab.Root, .. parameters],
+            [("NO_COLOR", "1"), ("QUORUM_PROGRESS", "all"), .. environment]);
     }
 }

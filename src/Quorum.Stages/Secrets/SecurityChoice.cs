@@ -24,14 +24,15 @@ public sealed record SecurityChoice(bool On, string Why)
             "leave ClusterSecurity out, or on"),
         { HasMaterial: true, Wanted: false } => throw new StageException(
             "ClusterSecurity = off, but this cluster was formed with TLS and passwords.",
-            "./build.sh LocalDown --forget first: nodes with and without TLS cannot form one cluster"),
+            $"keep this cluster: {StageException.SameCommand} --cluster-security on\n"
+                + "or delete it with all its data, since it cannot switch TLS off: ./build.sh LocalDown --forget"),
         { HasMaterial: true } => new(true, "TLS and users"),
         { Formed: true, Cloud: CloudKind.Aws } => throw new StageException(
             "The cluster has formed, but its certificates are gone from SSM (<path>/tls/state).",
             "restore the parameters, or restore a snapshot into a new cluster: running nodes refuse nodes with other certificates"),
         { Formed: true } => new(
             false,
-            "none: the cluster was formed without TLS and cannot switch (./build.sh LocalDown --forget starts a new one)"),
+            "none: the cluster was formed without TLS and cannot switch (./build.sh LocalDown --forget deletes it with its data)"),
         { Wanted: false } => new(false, "none: switched off (ClusterSecurity = off)"),
         { ImageHasSecurity: false } => new(false, "none: the test image quorum.test/elasticsearch has no x-pack, so neither TLS nor users"),
         _ => new(true, "TLS and users"),

@@ -63,6 +63,15 @@ public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<Deploye
     }
 
     [Fact]
+    public async Task Security_SwitchedOff_FirstAdviceKeepsTheCluster()
+    {
+        string[] typed = ["Deploy", "--cluster-security", "off"];
+        var tasks = await _shared.TasksAsync();
+        await _shared.FollowAsync(await RefusedAsync("formed with TLS", () => _shared.DeployAsync(_shared.By(typed))), typed);
+        Assert.Equal(tasks, await _shared.TasksAsync());
+    }
+
+    [Fact]
     public async Task Curl_ForbiddenPath_PrintsOneThatAnswers()
     {
         var refused = await RefusedAsync(

@@ -24,6 +24,7 @@ public sealed class SlipTests : IAsyncDisposable
         await FillSecondSlotsAsync(client);
         var (tasks, election) = (await _deployment.TasksAsync(), await ElectionAsync());
 
+        await DryRunsAndRolesAsync();
         await MastersStayAsync();
         await RefusedAsync("books[0] on es-", _deployment.By(Fewer) with { InfraOptions = $"allow={Allowed}" });
         var refused = await RefusedAsync("books[0] on es-", _deployment.By(Fewer));
@@ -42,6 +43,18 @@ public sealed class SlipTests : IAsyncDisposable
         Assert.Equal(election, await ElectionAsync());
     }
 
+    private async Task DryRunsAndRolesAsync()
+    {
+        await _deployment.RunAsync("Destroy", "--dry-run", "1", "--confirm", _deployment.Settings.ClusterName);
+        var good = await File.ReadAllTextAsync(_deployment.ConfigFile);
+        await _deployment.ConfigureAsync("80mb");
+        var dry = await _deployment.Copy.RunWithAsync(new Dictionary<string, string?> { ["DRY_RUN"] = "1" }, ["Deploy"]);
+        Assert.Contains("would build", dry.All, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(_deployment.ConfigFile, $"{good}\nnode.roles: [ data_hot, data_content ]\n");
+        await RefusedAsync("node.roles", _deployment.Settings);
+        await File.WriteAllTextAsync(_deployment.ConfigFile, good);
+    }
+
     private async Task MastersStayAsync()
     {
         await RefusedAsync("0 of 3 votes", _deployment.Settings with { InfraOptions = "dedicatedMasters=true" });
@@ -57,7 +70,7 @@ public sealed class SlipTests : IAsyncDisposable
 
     private async Task<StageException> RefusedAsync(string words, QuorumSettings settings)
     {
-        var refused = await Assert.ThrowsAsync<StageException>(() => _deployment.DeployAsync(settings));
+        var refused = await Assert.ThrowsAnyAsync<StageException>(() => _deployment.DeployAsync(settings));
         Assert.Contains(words, refused.Message, StringComparison.Ordinal);
         return refused;
     }
