@@ -157,8 +157,12 @@ internal sealed partial class GraphApplier(World world, Inventory inventory, Gra
         if (resource.Text("value") is not { Length: > 0 } value || store.Value(resource.AwsName) == value) return;
         store.Put(new()
         {
-            Name = resource.AwsName, Type = resource.Text("type") ?? "String", Kept = value, Tier = resource.Text("tier") ?? "Standard",
-            Description = resource.Text("description"), KeyId = resource.Text("keyId"),
+            Name = resource.AwsName,
+            Type = resource.Text("type") ?? "String",
+            Kept = value,
+            Tier = resource.Text("tier") ?? "Standard",
+            Description = resource.Text("description"),
+            KeyId = resource.Text("keyId"),
         });
     }
 

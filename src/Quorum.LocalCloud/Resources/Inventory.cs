@@ -54,14 +54,18 @@ public sealed record InventoryInstance(
 
     public InventoryInstance From(string templateId, TemplateVersion version) => this with
     {
-        TemplateId = templateId, TemplateVersion = version.Number, Type = version.Type, ImageId = version.ImageId,
+        TemplateId = templateId,
+        TemplateVersion = version.Number,
+        Type = version.Type,
+        ImageId = version.ImageId,
         Profile = version.Profile,
     };
 
     /// <summary>Its own tags and those that EC2 adds for the launch template.</summary>
     public SortedDictionary<string, string> AllTags() => new(Tags, StringComparer.Ordinal)
     {
-        ["aws:ec2launchtemplate:id"] = TemplateId, ["aws:ec2launchtemplate:version"] = $"{TemplateVersion}",
+        ["aws:ec2launchtemplate:id"] = TemplateId,
+        ["aws:ec2launchtemplate:version"] = $"{TemplateVersion}",
     };
 }
 

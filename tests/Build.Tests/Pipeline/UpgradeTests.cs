@@ -118,7 +118,8 @@ public sealed class UpgradeTests
 
     internal static QuorumSettings To(Deployment deployment, string version) => deployment.Settings with
     {
-        ElasticsearchVersion = version, BaseImage = $"docker.elastic.co/elasticsearch/elasticsearch:{version}",
+        ElasticsearchVersion = version,
+        BaseImage = $"docker.elastic.co/elasticsearch/elasticsearch:{version}",
     };
 
     private static bool IsPrimary(ShardCopy copy) => copy is { Index: "kept", Primary: true, State: ShardState.Started };
