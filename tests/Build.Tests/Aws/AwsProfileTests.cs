@@ -60,7 +60,8 @@ public sealed class AwsProfileTests
 
         // A CLI that cannot keep the volumes is refused while the cluster still runs.
         await RunAsync("PULUMI_DOUBLE_VERSION=3.157.0 ./build.sh Destroy --profile staging --confirm quorum-staging >said 2>&1 || true\n"
-            + "cat said\ngrep -q 'Destroy needs 3.158' said\n./build.sh Smoke --profile staging");
+            + "cat said\ngrep -q 'Destroy needs 3.158' said");
+        await RunAsync("./build.sh Smoke --profile staging");
 
         async Task RunAsync(string command)
         {
