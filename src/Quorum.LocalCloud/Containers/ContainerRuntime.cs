@@ -15,6 +15,7 @@ namespace Quorum.LocalCloud.Containers;
 public sealed class ContainerRuntime(
     World world,
     IDockerClient engine,
+    Podman? podman,
     string worldId,
     Func<IReadOnlyDictionary<string, string>> privateNames,
     Func<AuthConfig> registryLogin,
@@ -173,6 +174,13 @@ public sealed class ContainerRuntime(
                         world.Log.Write($"ulimit {name} of {launch.Family} is more than this machine allows: tasks get the engine's own");
                     _forbidden[name] = true;
                     await RemoveAsync(created.ID);
+                    var asked = spec.HostConfig!.Ulimits!.Select(limit => limit.Name).ToList();
+                    if (asked.Count == 0)
+                        throw new ContainerException(
+                            $"CannotStartContainerError: the engine's default ulimit {name} is more than this machine allows; "
+                                + "lower it (Podman: default_ulimits in containers.conf)");
+                    // Podman uses its configured defaults only when no limit at all is asked for.
+                    if (!asked.Contains(name)) asked.ForEach(other => _forbidden[other] = true);
                 }
             }
         }
@@ -200,7 +208,11 @@ public sealed class ContainerRuntime(
         limit.CancelAfter(PullLimit);
         try
         {
-            await engine.Images.CreateImageAsync(new ImagesCreateParameters { FromImage = image }, registryLogin(), sink, limit.Token);
+            var login = registryLogin();
+            if (podman is not null && image.StartsWith($"{login.ServerAddress}/", StringComparison.Ordinal))
+                error = await podman.PullAsync(image, login, limit.Token);
+            else
+                await engine.Images.CreateImageAsync(new ImagesCreateParameters { FromImage = image }, login, sink, limit.Token);
         }
         catch (DockerApiException refused)
         {
@@ -237,6 +249,8 @@ public sealed class ContainerRuntime(
             {
                 await Task.Delay(HealthPoll, ended);
                 var state = (await engine.Containers.InspectContainerAsync(container.Id, ended)).State;
+                if (podman is not null && container.Launch.HealthCheck is { } check)
+                    await podman.CheckIfOverdueAsync(container.Id, state?.Health, check.Interval, DateTimeOffset.UtcNow, ended);
                 bool? now = state?.Health?.Status switch { "healthy" => true, "unhealthy" => false, _ => null };
                 if (now is null || now == last) continue;
                 last = now;

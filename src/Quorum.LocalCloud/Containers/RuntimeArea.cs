@@ -19,6 +19,9 @@ public sealed record RuntimeChoice(string Name, string Reason, string BaseImage 
 {
     /// <summary>Which of some base images the engine has; null when simulated.</summary>
     public Func<IReadOnlyList<string>, Task<string?>>? FirstOfAsync { get; init; }
+
+    /// <summary>Set when the engine is Podman.</summary>
+    public Podman? Podman { get; init; }
 }
 
 /// <summary>
@@ -62,22 +65,28 @@ internal static class RuntimeArea
         world.Set<INodeFaults>(new ContainerFaults(world, engine!, id));
 
         ContainerRuntime RuntimeOf(string worldId) =>
-            new(world, engine!, worldId, () => PrivateNames(world), () => Login(world), volume => VolumeGiB(world, volume));
+            new(world, engine!, choice.Podman, worldId, () => PrivateNames(world), () => Login(world), volume => VolumeGiB(world, volume));
     }
 
     // The folder tells two checkouts and two profiles apart; the hash keeps its path out of labels.
     private static string IdOf(string folder) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(folder)).AsSpan(0, IdBytes));
 
-    private static async Task<RuntimeChoice> FindAsync(IReadOnlyList<string> baseImages, IDockerClient engine)
+    private static async Task<RuntimeChoice> FindAsync(IReadOnlyList<string> baseImages, DockerClient engine)
     {
         string why;
         try
         {
             using var limit = new CancellationTokenSource(EngineLimit);
-            var version = (await engine.System.GetVersionAsync(limit.Token)).Version;
+            var version = await engine.System.GetVersionAsync(limit.Token);
             if (await FirstAsync(baseImages) is { } image)
-                return new("containers", $"containers: the Docker engine {version} and has {image}", image) { FirstOfAsync = FirstAsync };
+            {
+                var podman = Podman.Of(version, engine.Options.Endpoint);
+                var reason = podman is null
+                    ? $"the Docker engine {version.Version} has {image}"
+                    : $"Podman {version.Version} has {image} ({Podman.Note})";
+                return new("containers", $"containers: {reason}", image) { FirstOfAsync = FirstAsync, Podman = podman };
+            }
             why = baseImages.Count == 0 ? "no base image was named" : $"the Docker engine has none of {string.Join(", ", baseImages)}";
         }
         catch (Exception gone)
