@@ -54,6 +54,7 @@ internal static class FailureTests
             Require(
                 run.Ended is RollEndedException { Report.Outcome: "rolled back" },
                 $"it ended otherwise: {run.Ended?.Message ?? "well"}");
+            Require(run.Ended!.Message.Contains("[no.such.setting]", StringComparison.Ordinal), $"no cause is told: {run.Ended.Message}");
             var after = await lab.TasksAsync();
             var touched = before.Keys.Where(slot => after.GetValueOrDefault(slot) != before[slot]).ToList();
             Require(touched.Count == 1, $"{touched.Count} slots were touched: {string.Join(", ", touched)}");
