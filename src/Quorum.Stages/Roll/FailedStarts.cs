@@ -28,7 +28,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         if (view.LastFailure is not { ExitCode: not (null or 0 or Terminated or StopView.Killed) } failure
             || failure.StoppedAt < view.DeploymentStarted) return view;
         return await CauseAsync(service.ServiceName, failure, cancellation) is { } cause
-            ? view with { LastFailure = failure with { Reason = $"{failure.Reason}; {cause}" } }
+            ? view with { LastFailure = failure with { Reason = cause } }
             : view;
     }
 

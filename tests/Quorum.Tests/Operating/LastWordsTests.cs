@@ -36,7 +36,7 @@ public sealed class LastWordsTests
             .Sample(log => LastWords.Cause(log) is null or { Length: <= 400 }, seed: "000000000000", iter: 500, threads: 1);
 
     [Theory]
-    [InlineData(2, "exited; ERROR why")]
+    [InlineData(2, "ERROR why")]
     [InlineData(int.MaxValue, "exited")]
     public async Task Explain_LogArrivesLateOrNever_WaitsAMomentAndDoesNotFail(int missing, string reason)
     {
