@@ -26,7 +26,6 @@ $root = $self.DirectoryName
 $onWindows = [Environment]::OSVersion.Platform -eq 'Win32NT'
 $project = Join-Path 'build' '_build.csproj'
 $program = [IO.Path]::Combine($root, 'build', 'bin', 'Debug', '_build.dll')
-$cloud = [IO.Path]::Combine($root, 'src', 'Quorum.LocalCloud')
 $temp = [IO.Path]::Combine($root, '.nuke', 'temp')
 $state = Join-Path $temp 'build.inputs.ps1'
 $packages = Join-Path $temp 'packages'
@@ -85,7 +84,7 @@ function Restore-Environment([Collections.IDictionary] $before) {
 function Get-Inputs {
     $lines = New-Object 'System.Collections.Generic.List[string]'
     $folders = New-Object 'System.Collections.Generic.Stack[string]'
-    foreach ($name in 'build', 'src', 'infra', 'standins') {
+    foreach ($name in 'build', 'infra', 'src', 'simulator', 'workshop') {
         $folder = Join-Path $root $name
         if ([IO.Directory]::Exists($folder)) { $folders.Push($folder) }
     }
@@ -113,7 +112,6 @@ $script:dotnet = ''
 
 function Test-Current {
     if (-not $mode -or -not [IO.File]::Exists($state) -or -not [IO.File]::Exists($program)) { return $false }
-    if ([IO.Directory]::Exists($cloud) -and -not [IO.Directory]::Exists([IO.Path]::Combine($cloud, 'bin', 'Debug'))) { return $false }
     $first, $rest = [IO.File]::ReadAllText($state).Split([char[]]"`n", 2)
     if (-not [IO.File]::Exists($first)) { return $false }
     $script:dotnet = $first
@@ -210,7 +208,7 @@ function Select-Packages {
         }
         $missing = @([regex]::Matches($text, 'NU110[12]: Unable to find package ([A-Za-z0-9._-]*[A-Za-z0-9])[. ]') | ForEach-Object { $_.Groups[1].Value } | Sort-Object -Unique)
         foreach ($id in $missing) {
-            if (-not [IO.Directory]::Exists([IO.Path]::Combine($root, 'standins', $id))) {
+            if (-not [IO.Directory]::Exists([IO.Path]::Combine($root, 'workshop', 'standins', $id))) {
                 Show-Errors $restore.Output
                 Fail $unusable @("The package feed lacks $id, which has no stand-in: add a feed that has it.")
             }
@@ -220,7 +218,7 @@ function Select-Packages {
             Fail $unusable @('The packages could not be restored.')
         }
         $chosen = 'standins'
-        [Console]::Error.WriteLine("The package feed lacks $($missing -join ', '): the subsets in standins/ are compiled instead (kept in .nuke/temp/packages).")
+        [Console]::Error.WriteLine("The package feed lacks $($missing -join ', '): the subsets in workshop/standins/ are compiled instead (kept in .nuke/temp/packages).")
     }
     [IO.File]::WriteAllText($packages, "$chosen`n")
     return $chosen
@@ -269,7 +267,6 @@ function Update-Build {
             # build.sh's notes as well: they would no longer be true.
             foreach ($each in $state, (Join-Path $temp 'build.inputs'), (Join-Path $temp 'build.content')) { [IO.File]::Delete($each) }
             Update-Folder ([IO.Path]::Combine($root, 'build', 'bin', 'Debug'))
-            Update-Folder ([IO.Path]::Combine($cloud, 'bin', 'Debug'))
             if ([IO.File]::Exists($program)) { [IO.File]::Delete($program) }
             $compile = Invoke-Compile 'build' $mode
             if ($compile.Code -ne 0) {

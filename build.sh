@@ -27,7 +27,6 @@ root=$(cd -P "${root:-/}" && pwd)
 
 project=build/_build.csproj
 program=$root/build/bin/Debug/_build.dll
-cloud=src/Quorum.LocalCloud
 temp=$root/.nuke/temp
 state=$temp/build.inputs    # header and input files of the last good compile; its time is when that began
 content=$temp/build.content # checksums of the same
@@ -75,7 +74,7 @@ esac
 # Every input once; one that is newer than the file $1, twice. So one comparison finds what was added, removed, or touched.
 inputs() {
   local folders='' each
-  for each in build src infra standins; do
+  for each in build infra src simulator workshop; do
     [ ! -d "$root/$each" ] || folders="$folders $each"
   done
   for each in Directory.Build.props Directory.Build.targets Directory.Packages.props global.json nuget.config NuGet.Config .editorconfig; do
@@ -93,7 +92,6 @@ dotnet=''
 is_current() {
   local recorded rest
   [ -f "$state" ] && [ -f "$program" ] && [ -n "$mode" ] || return 1
-  [ ! -d "$root/$cloud" ] || [ -d "$root/$cloud/bin/Debug" ] || return 1
   IFS= read -r -d '' recorded <"$state" || true
   rest=${recorded#*$'\n'}
   dotnet=${recorded%%$'\n'*}
@@ -153,12 +151,12 @@ choose_packages() {
       fail "$unusable" "The packages could not be restored. Is the package feed reachable? QUORUM_PACKAGES=standins does without the packages that it may lack."
     fi
     while read -r id; do
-      [ -d "$root/standins/$id" ] || { show_errors "$log"; fail "$unusable" "The package feed lacks $id, which has no stand-in: add a feed that has it."; }
+      [ -d "$root/workshop/standins/$id" ] || { show_errors "$log"; fail "$unusable" "The package feed lacks $id, which has no stand-in: add a feed that has it."; }
       missing="$missing${missing:+, }$id"
     done < <(sed -n 's/.*NU110[12]: Unable to find package \([A-Za-z0-9._-]*[A-Za-z0-9]\)[. ].*/\1/p' "$log" | LC_ALL=C sort -u)
     [ -n "$missing" ] || { show_errors "$log"; fail "$unusable" "The packages could not be restored."; }
     mode=standins
-    echo "The package feed lacks $missing: the subsets in standins/ are compiled instead (kept in .nuke/temp/packages)." >&2
+    echo "The package feed lacks $missing: the subsets in workshop/standins/ are compiled instead (kept in .nuke/temp/packages)." >&2
   fi
   printf '%s\n' "$mode" >"$packages.$$" && mv -f "$packages.$$" "$packages"
 }
@@ -201,7 +199,6 @@ refresh() {
     echo 'Compiling the build …' >&2
     rm -f "$state" "$state.ps1"
     renew "$root/build/bin/Debug"
-    renew "$root/$cloud/bin/Debug"
     rm -f "$program" # so that old code never runs, wherever the compiler writes
     if ! QUORUM_PACKAGES=$mode compile build "$temp/compile.log"; then
       show_errors "$temp/compile.log"

@@ -1,6 +1,6 @@
 name: quorum
 runtime: dotnet
-description: A highly available Elasticsearch cluster on Amazon ECS. Keys of its configuration are in README.md beside this file.
+description: A highly available Elasticsearch cluster on Amazon ECS. Its keys are in docs/infrastructure.md.
 config:
   quorum:clusterName:
     description: Name of the Elasticsearch and of the ECS cluster, 2 to 24 lower-case letters, digits and single hyphens

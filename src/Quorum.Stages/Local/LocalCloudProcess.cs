@@ -128,7 +128,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 
     /// <summary>Whether it must be replaced: it is of another version, or was started before the checkout was moved.</summary>
     public bool IsOutdated(LocalCloudHealth running, string? programFile = null) =>
-        !_folder.IsAt(running.Folder) || LocalCloudProgram.Differs(programFile ?? LocalCloudProgram.Find(settings), running);
+        !_folder.IsAt(running.Folder) || LocalCloudProgram.Differs(programFile ?? LocalCloudProgram.Location, running);
 
     private async Task ShutDownAsync(LocalCloudHealth running, bool forget, CancellationToken cancellation)
     {

@@ -1,6 +1,5 @@
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
-using Quorum.Settings;
 
 namespace Quorum.Local;
 
@@ -9,15 +8,8 @@ internal static class LocalCloudProgram
 {
     public const string FileName = "Quorum.LocalCloud.dll";
 
-    /// <returns>Its path; the file is missing when it is not built.</returns>
-    public static string Find(QuorumSettings settings)
-    {
-        var folder = Path.Combine(settings.Root, "src", "Quorum.LocalCloud", "bin");
-        var built = Directory.Exists(folder)
-            ? Directory.EnumerateFiles(folder, FileName, SearchOption.AllDirectories).MaxBy(File.GetLastWriteTimeUtc)
-            : null;
-        return built ?? Path.Combine(folder, FileName);
-    }
+    /// <summary>Quorum.Build.targets copies it beside the build.</summary>
+    public static string Location { get; } = Path.Combine(AppContext.BaseDirectory, "localcloud", FileName);
 
     /// <summary>
     /// Whether a process runs other code than this file. The version number cannot tell, but the compiler derives each module's id from its

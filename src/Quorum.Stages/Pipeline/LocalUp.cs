@@ -16,7 +16,7 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
         await new LocalCloudProcess(settings, clock).EndOrphansAsync(cancellation);
         var here = await LocalCloudProcess.OnFreePortAsync(settings, clock, cancellation);
         progress.Report(new("embedded AWS", "looking", Detail: here.LocalEndpoint));
-        var (health, started) = await new LocalCloudProcess(here, clock).EnsureStartedAsync(LocalCloudProgram.Find(here), cancellation);
+        var (health, started) = await new LocalCloudProcess(here, clock).EnsureStartedAsync(LocalCloudProgram.Location, cancellation);
         if (settings.LocalRuntime != "auto" && health.Runtime != settings.LocalRuntime)
         {
             throw new StageException(

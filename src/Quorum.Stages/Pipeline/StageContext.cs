@@ -95,7 +95,7 @@ public sealed class StageContext : IDisposable
         var process = new LocalCloudProcess(Settings, Clock);
         var running = await process.FindAsync(cancellation)
             ?? throw new StageException("The embedded AWS of this checkout does not run.", "./build.sh Deploy");
-        return process.IsOutdated(running) && (await process.EnsureStartedAsync(LocalCloudProgram.Find(Settings), cancellation)).Started;
+        return process.IsOutdated(running) && (await process.EnsureStartedAsync(LocalCloudProgram.Location, cancellation)).Started;
     }
 
     public void Dispose() => Aws.Dispose();

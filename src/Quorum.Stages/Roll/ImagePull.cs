@@ -11,7 +11,7 @@ namespace Quorum.Roll;
 /// <summary>
 /// Brings a new image to the slots' instances while every slot still runs: a slot is then down for a restart and not for a download, and an
 /// image that cannot be pulled stops nothing. ECS has no call for it, but an agent pulls for any task, so one runs that ends at once.
-/// <c>infra/userdata/slot.sh</c> makes the agents keep the image.
+/// <c>src/Quorum.Infra/userdata/slot.sh</c> makes the agents keep the image.
 /// </summary>
 public sealed class ImagePull(IAmazonECS ecs, string cluster, IClock clock)
 {

@@ -30,6 +30,7 @@ internal static class Given
     private static BuildShape Shape()
     {
         var program = Assembly.LoadFrom(Path.Combine(ProcessRun.Repository, "build", "bin", "Debug", "_build.dll"));
-        return (BuildShape)program.GetType("BuildMembers")!.GetMethod("ShapeOf")!.Invoke(null, [program.GetType("Build")])!;
+        var build = program.GetType("Build")!;
+        return (BuildShape)build.BaseType!.Assembly.GetType("Quorum.Build.BuildMembers")!.GetMethod("ShapeOf")!.Invoke(null, [build])!;
     }
 }

@@ -33,7 +33,6 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
         foreach (var file in Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "images"), "*", SearchOption.AllDirectories))
             File.Copy(file, _folder.Write(Path.GetRelativePath(ProcessRun.Repository, file), ""), overwrite: true);
 
-        Directory.CreateSymbolicLink(At("src"), Path.Combine(ProcessRun.Repository, "src"));
         // A folder of its own, because PinAmi writes into it.
         Directory.CreateDirectory(At("infra"));
         foreach (var entry in Directory.EnumerateFileSystemEntries(Path.Combine(ProcessRun.Repository, "infra")))

@@ -19,7 +19,7 @@ public sealed class BootstrapTests
     /// <summary>One change of a file after the other, and whether the next run compiles.</summary>
     private static readonly (string File, bool IsInput)[] Changes =
     [
-        ("src/Some/Code.cs", true), ("build/Build.cs", true), ("standins/Pulumi/Pulumi.csproj", true), ("global.json", true),
+        ("src/Some/Code.cs", true), ("build/Build.cs", true), ("workshop/standins/Pulumi/Pulumi.csproj", true), ("global.json", true),
         ("src/Some/Added.cs", true), ("src/Some/obj/Generated.cs", false), ("src/Some/bin/Debug/Some.dll", false),
         ("src/Some/README.md", false), ("infra/Pulumi.dev.yaml", false), ("tests/Some/Test.cs", false),
     ];

@@ -55,8 +55,8 @@ internal sealed class BootstrapTree : IDisposable
         Write("repository/build/Build.cs", "// the build");
         Write("repository/src/Some/Code.cs", "first");
         Write("repository/global.json", """{ "sdk": { "version": "10.0.100" } }""");
-        Write("repository/standins/AWSSDK.ECS/AWSSDK.ECS.csproj", "<Project />");
-        Write("repository/standins/Pulumi/Pulumi.csproj", "<Project />");
+        Write("repository/workshop/standins/AWSSDK.ECS/AWSSDK.ECS.csproj", "<Project />");
+        Write("repository/workshop/standins/Pulumi/Pulumi.csproj", "<Project />");
         Write("home/nothing", "");
         InstallFake("fake");
     }

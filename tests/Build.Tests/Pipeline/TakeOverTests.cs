@@ -58,9 +58,10 @@ public sealed class TakeOverTests
         await GoesOnAsync(moved);
         Assert.Equal(2, await CountAsync(moved));
 
-        Update(original, first.Modules![0]);
+        var other = await RunAnotherVersionAsync(original, first.Modules![0]);
+        Assert.NotEqual(first.Modules[0], other.Modules![0]);
         await original.StatusAsync();
-        Assert.NotEqual(first.Modules[0], (await HealthAsync(original)).Modules![0]);
+        Assert.Equal(first.Modules[0], (await HealthAsync(original)).Modules![0]);
         Assert.Equal(1, await CountAsync(original));
         Assert.Equal(StageResult.Unchanged, (await UpAsync(original)).Result);
     }
@@ -110,18 +111,16 @@ public sealed class TakeOverTests
         Assert.Empty(outcomes["RollService"].Next);
     }
 
-    /// <summary>Gives the checkout a program with the same version number and other content.</summary>
-    private static void Update(Deployment deployment, ProgramModule module)
+    /// <summary>Starts a program with the same version number and other content.</summary>
+    private static async Task<LocalCloudHealth> RunAnotherVersionAsync(Deployment deployment, ProgramModule module)
     {
-        const string built = "src/Quorum.LocalCloud/bin";
-        Directory.Delete(deployment.Copy.At("src"));
-        CopyFiles(Path.Combine(ProcessRun.Repository, built), deployment.Copy.At(built));
-        foreach (var file in Directory.GetFiles(deployment.Copy.At(built), module.Name, SearchOption.AllDirectories))
-        {
-            var bytes = File.ReadAllBytes(file);
-            if (bytes.AsSpan().IndexOf(module.Id.ToByteArray()) is var at and >= 0) bytes[at]++;
-            File.WriteAllBytes(file, bytes);
-        }
+        var folder = deployment.Copy.At("another-version");
+        CopyFiles(Path.Combine(AppContext.BaseDirectory, "localcloud"), folder);
+        var bytes = File.ReadAllBytes(Path.Combine(folder, module.Name));
+        bytes[bytes.AsSpan().IndexOf(module.Id.ToByteArray())]++;
+        File.WriteAllBytes(Path.Combine(folder, module.Name), bytes);
+        var process = new LocalCloudProcess(deployment.Settings, SystemClock.Instance);
+        return (await process.EnsureStartedAsync(Path.Combine(folder, "Quorum.LocalCloud.dll"), default)).Health;
     }
 
     private static void CopyFiles(string from, string to)

@@ -3,7 +3,7 @@ using Quorum.Infra;
 
 namespace Infra.Tests.Config;
 
-/// <summary>What <c>infra/README.md</c> says is what the program does.</summary>
+/// <summary>What <c>docs/infrastructure.md</c> says is what the program does.</summary>
 public sealed class ReadmeTests
 {
     private static readonly string Text = Configs.Data("infra-readme.md");

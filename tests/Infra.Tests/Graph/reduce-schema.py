@@ -4,7 +4,7 @@
     npm pack @pulumi/aws@7.48.0 && tar xzf pulumi-aws-7.48.0.tgz
     python3 reduce-schema.py package NAME... > ../Data/provider-schema.json
 
-NAME: a resource's type token, e.g. aws:ec2/vpc:Vpc, or a nested type, e.g. ec2.LaunchTemplateMonitoring. Knows nothing of standins/:
+NAME: a resource's type token, e.g. aws:ec2/vpc:Vpc, or a nested type, e.g. ec2.LaunchTemplateMonitoring. Knows nothing of workshop/standins/:
 the two must agree without a common source in this repository.
 """
 import json

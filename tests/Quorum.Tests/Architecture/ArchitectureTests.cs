@@ -5,7 +5,7 @@ public sealed class ArchitectureTests
 {
     private const int UsesShown = 4;
 
-    /// <param name="project">A folder below src.</param>
+    /// <param name="project">A folder below src or simulator.</param>
     [Theory]
     [InlineData("Quorum.Stages")]
     [InlineData("Quorum.Rollout")]
@@ -29,7 +29,8 @@ public sealed class ArchitectureTests
     [InlineData("Quorum.Rollout", "Quorum.Foundation")]
     [InlineData("Quorum.Rehearsal", "Quorum.Foundation Quorum.Models Quorum.Rollout")]
     [InlineData("Quorum.LocalCloud", "Quorum.Models")]
-    [InlineData("Quorum.Stages", "Infra Quorum.Foundation Quorum.Rollout")]
+    [InlineData("Quorum.Infra", "")]
+    [InlineData("Quorum.Stages", "Quorum.Foundation Quorum.Infra Quorum.Rollout")]
     public void Project_KnowsOnlyThoseBelowIt(string project, string allowed)
     {
         using var compiled = new CompiledProject(project);

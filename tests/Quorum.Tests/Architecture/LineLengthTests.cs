@@ -10,7 +10,8 @@ public sealed class LineLengthTests
     [InlineData("src")]
     [InlineData("build")]
     [InlineData("infra")]
-    [InlineData("bench")]
+    [InlineData("simulator")]
+    [InlineData("workshop")]
     public void Code_OfAFolder_HasNoLineThatNobodyReadsToItsEnd(string folder)
     {
         var files = Directory.EnumerateFiles(Path.Combine(Repository.Root, folder), "*.cs", SearchOption.AllDirectories)

@@ -7,11 +7,12 @@ internal static class Repository
 
     public static string ImageFolder => Path.Combine(Root, "images", "elasticsearch");
 
-    /// <summary>The built file of a project below src, in the configuration of these tests.</summary>
+    /// <summary>The built file of a project below src or simulator, in the configuration of these tests.</summary>
     public static string ProgramFile(string project)
     {
         var configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
-        return Path.Combine(Root, "src", project, "bin", configuration, "net10.0", $"{project}.dll");
+        var floor = Directory.Exists(Path.Combine(Root, "simulator", project)) ? "simulator" : "src";
+        return Path.Combine(Root, floor, project, "bin", configuration, "net10.0", $"{project}.dll");
     }
 
     private static string Find()

@@ -1,5 +1,6 @@
 using Nuke.Common;
 using Nuke.Common.IO;
+using Quorum.Build;
 using Quorum.Foundation;
 
 /// <summary>A build with targets and parameters of its own, which prints what the engine has put into them.</summary>
@@ -11,7 +12,7 @@ sealed class TeamBuild : CompanyBuild, IChat
     [Parameter] readonly AbsolutePath? Notes;
     [Parameter, Secret] readonly string? Hook;
 
-    public TeamBuild() => EngineInput.RemoveOwnReaders(this);
+    public TeamBuild() => EngineInput.ReplaceOwnReaders(this);
 
     public static int Main()
     {

@@ -1,0 +1,63 @@
+using Quorum.LocalCloud.CloudWatch;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Resources;
+using Quorum.Models.Elasticsearch;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+/// <summary>
+/// Plays the timer of the slots' instances (slot.sh), which has a period of five minutes there: alarms that look back an
+/// hour look back 36 seconds here.
+/// </summary>
+internal sealed class SlotTimer(World world, SimulatedNodes nodes)
+{
+    /// <summary>A new instance's: images take no room here, and no load is simulated.</summary>
+    private const int RootDiskPercent = 15, BorrowedCredits = 10;
+
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
+
+    /// <summary>Elections that were told, by cluster.</summary>
+    private readonly Dictionary<string, int> _elections = new(StringComparer.Ordinal);
+
+    public void Start() => world.Queue.After(Period, () =>
+    {
+        var inventory = world.Get<Inventory>();
+        foreach (var volume in inventory.Volumes) nodes.GrowFileSystem(volume);
+        foreach (var instance in inventory.Instances.Where(instance => instance.Runs && instance.Slot.Length > 0)) Report(instance);
+        world.Get<AlarmStore>().EndReport();
+        Start();
+    });
+
+    private void Report(InventoryInstance instance)
+    {
+        var store = world.Get<AlarmStore>();
+        var group = $"{instance.Cluster}-{instance.Slot}";
+        store.Put(Alarm.MetricKey("AWS/AutoScaling", "GroupInServiceInstances", [("AutoScalingGroupName", group)]), 1);
+        if (instance.Type.StartsWith('t'))
+        {
+            store.Put(Alarm.MetricKey("AWS/EC2", "CPUCreditBalance", [("AutoScalingGroupName", group)]), 0);
+            store.Put(Alarm.MetricKey("AWS/EC2", "CPUSurplusCreditBalance", [("AutoScalingGroupName", group)]), BorrowedCredits);
+        }
+        OfSlot("RootDiskUsedPercent", RootDiskPercent);
+        OfSlot("TaskStarts", nodes.CountStarts(instance.Slot));
+        if (nodes.Node(instance.Slot) is not { HttpOpen: true, Paused: false } node) return;
+        OfSlot("DiskUsedPercent", 100.0 * node.Volume.UsedBytes / node.Volume.TotalBytes);
+        OfSlot("HeapUsedPercent", Rest.HeapPercent);
+        OfSlot("RejectedRequests", 0);
+        if (nodes.CertificateEnds(node) is { } end) OfSlot("CertificateDays", (end - world.UtcNow).Days);
+        if (!node.IsMaster || !nodes.Model.CanCommit(node.Cluster!)) return;
+
+        var (state, health) = (node.Cluster!, nodes.Model.Health(node.Cluster!));
+        OfCluster("ClusterStatus", health.Status switch { HealthStatus.Green => 0, HealthStatus.Yellow => 1, _ => 2 });
+        OfCluster("UnassignedShards", health.Unassigned);
+        OfCluster("MasterChanges", state.Elections - _elections.GetValueOrDefault(state.Uuid));
+        _elections[state.Uuid] = state.Elections;
+        var snapshots = state.Repositories.Values.SelectMany(repository => repository.Snapshots);
+        if (snapshots.Max(snapshot => snapshot.EndedAt) is { } last)
+            OfCluster("SnapshotAgeHours", Math.Floor((world.Queue.Now - last).TotalHours));
+
+        void OfCluster(string metric, double value) => store.Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster)]), value);
+        void OfSlot(string metric, double value) =>
+            store.Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster), ("Slot", instance.Slot)]), value);
+    }
+}

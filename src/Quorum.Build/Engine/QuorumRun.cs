@@ -1,0 +1,81 @@
+using Nuke.Common;
+using Nuke.Common.Execution;
+using Quorum.Foundation;
+using Quorum.Local;
+using Quorum.Pipeline;
+using Quorum.Settings;
+
+namespace Quorum.Build;
+
+/// <summary>Begins and ends the session of any build that has one of our components. The engine runs one build in a process.</summary>
+internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildInitialized, IOnTargetFailed, IOnBuildFinished
+{
+    private static BuildInput? _input;
+    private static BuildSession? _session;
+
+    public static BuildSession Session =>
+        _session ?? throw new InvalidOperationException("The settings are read before the first target runs.");
+
+    /// <summary>After the engine has answered --help, and before the build's own <c>OnBuildInitialized</c>.</summary>
+    public float Priority => -1000;
+
+    /// <summary>What this process was given. The first call reads it, and ends the process when it is wrong.</summary>
+    public static BuildInput Input(Type build) => _input ??= Read(build);
+
+    /// <summary>Call it while the targets are defined: the engine has read no file yet.</summary>
+    public static ITargetDefinition Join(NukeBuild build, ITargetDefinition target)
+    {
+        EngineInput.ReplaceOwnReaders(build, new QuorumRun(build, Input(build.GetType())));
+        return target;
+    }
+
+    public void OnBuildInitialized(
+        IReadOnlyCollection<ExecutableTarget> executableTargets, IReadOnlyCollection<ExecutableTarget> executionPlan)
+    {
+        RedactedLog.Install(Redaction.Shared);
+        // The variable is for tests, which look for single steps: the engine's verbose output would be in their way.
+        var everything = NukeBuild.Verbosity == Verbosity.Verbose || Environment.GetEnvironmentVariable("QUORUM_PROGRESS") == "all";
+        try
+        {
+            var settings = GivenSettings.Read(input);
+            BadInput.CheckAgainst(executionPlan, input);
+            BadInput.Warn(settings);
+            _session = new BuildSession(LocalCloudProcess.Locate(settings), input.IsOn(nameof(IClusterParameters.DryRun)), everything);
+        }
+        catch (StageException error)
+        {
+            throw BadInput.Told(input, error);
+        }
+    }
+
+    // When the build has finished, the engine has chosen its exit code already.
+    public void OnTargetFailed(ExecutableTarget target) => build.ExitCode = _session?.ExitCode ?? build.ExitCode;
+
+    public void OnBuildFinished() => _session?.Finish(
+        [.. build.SkippedTargets.Select(target => target.Name)],
+        [.. build.ExecutionPlan.Where(target => target.Status == ExecutionStatus.NotRun).Select(target => target.Name)]);
+
+    private static BuildInput Read(Type build)
+    {
+        // build.sh says it too, but an IDE and dotnet run do not go through it.
+        Environment.SetEnvironmentVariable("NUKE_TELEMETRY_OPTOUT", "1");
+        Reporting.Terminal.TellEngine(Console.IsOutputRedirected);
+        LoopbackBypass.Install();
+        // The one redaction point: nothing is written to the console but through it.
+        SecretVariables.Register(Redaction.Shared);
+        Console.SetOut(new RedactingWriter(Console.Out, Redaction.Shared));
+        Console.SetError(new RedactingWriter(Console.Error, Redaction.Shared));
+        var input = EngineInput.Read(build);
+        try
+        {
+            if (input.Problems.Count > 0) throw new InputException(GivenSettings.AllProblems(input));
+            EngineInput.HandOver(input);
+        }
+        catch (StageException error)
+        {
+            Environment.Exit(BadInput.Refuse(input, error));
+        }
+
+        return input;
+    }
+}

@@ -1,0 +1,86 @@
+using Nuke.Common;
+using Quorum.Settings;
+
+namespace Quorum.Build;
+
+/// <summary>The parameters that all stages share, as they were given. The defaults are in .nuke/parameters.json.</summary>
+public interface IClusterParameters : INukeBuild
+{
+    [Parameter("Where to deploy: 'local' (the embedded AWS on this machine) or 'aws'")]
+    sealed string? Cloud => TryGetValue(() => Cloud);
+
+    [Parameter("Name of the ECS cluster and of all that belongs to it")]
+    sealed string? ClusterName => TryGetValue(() => ClusterName);
+
+    [Parameter("AWS region")]
+    sealed string? DeployRegion => TryGetValue(() => DeployRegion);
+
+    [Parameter("A region that AWS opened after this version of Quorum came out; DeployRegion may then name it")]
+    sealed string? NewRegion => TryGetValue(() => NewRegion);
+
+    [Parameter("The 12 digits of the AWS account to deploy into; any other account is refused")]
+    sealed string? DeployAccount => TryGetValue(() => DeployAccount);
+
+    [Parameter("Port of the embedded AWS on 127.0.0.1")]
+    sealed string? LocalPort => TryGetValue(() => LocalPort);
+
+    [Parameter("What runs the tasks of the embedded AWS: 'auto', 'containers' (a Docker engine) or 'simulated'")]
+    sealed string? LocalRuntime => TryGetValue(() => LocalRuntime);
+
+    [Parameter("Number of availability zones; 3")]
+    sealed string? ZoneCount => TryGetValue(() => ZoneCount);
+
+    [Parameter("Elasticsearch slots (one instance, one volume, one node) in each zone")]
+    sealed string? SlotsPerZone => TryGetValue(() => SlotsPerZone);
+
+    [Parameter("EC2 instance type of the slots")]
+    sealed string? SlotInstanceType => TryGetValue(() => SlotInstanceType);
+
+    [Parameter("Size of each slot's data volume in GiB")]
+    sealed string? VolumeSize => TryGetValue(() => VolumeSize);
+
+    [Parameter("Private IPv4 block of the VPC, /16 to /20")]
+    sealed string? VpcCidr => TryGetValue(() => VpcCidr);
+
+    [Parameter("Name of the ECR repository")]
+    sealed string? RepositoryName => TryGetValue(() => RepositoryName);
+
+    [Parameter("Elasticsearch version to run, e.g. 8.19.26")]
+    sealed string? ElasticsearchVersion => TryGetValue(() => ElasticsearchVersion);
+
+    [Parameter("Base image by tag; Elastic's of ElasticsearchVersion when not given. Its digest is in images/elasticsearch/base.lock.json")]
+    sealed string? BaseImage => TryGetValue(() => BaseImage);
+
+    [Parameter("Platform of the image: 'linux/amd64', 'linux/arm64' or, in one index, 'linux/amd64+linux/arm64'")]
+    [ReadAs(ParameterKind.Names)]
+    sealed string? ImagePlatform => TryGetValue(() => ImagePlatform);
+
+    [Parameter("How REST calls reach the cluster: 'direct' or 'ssm' (through the bastion)")]
+    sealed string? ClusterAccess => TryGetValue(() => ClusterAccess);
+
+    [Parameter("TLS and users of a new cluster: 'on', or on the embedded AWS only 'off'")]
+    sealed string? ClusterSecurity => TryGetValue(() => ClusterSecurity);
+
+    [Parameter("Rollout rules to leave out, by name, joined by +; recorded in the outcome")]
+    [ReadAs(ParameterKind.Names)]
+    sealed string? SkipRules => TryGetValue(() => SkipRules);
+
+    [Parameter("Whether the smoke test may write to an index of its own")]
+    [ReadAs(ParameterKind.Switch)]
+    sealed string? WriteProbe => TryGetValue(() => WriteProbe);
+
+    [Parameter("Known problems of a version to accept, by name, joined by +; recorded in the outcome")]
+    [ReadAs(ParameterKind.Names)]
+    sealed string? AllowVersions => TryGetValue(() => AllowVersions);
+
+    [Parameter("Options of the infrastructure as key=value pairs joined by ;, e.g. natGateways=one;kmsKey=own (docs/infrastructure.md)")]
+    [ReadAs(ParameterKind.Pairs)]
+    sealed string? InfraOptions => TryGetValue(() => InfraOptions);
+
+    [Parameter("Volumes and others that ProvisionInfra may replace or delete this time, by name, joined by +, e.g. es-a2-data")]
+    [ReadAs(ParameterKind.Names)]
+    sealed string? Allow => TryGetValue(() => Allow);
+
+    [Parameter("Tells what the targets would change, and changes nothing")]
+    sealed bool DryRun => TryGetValue<bool?>(() => DryRun) ?? false;
+}

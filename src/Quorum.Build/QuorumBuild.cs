@@ -1,0 +1,45 @@
+using System.Linq.Expressions;
+using Nuke.Common;
+using Nuke.Common.Execution;
+using Nuke.Common.IO;
+
+namespace Quorum.Build;
+
+/// <summary>A build with all of Quorum's targets. To take only some, implement their interfaces in any Nuke build instead.</summary>
+/// <remarks>The engine's headers, table and list of errors would repeat what the stages say.</remarks>
+[DisableDefaultOutput(
+    DefaultOutput.Logo,
+    DefaultOutput.TargetHeader,
+    DefaultOutput.TargetCollapse,
+    DefaultOutput.ErrorsAndWarnings,
+    DefaultOutput.TargetOutcome,
+    DefaultOutput.BuildOutcome)]
+[PlanAsText]
+public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IOperate, IDestroy, IDrill
+{
+    private AbsolutePath? _logFolder;
+
+    /// <summary>The whole pipeline.</summary>
+    public Target Deploy => _ => _
+        .Description("Builds, pushes, provisions, rolls and smoke-tests whatever is not as it should be")
+        .DependsOn<ISmokeTestCluster>(stage => stage.SmokeTestCluster);
+
+    /// <summary>For targets of your own, e.g. <c>Parameters.ClusterName</c> and <c>Parameters.DryRun</c>.</summary>
+    protected IClusterParameters Parameters => this;
+
+    /// <summary>
+    /// The engine writes the schema when it knows its project file, at each run and in the shape of its version. The schema is a tracked
+    /// file: only ./build.sh --shell-completion writes it.
+    /// </summary>
+    AbsolutePath? INukeBuild.BuildProjectFile => QuorumRun.Input(GetType()).IsOn("ShellCompletion") ? BuildProjectFile : null;
+
+    AbsolutePath INukeBuild.TemporaryDirectory => _logFolder ??= LogFolder.Claim(TemporaryDirectory);
+
+    /// <summary>Like Nuke's <c>Execute</c>, but checks the command line, environment and files before Nuke has seen any of them.</summary>
+    /// <returns>The exit code.</returns>
+    public static int Run<T>(params Expression<Func<T, Target>>[] defaultTargets) where T : NukeBuild, IStage, new()
+    {
+        QuorumRun.Input(typeof(T));
+        return Execute(defaultTargets);
+    }
+}

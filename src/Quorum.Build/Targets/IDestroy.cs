@@ -1,0 +1,25 @@
+using Nuke.Common;
+using Quorum.Pipeline;
+using Quorum.Settings;
+
+namespace Quorum.Build;
+
+/// <summary>Takes everything down but what holds data.</summary>
+public interface IDestroy : ILocalCloud
+{
+    [Parameter("Destroy: names of data volumes, the snapshot bucket or keys to delete too, joined by +; without it they stay")]
+    [ReadAs(ParameterKind.Names)]
+    string? DeleteData => TryGetValue(() => DeleteData);
+
+    [Parameter("Destroy: answers the question with the cluster's name, where nobody can be asked")]
+    string? Confirm => TryGetValue(() => Confirm);
+
+    Target Destroy => _ => _
+        .Description("Deletes the infrastructure after asking; data volumes, snapshots and keys stay unless --delete-data names them")
+        .Executes(() => RunStage(
+            nameof(Destroy),
+            (progress, cancellation) => Deletion.RunAsync(plan => Session.Confirmed(plan, Confirm), progress, cancellation),
+            (_, _) => Deletion.PreviewAsync()));
+
+    private Destroy Deletion => new(Session.Context, DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? []);
+}

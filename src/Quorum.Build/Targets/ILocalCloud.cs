@@ -1,0 +1,41 @@
+using Nuke.Common;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Settings;
+
+namespace Quorum.Build;
+
+/// <summary>The embedded AWS: started when the profile is local, left running so that later commands find the cluster.</summary>
+public interface ILocalCloud : IStage
+{
+    [Parameter("LocalDown: also deletes the embedded AWS's state, images and volumes")]
+    bool Forget => TryGetValue<bool?>(() => Forget) ?? false;
+
+    // Every component has this target, and defining it is the first thing that the engine asks of a component.
+    Target LocalUp => _ => QuorumRun.Join((NukeBuild)this, _)
+        .Description("Starts the embedded AWS, unless it is running")
+        .OnlyWhenDynamic(() => Session.Settings.Cloud == CloudKind.Local)
+        .Executes(() => RunStage(
+            nameof(LocalUp),
+            Start,
+            async (progress, cancellation) => await Session.Preview.IsDownAsync(cancellation)
+                ? StageOutcome.Planned(nameof(LocalUp), $"would start on {Session.Settings.LocalEndpoint}")
+                : await Start(progress, cancellation)));
+
+    Target LocalDown => _ => _
+        .Description("Ends the embedded AWS; --forget deletes its state, images and volumes too")
+        .OnlyWhenDynamic(() => Session.Settings.Cloud == CloudKind.Local)
+        .Executes(() => RunStage(
+            nameof(LocalDown),
+            (_, cancellation) => Down.RunAsync(cancellation),
+            (_, cancellation) => Down.PreviewAsync(cancellation)));
+
+    private LocalDown Down => new(Session.Settings, SystemClock.Instance, Forget);
+
+    private async Task<StageOutcome> Start(System.IProgress<StageProgress> progress, System.Threading.CancellationToken cancellation)
+    {
+        var up = await new LocalUp(Session.Settings, SystemClock.Instance).RunAsync(progress, cancellation);
+        Session.Use(up.Value);
+        return up.Outcome;
+    }
+}

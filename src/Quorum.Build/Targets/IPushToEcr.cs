@@ -1,0 +1,22 @@
+using Nuke.Common;
+using Quorum.Images;
+using Quorum.Pipeline;
+
+namespace Quorum.Build;
+
+/// <summary>Nothing half-pushed is taken for done: the digest that ECR reports decides.</summary>
+public interface IPushToEcr : IBuildImage
+{
+    Target PushToEcr => _ => _
+        .Description("Pushes the image to ECR and confirms its digest")
+        .DependsOn<IBuildImage>(stage => stage.BuildImage)
+        .WhenSkipped(DependencyBehavior.Execute)
+        .Executes(() => RunStage(
+            nameof(PushToEcr),
+            (progress, cancellation) =>
+            {
+                var image = Session.Values.From<BuiltImage>(nameof(IBuildImage.BuildImage));
+                return new PushToEcr(Session.Context, image).RunAsync(progress, cancellation);
+            },
+            (_, cancellation) => Session.Preview.PushToEcrAsync(cancellation)));
+}

@@ -1,0 +1,115 @@
+using System.Globalization;
+
+namespace Quorum.Infra;
+
+/// <summary>
+/// Everything the infrastructure is told. Made either from the keys of <c>Pulumi.&lt;stack&gt;.yaml</c> or from the pipeline's settings.
+/// Each property that can be set is a key; docs/infrastructure.md describes them, in this order.
+/// </summary>
+public sealed record InfraConfig
+{
+    public required string ClusterName { get; init; }
+    public required string Region { get; init; }
+    public required string AccountId { get; init; }
+
+    public IReadOnlyList<string> ZoneLetters { get; init; } = ["a", "b", "c"];
+    public int SlotsPerZone { get; init; } = 1;
+    public bool DedicatedMasters { get; init; }
+    public string InstanceType { get; init; } = "m6i.large";
+    public string MasterInstanceType { get; init; } = "m6i.large";
+    public int VolumeSize { get; init; } = 100;
+    public int VolumeIops { get; init; } = 3000;
+    public int VolumeThroughput { get; init; } = 125;
+    public int MasterVolumeSize { get; init; } = 20;
+    public string AmiId { get; init; } = "";
+
+    public string VpcCidr { get; init; } = "10.42.0.0/16";
+    public string NatGateways { get; init; } = "zone";
+    public string VpcId { get; init; } = "";
+    public IReadOnlyList<string> SubnetIds { get; init; } = [];
+    public bool InterfaceEndpoints { get; init; }
+    public bool ContainerInsights { get; init; } = true;
+    public bool LoadBalancer { get; init; } = true;
+    public IReadOnlyList<string> ClientCidrs { get; init; } = [];
+    public IReadOnlyList<string> EndpointPrincipals { get; init; } = [];
+    public bool Bastion { get; init; } = true;
+    public string BastionInstanceType { get; init; } = "t3.micro";
+    public string BastionSshCidr { get; init; } = "";
+
+    public int LogRetentionDays { get; init; } = 30;
+    public string KmsKey { get; init; } = "aws";
+    public string PermissionsBoundary { get; init; } = "own";
+    public int SnapshotVersionDays { get; init; } = 30;
+    public string AlarmTopicArn { get; init; } = "";
+    public string RepositoryName { get; init; } = "quorum/elasticsearch";
+
+    public string GitHubRepository { get; init; } = "";
+    public string GitHubEnvironment { get; init; } = "production";
+    public string GitHubBranch { get; init; } = "main";
+    public bool GitHubPlans { get; init; }
+    public bool CreateGitHubProvider { get; init; } = true;
+    public string StateBackend { get; init; } = "";
+    public string SecretsProvider { get; init; } = "";
+
+    public IReadOnlyList<string> Zones => [.. ZoneLetters.Select(letter => Region + letter)];
+
+    public IReadOnlyList<SlotSpec> Slots => SlotSpec.Of(this);
+
+    public string DnsZone => $"{ClusterName}.internal";
+
+    public string ParameterPath => $"/quorum/{ClusterName}";
+
+    /// <summary>Not below <see cref="ParameterPath"/>: who reads the slots' secrets must not be able to make certificates.</summary>
+    public string CaPath => $"/quorum-ca/{ClusterName}";
+
+    public string LogGroup => $"/quorum/{ClusterName}/elasticsearch";
+
+    public string SnapshotBucket => $"{ClusterName}-snapshots-{AccountId}-{Region}";
+
+    /// <summary>IAM names are global to the account, so they carry the region.</summary>
+    public string RoleName(string role) => $"{ClusterName}-{Region}-{role}";
+
+    /// <summary>ARN of something in this account and region.</summary>
+    public string Arn(string service, string rest) => $"arn:aws:{service}:{Region}:{AccountId}:{rest}";
+
+    /// <summary>All values by key, as text, in the order of the keys: for the engine's configuration and for the graph.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> ToKeys() =>
+        [.. InfraConfigKeys.All.Select(key => KeyValuePair.Create(key.Name, key.Get(this)))];
+
+    /// <exception cref="InfraConfigException">A value is missing, unreadable or wrong; all problems are listed.</exception>
+    public static InfraConfig FromKeys(Func<string, string?> value)
+    {
+        var problems = new List<ConfigProblem>();
+        var config = new InfraConfig { ClusterName = "", Region = "", AccountId = "" };
+        foreach (var key in InfraConfigKeys.All)
+        {
+            if (value(key.Name) is { } text)
+            {
+                if (key.Set(config, text) is { } read) config = read;
+                else problems.Add(new(key.Name, text, key.Right));
+            }
+            else if (key.Required) problems.Add(new(key.Name, "", $"must be set: pulumi config set quorum:{key.Name} …"));
+        }
+
+        var unreadable = problems.Select(problem => problem.Key).ToHashSet();
+        problems.AddRange(config.Validate().Where(problem => !unreadable.Contains(problem.Key)));
+        return problems.Count == 0 ? config : throw new InfraConfigException(problems);
+    }
+
+    public IReadOnlyList<ConfigProblem> Validate() => [.. InfraConfigValidator.Validate(this)];
+
+    internal static string Text(int value) => value.ToString(CultureInfo.InvariantCulture);
+}
+
+/// <param name="Key">Configuration key without the namespace, e.g. <c>vpcCidr</c>.</param>
+/// <param name="Right">What would be right, with an example.</param>
+public sealed record ConfigProblem(string Key, string Value, string Right)
+{
+    public override string ToString() => $"quorum:{Key} = {(Value.Length == 0 ? "(empty)" : Value)}: {Right}";
+}
+
+public sealed class InfraConfigException(IReadOnlyList<ConfigProblem> problems)
+    : Exception(string.Join(Environment.NewLine, problems.Select(problem => problem.ToString())))
+{
+    public IReadOnlyList<ConfigProblem> Problems { get; } = problems;
+}

@@ -1,0 +1,34 @@
+using Nuke.Common;
+using Quorum.Build;
+using Quorum.Settings;
+
+namespace Quorum.Workshop;
+
+/// <summary>The numbers of docs/benchmarks.md, measured beside what people would use instead.</summary>
+public interface IBench : IStage
+{
+    [Parameter(
+        "Bench: what to measure, names joined by +: warm-start, deploy, roll, embedded-aws; all when not given")]
+    [ReadAs(ParameterKind.Names)]
+    string? BenchPoints => TryGetValue(() => BenchPoints);
+
+    [Parameter("Bench: how often each thing is measured; 3 when not given")]
+    string? BenchRuns => TryGetValue(() => BenchRuns);
+
+    [Parameter("Bench: also puts the table into docs/benchmarks.md")]
+    bool BenchPublish => TryGetValue<bool?>(() => BenchPublish) ?? false;
+
+    Target Bench => _ => _
+        .Description(
+            "Measures the start, deployments, a roll and the embedded AWS beside other ways; artifacts/bench.md, bench.json")
+        .Executes(() => Session.ShowAsync(nameof(Bench), (_, _) =>
+        {
+            string?[] arguments = [BenchPoints, BenchRuns is null ? null : $"runs={BenchRuns}", BenchPublish ? "publish" : null];
+            OwnProgram.Run(
+                RootDirectory,
+                ["workshop/Bench/Bench.csproj"],
+                arguments.OfType<string>(),
+                "each line above that says 'not measured' has the reason");
+            return Task.CompletedTask;
+        }));
+}

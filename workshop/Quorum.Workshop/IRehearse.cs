@@ -1,0 +1,68 @@
+using Nuke.Common;
+using Quorum.Build;
+using Quorum.Foundation;
+using Quorum.Rehearsal.Running;
+using Quorum.Rehearsal.Scenarios;
+
+namespace Quorum.Workshop;
+
+/// <summary>The roll's own decisions and driver against the models, in virtual time, under faults.</summary>
+public interface IRehearse : IStage
+{
+    private const int DefaultSeeds = 1000;
+
+    [Parameter("Rehearse: how many seeds to play; 1000 when not given")]
+    string? Seeds => TryGetValue(() => Seeds);
+
+    [Parameter("Rehearse: one seed to play; with --seeds the first of them")]
+    string? Seed => TryGetValue(() => Seed);
+
+    [Parameter("Rehearse: trace file of a failure to play again")]
+    string? Replay => TryGetValue(() => Replay);
+
+    [Parameter("Rehearse: every seed on the cluster as it is now, instead of a cluster of its own")]
+    bool FromLive => TryGetValue<bool?>(() => FromLive) ?? false;
+
+    Target Rehearse => _ => _
+        .Description("Plays thousands of rolls with faults against the models; --seeds N, --seed N for one, --replay FILE, --from-live")
+        .Executes(() => Session.ShowAsync(nameof(Rehearse), async (_, cancellation) =>
+        {
+            var options = Options();
+            if (FromLive)
+            {
+                var cluster = await Session.ClusterAsync(cancellation);
+                options = options with { Live = LiveScenario.Mirror(await cluster.ObserveAsync(cancellation), cluster.PresentGoal) };
+            }
+            var report = await Session.ProgressAsync(progress => RehearsalRunner.RunAsync(options, progress, cancellation));
+            Console.WriteLine(string.Join(Environment.NewLine, (IEnumerable<string>)[.. report.Timeline, report.ToString()]));
+            if (report.Passed) return;
+            Session.ExitCode = report.ExitCode;
+            throw new StageException(
+                $"{report.Failures.Count} rehearsals failed.", "each line FAILED above names its seed and how to play it again");
+        }));
+
+    private RehearsalOptions Options()
+    {
+        var problems = new List<InputProblem>();
+        var seeds = (int)Math.Min(int.MaxValue, Number(nameof(Seeds), Seeds, DefaultSeeds));
+        var first = Number(nameof(Seed), Seed, 1);
+        if (Replay is { } file && !File.Exists(file))
+            problems.Add(new(nameof(Replay), file, "a trace file that an earlier Rehearse wrote below artifacts/rehearsal"));
+        if (Replay is not null && FromLive)
+            problems.Add(new(nameof(Replay), Replay, "either a trace or --from-live: a trace has its own cluster"));
+        if (problems.Count > 0) throw new InputException(problems);
+        return new RehearsalOptions(
+            first,
+            Seed is null || Seeds is not null ? seeds : 1,
+            Replay: Replay,
+            Folder: Path.Combine(Session.Settings.ArtifactsFolder, "rehearsal"));
+
+        ulong Number(string name, string? text, ulong otherwise)
+        {
+            if (text is null) return otherwise;
+            if (ulong.TryParse(text, System.Globalization.NumberStyles.None, null, out var number) && number > 0) return number;
+            problems.Add(new(name, text, "a whole number from 1, in digits"));
+            return otherwise;
+        }
+    }
+}

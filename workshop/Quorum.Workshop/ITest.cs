@@ -1,0 +1,22 @@
+using Nuke.Common;
+using Quorum.Build;
+using Quorum.Foundation;
+using Serilog;
+
+namespace Quorum.Workshop;
+
+/// <summary>All tests, each project a program of its own.</summary>
+public interface ITest : IStage
+{
+    [Parameter("Test: name of one test project, e.g. Quorum.Tests; all when not given")]
+    string? TestProject => TryGetValue(() => TestProject);
+
+    Target Test => _ => _
+        .Description("Compiles everything and runs all tests")
+        .Executes(() => Session.ShowAsync(nameof(Test), async (_, _) =>
+        {
+            var counts = await TestRun.RunAsync(RootDirectory, TestProject, line => Log.Information("{Line}", line));
+            Session.SayLast($"{counts.Passed} passed, {counts.Failed} failed, {counts.Skipped} skipped");
+            if (counts.Failed > 0) throw new StageException($"{counts.Failed} tests failed.", "their output is in artifacts/tests");
+        }));
+}

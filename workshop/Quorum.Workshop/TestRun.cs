@@ -1,0 +1,122 @@
+using System.Diagnostics;
+using System.Text;
+using System.Xml.Linq;
+using Quorum.Foundation;
+
+namespace Quorum.Workshop;
+
+/// <summary>Counts of one or several test programs.</summary>
+internal sealed record TestCounts(int Passed, int Failed, int Skipped)
+{
+    public static TestCounts operator +(TestCounts a, TestCounts b) => new(a.Passed + b.Passed, a.Failed + b.Failed, a.Skipped + b.Skipped);
+}
+
+/// <summary>
+/// Builds the solution and runs every test program, two at a time. Output and times of each test go to files; what failed is shown.
+/// </summary>
+internal static class TestRun
+{
+    private const int AtOnce = 2, FailureLines = 400, LastLines = 20;
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(15);
+
+    /// <summary>A test that has run this long is named in the output, so that one that never ends has a name.</summary>
+    private const string LongRunningSeconds = "120";
+
+    // A test's build must not believe itself inside this one.
+    private static readonly string[] NotForTests =
+        ["GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY", "GITHUB_OUTPUT", "NUKE_PROFILE", "NUKE_ROOT", "MSBUILD_EXE_PATH"];
+
+    /// <exception cref="StageException">The solution does not compile, no test program was found.</exception>
+    public static async Task<TestCounts> RunAsync(string root, string? only, Action<string> say)
+    {
+        // By name, which starts the longest first.
+        var names = Directory.GetDirectories(Path.Combine(root, "tests")).Select(folder => Path.GetFileName(folder))
+            .Where(name => File.Exists(Project(name)) && (only ?? name).Equals(name, StringComparison.OrdinalIgnoreCase))
+            .Order(StringComparer.Ordinal).ToList();
+        if (names.Count == 0) throw new StageException($"No test project {only ?? ""} below tests.", "./build.sh Test runs all of them");
+
+        say($"compiling {only ?? "the solution"}");
+        var solution = only is null ? "Quorum.slnx" : Project(names[0]);
+        var (exit, output) = await ExecAsync(root, "build", solution, "-nologo", "-v", "q", "-clp:NoSummary;ErrorsOnly");
+        if (exit != 0) throw new StageException($"The tests do not compile:{Environment.NewLine}{output}", "fix the compiler errors above");
+
+        using var free = new SemaphoreSlim(AtOnce);
+        var counts = await Task.WhenAll(names.Select(async name =>
+        {
+            await free.WaitAsync();
+            try
+            {
+                return await RunProjectAsync(root, name, say);
+            }
+            finally
+            {
+                free.Release();
+            }
+        }));
+        return counts.Aggregate((a, b) => a + b);
+
+        string Project(string name) => Path.Combine(root, "tests", name, name + ".csproj");
+    }
+
+    private static async Task<TestCounts> RunProjectAsync(string root, string name, Action<string> say)
+    {
+        var results = Path.Combine(Directory.CreateDirectory(Path.Combine(root, "artifacts", "tests")).FullName, name + ".xml");
+        File.Delete(results);
+        var program = Path.Combine(root, "tests", name, "bin", "Debug", "net10.0", name + ".dll");
+        var (exit, output) = await ExecAsync(
+            root, program, "-noColor", "-noLogo", "-longRunning", LongRunningSeconds, "-diagnostics", "-xml", results);
+        await File.WriteAllTextAsync(Path.ChangeExtension(results, "log"), output);
+
+        var run = File.Exists(results) ? XDocument.Load(results).Root!.Element("assembly") : null;
+        int Count(string attribute) => (int?)run?.Attribute(attribute) ?? 0;
+        var lines = output.Split('\n');
+        if (Count("total") == 0)
+        {
+            // A run that read nothing is a failure of its own; the other projects still tell theirs.
+            say($"{name} ran no test (exit code {exit}):{Environment.NewLine}{string.Join('\n', lines.TakeLast(LastLines))}");
+            return new TestCounts(0, 1, 0);
+        }
+
+        var failed = Count("failed") + Count("errors");
+        if (exit != 0 && failed == 0) failed = 1;
+        var counts = new TestCounts(Count("passed"), failed, Count("skipped") + Count("not-run"));
+        say($"{name}: {counts.Passed} passed, {counts.Failed} failed, {counts.Skipped} skipped in {run!.Attribute("time")!.Value} s");
+        foreach (var line in lines.Where(line => line.Contains("[SKIP]"))) say($"  {line.Trim()}");
+        if (failed > 0) say(string.Join('\n', lines.SkipWhile(line => !line.Contains("[FAIL]")).Take(FailureLines)));
+        return counts;
+    }
+
+    private static async Task<(int Exit, string Output)> ExecAsync(string folder, params IEnumerable<string> arguments)
+    {
+        var start = new ProcessStartInfo("dotnet", arguments)
+        {
+            WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true,
+        };
+        foreach (var name in NotForTests) start.Environment.Remove(name);
+        start.Environment["NO_COLOR"] = "1";
+        using var process = Process.Start(start) ?? throw new StageException("dotnet could not be started.", "Is the .NET SDK on PATH?");
+        process.StandardInput.Close();
+        var output = new StringBuilder();
+        process.OutputDataReceived += Take;
+        process.ErrorDataReceived += Take;
+        process.BeginOutputReadLine();
+        process.BeginErrorReadLine();
+        using var limit = new CancellationTokenSource(Limit);
+        try
+        {
+            await process.WaitForExitAsync(limit.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            process.Kill(entireProcessTree: true);
+            return (-1, $"{output}{Environment.NewLine}ended after {Limit.TotalMinutes:0} minutes");
+        }
+
+        return (process.ExitCode, output.ToString());
+
+        void Take(object _, DataReceivedEventArgs got)
+        {
+            lock (output) output.AppendLine(got.Data);
+        }
+    }
+}
