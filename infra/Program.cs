@@ -1,4 +1,15 @@
-using Pulumi;
 using Quorum.Infra;
+using Quorum.Infra.Components;
 
-return await Deployment.RunAsync(() => InfraProgram.DefineAsync(InfraProgram.Configuration()));
+return await InfraProgram.RunAsync();
+
+class OwnResources : IOwnResources
+{
+    public void AddTo(Cluster cluster)
+    {
+        // Add resources of your own, with the cluster as their parent:
+        //
+        // _ = new Pulumi.Aws.CloudWatch.LogGroup(
+        //     "audit", new() { Name = $"/quorum/{cluster.Config.ClusterName}/audit" }, new() { Parent = cluster });
+    }
+}

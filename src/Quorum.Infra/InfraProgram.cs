@@ -1,3 +1,4 @@
+using System.Reflection;
 using Pulumi;
 using Quorum.Infra.Components;
 
@@ -8,6 +9,14 @@ public static class InfraProgram
 {
     /// <summary>Configuration namespace: the project's name in Pulumi.yaml.</summary>
     public const string Project = "quorum";
+
+    /// <summary>The program in <c>infra/</c>, as the build has it beside itself. Null in a build that does not refer to it.</summary>
+    internal static Assembly? OfTheBuild { get; } =
+        Path.Combine(AppContext.BaseDirectory, "Infra.dll") is var file && File.Exists(file) ? Assembly.LoadFrom(file) : null;
+
+    /// <summary>Defines the cluster and the calling program's <see cref="IOwnResources"/> for Pulumi's engine.</summary>
+    /// <returns>The exit code.</returns>
+    public static Task<int> RunAsync() => Deployment.RunAsync(() => DefineAsync(Configuration(), null, Assembly.GetEntryAssembly()));
 
     /// <exception cref="RunException">The configuration is wrong; every problem is listed.</exception>
     public static InfraConfig Configuration()
@@ -24,6 +33,15 @@ public static class InfraProgram
     }
 
     /// <returns>The stack's outputs, see <c>InfraOutputs</c> of the pipeline.</returns>
-    public static async Task<IDictionary<string, object?>> DefineAsync(InfraConfig config, ComponentResourceOptions? options = null) =>
-        (await Cluster.CreateAsync(config, options)).Outputs;
+    public static Task<IDictionary<string, object?>> DefineAsync(InfraConfig config, ComponentResourceOptions? options = null) =>
+        DefineAsync(config, options, program: null);
+
+    internal static async Task<IDictionary<string, object?>> DefineAsync(
+        InfraConfig config, ComponentResourceOptions? options, Assembly? program)
+    {
+        var cluster = await Cluster.CreateAsync(config, options);
+        foreach (var type in program?.GetTypes().Where(type => !type.IsAbstract && type.IsAssignableTo(typeof(IOwnResources))) ?? [])
+            ((IOwnResources)Activator.CreateInstance(type)!).AddTo(cluster);
+        return cluster.Outputs;
+    }
 }

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Text;
 using System.Xml.Linq;
 using Quorum.Foundation;
 
@@ -17,14 +15,9 @@ internal sealed record TestCounts(int Passed, int Failed, int Skipped)
 internal static class TestRun
 {
     private const int AtOnce = 2, FailureLines = 400, LastLines = 20;
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(15);
 
     /// <summary>A test that has run this long is named in the output, so that one that never ends has a name.</summary>
     private const string LongRunningSeconds = "120";
-
-    // A test's build must not believe itself inside this one.
-    private static readonly string[] NotForTests =
-        ["GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY", "GITHUB_OUTPUT", "NUKE_PROFILE", "NUKE_ROOT", "MSBUILD_EXE_PATH"];
 
     /// <exception cref="StageException">The solution does not compile, no test program was found.</exception>
     public static async Task<TestCounts> RunAsync(string root, string? only, Action<string> say)
@@ -37,7 +30,7 @@ internal static class TestRun
 
         say($"compiling {only ?? "the solution"}");
         var solution = only is null ? "Quorum.slnx" : Project(names[0]);
-        var (exit, output) = await ExecAsync(root, "build", solution, "-nologo", "-v", "q", "-clp:NoSummary;ErrorsOnly");
+        var (exit, output) = await DotNet.RunAsync(root, "build", solution, "-nologo", "-v", "q", "-clp:NoSummary;ErrorsOnly");
         if (exit != 0) throw new StageException($"The tests do not compile:{Environment.NewLine}{output}", "fix the compiler errors above");
 
         using var free = new SemaphoreSlim(AtOnce);
@@ -63,7 +56,7 @@ internal static class TestRun
         var results = Path.Combine(Directory.CreateDirectory(Path.Combine(root, "artifacts", "tests")).FullName, name + ".xml");
         File.Delete(results);
         var program = Path.Combine(root, "tests", name, "bin", "Debug", "net10.0", name + ".dll");
-        var (exit, output) = await ExecAsync(
+        var (exit, output) = await DotNet.RunAsync(
             root, program, "-noColor", "-noLogo", "-longRunning", LongRunningSeconds, "-diagnostics", "-xml", results);
         await File.WriteAllTextAsync(Path.ChangeExtension(results, "log"), output);
 
@@ -84,39 +77,5 @@ internal static class TestRun
         foreach (var line in lines.Where(line => line.Contains("[SKIP]"))) say($"  {line.Trim()}");
         if (failed > 0) say(string.Join('\n', lines.SkipWhile(line => !line.Contains("[FAIL]")).Take(FailureLines)));
         return counts;
-    }
-
-    private static async Task<(int Exit, string Output)> ExecAsync(string folder, params IEnumerable<string> arguments)
-    {
-        var start = new ProcessStartInfo("dotnet", arguments)
-        {
-            WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true,
-        };
-        foreach (var name in NotForTests) start.Environment.Remove(name);
-        start.Environment["NO_COLOR"] = "1";
-        using var process = Process.Start(start) ?? throw new StageException("dotnet could not be started.", "Is the .NET SDK on PATH?");
-        process.StandardInput.Close();
-        var output = new StringBuilder();
-        process.OutputDataReceived += Take;
-        process.ErrorDataReceived += Take;
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        using var limit = new CancellationTokenSource(Limit);
-        try
-        {
-            await process.WaitForExitAsync(limit.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill(entireProcessTree: true);
-            return (-1, $"{output}{Environment.NewLine}ended after {Limit.TotalMinutes:0} minutes");
-        }
-
-        return (process.ExitCode, output.ToString());
-
-        void Take(object _, DataReceivedEventArgs got)
-        {
-            lock (output) output.AppendLine(got.Data);
-        }
     }
 }

@@ -8,15 +8,13 @@ namespace Quorum.Infra.Components;
 /// <summary>The whole: everything on AWS but the ECS services and task definitions, which belong to the rollout.</summary>
 public sealed class Cluster : ComponentResource
 {
-    private readonly InfraConfig config;
-
     /// <param name="amis">AMI id by "is arm".</param>
     private Cluster(InfraConfig config, IReadOnlyDictionary<bool, string> amis, ComponentResourceOptions options)
         : base("quorum:index:Cluster", config.ClusterName, options)
     {
-        this.config = config;
-        var network = new Network(config, this);
-        var firewall = new Firewall(config, network, this);
+        Config = config;
+        var network = Network = new Network(config, this);
+        var firewall = Firewall = new Firewall(config, network, this);
         if (config.InterfaceEndpoints) _ = new Endpoints(config, network, firewall, this);
         var encryption = new Encryption(config, this);
         var snapshots = new Snapshots(config, encryption, this);
@@ -61,6 +59,12 @@ public sealed class Cluster : ComponentResource
         RegisterOutputs();
     }
 
+    public InfraConfig Config { get; }
+
+    public Network Network { get; }
+
+    public Firewall Firewall { get; }
+
     /// <summary>The stack's outputs, see <c>InfraOutputs</c> of the pipeline.</summary>
     public IDictionary<string, object?> Outputs { get; }
 
@@ -94,6 +98,6 @@ public sealed class Cluster : ComponentResource
         ["instanceType"] = slot.Spec.InstanceType,
         ["volumeId"] = volume,
         ["autoScalingGroup"] = slot.GroupName,
-        ["hostName"] = $"{slot.Spec.Name}.{config.DnsZone}",
+        ["hostName"] = $"{slot.Spec.Name}.{Config.DnsZone}",
     });
 }

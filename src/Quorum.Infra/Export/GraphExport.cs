@@ -27,7 +27,7 @@ public static class GraphExport
     {
         var problems = config.Validate();
         return problems.Count == 0
-            ? ExportAsync(config, stack, options => InfraProgram.DefineAsync(config, options))
+            ? ExportAsync(config, stack, options => InfraProgram.DefineAsync(config, options, InfraProgram.OfTheBuild))
             : throw new InfraConfigException(problems);
     }
 
@@ -45,7 +45,12 @@ public static class GraphExport
         }
 
         var options = new TestOptions { ProjectName = InfraProgram.Project, StackName = stack, IsPreview = false };
-        var (_, results) = await Deployment.TestAsync(mocks, options, () => program(new() { ResourceTransformations = { Note } }));
+        var (all, results) = await Deployment.TestAsync(mocks, options, () => program(new() { ResourceTransformations = { Note } }));
+        var outside = all.Except(made.Select(each => each.Resource))
+            .Where(resource => resource is CustomResource && !resource.GetResourceType().StartsWith("pulumi:", StringComparison.Ordinal))
+            .Select(resource => resource.GetResourceName()).Order(StringComparer.Ordinal).ToList();
+        if (outside.Count > 0)
+            throw new RunException($"{string.Join(", ", outside)} would be missing from the plan: add the option Parent = cluster.");
 
         // The engine's rule: a child's type is qualified by its parents' types. Parents are made before their children.
         var urns = new Dictionary<Resource, string>();

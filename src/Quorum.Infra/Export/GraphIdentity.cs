@@ -17,6 +17,7 @@ public static class GraphIdentity
         IEnumerable<Type> parts = [typeof(InfraProgram), typeof(Deployment), typeof(Pulumi.Aws.Ec2.Vpc)];
         var text = new StringBuilder().AppendLine(stack);
         foreach (var part in parts) text.Append(part.Module.ModuleVersionId).AppendLine();
+        text.Append(InfraProgram.OfTheBuild?.ManifestModule.ModuleVersionId).AppendLine();
         foreach (var (name, value) in config.ToKeys()) text.Append(name).Append('=').Append(value.Length).Append(':').AppendLine(value);
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())));
     }

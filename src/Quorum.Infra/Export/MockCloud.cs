@@ -37,12 +37,16 @@ internal sealed class MockCloud(InfraConfig config) : IMocks
         "aws:index/getAvailabilityZones:getAvailabilityZones" => State(("names", config.ZoneLetters.Union(["a", "b", "c"])
             .Order(StringComparer.Ordinal).Select(letter => (object)(config.Region + letter)).ToImmutableArray())),
         "aws:ssm/getParameter:getParameter" => State(("value", "ami-0" + Hash((string)args.Args["name"]))),
-        "aws:ec2/getVpc:getVpc" when (string)args.Args["id"] == config.VpcId =>
+        "aws:ec2/getVpc:getVpc" when config.VpcId.Equals(args.Args.GetValueOrDefault("id")) =>
             State(("enableDnsHostnames", true), ("enableDnsSupport", true)),
         "aws:ec2/getSubnet:getSubnet" when config.SubnetIds.Index().FirstOrDefault(each => each.Item == (string)args.Args["id"]) is
             { Item: not null, Index: var index } =>
             State(("availabilityZone", config.Zones[index]), ("vpcId", config.VpcId), ("mapPublicIpOnLaunch", false)),
-        _ => throw new NotSupportedException($"{args.Token} has no answer in a plan: add one to MockCloud"),
+        "aws:ec2/getVpc:getVpc" or "aws:ec2/getSubnet:getSubnet" when config.VpcId.Length > 0 =>
+            throw new NotSupportedException($"{args.Token} has no answer in a plan: only the cluster's own network is known"),
+        // A team's own lookup. Only Pulumi's engine asks the account.
+        _ => State(("id", "not-looked-up"), ("arn", config.Arn("lookup", "not-looked-up")), ("accountId", config.AccountId))
+            .SetItems(args.Args),
     });
 
     /// <summary>What AWS adds to the inputs, as far as the program reads it.</summary>
@@ -70,7 +74,7 @@ internal sealed class MockCloud(InfraConfig config) : IMocks
                 State(("serviceName", $"com.amazonaws.vpce.{config.Region}.vpce-svc-0{Hash(id)}")),
             "aws:lb/targetGroup:TargetGroup" => State(("arn", Balancing("targetgroup"))),
             "aws:ec2/launchTemplate:LaunchTemplate" => State(("latestVersion", 1d)),
-            _ => State(),
+            _ => State(("arn", config.Arn(type.Split(':', '/')[1], id))),
         };
     }
 

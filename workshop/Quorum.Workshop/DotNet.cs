@@ -1,0 +1,56 @@
+using System.Diagnostics;
+using System.Text;
+using Quorum.Foundation;
+
+namespace Quorum.Workshop;
+
+/// <summary>Runs <c>dotnet</c> and keeps its output.</summary>
+internal static class DotNet
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(15);
+
+    // A test's build must not believe itself inside this one.
+    private static readonly string[] NotInherited =
+        ["GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY", "GITHUB_OUTPUT", "NUKE_PROFILE", "NUKE_ROOT", "MSBUILD_EXE_PATH"];
+
+    /// <exception cref="StageException">It failed; the message has its output.</exception>
+    public static async Task RequireAsync(string folder, params string[] arguments)
+    {
+        if (await RunAsync(folder, arguments) is (not 0, var output))
+            throw new StageException($"dotnet {arguments[0]} failed: {output.Trim()}", $"correct it, then {StageException.SameCommand}");
+    }
+
+    public static async Task<(int Exit, string Output)> RunAsync(string folder, params IEnumerable<string> arguments)
+    {
+        var start = new ProcessStartInfo("dotnet", arguments)
+        {
+            WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true,
+        };
+        foreach (var name in NotInherited) start.Environment.Remove(name);
+        start.Environment["NO_COLOR"] = "1";
+        using var process = Process.Start(start) ?? throw new StageException("dotnet could not be started.", "Is the .NET SDK on PATH?");
+        process.StandardInput.Close();
+        var output = new StringBuilder();
+        process.OutputDataReceived += Take;
+        process.ErrorDataReceived += Take;
+        process.BeginOutputReadLine();
+        process.BeginErrorReadLine();
+        using var limit = new CancellationTokenSource(Limit);
+        try
+        {
+            await process.WaitForExitAsync(limit.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            process.Kill(entireProcessTree: true);
+            return (-1, $"{output}{Environment.NewLine}ended after {Limit.TotalMinutes:0} minutes");
+        }
+
+        return (process.ExitCode, output.ToString());
+
+        void Take(object _, DataReceivedEventArgs got)
+        {
+            lock (output) output.AppendLine(got.Data);
+        }
+    }
+}

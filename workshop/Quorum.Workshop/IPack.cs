@@ -1,0 +1,52 @@
+using Nuke.Common;
+using Quorum.Build;
+using Quorum.Foundation;
+using Quorum.Workshop.Packing;
+
+namespace Quorum.Workshop;
+
+/// <summary>Quorum as packages, and a team's repository on them.</summary>
+public interface IPack : IStage
+{
+    [Parameter("Pack: the folder for the packages; artifacts/packages when not given")]
+    string? PackFolder => TryGetValue(() => PackFolder);
+
+    [Parameter("Pack: the number of a release, e.g. 1.0.0; without it the version has a hash of the content")]
+    string? PackVersion => TryGetValue(() => PackVersion);
+
+    [Parameter("New: a new or empty folder; the clusters are named after it")]
+    string? NewFolder => TryGetValue(() => NewFolder);
+
+    Target Pack => _ => _
+        .Description("Writes Quorum's packages and its template into a folder that can serve as a feed")
+        .Executes(() => RunStage(nameof(Pack), async (progress, _) =>
+        {
+            var feed = Path.GetFullPath(PackFolder ?? Path.Combine(Session.Settings.ArtifactsFolder, "packages"));
+            progress.Report(new("packages", "packing"));
+            var version = await new Packages(RootDirectory).PackAsync(feed, Release());
+            return Made(nameof(Pack), $"Quorum {version} in {feed}", version);
+        }));
+
+    Target New => _ => _
+        .Description("Makes a repository for your cluster, on this clone's packages; --new-folder ../search")
+        .Executes(() => RunStage(nameof(New), async (progress, _) =>
+        {
+            var repository = new NewRepository(RootDirectory, NewFolder);
+            var version = await repository.CreateAsync(progress);
+            return Made(nameof(New), $"{NewFolder} on Quorum {version}", version) with
+            {
+                Next = [$"cd '{NewFolder!.Replace("'", @"'\''", StringComparison.Ordinal)}' && ./build.sh Deploy"],
+            };
+        }));
+
+    private static StageOutcome Made(string stage, string summary, string version)
+    {
+        var outcome = StageOutcome.Changed(stage, summary, ("version", version));
+        const string limit = "these packages have stand-ins for Pulumi and parts of the AWS SDK: they deploy to the embedded AWS only";
+        return Packages.HaveStandIns ? outcome.With(StageOutcome.Warning, limit) : outcome;
+    }
+
+    private Version? Release() => PackVersion is null ? null
+        : Version.TryParse(PackVersion.TrimStart('v'), out var version) && version is { Build: >= 0, Revision: < 0 } ? version
+        : throw new InputException([new(nameof(PackVersion), PackVersion, "major.minor.patch, e.g. 1.0.0")]);
+}

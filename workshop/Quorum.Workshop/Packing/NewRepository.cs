@@ -1,0 +1,49 @@
+using Quorum.Foundation;
+
+namespace Quorum.Workshop.Packing;
+
+/// <summary>What <c>dotnet new quorum</c> makes, with this clone's packages in it, so that it needs neither a feed nor the clone.</summary>
+internal sealed class NewRepository
+{
+    private readonly string _root;
+
+    /// <exception cref="InputException">The folder is missing, has files, or is in this clone.</exception>
+    public NewRepository(string root, string? folder)
+    {
+        _root = root;
+        Folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder ?? "."));
+        var right = folder is null ? "must be set, e.g. --new-folder ../search"
+            : $"{Folder}{Path.DirectorySeparatorChar}".StartsWith($"{root}{Path.DirectorySeparatorChar}", StringComparison.Ordinal)
+                ? "a folder outside this clone, e.g. ../search"
+            : File.Exists(Folder) || HasFiles ? "a new or empty folder"
+            : null;
+        if (right is not null) throw new InputException([new(nameof(IPack.NewFolder), folder ?? "", right)]);
+    }
+
+    public string Folder { get; }
+
+    private bool HasFiles =>
+        Directory.Exists(Folder) && Directory.EnumerateFileSystemEntries(Folder).Any(entry => Path.GetFileName(entry) != ".git");
+
+    /// <returns>The packages' version.</returns>
+    public async Task<string> CreateAsync(IProgress<StageProgress> progress)
+    {
+        var feed = Path.Combine(Folder, ".nuke", "packages");
+        progress.Report(new("packages", "packing"));
+        var version = await new Packages(_root).PackAsync(feed, release: null);
+        progress.Report(new("repository", "writing"));
+        // A hive of its own leaves the user's installed templates as they are.
+        var hive = Directory.CreateTempSubdirectory("quorum-new-").FullName;
+        var template = Path.Combine(feed, $"Quorum.Templates.{version}.nupkg");
+        try
+        {
+            await DotNet.RequireAsync(_root, "new", "install", template, "--debug:custom-hive", hive);
+            await DotNet.RequireAsync(_root, "new", "quorum", "--output", Folder, "--no-update-check", "--debug:custom-hive", hive);
+            return version;
+        }
+        finally
+        {
+            Directory.Delete(hive, recursive: true);
+        }
+    }
+}
