@@ -33,7 +33,7 @@ public static class VerifyChecks
                 ? Pass($"{image.Reference} exists for {facts.Platform}")
                 : Fail($"{image.Reference} is for {string.Join(", ", image.Platforms)}, the slots run {facts.Platform}"))),
         new("secrets", Role,
-            "./build.sh ProvisionInfra creates missing ones; for a denied one: the execution role's policy in src/Quorum.Infra/Components/Access.cs "
+            "./build.sh ProvisionInfra creates missing ones; for a denied one: the execution role's policy "
                 + "names the parameters it may read",
             facts => facts.Secrets.Judge(secrets => Of(
                 [.. secrets.Where(secret => !secret.Readable).Select(secret => $"{secret.Parameter} ({secret.Names}) does not exist")],
@@ -137,7 +137,7 @@ public static class VerifyChecks
             facts => facts.Upgrade.Judge(Pass)),
         new("snapshot-repository", Cluster,
             "POST /_snapshot/<repository>/_verify names the node that cannot reach it; on AWS the task role reads and writes the bucket "
-                + "(src/Quorum.Infra/Components/Access.cs)",
+                + "(docs/security.md)",
             facts => facts.Repositories.Judge(repositories => repositories.Count == 0
                 ? Skip("no snapshot repository is registered")
                 : Pass($"every node reads and writes {string.Join(", ", repositories)}"))),
