@@ -15,7 +15,7 @@ namespace Quorum.Build;
     DefaultOutput.TargetOutcome,
     DefaultOutput.BuildOutcome)]
 [PlanAsText]
-public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IOperate, IDestroy, IDrill
+public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IInspect, ISnapshots, IOperate, IDestroy, IDrill
 {
     private AbsolutePath? _logFolder;
 

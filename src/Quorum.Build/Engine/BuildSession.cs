@@ -3,7 +3,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using Quorum.Foundation;
 using Quorum.Pipeline;
-using Quorum.Provisioning;
 using Quorum.Reporting;
 using Quorum.Settings;
 using Quorum.Smoke;
@@ -19,13 +18,13 @@ internal sealed class BuildSession : IDisposable
     // As a shell reports a program that the signal ended.
     private const int EndedBySigInt = 130, EndedBySigTerm = 143;
 
-    private static readonly TimeSpan WatchEvery = TimeSpan.FromSeconds(2);
     private readonly CancellationTokenSource _interrupted = new();
     private readonly PosixSignalRegistration[] _signals;
     private readonly List<StageOutcome> _outcomes = [];
     private readonly List<string> _last = [];
     private readonly IAnsiConsole _console = Terminal.Create(Console.Out, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
     private readonly List<StageOutcome> _notShown = [];
+    private ProvisionedCluster? _cluster;
     private string _failure = "";
     private Task _running = Task.CompletedTask;
 
@@ -56,15 +55,11 @@ internal sealed class BuildSession : IDisposable
     /// <summary>What is written of this run.</summary>
     public RunReports Reports { get; }
 
-    /// <summary>What the stages would do, for <c>--dry-run</c> and <c>Plan</c>.</summary>
-    public DeploymentPreview Preview { get; private set; }
+    /// <summary>One for the previews of all stages, so that the image's folder is read once.</summary>
+    public BuildImage Image { get; private set; }
 
     /// <summary>Nothing may change: each stage only tells what it would do.</summary>
     public bool DryRun { get; }
-
-    /// <summary>The dry run of a stage that does the same whatever it finds.</summary>
-    public Func<IProgress<StageProgress>, CancellationToken, Task<StageOutcome>> Tell(string name, string what) =>
-        (_, _) => Task.FromResult(StageOutcome.Planned(name, $"{what}, on {Settings.ClusterName}"));
 
     /// <summary>Stands in for a stage that cannot tell beforehand what it would do.</summary>
     public static Func<IProgress<StageProgress>, CancellationToken, Task<StageOutcome>> NoDryRun(string name) =>
@@ -73,12 +68,13 @@ internal sealed class BuildSession : IDisposable
             "./build.sh Plan shows what a Deploy would change; without --dry-run the target runs");
 
     /// <summary>From now on the stages get these settings.</summary>
-    [MemberNotNull(nameof(Context), nameof(Preview))]
+    [MemberNotNull(nameof(Context), nameof(Image))]
     public void Use(QuorumSettings settings)
     {
         Context?.Dispose();
+        _cluster = null;
         Context = new StageContext(settings, SystemClock.Instance);
-        Preview = new DeploymentPreview(Context);
+        Image = new BuildImage(Context);
     }
 
     /// <summary>The stage as it is, and what it makes is kept for the next one and for the report.</summary>
@@ -95,10 +91,7 @@ internal sealed class BuildSession : IDisposable
     public async Task<ProvisionedCluster> ClusterAsync(CancellationToken cancellation)
     {
         if (Values.Find<ProvisionedInfra>() is { } provisioned) return provisioned.Cluster;
-        if (Values.Find<ProvisionedCluster>() is { } known) return known;
-        var read = await Context.ReadClusterAsync(cancellation);
-        Values.Keep(typeof(ProvisionedCluster), read);
-        return read;
+        return _cluster ??= await Context.ReadClusterAsync(cancellation);
     }
 
     /// <summary>The cluster for a target that changes it. Checks first that the credentials belong to the right account.</summary>
@@ -200,34 +193,6 @@ internal sealed class BuildSession : IDisposable
 
     /// <summary>From now on Ctrl+C is the way to end this run, not a failure.</summary>
     public void EndsByInterrupt() => _endsByInterrupt = true;
-
-    /// <summary>The status screen: once, again and again in place, or as JSON.</summary>
-    public Task ShowStatusAsync(bool watch, bool json) => ShowAsync("Status", async (console, cancellation) =>
-    {
-        if (watch) EndsByInterrupt();
-        var cluster = await ClusterAsync(cancellation);
-        if (json) Reports.PrintStatus(await cluster.StatusAsync(cancellation));
-        else if (!watch) StatusView.Write(console, await cluster.StatusAsync(cancellation));
-        else await StatusView.WatchAsync(console, () => cluster.StatusAsync(cancellation), WatchEvery, SystemClock.Instance, cancellation);
-    });
-
-    /// <summary>
-    /// Shows what would be deleted and asks for the cluster's name; where nobody can be asked, <c>--confirm</c> must give it.
-    /// </summary>
-    public bool Confirmed(DestroyPlan plan, string? given)
-    {
-        Console.WriteLine(
-            $"{plan.Deleted.Count} resources of {Settings.ClusterName} will be deleted. Kept: "
-                + $"{(plan.KeptNames.Count == 0 ? "nothing" : string.Join(", ", plan.KeptNames))}."
-        );
-        if (given is null && !Console.IsInputRedirected)
-        {
-            Console.Write($"Type {Settings.ClusterName} to go on: ");
-            given = Console.ReadLine();
-        }
-
-        return given == Settings.ClusterName;
-    }
 
     /// <summary>A line after everything else, e.g. the test counts.</summary>
     public void SayLast(string line) => _last.Add(line);

@@ -18,13 +18,6 @@ internal sealed class RunReports(QuorumSettings settings, StageValues values, IA
 
     public void Save(StageOutcome outcome) => _artifacts.Save(outcome);
 
-    public void PrintStatus(ClusterStatus status)
-    {
-        var text = StatusView.Json(status);
-        _artifacts.WriteText("status.json", text + "\n");
-        Console.WriteLine(text);
-    }
-
     /// <summary>Prints the plan, keeps its picture in artifacts/, and adds it to the job summary in Actions.</summary>
     public void ShowPlan(DeploymentPlan plan)
     {

@@ -15,7 +15,7 @@ public interface IBuildImage : ILocalCloud
         .Executes(() => RunStage(
             nameof(BuildImage),
             (progress, cancellation) => new BuildImage(Session.Context).RunAsync(progress, cancellation),
-            (_, cancellation) => Session.Preview.BuildImageAsync(cancellation)));
+            (_, cancellation) => Session.Image.PreviewAsync(cancellation)));
 
     Target PinBaseImage => _ => _
         .Description("Writes the base image's present digest into images/elasticsearch/base.lock.json")

@@ -9,16 +9,16 @@ public interface IDestroy : ILocalCloud
 {
     [Parameter("Destroy: names of data volumes, the snapshot bucket or keys to delete too, joined by +; without it they stay")]
     [ReadAs(ParameterKind.Names)]
-    string? DeleteData => TryGetValue(() => DeleteData);
+    sealed string? DeleteData => TryGetValue(() => DeleteData);
 
     [Parameter("Destroy: answers the question with the cluster's name, where nobody can be asked")]
-    string? Confirm => TryGetValue(() => Confirm);
+    sealed string? Confirm => TryGetValue(() => Confirm);
 
     Target Destroy => _ => _
         .Description("Deletes the infrastructure after asking; data volumes, snapshots and keys stay unless --delete-data names them")
         .Executes(() => RunStage(
             nameof(Destroy),
-            (progress, cancellation) => Deletion.RunAsync(plan => Session.Confirmed(plan, Confirm), progress, cancellation),
+            (progress, cancellation) => Deletion.RunAsync(plan => Deletion.Confirmed(plan, Confirm), progress, cancellation),
             (_, _) => Deletion.PreviewAsync()));
 
     private Destroy Deletion => new(Session.Context, DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? []);

@@ -7,10 +7,10 @@ namespace Quorum.Build;
 public interface IDrill : ILocalCloud
 {
     [Parameter("Drill: what is broken: node, instance, zone, pause, disk or cut")]
-    string? DrillKind => TryGetValue(() => DrillKind);
+    sealed string? DrillKind => TryGetValue(() => DrillKind);
 
     [Parameter("Drill: name of the slot, or for a zone drill the zone; chosen when not given")]
-    string? DrillSlot => TryGetValue(() => DrillSlot);
+    sealed string? DrillSlot => TryGetValue(() => DrillSlot);
 
     Target Drill => _ => _
         .Description(
@@ -18,10 +18,8 @@ public interface IDrill : ILocalCloud
             + "--drill-kind, --drill-slot")
         .Executes(() => RunStage(
             nameof(Drill),
-            async (progress, cancellation) =>
-            {
-                var drill = new Drill(Session.Context, DrillKind, DrillSlot);
-                return await drill.RunAsync(await Session.ClusterToChangeAsync(progress, cancellation), progress, cancellation);
-            },
-            (_, _) => Task.FromResult(new Drill(Session.Context, DrillKind, DrillSlot).Preview())));
+            (progress, cancellation) => Changing(Damage.RunAsync)(progress, cancellation),
+            (_, _) => Task.FromResult(Damage.Preview())));
+
+    private Drill Damage => new(Session.Context, DrillKind, DrillSlot);
 }

@@ -9,7 +9,7 @@ namespace Quorum.Build;
 public interface ILocalCloud : IStage
 {
     [Parameter("LocalDown: also deletes the embedded AWS's state, images and volumes")]
-    bool Forget => TryGetValue<bool?>(() => Forget) ?? false;
+    sealed bool Forget => TryGetValue<bool?>(() => Forget) ?? false;
 
     // Every component has this target, and defining it is the first thing that the engine asks of a component.
     Target LocalUp => _ => QuorumRun.Join((NukeBuild)this, _)
@@ -17,10 +17,8 @@ public interface ILocalCloud : IStage
         .OnlyWhenDynamic(() => Session.Settings.Cloud == CloudKind.Local)
         .Executes(() => RunStage(
             nameof(LocalUp),
-            Start,
-            async (progress, cancellation) => await Session.Preview.IsDownAsync(cancellation)
-                ? StageOutcome.Planned(nameof(LocalUp), $"would start on {Session.Settings.LocalEndpoint}")
-                : await Start(progress, cancellation)));
+            async (progress, cancellation) => Adopt(await Up.RunAsync(progress, cancellation)),
+            async (progress, cancellation) => Adopt(await Up.PreviewAsync(progress, cancellation))));
 
     Target LocalDown => _ => _
         .Description("Ends the embedded AWS; --forget deletes its state, images and volumes too")
@@ -32,9 +30,10 @@ public interface ILocalCloud : IStage
 
     private LocalDown Down => new(Session.Settings, SystemClock.Instance, Forget);
 
-    private async Task<StageOutcome> Start(System.IProgress<StageProgress> progress, System.Threading.CancellationToken cancellation)
+    private LocalUp Up => new(Session.Settings, SystemClock.Instance);
+
+    private StageOutcome Adopt(StageRun<QuorumSettings> up)
     {
-        var up = await new LocalUp(Session.Settings, SystemClock.Instance).RunAsync(progress, cancellation);
         Session.Use(up.Value);
         return up.Outcome;
     }

@@ -1,7 +1,5 @@
 using Nuke.Common;
-using Quorum.Foundation;
 using Quorum.Pipeline;
-using Quorum.Provisioning.Pinning;
 
 namespace Quorum.Build;
 
@@ -16,26 +14,10 @@ public interface IProvisionInfra : ILocalCloud
         .Executes(() => RunStage(
             nameof(ProvisionInfra),
             (progress, cancellation) => new ProvisionInfra(Session.Context).RunAsync(progress, cancellation),
-            Session.Keeping(Session.Preview.ProvisionInfraAsync)));
+            Session.Keeping(new ProvisionInfra(Session.Context).PreviewAsync)));
 
     Target PinAmi => _ => _
         .Description("Writes the AMI that AWS recommends for the slots into infra/ami.lock.json")
         .DependsOn<ILocalCloud>(local => local.LocalUp)
-        .Executes(() => RunStage(
-            nameof(PinAmi),
-            async (progress, cancellation) =>
-            {
-                await Session.Context.RequireAccountOnAwsAsync(progress, cancellation);
-                return await Pinner.RunAsync(Session.Settings, cancellation, write: true);
-            },
-            async (progress, cancellation) =>
-            {
-                await Session.Context.RequireAccountOnAwsAsync(progress, cancellation);
-                return await Session.Preview.IsDownAsync(cancellation)
-                    ? StageOutcome.Planned(
-                        nameof(PinAmi), "would write the recommended AMI: the embedded AWS does not run, so it cannot be asked")
-                    : await Pinner.RunAsync(Session.Settings, cancellation, write: false);
-            }));
-
-    private AmiPinner Pinner => new(Session.Context.Aws.Ssm, Session.Context.Clock);
+        .Executes(() => RunStage(nameof(PinAmi), new PinAmi(Session.Context).RunAsync, new PinAmi(Session.Context).PreviewAsync));
 }

@@ -18,5 +18,5 @@ public interface IPushToEcr : IBuildImage
                 var image = Session.Values.From<BuiltImage>(nameof(IBuildImage.BuildImage));
                 return new PushToEcr(Session.Context, image).RunAsync(progress, cancellation);
             },
-            (_, cancellation) => Session.Preview.PushToEcrAsync(cancellation)));
+            (_, cancellation) => Pipeline.PushToEcr.PreviewAsync(Session.Context, Session.Image, cancellation)));
 }

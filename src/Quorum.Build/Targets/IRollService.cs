@@ -20,5 +20,5 @@ public interface IRollService : IPushToEcr, IProvisionInfra
                 var image = Session.Values.From<PushedImage>(nameof(IPushToEcr.PushToEcr));
                 return new RollService(Session.Context, infra.Cluster, image).RunAsync(progress, cancellation);
             },
-            (_, cancellation) => Session.Preview.RollServiceAsync(cancellation)));
+            (_, cancellation) => Pipeline.RollService.PreviewAsync(Session.Context, Session.Image, cancellation)));
 }

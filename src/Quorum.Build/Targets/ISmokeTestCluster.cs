@@ -16,8 +16,7 @@ public interface ISmokeTestCluster : IRollService
         .Executes(() => RunStage(
             nameof(SmokeTestCluster),
             (progress, cancellation) => TestAsync(progress, cancellation),
-            (_, _) => Task.FromResult(
-                StageOutcome.Planned(nameof(SmokeTestCluster), "would test the cluster after the roll; Smoke tests it as it is"))));
+            (_, _) => Task.FromResult(Pipeline.SmokeTestCluster.Preview())));
 
     Target Smoke => _ => _
         .Description("The same checks on the cluster as it is: builds, pushes and rolls nothing (nightly)")

@@ -10,7 +10,7 @@ public interface IStage : IClusterParameters
     internal sealed BuildSession Session => QuorumRun.Session;
 
     [Parameter("Plan, SmokeTestCluster, Smoke: an earlier result to compare with, e.g. artifacts/smoke.json, which is the last run's")]
-    string? Since => TryGetValue(() => Since);
+    sealed string? Since => TryGetValue(() => Since);
 
     /// <summary>Runs a stage with live progress and keeps its outcome for the summary and the report.</summary>
     /// <param name="preview">Runs instead under <c>--dry-run</c>: it only reads, and tells what would change. Null: refused there.</param>

@@ -17,6 +17,9 @@ public sealed class BuildImage(StageContext context)
     private readonly QuorumSettings _settings = context.Settings;
     private readonly EcrRepository _repository = new(context.Aws.Ecr, context.Settings);
 
+    // The previews of three stages ask for it.
+    private string? _tag;
+
     /// <summary>The image's folder, read once.</summary>
     /// <exception cref="StageException">It is refused.</exception>
     public ImageSource Source => field ??= ReadSource(_settings);
@@ -87,11 +90,26 @@ public sealed class BuildImage(StageContext context)
         }
     }
 
+    public async Task<StageOutcome> PreviewAsync(CancellationToken cancellation)
+    {
+        context.Upgrade.RequireVersion();
+        var found = Source.Facts;
+        if (await LocalUp.IsNeededAsync(context, cancellation))
+            return StageOutcome.Planned(nameof(BuildImage), $"would build, unless the registry has this content: {LocalUp.NotRunning}")
+                .With(found);
+        var upgrade = await context.Upgrade.RequireAsync(cancellation);
+        var (tag, digest) = await LookAsync(cancellation);
+        var outcome = digest is null
+            ? StageOutcome.Planned(nameof(BuildImage), $"would build {_settings.RepositoryName}:{tag}", ("tag", tag))
+            : StageOutcome.Unchanged(nameof(BuildImage), "the registry has this content", ("tag", tag), ("digest", digest));
+        return outcome.With([upgrade, .. found]);
+    }
+
     /// <summary>Reads only: the tag for the present input, and its digest when the registry has it.</summary>
     /// <exception cref="StageException">The inputs are refused, see <see cref="RunAsync"/>.</exception>
     public async Task<(string Tag, string? Digest)> LookAsync(CancellationToken cancellation)
     {
-        var tag = await TagAsync(cancellation, _settings.Cloud == CloudKind.Aws);
+        var tag = _tag ??= await TagAsync(cancellation, _settings.Cloud == CloudKind.Aws);
         return (tag, (await _repository.ImageAsync(tag, cancellation))?.ImageDigest);
     }
 

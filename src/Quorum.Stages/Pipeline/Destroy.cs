@@ -97,4 +97,21 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
             return [];
         }
     }
+
+    /// <summary>
+    /// Shows what would be deleted and asks for the cluster's name; where nobody can be asked, <c>--confirm</c> must give it.
+    /// </summary>
+    public bool Confirmed(DestroyPlan plan, string? given)
+    {
+        Console.WriteLine(
+            $"{plan.Deleted.Count} resources of {context.Settings.ClusterName} will be deleted. Kept: "
+                + $"{(plan.KeptNames.Count == 0 ? "nothing" : string.Join(", ", plan.KeptNames))}.");
+        if (given is null && !Console.IsInputRedirected)
+        {
+            Console.Write($"Type {context.Settings.ClusterName} to go on: ");
+            given = Console.ReadLine();
+        }
+
+        return given == context.Settings.ClusterName;
+    }
 }

@@ -7,6 +7,8 @@ namespace Quorum.Pipeline;
 /// <summary>Starts the embedded AWS unless it runs, and takes over from an outdated one.</summary>
 public sealed class LocalUp(QuorumSettings settings, IClock clock)
 {
+    internal const string NotRunning = "the embedded AWS does not run, so it cannot be asked what is there";
+
     /// <returns>
     /// The settings for all later stages: the embedded AWS knows what runs its tasks, and an image for containers must come from the engine
     /// that runs them.
@@ -51,5 +53,21 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
             ? StageOutcome.Changed(nameof(LocalUp), $"started on {where}, {health.RuntimeReason}", facts)
             : StageOutcome.Unchanged(nameof(LocalUp), $"running on {where}, {health.RuntimeReason}", facts);
         return new(outcome, found);
+    }
+
+    /// <summary>Starts nothing. One that runs is asked for the settings, as in a real run.</summary>
+    public async Task<StageRun<QuorumSettings>> PreviewAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        await IsDownAsync(cancellation)
+            ? new(StageOutcome.Planned(nameof(LocalUp), $"would start on {settings.LocalEndpoint}"), settings)
+            : await RunAsync(progress, cancellation);
+
+    /// <summary>True when the embedded AWS is meant and would have to be started: none runs, or an outdated one.</summary>
+    internal static async Task<bool> IsNeededAsync(StageContext context, CancellationToken cancellation) =>
+        context.Settings.Cloud == CloudKind.Local && await new LocalUp(context.Settings, context.Clock).IsDownAsync(cancellation);
+
+    private async Task<bool> IsDownAsync(CancellationToken cancellation)
+    {
+        var process = new LocalCloudProcess(settings, clock);
+        return await process.FindAsync(cancellation) is not { } running || process.IsOutdated(running);
     }
 }

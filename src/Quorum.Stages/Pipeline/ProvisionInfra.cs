@@ -18,6 +18,21 @@ public sealed class ProvisionInfra(StageContext context)
         return await context.LockedAsync(() => ApplyAsync(account, progress, cancellation), cancellation);
     }
 
+    public async Task<StageRun<IReadOnlyList<InfraChange>>> PreviewAsync(
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation)
+    {
+        await context.RequireAccountOnAwsAsync(progress, cancellation);
+        var down = await LocalUp.IsNeededAsync(context, cancellation);
+        var stage = new ProvisionStage(context.Clock, check: down ? null : new SlotGuard(context).RequireAsync);
+        var changes = await stage.PreviewAsync(context.Settings, context.InfraOptions, progress, cancellation);
+        var kinds = string.Join(", ", changes.GroupBy(change => change.Change).Select(group => $"{group.Key} {group.Count()}"));
+        var outcome = changes.Count == 0
+            ? StageOutcome.Unchanged(ProvisionStage.Name, "nothing to change")
+            : StageOutcome.Planned(ProvisionStage.Name, $"would {kinds} of the resources");
+        return new(outcome, changes);
+    }
+
     private async Task<StageRun<ProvisionedInfra>> ApplyAsync(
         KeyValuePair<string, string> account, IProgress<StageProgress> progress, CancellationToken cancellation)
     {

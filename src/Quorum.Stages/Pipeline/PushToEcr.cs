@@ -54,6 +54,16 @@ public sealed class PushToEcr(StageContext context, BuiltImage built)
         return new(outcome.With(account, upgrade), pushed);
     }
 
+    public static async Task<StageOutcome> PreviewAsync(StageContext context, BuildImage build, CancellationToken cancellation)
+    {
+        if (await LocalUp.IsNeededAsync(context, cancellation))
+            return StageOutcome.Planned(nameof(PushToEcr), $"would push what BuildImage builds: {LocalUp.NotRunning}");
+        var (tag, digest) = await build.LookAsync(cancellation);
+        return digest is null
+            ? StageOutcome.Planned(nameof(PushToEcr), $"would push {context.Settings.RepositoryName}:{tag}", ("tag", tag))
+            : StageOutcome.Unchanged(nameof(PushToEcr), "the registry has this image", ("tag", tag), ("digest", digest));
+    }
+
     private async Task<ImageDetail> PushAsync(
         string uri, OciRegistry registry, List<string> done, IProgress<StageProgress> progress, CancellationToken cancellation)
     {

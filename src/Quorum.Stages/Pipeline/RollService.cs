@@ -1,3 +1,4 @@
+using Amazon.ECR.Model;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Registry;
@@ -10,6 +11,9 @@ namespace Quorum.Pipeline;
 /// <summary>Rolls the cluster to the image, under a write proof. Run again it goes on where it was.</summary>
 public sealed class RollService(StageContext context, ProvisionedCluster cluster, PushedImage image)
 {
+    /// <summary>Stands for a digest that is known only after the push; a roll's order does not depend on it.</summary>
+    private const string UnknownDigest = "sha256:0000000000000000000000000000000000000000000000000000000000000000";
+
     private readonly UpgradeSnapshot _snapshot = new(context, cluster);
 
     public async Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -31,6 +35,55 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
         if (users is not null) outcome = outcome.With("Users", users);
         var old = await cluster.Site.OnOldInstancesAsync(cancellation);
         return rolled with { Outcome = old.Length == 0 ? outcome : outcome with { Next = [old] } };
+    }
+
+    public static async Task<StageOutcome> PreviewAsync(StageContext context, BuildImage build, CancellationToken cancellation)
+    {
+        if (await LocalUp.IsNeededAsync(context, cancellation))
+            return StageOutcome.Planned(nameof(RollService), $"would roll what does not run its revision: {LocalUp.NotRunning}");
+        var (text, rolls, cluster) = await ForecastAsync(context, build, cancellation);
+        if (cluster is not null) await context.Upgrade.RequireDataAsync(cluster, ClusterUse.Smoke, cancellation);
+        return rolls
+            ? StageOutcome.Planned(nameof(RollService), text.TrimEnd())
+            : StageOutcome.Unchanged(nameof(RollService), text.TrimEnd());
+    }
+
+    /// <summary>The order of the roll with its reasons, or why it cannot be told yet. Reads only.</summary>
+    internal static async Task<(string Text, bool Rolls, ProvisionedCluster? Cluster)> ForecastAsync(
+        StageContext context, BuildImage build, CancellationToken cancellation)
+    {
+        var (tag, digest) = await build.LookAsync(cancellation);
+        var image = new PushedImage(await RepositoryUriAsync(context, cancellation), tag, digest ?? UnknownDigest);
+        ProvisionedCluster? cluster = null;
+        try
+        {
+            cluster = await context.ReadClusterAsync(cancellation);
+            var goal = await cluster.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: false, cancellation);
+            // A plan only looks, and whoever may do no more than that can make one.
+            var plan = await cluster.PlanAsync(goal, ClusterUse.Smoke, cancellation);
+            var left = await cluster.Site.OnOldInstancesAsync(cancellation);
+            return ($"{plan}{(left.Length > 0 ? left + "\n" : "")}", !plan.NothingToDo, cluster);
+        }
+        catch (StageException unknown)
+        {
+            return ($"cannot be told yet: {unknown.Message}{Environment.NewLine}", true, cluster);
+        }
+    }
+
+    private static async Task<string> RepositoryUriAsync(StageContext context, CancellationToken cancellation)
+    {
+        var name = context.Settings.RepositoryName;
+        try
+        {
+            var answer = await context.Aws.Ecr.DescribeRepositoriesAsync(
+                new DescribeRepositoriesRequest { RepositoryNames = [name] },
+                cancellation);
+            return answer.Repositories[0].RepositoryUri;
+        }
+        catch (RepositoryNotFoundException)
+        {
+            return name;
+        }
     }
 
     /// <summary>What the slots' tasks need, checked with the task execution role's own rights before a slot is touched.</summary>

@@ -30,4 +30,7 @@ public sealed class SmokeTestCluster(StageContext context, ProvisionedCluster cl
         if (alarms.Count > 0) outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: ./build.sh Status" };
         return new(outcome with { Next = [Curl.Example] }, result);
     }
+
+    public static StageOutcome Preview() =>
+        StageOutcome.Planned(nameof(SmokeTestCluster), "would test the cluster after the roll; Smoke tests it as it is");
 }

@@ -21,4 +21,9 @@ public sealed class Snapshot(StageContext context, ProvisionedCluster cluster)
             ("Snapshot", taken.Snapshot),
             ("Version", taken.Version));
     }
+
+    public static StageOutcome Preview(StageContext context) => StageOutcome.Planned(
+        nameof(Snapshot),
+        "would register the snapshot repository unless it is there, take a snapshot of everything and verify it, "
+            + $"on {context.Settings.ClusterName}");
 }

@@ -31,7 +31,7 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         await _deployment.ConfigureAsync("54mb");
         await _deployment.StrikeAsync("es-c1", "cut");
         await _deployment.UntilAsync(status => !Deployment.Slot(status, "es-c1").InCluster);
-        var plan = await _deployment.OnClusterAsync((context, _) => new DeploymentPreview(context).PlanAsync(Deployment.Quiet, default));
+        var plan = await _deployment.OnClusterAsync((context, _) => new Plan(context).RunAsync(null, default));
         Assert.Contains("blocked now by", plan.Roll, StringComparison.Ordinal);
         Assert.Contains("es-c1", plan.Roll, StringComparison.Ordinal);
 
@@ -68,7 +68,7 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         var status = await _deployment.OnClusterAsync((_, cluster) => cluster.StatusAsync(default), ssm);
         Assert.Equal(2, status.Zones.SelectMany(zone => zone.Slots).Count(slot => slot.InCluster));
         var plan = await _deployment.OnClusterAsync(
-            (context, _) => new DeploymentPreview(context).PlanAsync(Deployment.Quiet, default), ssm);
+            (context, _) => new Plan(context).RunAsync(null, default), ssm);
         Assert.Contains($"es-{lost[^1]}1", plan.Roll, StringComparison.Ordinal);
         Assert.Contains("quorum:slot", (await _deployment.LastAskedAsync()).Tags.Select(tag => tag.Key));
 
@@ -96,7 +96,7 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         Assert.Contains("disk-below-low-watermark: es-a1 uses 97 %", full.Message, StringComparison.Ordinal);
         var larger = _deployment.By(page.Take("./build.sh Plan --profile prod --volume-size 1000"));
         var plan = await _deployment.OnClusterAsync(
-            (context, _) => new DeploymentPreview(context).PlanAsync(Deployment.Quiet, default), larger);
+            (context, _) => new Plan(context).RunAsync(null, default), larger);
         Assert.Contains("to change", plan.Infra, StringComparison.Ordinal);
         var tasks = await _deployment.TasksAsync();
         var provision = _deployment.By(page.Take("./build.sh ProvisionInfra --profile prod --volume-size 1000"));

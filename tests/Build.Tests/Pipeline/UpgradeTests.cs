@@ -86,9 +86,9 @@ public sealed class UpgradeTests
 
         // The preview asks what the deployment asks.
         var preview = await Assert.ThrowsAsync<StageException>(
-            () => deployment.OnClusterAsync((context, _) => new DeploymentPreview(context).RollServiceAsync(default), next));
+            () => deployment.OnClusterAsync((context, _) => RollService.PreviewAsync(context, new BuildImage(context), default), next));
         var plan = await deployment.OnClusterAsync(
-            (context, _) => new DeploymentPreview(context).PlanAsync(Deployment.Quiet, default), next);
+            (context, _) => new Plan(context).RunAsync(null, default), next);
         var refused = await Assert.ThrowsAsync<StageException>(() => deployment.DeployAsync(next));
 
         Assert.All(
@@ -111,7 +111,7 @@ public sealed class UpgradeTests
         await using var deployment = new Deployment(slotsPerZone: 1);
         using var context = new StageContext(To(deployment, "9.5.4"), SystemClock.Instance);
 
-        var refused = await Assert.ThrowsAsync<StageException>(() => new DeploymentPreview(context).BuildImageAsync(default));
+        var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImage(context).PreviewAsync(default));
 
         Assert.Contains("time-series-divergence-9.5", refused.Message);
     }

@@ -1,5 +1,6 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Smoke;
 using Quorum.Snapshots;
 
@@ -202,8 +203,8 @@ public sealed class SnapshotTests
 
     private static ClusterSnapshots Snapshots(ElasticsearchClient client) => new(client, Goal, SystemClock.Instance);
 
-    private static Task<DrillResult> DrillAsync(ElasticsearchClient client, string? index = null) =>
-        new RestoreDrill(client, Snapshots(client), Goal, SystemClock.Instance).RunAsync(index, Progress, default);
+    private static Task<RestoreDrill.Result> DrillAsync(ElasticsearchClient client, string? index = null) =>
+        new RestoreDrill.Comparison(client, Snapshots(client), Goal, SystemClock.Instance).RunAsync(index, Progress, default);
 
     /// <summary>An index of 49 documents, and a repository.</summary>
     private static async Task<SimulatedCluster> BooksAsync()

@@ -130,7 +130,7 @@ public sealed class ImageSourceTests : IDisposable
     {
         using var context = new StageContext(_folder.Write(TeamFolder.Yml, "node.roles: [data]").Settings, SystemClock.Instance);
 
-        var error = await Assert.ThrowsAsync<StageException>(() => new DeploymentPreview(context).BuildImageAsync(default));
+        var error = await Assert.ThrowsAsync<StageException>(() => new BuildImage(context).PreviewAsync(default));
 
         Assert.Contains("without a master", error.Message);
     }

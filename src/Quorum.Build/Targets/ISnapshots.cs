@@ -1,0 +1,27 @@
+using Nuke.Common;
+using Quorum.Pipeline;
+
+namespace Quorum.Build;
+
+/// <summary>Taking a snapshot, and proving that it can be restored.</summary>
+public interface ISnapshots : ILocalCloud
+{
+    [Parameter("RestoreDrill: name of the index to restore; the largest that can be read when not given")]
+    sealed string? DrillIndex => TryGetValue(() => DrillIndex);
+
+    Target Snapshot => _ => _
+        .Description("Registers and verifies the snapshot repository, takes a snapshot of everything and waits until it is complete")
+        .Executes(() => RunStage(
+            nameof(Snapshot),
+            Changing((cluster, progress, cancellation) => new Snapshot(Session.Context, cluster).RunAsync(progress, cancellation)),
+            (_, _) => Task.FromResult(Pipeline.Snapshot.Preview(Session.Context))));
+
+    Target RestoreDrill => _ => _
+        .Description(
+            "Restores one index of the newest snapshot under another name, compares it with the original, removes it; --drill-index NAME")
+        .Executes(() => RunStage(
+            nameof(RestoreDrill),
+            Changing((cluster, progress, cancellation) =>
+                new RestoreDrill(Session.Context, cluster, DrillIndex).RunAsync(progress, cancellation)),
+            (_, _) => Task.FromResult(Pipeline.RestoreDrill.Preview(Session.Context))));
+}

@@ -1,0 +1,88 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Quorum.Foundation;
+using Quorum.Provisioning.Plan;
+using Quorum.Settings;
+using Quorum.Verification;
+
+namespace Quorum.Pipeline;
+
+/// <param name="Roll">The roll's order with reasons; says why when it cannot be told yet.</param>
+/// <param name="Mermaid">Picture of the topology; also in <c>artifacts/topology.mmd</c>.</param>
+/// <param name="Kept">For a later plan to be compared with.</param>
+public sealed record DeploymentPlan(string Image, string Infra, string Roll, string Mermaid, bool Changes, KeptPlan Kept);
+
+/// <summary>What <c>artifacts/plan.json</c> keeps of a plan.</summary>
+/// <param name="Tag">Of the image: what is in it.</param>
+/// <param name="Graph">The resources.</param>
+public sealed record KeptPlan(string Tag, JsonElement Graph);
+
+[JsonSerializable(typeof(KeptPlan))]
+public sealed partial class PlanJson : JsonSerializerContext;
+
+/// <summary>Puts the previews of the stages together. Reads only.</summary>
+public sealed class Plan(StageContext context)
+{
+    private readonly BuildImage _build = new(context);
+
+    /// <param name="since">The file of an earlier plan to compare with; null compares with the cluster.</param>
+    public Task<DeploymentPlan> RunAsync(string? since, CancellationToken cancellation) =>
+        EarlierResult.OfPlan(context.Settings.Root, since) is { } earlier ? CompareAsync(earlier, cancellation) : MakeAsync(cancellation);
+
+    /// <summary>What a deployment would do to the cluster that is there.</summary>
+    private async Task<DeploymentPlan> MakeAsync(CancellationToken cancellation)
+    {
+        var infra = await InfraPlan.MakeAsync(context.Settings, context.InfraOptions, cancellation);
+        if (await WhyNoAccountAsync(cancellation) is { } why)
+        {
+            var content = await _build.TagAsync(cancellation);
+            var roll = $"cannot be told: {why}{Environment.NewLine}";
+            return new(Warned(Name(content)), infra.Render(infra.RenderDiff()), roll, infra.Mermaid, Changes: true, Keep(content, infra));
+        }
+
+        var diff = infra.RenderDiff();
+        var changes = !infra.Diff.IsEmpty;
+        if (context.Settings.Cloud == CloudKind.Aws)
+        {
+            // The stack knows what is there; without it everything would count as new.
+            var (outcome, found) = await new ProvisionInfra(context).PreviewAsync(new Progress<StageProgress>(), cancellation);
+            diff = $"{outcome.Summary}\n{string.Concat(found.Select(change => $"  {change.Change} {change.Type} {change.Name}\n"))}";
+            changes = found.Count > 0;
+        }
+
+        var (tag, digest) = await _build.LookAsync(cancellation);
+        var image = digest is null ? $"build and push {Name(tag)}" : $"nothing to build or push: {Name(tag)} is in the registry";
+        var (order, rolls, cluster) = await RollService.ForecastAsync(context, _build, cancellation);
+        order = await context.Upgrade.ChecklistAsync(cluster, cancellation) + order;
+        return new(Warned(image), infra.Render(diff), order, infra.Mermaid, digest is null || changes || rolls, Keep(tag, infra));
+    }
+
+    /// <summary>What this checkout would do other than the one of an earlier plan. Asks no account.</summary>
+    private async Task<DeploymentPlan> CompareAsync(KeptPlan since, CancellationToken cancellation)
+    {
+        var infra = await InfraPlan.MakeAsync(context.Settings, context.InfraOptions, cancellation, since.Graph.GetRawText());
+        var tag = await _build.TagAsync(cancellation);
+        var same = tag == since.Tag;
+        return new(
+            Warned(same ? "the same as before" : $"another one: {Name(tag)}"),
+            infra.RenderDiff(),
+            same ? $"none for the image{Environment.NewLine}" : $"every slot, for the image{Environment.NewLine}",
+            infra.Mermaid,
+            !same || !infra.Diff.IsEmpty,
+            Keep(tag, infra));
+    }
+
+    private static KeptPlan Keep(string tag, InfraPlan infra) => new(tag, JsonElement.Parse(infra.Json));
+
+    private string Warned(string image) => image + string.Concat(_build.Source.Warnings.Select(warning => $"\n  warning: {warning}"));
+
+    private string Name(string tag) => $"{context.Settings.RepositoryName}:{tag}";
+
+    // Before there are credentials, a plan still tells resources and cost.
+    private async Task<string?> WhyNoAccountAsync(CancellationToken cancellation)
+    {
+        if (context.Settings.Cloud != CloudKind.Aws) return null;
+        var caller = (await VerifyReader.ReadCallerAsync(context.Aws, context.Settings, cancellation)).Caller;
+        return caller.Value is null ? caller.Error : null;
+    }
+}

@@ -1,0 +1,15 @@
+using Quorum.Foundation;
+
+namespace Quorum.Pipeline;
+
+/// <summary>The command <c>Logs</c>: what the containers wrote within the last hour.</summary>
+/// <param name="slot">Null for all.</param>
+public sealed class RecentLogs(ProvisionedCluster cluster, string? slot)
+{
+    public async Task RunAsync(Action<string> print, CancellationToken cancellation)
+    {
+        var lines = await cluster.LogsAsync(slot, cancellation);
+        foreach (var line in lines) print(Redaction.Shared.Apply($"{line.At:HH:mm:ss.fff} {line.Slot} {line.Text}"));
+        if (lines.Count == 0) print("nothing was written within the last hour");
+    }
+}
