@@ -1,6 +1,6 @@
 name: quorum
 runtime: dotnet
-description: A highly available Elasticsearch cluster on Amazon ECS. Its keys are in docs/infrastructure.md.
+description: A highly available Elasticsearch cluster on Amazon ECS. For its keys, run ./build.sh Docs infrastructure
 config:
   quorum:clusterName:
     description: Name of the Elasticsearch and of the ECS cluster, 2 to 24 lower-case letters, digits and single hyphens

@@ -73,7 +73,8 @@ public interface IClusterParameters : INukeBuild
     [ReadAs(ParameterKind.Names)]
     sealed string? AllowVersions => TryGetValue(() => AllowVersions);
 
-    [Parameter("Options of the infrastructure as key=value pairs joined by ;, e.g. natGateways=one;kmsKey=own (docs/infrastructure.md)")]
+    [Parameter(
+        "Options of the infrastructure as key=value pairs joined by ;, e.g. natGateways=one;kmsKey=own (./build.sh Docs infrastructure)")]
     [ReadAs(ParameterKind.Pairs)]
     sealed string? InfraOptions => TryGetValue(() => InfraOptions);
 

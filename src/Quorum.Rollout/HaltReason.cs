@@ -13,9 +13,6 @@ public static class HaltReason
         "If the new AMI, instance type or user data is the cause: pin the former one in the profile (an AMI: amiId in InfraOptions), "
         + "./build.sh ProvisionInfra, then ./build.sh RefreshInstances";
 
-    /// <summary>On a line of its own: the page for this bad day follows.</summary>
-    private const string Runbook = "\nsee docs/runbooks/";
-
     private static string LogsOf(RollView view, int slot) => $"its log: ./build.sh Logs --logs-of {view.NameOf(slot)}";
 
     // ---- what cannot be read or called -------------------------------------------------------------------------------------------------
@@ -62,12 +59,12 @@ public static class HaltReason
         $"the task of {view.NameOf(slot)} is not STOPPED {Words.Span(view.Policy.StopTimeout + view.Policy.StopGrace)} after "
             + $"it was told to",
         $"look at the ECS agent of the slot's instance; when the container is gone, run again: {view.NameOf(slot)} is started first"
-            + $"{Runbook}stuck-roll.md");
+            + "\nsee ./build.sh Docs stuck-roll");
 
     public static Finding SlotNotUp(RollView view, int slot) => new(
         "slot-not-up",
         $"{view.NameOf(slot)} is not in the cluster{SlotFailure.Why(view, slot)}. This roll did not touch it",
-        $"bring {view.NameOf(slot)} back, then run again; {LogsOf(view, slot)}{Runbook}slot-will-not-start.md");
+        $"bring {view.NameOf(slot)} back, then run again; {LogsOf(view, slot)}\nsee ./build.sh Docs slot-will-not-start");
 
     /// <summary>
     /// On the way back: a slot that this roll did not touch is too old for what the others run by now. Only the way forward makes it newer.
@@ -86,23 +83,25 @@ public static class HaltReason
             "not-formed",
             $"the first deployment did not form a cluster{missing}{(view.Cluster.Unread is { } why ? $" ({why})" : "")}",
             $"correct the cause and run again: there is no data yet, all slots start anew; ./build.sh Logs says more"
-                + $"{Runbook}slot-will-not-start.md");
+                + "\nsee ./build.sh Docs slot-will-not-start");
     }
 
     public static Finding SlotFailed(RollView view, int slot) => new(
         "slot-failed",
         $"{view.NameOf(slot)} did not start with the new revision{SlotFailure.Why(view, slot)}",
-        $"./build.sh Rollback, or correct images/elasticsearch and run again; {LogsOf(view, slot)}{Runbook}slot-will-not-start.md");
+        $"./build.sh Rollback, or correct images/elasticsearch and run again; {LogsOf(view, slot)}"
+            + "\nsee ./build.sh Docs slot-will-not-start");
 
     public static Finding NewSlotFailed(RollView view, int slot) => new(
         "new-slot-failed",
         $"{view.NameOf(slot)} is new and did not start{SlotFailure.Why(view, slot)}. It has no earlier revision to go back to",
-        $"correct the cause and run again, or take the slot out again; {LogsOf(view, slot)}{Runbook}slot-will-not-start.md");
+        $"correct the cause and run again, or take the slot out again; {LogsOf(view, slot)}\nsee ./build.sh Docs slot-will-not-start");
 
     public static Finding BackFailed(RollView view, int slot) => new(
         "rollback-failed",
         $"{view.NameOf(slot)} did not start with the earlier revision either{SlotFailure.Why(view, slot)}",
-        $"the cause is not the new revision but the slot's instance or volume: {LogsOf(view, slot)}{Runbook}slot-will-not-start.md");
+        $"the cause is not the new revision but the slot's instance or volume: {LogsOf(view, slot)}"
+            + "\nsee ./build.sh Docs slot-will-not-start");
 
     /// <summary>The newer version has opened the data path.</summary>
     public static Finding VersionCannotGoBack(RollView view, int slot) => new(
@@ -110,7 +109,7 @@ public static class HaltReason
         $"{view.NameOf(slot)} did not start with Elasticsearch {view.Goal.Slots[slot].Version}{SlotFailure.Why(view, slot)}. "
             + $"It may have opened the data, and {view.Record.PreviousOf(slot)?.Version.ToString() ?? "the older version"} "
             + "refuses such data",
-        $"{SlotFailure.WaysOut(view, slot)}{Runbook}class-b-failure.md");
+        $"{SlotFailure.WaysOut(view, slot)}\nsee ./build.sh Docs class-b-failure");
 
     public static Finding VotersMissing(int voters, int whole) => new(
         "voters-missing",
@@ -161,7 +160,7 @@ public static class HaltReason
         "no-progress",
         $"nothing could be done for {Words.Span(view.Policy.NoProgressBudget)} (waiting for {wait.For.ToString().ToLowerInvariant()}"
             + $"{(wait.Slots.IsEmpty ? "" : $" of {view.NameOf(wait.Slots.First)}")})",
-        $"./build.sh Status shows where it stands; run again to go on{Runbook}stuck-roll.md");
+        "./build.sh Status shows where it stands; run again to go on\nsee ./build.sh Docs stuck-roll");
 
     public static Finding RollBudget(TimeSpan limit) => new(
         "roll-budget", $"the roll took longer than {Words.Span(limit)}", "run again to go on from there");

@@ -30,7 +30,7 @@ public sealed record RollResult(
 
     public string WayOut => End switch
     {
-        RollEnd.RolledBack => "correct images/elasticsearch, then ./build.sh Deploy\nsee docs/runbooks/slot-will-not-start.md",
+        RollEnd.RolledBack => "correct images/elasticsearch, then ./build.sh Deploy\nsee ./build.sh Docs slot-will-not-start",
         RollEnd.Completed => "",
         _ => Decision.Why?.WayOut ?? "",
     };

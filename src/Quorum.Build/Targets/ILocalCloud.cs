@@ -6,7 +6,7 @@ using Quorum.Settings;
 namespace Quorum.Build;
 
 /// <summary>The embedded AWS: started when the profile is local, left running so that later commands find the cluster.</summary>
-public interface ILocalCloud : IStage
+public interface ILocalCloud : IDocs
 {
     [Parameter("LocalDown: also deletes the embedded AWS's state, images and volumes")]
     sealed bool Forget => TryGetValue<bool?>(() => Forget) ?? false;

@@ -21,21 +21,21 @@ public sealed class Observability : Part
     private static readonly Watched[]
         OfSlot =
         [
-            new("disk", "DiskUsedPercent", 80, Report, 3, "is over 80 % full: docs/runbooks/disk-full.md"),
+            new("disk", "DiskUsedPercent", 80, Report, 3),
             // Instances with an earlier start-up script do not report it.
-            new("root-disk", "RootDiskUsedPercent", 80, Report, 3, "has a root disk over 80 % full: docs/alarms.md", Silence: "missing"),
-            new("heap", "HeapUsedPercent", 85, Report, 3, "has had a heap over 85 % full for a quarter of an hour: docs/alarms.md"),
-            new("rejected", "RejectedRequests", 0, Report, 3, "has refused requests for a quarter of an hour: docs/alarms.md"),
-            new("restarts", "TaskStarts", 2, Quarter, 1, "starts over and over: docs/runbooks/slot-will-not-start.md", "Sum"),
+            new("root-disk", "RootDiskUsedPercent", 80, Report, 3, Silence: "missing"),
+            new("heap", "HeapUsedPercent", 85, Report, 3),
+            new("rejected", "RejectedRequests", 0, Report, 3),
+            new("restarts", "TaskStarts", 2, Quarter, 1, "Sum"),
             // The metric counts down.
-            new("certificate", "CertificateDays", 30, Hour, 1, "needs a new certificate: docs/runbooks/expired-certificate.md", "Minimum"),
+            new("certificate", "CertificateDays", 30, Hour, 1, "Minimum"),
         ],
         OfCluster =
         [
-            new("red", "ClusterStatus", 1, Report, 2, "is red, or has no elected master: docs/runbooks/red.md"),
-            new("unassigned", "UnassignedShards", 0, Report, 12, "has had shards without a copy for an hour: docs/alarms.md"),
-            new("masters", "MasterChanges", 3, Hour, 1, "has elected more than three masters in an hour: docs/alarms.md", "Sum"),
-            new("snapshot-age", "SnapshotAgeHours", 26, Hour, 3, "has had no snapshot for 26 hours: docs/snapshots.md", "Minimum"),
+            new("red", "ClusterStatus", 1, Report, 2),
+            new("unassigned", "UnassignedShards", 0, Report, 12),
+            new("masters", "MasterChanges", 3, Hour, 1, "Sum"),
+            new("snapshot-age", "SnapshotAgeHours", 26, Hour, 3, "Minimum"),
         ];
 
     public Observability(InfraConfig config, Encryption encryption, Resource parent)
@@ -63,7 +63,7 @@ public sealed class Observability : Part
     {
         var name = slot.Spec.Name;
         var group = new Dictionary<string, string> { ["AutoScalingGroupName"] = slot.GroupName };
-        Alarm($"{name}/down", $"{name} has no instance in service: docs/runbooks/zone-lost.md", SlotDownMinutes, new()
+        Alarm("down", name, SlotDownMinutes, new()
         {
             Namespace = "AWS/AutoScaling",
             MetricName = "GroupInServiceInstances",
@@ -76,7 +76,7 @@ public sealed class Observability : Part
         });
         foreach (var watched in OfSlot) Alarm(watched, name);
         if (InstanceTypes.Find(slot.Spec.InstanceType) is { Burstable: true } shape)
-            Alarm($"{name}/credits", $"{name} has no CPU credits left: docs/alarms.md", CreditReports, new()
+            Alarm("credits", name, CreditReports, new()
             {
                 Namespace = "AWS/EC2",
                 MetricName = "CPUSurplusCreditBalance",
@@ -94,24 +94,24 @@ public sealed class Observability : Part
     {
         var dimensions = new Dictionary<string, string> { ["Cluster"] = Config.ClusterName };
         if (slot is not null) dimensions["Slot"] = slot;
-        Alarm(
-            slot is null ? watched.Name : $"{slot}/{watched.Name}", $"{slot ?? Config.ClusterName} {watched.Means}", watched.Periods, new()
-            {
-                Namespace = MetricNamespace,
-                MetricName = watched.Metric,
-                Dimensions = dimensions,
-                Statistic = watched.Statistic,
-                Period = watched.Seconds,
-                Threshold = watched.Limit,
-                TreatMissingData = watched.Silence,
-                ComparisonOperator = watched.Metric == "CertificateDays" ? "LessThanThreshold" : "GreaterThanThreshold",
-            });
+        Alarm(watched.Name, slot, watched.Periods, new()
+        {
+            Namespace = MetricNamespace,
+            MetricName = watched.Metric,
+            Dimensions = dimensions,
+            Statistic = watched.Statistic,
+            Period = watched.Seconds,
+            Threshold = watched.Limit,
+            TreatMissingData = watched.Silence,
+            ComparisonOperator = watched.Metric == "CertificateDays" ? "LessThanThreshold" : "GreaterThanThreshold",
+        });
     }
 
-    private void Alarm(string name, string description, int periods, MetricAlarmArgs args)
+    private void Alarm(string kind, string? slot, int periods, MetricAlarmArgs args)
     {
+        var name = slot is null ? kind : $"{slot}/{kind}";
         args.Name = $"{Config.ClusterName}/{name}";
-        args.AlarmDescription = description;
+        args.AlarmDescription = AlarmText.Describe(kind, slot, Config);
         args.EvaluationPeriods = periods;
         if (Config.AlarmTopicArn.Length > 0)
         {
@@ -126,8 +126,6 @@ public sealed class Observability : Part
     /// <summary>A metric of the slots' own, and when somebody is told.</summary>
     /// <param name="Seconds">Length of one period.</param>
     /// <param name="Periods">How many in a row must be over the limit.</param>
-    /// <param name="Means">Behind the slot's or the cluster's name; ends with the page that helps.</param>
     private sealed record Watched(
-        string Name, string Metric, double Limit, int Seconds, int Periods, string Means, string Statistic = "Maximum",
-        string Silence = "breaching");
+        string Name, string Metric, double Limit, int Seconds, int Periods, string Statistic = "Maximum", string Silence = "breaching");
 }

@@ -24,7 +24,7 @@ public static class AllRules
     /// <summary>The only rule that concerns a slot that is down anyway.</summary>
     internal static readonly RollRule UpgradePath = new(
         "upgrade-path",
-        "a slot's version would go down, skip a major, or take another step that `images/known-versions.json` names",
+        "a slot's version would go down, skip a major, or take another step that the list of known versions refuses",
         NoWait,
         NodeRules.UpgradePath);
 

@@ -71,9 +71,9 @@ public sealed class KnownVersions
     public IEnumerable<string> Doubts(string running, DateTimeOffset now)
     {
         if (now.UtcDateTime - DateTime.Parse(AsOf, CultureInfo.InvariantCulture) > Life)
-            yield return $"images/known-versions.json is of {AsOf}: compare it with Elasticsearch's release notes";
+            yield return $"the list of known versions is of {AsOf}: upgrade Quorum, or compare it with Elasticsearch's release notes";
         if (!Lists(ElasticsearchVersion.Parse(running)))
-            yield return $"Elasticsearch {running} runs, and images/known-versions.json does not know it: read its release notes";
+            yield return $"Elasticsearch {running} runs, and the list of versions does not know it: read its release notes";
     }
 
     /// <exception cref="JsonException">Something is missing, or is not a version or a day.</exception>

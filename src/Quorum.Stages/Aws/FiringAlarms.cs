@@ -19,7 +19,7 @@ internal static class FiringAlarms
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
-    /// <returns>What each says, with the page that helps; empty when none fires.</returns>
+    /// <returns>The first line of each, which names the page that helps; empty when none fires.</returns>
     public static Task<IReadOnlyList<string>> ReadAsync(QuorumSettings settings, CancellationToken cancellation) =>
         AwsFailures.Sorted<IReadOnlyList<string>>("cloudwatch:DescribeAlarms", async () =>
     {
@@ -46,15 +46,16 @@ internal static class FiringAlarms
             ? [.. json["MetricAlarms"]!.AsArray().Select(alarm => Say(alarm!)).Distinct().Order(StringComparer.Ordinal)]
             : throw new AmazonServiceException($"{json["message"] ?? json["Message"]}")
             {
-                ErrorCode = $"{json["__type"]}".Split('#')[^1], StatusCode = answer.StatusCode,
+                ErrorCode = $"{json["__type"]}".Split('#')[^1],
+                StatusCode = answer.StatusCode,
             };
     }, cancellation);
 
     // Who is silent raises all of its alarms, and nothing of what they say is known then.
     private static string Say(JsonNode alarm) =>
         $"{alarm["StateReason"]}".Contains("no datapoints were received", StringComparison.Ordinal)
-            ? $"{$"{alarm["AlarmName"]}".Split('/')[^2]} is silent: docs/alarms.md"
-            : $"{alarm["AlarmDescription"]}";
+            ? $"{$"{alarm["AlarmName"]}".Split('/')[^2]} is silent: ./build.sh Docs alarms"
+            : $"{alarm["AlarmDescription"]}".Split('\n')[0];
 
     private static string Endpoint(QuorumSettings settings)
     {

@@ -51,16 +51,16 @@ public static partial class NextCommand
     private static string Quoted(string argument) =>
         Plain().IsMatch(argument) ? argument : $"'{argument.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
-    // Matches targets, unless the same command names a profile.
-    [GeneratedRegex(@"(?>\./build\.sh(?: [A-Z][A-Za-z]+)+)(?![^,;()]*--profile)")]
+    // Matches targets, unless the same command names a profile. The documentation is the same for all profiles.
+    [GeneratedRegex(@"(?>\./build\.sh(?! Docs\b)(?: [A-Z][A-Za-z]+)+)(?![^,;()]*--profile)")]
     private static partial Regex Target();
 
     [GeneratedRegex(@"\./build\.sh \(again\)(?: (?<option>--[a-z-]+ [^\s,;]+))*")]
     private static partial Regex Same();
 
-    // Targets, parameters with their values, and the path of Curl.
+    // Targets, parameters with their values, the page of Docs and the path of Curl.
     [GeneratedRegex(
-        @"\./build\.sh(?: (?:[A-Z][A-Za-z]+\b|/[^\s,;]+|--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;']*))?))*"
+        @"\./build\.sh(?: (?:Docs [a-z][a-z-]*|[A-Z][A-Za-z]+\b|/[^\s,;]+|--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;']*))?))*"
         + @"|(?<=^|\s)(?:docker pull|curl) \S.*")]
     private static partial Regex Command();
 

@@ -133,11 +133,11 @@ public static class VerifyChecks
                 ? Quota(facts, [.. Missing(facts, machines)])
                 : Skip("which instances run could not be read")),
         new("version-step", Cluster,
-            "Choose a version that the running one can be upgraded to (images/known-versions.json says why each is refused)",
+            "Choose a version that the running one can be upgraded to (./build.sh Docs rollout)",
             facts => facts.Upgrade.Judge(Pass)),
         new("snapshot-repository", Cluster,
             "POST /_snapshot/<repository>/_verify names the node that cannot reach it; on AWS the task role reads and writes the bucket "
-                + "(docs/security.md)",
+                + "(./build.sh Docs security)",
             facts => facts.Repositories.Judge(repositories => repositories.Count == 0
                 ? Skip("no snapshot repository is registered")
                 : Pass($"every node reads and writes {string.Join(", ", repositories)}"))),

@@ -11,7 +11,7 @@ public sealed class DryRunTests(Ward ward)
     /// <summary>These look only, or run nothing of the cluster's.</summary>
     private static readonly string[] LookingOnly =
     [
-        "Curl", "Bench", "Connect", "Logs", "Mutate", "Plan", "Rehearse", "Status", "Test", "TestContainers", "Verify",
+        "Curl", "Bench", "Connect", "Docs", "Logs", "Mutate", "Plan", "Rehearse", "Status", "Test", "TestContainers", "Verify",
     ];
 
     /// <summary>All others. One run plays them all: after one deployment only Rollback has nothing to tell.</summary>

@@ -10,7 +10,7 @@ namespace Quorum.Pipeline.Tests;
 internal static partial class Advice
 {
     /// <param name="typed">The arguments of the run that failed.</param>
-    /// <returns>The arguments of each printed command.</returns>
+    /// <returns>The arguments of each printed command that does more than show a page.</returns>
     public static IReadOnlyList<string[]> Commands(this StageException failed, params string[] typed) =>
         [.. Command().Matches(NextCommand.For(failed.WayOut, "local", typed)).Select(match => Page.Arguments(match.Value))];
 
@@ -38,7 +38,7 @@ internal static partial class Advice
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
 
-    [GeneratedRegex(@"\./build\.sh( ([A-Z][A-Za-z]+\b|/[^\s,;]+|--[a-z-]+( [^\s,;-][^\s,;:)]*)?))+")]
+    [GeneratedRegex(@"\./build\.sh(?! Docs)( ([A-Z][A-Za-z]+\b|/[^\s,;]+|--[a-z-]+( [^\s,;-][^\s,;:)]*)?))+")]
     private static partial Regex Command();
 
     [GeneratedRegex(@"PUT (?<path>/\S+) (?<body>\{.*\})")]

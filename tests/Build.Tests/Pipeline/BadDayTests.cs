@@ -91,7 +91,7 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         await _deployment.StrikeAsync("es-a1", "fill");
         await _deployment.UntilAsync(status => Deployment.Slot(status, "es-a1").DiskUsedPercent > 90);
         await _deployment.UntilAlarmAsync("es-a1/disk", "ALARM");
-        Assert.Contains("es-a1 is over 80 % full: docs/runbooks/disk-full.md", (await _deployment.StatusAsync()).Alarms);
+        Assert.Contains("es-a1 is over 80 % full: ./build.sh Docs disk-full", (await _deployment.StatusAsync()).Alarms);
         var full = await Assert.ThrowsAsync<StageException>(() => _deployment.SmokeAsync());
         Assert.Contains("disk-below-low-watermark: es-a1 uses 97 %", full.Message, StringComparison.Ordinal);
         var larger = _deployment.By(page.Take("./build.sh Plan --profile prod --volume-size 1000"));
@@ -136,7 +136,7 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         Assert.False(Deployment.Slot(status, slot).InCluster);
         await _deployment.UntilAlarmAsync("red", "ALARM");
         await _deployment.UntilAlarmAsync($"{slot}/heap", "ALARM");
-        Assert.Single((await _deployment.StatusAsync()).Alarms, alarm => alarm == $"{slot} is silent: docs/alarms.md");
+        Assert.Single((await _deployment.StatusAsync()).Alarms, alarm => alarm == $"{slot} is silent: ./build.sh Docs alarms");
         page.Take("./build.sh Logs --profile prod");
         var logs = await _deployment.OnClusterAsync((_, cluster) => cluster.LogsAsync(null, default));
         Assert.Contains(logs, line => line.Slot == slot && line.Text.Contains("received SIGTERM", StringComparison.Ordinal));

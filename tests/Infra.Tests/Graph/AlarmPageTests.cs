@@ -1,23 +1,48 @@
-using System.Text.RegularExpressions;
 using Infra.Tests.Policies;
+using Quorum.Infra.Components;
 
 namespace Infra.Tests.Graph;
 
-public sealed partial class AlarmPageTests
+public sealed class AlarmPageTests
 {
-    /// <summary>The mail of an alarm and Status end with the page that docs/alarms.md names for it.</summary>
+    private const string AlarmType = "aws:cloudwatch/metricAlarm:MetricAlarm";
+    private const string Mark = "<!-- The rest is written from AlarmText.cs by AlarmPageTests. -->\n";
+
     [Fact]
-    public async Task Alarm_OfAnyKind_EndsWithItsPageInTheDocuments()
+    public async Task Description_OfEveryAlarm_HasAHeadlineAndStepsWithinTheLimitOfAws()
     {
-        var document = Path.Combine(Path.GetDirectoryName(SecurityDocumentTests.Document)!, "alarms.md");
-        var rows = Row.Matches(await File.ReadAllTextAsync(document))
-            .ToDictionary(row => row.Groups["kind"].Value, row => row.Groups["page"] is { Success: true } page ? page.Value : "alarms.md");
-        var pages = (await Configs.Full.GraphAsync()).OfType("aws:cloudwatch/metricAlarm:MetricAlarm")
-            .Select(alarm => (Kind: alarm.Text("name")!.Split('/')[^1], Page: alarm.Text("alarmDescription")!.Split(": docs/")[^1]))
-            .Distinct().ToDictionary(alarm => alarm.Kind, alarm => alarm.Page);
-        Assert.Equal(rows.OrderBy(row => row.Key), pages.OrderBy(page => page.Key));
+        var alarms = (await Configs.Full.GraphAsync()).OfType(AlarmType).ToList();
+        Assert.NotEmpty(alarms);
+        Assert.All(alarms, alarm =>
+        {
+            var text = alarm.Text("alarmDescription")!;
+            Assert.Matches(@"^.+: \./build\.sh Docs [a-z-]+\n\n1\. .+\n2\. ", text);
+            Assert.DoesNotMatch("CLUSTER|SLOT|LOGS", text);
+            var longest = alarm.Text("name")!.Split('/')[..^1].Aggregate(text, (all, name) => all.Replace(name, new string('x', 64)));
+            Assert.InRange(longest.Length, 1, 1024);
+        });
     }
 
-    [GeneratedRegex(@"^\| `CLUSTER/(SLOT/)?(?<kind>[\w-]+)` \|.*?(\]\((?<page>[^)]+)\).*)?\|$", RegexOptions.Multiline)]
-    private static partial Regex Row { get; }
+    /// <summary>QUORUM_ACCEPT=1 writes the page.</summary>
+    [Fact]
+    public async Task Page_OfAlarms_SaysWhatTheAlarmsSay()
+    {
+        var folder = Path.GetDirectoryName(SecurityDocumentTests.Document)!;
+        var file = Path.Combine(folder, "alarms.md");
+        var names = (await Configs.Full.GraphAsync()).OfType(AlarmType).Select(alarm => alarm.Text("name")!.Split('/')).ToList();
+        var expected = Read().Split(Mark)[0] + Mark + string.Concat(AlarmText.All.Select(Section));
+        if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1") await File.WriteAllTextAsync(file, expected);
+        Assert.Equal(expected, Read());
+
+        string Read() => File.ReadAllText(file).ReplaceLineEndings("\n");
+
+        string Section(AlarmText text)
+        {
+            var owner = names.First(name => name[^1] == text.Kind) is [_, _] ? "CLUSTER" : "CLUSTER/SLOT";
+            var page = Directory.GetFiles(folder, $"{text.Headline.Split(' ')[^1]}.md", SearchOption.AllDirectories).Single();
+            var link = $"[{File.ReadLines(page).First()[2..]}]({Path.GetRelativePath(folder, page).Replace('\\', '/')})";
+            var more = page == file ? "" : $"\nMore: {link}.\n";
+            return $"\n## {owner}/{text.Kind}\n\nCondition: {text.FiresWhen}.\n\n{text.NumberedSteps}\n{more}";
+        }
+    }
 }

@@ -66,10 +66,10 @@ public sealed class TerminalTests : IDisposable
     [Fact]
     public void Status_AlarmsFire_EachIsALineUntilThereAreTooMany()
     {
-        string[] alarms = [.. Enumerable.Range(1, 10).Select(slot => $"es-a{slot} is over 80 % full: docs/runbooks/disk-full.md")];
+        string[] alarms = [.. Enumerable.Range(1, 10).Select(slot => $"es-a{slot} is over 80 % full: ./build.sh Docs disk-full")];
         StatusView.Write(Terminal.Create(_output, redirected: true, _ => null), SampleReport.Of().After! with { Alarms = alarms });
         Assert.Equal(
-            [.. alarms[..8].Select(alarm => $"alarm: {alarm}"), "alarm: 2 more: docs/alarms.md"],
+            [.. alarms[..8].Select(alarm => $"alarm: {alarm}"), "alarm: 2 more: ./build.sh Docs alarms"],
             _output.ToString().ReplaceLineEndings("\n").Split('\n').Where(line => line.StartsWith("alarm", StringComparison.Ordinal)));
     }
 

@@ -1,0 +1,31 @@
+using Nuke.Common;
+using Quorum.Documentation;
+using Quorum.Foundation;
+using Quorum.Settings;
+
+namespace Quorum.Build;
+
+/// <summary>The documentation, offline. Every component brings it along, because their messages name its pages.</summary>
+public interface IDocs : IStage
+{
+    [Parameter("Docs: the page, which may also follow Docs directly; without it the pages are listed")]
+    [Follows(nameof(Docs))]
+    sealed string? DocsPage => TryGetValue(() => DocsPage);
+
+    Target Docs => _ => _
+        .Description("Lists the pages of the documentation, or shows one, e.g. ./build.sh Docs runbooks")
+        .Executes(() => Print(RootDirectory, DocsPage));
+
+    /// <summary>Then it runs before the settings are checked: whoever has wrong ones needs the documentation most.</summary>
+    internal static bool IsAllThatIsAsked(BuildInput input) =>
+        input.Items(BuildShape.Target) is [nameof(Docs)]
+        && !input.IsOn(nameof(Help))
+        && !input.IsOn(nameof(Plan))
+        && input.Problems.All(problem => problem.Place != InputPlace.CommandLine);
+
+    internal static void Print(string root, string? page)
+    {
+        var console = Reporting.Terminal.Create(Console.Out, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
+        Console.Write(Manual.Of(root, typeof(IDocs).Assembly).Show(page, console.Profile.Width));
+    }
+}

@@ -1,0 +1,94 @@
+namespace Quorum.Infra.Components;
+
+/// <summary>What an alarm says to somebody who has only a phone. A test writes the page on alarms from these texts.</summary>
+/// <param name="Kind">The last part of the alarm's name.</param>
+/// <param name="Headline">Follows the slot's or the cluster's name. <c>Status</c> shows only this line.</param>
+/// <param name="Steps">CLUSTER, SLOT and LOGS stand for the names.</param>
+internal sealed record AlarmText(string Kind, string Headline, string FiresWhen, params string[] Steps)
+{
+    private const string Silence =
+        "If the reason is that no datapoints were received, the value is unknown: a slot is silent, or there is no master. "
+        + "Follow a down or red alarm first.";
+
+    public static IReadOnlyList<AlarmText> All { get; } =
+    [
+        new("red", "is red, or has no elected master: ./build.sh Docs red",
+            "red, or no elected master, for 10 minutes",
+            "Act now: some data cannot be read or written.",
+            "Restart nothing: each further stop can take the last copy.",
+            "In the ECS console, find the service of CLUSTER that has no running task, and read why its task stopped.",
+            "ECS starts it again once its instance is there. Do not delete its volume."),
+        new("unassigned", "has had shards with too few copies for an hour: ./build.sh Docs alarms",
+            "a shard has had too few copies for an hour",
+            "Unless CLUSTER/red fires too, all data is served, but the next failure may change that.",
+            "Restart nothing.",
+            "Look for a slot whose down, disk or restarts alarm fires, and follow that alarm."),
+        new("masters", "has elected more than three masters in an hour: ./build.sh Docs alarms",
+            "more than three elections in an hour",
+            "Writes may stall during each election.",
+            "Check whether deployments or drills ran in the last hour: they cause elections.",
+            "If not, look for a slot whose heap or restarts alarm fires, and for network trouble in the AWS Health Dashboard."),
+        new("snapshot-age", "has had no snapshot for 26 hours: ./build.sh Docs snapshots",
+            "no snapshot for 26 hours",
+            "Clients are not affected, but recent writes have no backup.",
+            "If CLUSTER/red fires too, follow that alarm first.",
+            "Otherwise run the target Snapshot in the morning: it takes one, or says why it cannot."),
+        new("down", "has no instance in service: ./build.sh Docs zone-lost",
+            "no instance in service for 5 minutes",
+            "The cluster survives the loss of one zone. Unless CLUSTER/red fires too, all data is served.",
+            "Do not deploy, and stop no other slot.",
+            "In the EC2 console, read the activity of the slot's Auto Scaling group: it keeps trying, and says why a launch fails."),
+        new("disk", "is over 80 % full: ./build.sh Docs disk-full",
+            "over 80 % full for 15 minutes",
+            "By default, indices become read-only at 95 %.",
+            "Open the CloudWatch dashboard CLUSTER to see how fast DiskUsedPercent rises.",
+            "If it will not last until morning, pause the largest writers, delete indices that nobody needs, or raise VolumeSize.",
+            "Never delete files on the volume."),
+        new("root-disk", "has a root disk over 80 % full: ./build.sh Docs alarms",
+            "the instance's own disk is over 80 % full for 15 minutes",
+            "The data is on another disk, but a full root disk keeps tasks from starting.",
+            "Open the CloudWatch dashboard CLUSTER to see how fast RootDiskUsedPercent rises.",
+            "In Session Manager on the instance, `sudo docker system df` shows what Docker takes.",
+            "The ECS agent removes unused images after a week."),
+        new("heap", "has had a heap over 85 % full for a quarter of an hour: ./build.sh Docs alarms",
+            "over 85 % full for 15 minutes",
+            "The node may refuse requests or run out of memory.",
+            "Open the CloudWatch dashboard CLUSTER. If RejectedRequests rises too, pause heavy searches and bulk loads.",
+            "The lasting cure is fewer shards or a larger instance type."),
+        new("rejected", "has refused requests for a quarter of an hour: ./build.sh Docs alarms",
+            "searches or writes refused for 15 minutes",
+            "Clients get HTTP 429, and a refused write is lost unless they send it again.",
+            "Pause bulk loads or slow the clients down. A restart only moves the load to the other nodes.",
+            "If this is the normal load, add slots."),
+        new("restarts", "starts over and over: ./build.sh Docs slot-will-not-start",
+            "more than two starts within 15 minutes",
+            "Stop no other slot.",
+            "In the ECS console, read the exit code of the last stopped task of SLOT.",
+            "Code 1 is a setting or the data path, 78 a bootstrap check, 137 mostly too little memory.",
+            "Read the last lines of SLOT in the CloudWatch log group LOGS."),
+        new("certificate", "needs a new certificate: ./build.sh Docs expired-certificate",
+            "less than 30 days left",
+            "Nothing fails until it expires; then nodes and clients cannot connect.",
+            "Open the CloudWatch dashboard CLUSTER: CertificateDays shows the days left.",
+            "Run the target RotateSecrets before then. It changes the passwords too."),
+        new("credits", "has no CPU credits left: ./build.sh Docs alarms",
+            "all CPU credits are spent, and more than 30 for each vCPU borrowed, for 15 minutes (t3, t3a, t4g)",
+            "This can wait until morning: the instance runs as `unlimited`, so it keeps its speed and costs more.",
+            "If the load stays, change to an instance type without CPU credits."),
+    ];
+
+    public string NumberedSteps => string.Join('\n', Steps.Select((step, at) => $"{at + 1}. {step}"));
+
+    /// <param name="slot">Null for an alarm of the whole cluster.</param>
+    public static string Describe(string kind, string? slot, InfraConfig config)
+    {
+        var text = All.Single(each => each.Kind == kind);
+        var steps = text.NumberedSteps
+            .Replace("CLUSTER", config.ClusterName, StringComparison.Ordinal)
+            .Replace("SLOT", slot, StringComparison.Ordinal)
+            .Replace("LOGS", config.LogGroup, StringComparison.Ordinal);
+        // For the first two, silence means what they say. The other two do not fire on it.
+        var caveat = kind is "down" or "red" or "root-disk" or "credits" ? "" : $"\n\n{Silence}";
+        return $"{slot ?? config.ClusterName} {text.Headline}\n\n{steps}{caveat}";
+    }
+}
