@@ -35,6 +35,8 @@ catch { Fail $unusable @("$temp cannot be created: make $root writable.") }
 
 $mode = $env:QUORUM_PACKAGES
 if (-not $mode -and (Test-Path -LiteralPath $packages)) { $mode = ([IO.File]::ReadAllText($packages)).Trim() }
+# Only Quorum's own repository has the choice.
+if (-not [IO.Directory]::Exists([IO.Path]::Combine($root, 'workshop', 'standins'))) { $mode = 'real' }
 if ($mode -and $mode -cne 'real' -and $mode -cne 'standins') {
     Fail $misused @("QUORUM_PACKAGES or $packages is '$mode': it must be 'real' or 'standins'.")
 }
@@ -271,6 +273,9 @@ function Update-Build {
             $compile = Invoke-Compile 'build' $mode
             if ($compile.Code -ne 0) {
                 Show-Errors $compile.Output
+                if ($compile.Output -match 'NU110[123].* Quorum[.]') {
+                    Fail $unusable @('No feed has this version of Quorum. Add a feed that has it, or put its packages into .nuke/packages.')
+                }
                 Fail 1 @('The build does not compile.')
             }
             if (-not [IO.File]::Exists($program)) {

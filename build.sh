@@ -65,6 +65,7 @@ fi
 
 mode=${QUORUM_PACKAGES:-}
 [ -n "$mode" ] || [ ! -f "$packages" ] || read -r mode <"$packages" || true
+[ -d "$root/workshop/standins" ] || mode=real # only Quorum's own repository has the choice
 case $mode in
   real | standins | '') ;;
   *) fail "$misused" "QUORUM_PACKAGES or $packages is '$mode': it must be 'real' or 'standins'." ;;
@@ -202,6 +203,8 @@ refresh() {
     rm -f "$program" # so that old code never runs, wherever the compiler writes
     if ! QUORUM_PACKAGES=$mode compile build "$temp/compile.log"; then
       show_errors "$temp/compile.log"
+      ! grep -q 'NU110[123].* Quorum[.]' "$temp/compile.log" ||
+        fail "$unusable" "No feed has this version of Quorum. Add a feed that has it, or put its packages into .nuke/packages."
       fail 1 "The build does not compile."
     fi
     [ -f "$program" ] || fail 1 "The compiler did not write $program. Unset the variable or property that moves its output."

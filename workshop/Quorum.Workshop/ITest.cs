@@ -11,6 +11,9 @@ public interface ITest : IStage
     [Parameter("Test: name of one test project, e.g. Quorum.Tests; all when not given")]
     string? TestProject => TryGetValue(() => TestProject);
 
+    [Parameter("TestFormat: corrects the files")]
+    bool Fix => TryGetValue<bool?>(() => Fix) ?? false;
+
     Target Test => _ => _
         .Description("Compiles everything and runs all tests")
         .Executes(() => Session.ShowAsync(nameof(Test), async (_, _) =>
@@ -18,5 +21,15 @@ public interface ITest : IStage
             var counts = await TestRun.RunAsync(RootDirectory, TestProject, line => Log.Information("{Line}", line));
             Session.SayLast($"{counts.Passed} passed, {counts.Failed} failed, {counts.Skipped} skipped");
             if (counts.Failed > 0) throw new StageException($"{counts.Failed} tests failed.", "their output is in artifacts/tests");
+        }));
+
+    Target TestFormat => _ => _
+        .Description("Checks the formatting and the using lines of the C# files that changed since the first release")
+        .Executes(() => Session.ShowAsync(nameof(TestFormat), async (_, _) =>
+        {
+            var files = FormatCheck.ChangedFiles(RootDirectory);
+            Log.Information("checking {Count} files", files.Count);
+            await FormatCheck.RunAsync(RootDirectory, files, Fix);
+            Session.SayLast($"{files.Count} files are formatted");
         }));
 }

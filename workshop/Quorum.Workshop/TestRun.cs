@@ -74,7 +74,7 @@ internal static class TestRun
         if (exit != 0 && failed == 0) failed = 1;
         var counts = new TestCounts(Count("passed"), failed, Count("skipped") + Count("not-run"));
         say($"{name}: {counts.Passed} passed, {counts.Failed} failed, {counts.Skipped} skipped in {run!.Attribute("time")!.Value} s");
-        foreach (var line in lines.Where(line => line.Contains("[SKIP]"))) say($"  {line.Trim()}");
+        foreach (var line in lines.Where(line => line.Contains("[SKIP]") || line.Contains("[TIME]"))) say($"  {line.Trim()}");
         if (failed > 0) say(string.Join('\n', lines.SkipWhile(line => !line.Contains("[FAIL]")).Take(FailureLines)));
         return counts;
     }

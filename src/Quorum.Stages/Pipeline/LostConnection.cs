@@ -21,6 +21,8 @@ public static class LostConnection
         return error switch
         {
             StageException => error,
+            Pulumi.RunException => new StageException(
+                $"infra/ failed: {error.GetBaseException().Message}", $"correct it, then {StageException.SameCommand}", error),
             RefusedPortException => Refused(error),
             ElasticsearchException { Status: HttpStatusCode.Unauthorized } => new StageException(
                 $"Elasticsearch refuses the pipeline's password: {error.Message}", "./build.sh RotateSecrets makes new ones", error),

@@ -1,0 +1,74 @@
+using System.Diagnostics;
+using Build.Tests;
+
+namespace Team.Tests;
+
+/// <summary>A folder outside of any checkout, with a clone of Quorum in <c>quorum</c>. Packages and templates stay in it.</summary>
+public sealed class Desk : IAsyncLifetime
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly Dictionary<string, string?> _environment = [];
+
+    public async ValueTask InitializeAsync()
+    {
+        if (OperatingSystem.IsWindows()) return;
+        var cache = await RunAsync(".", "dotnet nuget locals global-packages --list --force-english-output");
+        _environment["NUGET_FALLBACK_PACKAGES"] = cache.Split(':', 2)[1].Trim();
+        _environment["NUGET_PACKAGES"] = At("cache");
+        _environment["LOCAL_RUNTIME"] = "simulated";
+        _environment["LOCAL_PORT"] = $"{Random.Shared.Next(15_000, 19_000)}";
+        _environment["CHECKOUT"] = ProcessRun.Repository;
+        // A commit of the files as they are now, committed or not.
+        await RunAsync(".", """
+            git init -q --bare origin
+            here() { git --git-dir origin --work-tree "$CHECKOUT" -c user.name=t -c user.email=t@example.org "$@"; }
+            here add -A
+            here commit -q --no-gpg-sign -m all
+            git clone -q "file://$PWD/origin" quorum
+            """);
+        await TimeAsync("compiling a fresh clone of Quorum", "quorum", "./build.sh --help");
+    }
+
+    public string At(string relative) => _folder.At(relative);
+
+    public void Write(string relative, string text) => _folder.Write(relative, text);
+
+    public void Edit(string relative, Func<string, string> change)
+    {
+        var text = File.ReadAllText(At(relative));
+        Assert.NotEqual(text, change(text));
+        Write(relative, change(text));
+    }
+
+    /// <summary>Commands that must all succeed.</summary>
+    /// <returns>Their standard output.</returns>
+    public async Task<string> RunAsync(string folder, string commands)
+    {
+        var run = await TryAsync(folder, commands);
+        Assert.True(run.ExitCode == 0, $"{commands}\n{run.All}");
+        return run.Output;
+    }
+
+    /// <summary>The time is shown, not judged.</summary>
+    public async Task<string> TimeAsync(string what, string folder, string commands)
+    {
+        var watch = Stopwatch.StartNew();
+        var output = await RunAsync(folder, commands);
+        TestContext.Current.SendDiagnosticMessage($"[TIME] {what}: {watch.Elapsed.TotalSeconds:0} s");
+        return output;
+    }
+
+    internal Task<ProcessResult> TryAsync(string folder, string commands)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "The commands are for bash.");
+        string[] arguments = ["-eo", "pipefail", "-c", commands];
+        return ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", Directory.CreateDirectory(At(folder)).FullName, arguments, _environment));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var folder in Directory.GetDirectories(_folder.Path).Where(folder => Directory.Exists($"{folder}/.nuke/temp/local")))
+            await TryAsync(folder, "./build.sh LocalDown --forget");
+        _folder.Dispose();
+    }
+}

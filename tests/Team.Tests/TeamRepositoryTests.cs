@@ -1,0 +1,124 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Build.Tests;
+
+namespace Team.Tests;
+
+/// <summary>What docs/your-repository.md and docs/upgrading.md promise, with real packages in a folder feed.</summary>
+public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
+{
+    private const int MostFiles = 24, Books = 20;
+    private const string Green = "6 slots started, the cluster is green";
+
+    [Fact]
+    public async Task Template_FromAFolderFeed_DeploysRollsAndTakesTheNextVersion()
+    {
+        var first = await PackAsync("1.0.0");
+        desk.Write("nuget.config", """<configuration><packageSources><add key="team" value="feed" /></packageSources></configuration>""");
+
+        // Without security, so that the test can write documents as any client would.
+        Assert.Contains(Green, await desk.TimeAsync("from a folder feed to a green cluster", ".", $"""
+            dotnet new install Quorum.Templates@{first} --debug:custom-hive "$PWD/hive"
+            dotnet new quorum -n search --no-update-check --debug:custom-hive "$PWD/hive" && cd search
+            find . -type f >../files
+            ./build.sh Deploy --cluster-security off
+            """));
+
+        Assert.InRange(File.ReadAllLines(desk.At("files")).Length, 1, MostFiles);
+        Assert.Contains("\"search-prod\"", File.ReadAllText(desk.At("search/.nuke/parameters.prod.json")));
+        desk.Edit("search/.nuke/parameters.json", text => text.Replace("\"on\"", "\"off\""));
+        await WriteBooksAsync("search");
+        await RollAsync("search");
+
+        desk.Edit("quorum/src/Quorum.Stages/Images/EntryPoint/quorum-entrypoint.sh", text => $"{text}# the next version\n");
+        var next = await PackAsync("1.0.1");
+        desk.Edit("search/Directory.Build.props", text => text.Replace(first, next));
+        Assert.Contains("Deploy would change something", (await desk.TryAsync("search", "./build.sh Plan")).All);
+        Assert.Matches("RollService +Changed", await desk.RunAsync("search", "./build.sh Deploy"));
+        await AssertBooksAsync("search");
+    }
+
+    [Fact]
+    public async Task New_FromAClone_DeploysWithTheTeamsOwnTargetsAndResources()
+    {
+        const string team = "Shop_Search";
+        Assert.Contains(Green, await desk.TimeAsync("from New to a green cluster", "quorum", $"""
+            ./build.sh New --new-folder ../{team}
+            cd ../{team}
+            git init -q && git ls-files --others --exclude-standard >../files
+            ./build.sh Deploy
+            """));
+        Assert.InRange(File.ReadAllLines(desk.At("files")).Length, 1, MostFiles);
+        Assert.Contains("a new or empty folder", (await desk.TryAsync("quorum", $"./build.sh New --new-folder ../{team}")).All);
+
+        desk.Edit($"{team}/build/Build.cs", WithItsExample);
+        desk.Edit($"{team}/infra/Program.cs", WithItsExample);
+        Assert.Matches(@"\+.* audit", await desk.RunAsync(team, "./build.sh Plan"));
+        Assert.Contains("shop-search-local is deployed", await RollAsync(team));
+        Assert.Contains("/quorum/shop-search-local/audit", File.ReadAllText(desk.At($"{team}/.nuke/temp/local/local/applied-graph.json")));
+
+        desk.Write($"{team}/build/Build.cs", """
+            class Build : NukeBuild, IRollService
+            {
+                public static int Main() => Execute<Build>(build => ((IRollService)build).RollService);
+            }
+            """);
+        Assert.Matches("RollService +Unchanged", await desk.RunAsync(team, "./build.sh"));
+        Assert.Matches("ProvisionInfra +Planned", await desk.RunAsync(team, "./build.sh --dry-run 1 --volume-size 200"));
+        Assert.Contains("no target of this build", (await desk.TryAsync(team, "./build.sh Destroy")).All);
+
+        desk.Edit($"{team}/infra/Program.cs", text => text.Replace(", new() { Parent = cluster }", ""));
+        Assert.Contains("audit would be missing from the plan", (await desk.TryAsync(team, "./build.sh")).All);
+
+        static string WithItsExample(string code) => Regex.Replace(code, "// (?!Add )", "");
+    }
+
+    [Fact]
+    public async Task Fork_ThatFollowsThePage_KeepsItsCluster()
+    {
+        const string release = "4be3468", state = $"../shared/released/{release}/settled.tgz";
+        Assert.SkipUnless(File.Exists(Path.Combine(ProcessRun.Repository, state)), $"{state} is kept outside the repository");
+        var fork = await desk.TryAsync("fork", $"git -C \"$CHECKOUT\" archive {release} | tar -x");
+        Assert.SkipUnless(fork.ExitCode == 0, $"this clone lacks the commit {release}");
+        await desk.RunAsync("fork", $"git init -q; mkdir .nuke/temp; tar -xzf \"$CHECKOUT/{state}\" -C .nuke/temp --exclude pid");
+        var page = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "upgrading.md"));
+
+        var output = await desk.RunAsync("fork", Regex.Match(page, "(?s)```sh\n(.*?)```").Groups[1].Value);
+
+        Assert.Matches("SmokeTestCluster +Unchanged", output);
+        await AssertBooksAsync("fork");
+        Assert.Equal("build/Build.cs\ninfra/Program.cs\n", await desk.RunAsync("fork", "git ls-files --others --exclude-standard '*.cs'"));
+    }
+
+    private async Task<string> PackAsync(string release)
+    {
+        await desk.RunAsync("quorum", $"./build.sh Pack --pack-folder ../feed --pack-version {release}");
+        var template = Assert.Single(Directory.GetFiles(desk.At("feed"), $"Quorum.Templates.{release}*"));
+        Assert.Equal(Directory.GetFiles(desk.At("feed"), "Pulumi.*").Length > 0, template.Contains("-standins."));
+        return Path.GetFileNameWithoutExtension(template)["Quorum.Templates.".Length..];
+    }
+
+    private async Task<string> RollAsync(string team)
+    {
+        desk.Edit($"{team}/images/elasticsearch/config/elasticsearch.yml", text => $"{text}indices.recovery.max_bytes_per_sec: 70mb\n");
+        var output = await desk.TimeAsync("a changed configuration", team, "./build.sh Deploy");
+        Assert.Matches("RollService +Changed", output);
+        return output;
+    }
+
+    private async Task WriteBooksAsync(string team)
+    {
+        var node = (await desk.RunAsync(team, "./build.sh Curl '/_cat/nodes?h=ip' --no-logo")).Trim().Split('\n')[^1].Trim();
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        foreach (var id in Enumerable.Range(1, Books))
+            (await http.PutAsJsonAsync($"http://{node}:9200/books/_doc/{id}?refresh=true", new { id })).EnsureSuccessStatusCode();
+    }
+
+    private async Task AssertBooksAsync(string team)
+    {
+        var answer = await desk.RunAsync(team, "./build.sh Curl '/_cat/indices/books?format=json' --no-logo");
+        var books = JsonNode.Parse(answer)![0]!;
+        Assert.Equal(("green", $"{Books}"), ((string?)books["health"], (string?)books["docs.count"]));
+    }
+}
