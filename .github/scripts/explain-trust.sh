@@ -14,7 +14,7 @@ if [ -z "${ACTIONS_ID_TOKEN_REQUEST_URL:-}" ]; then
   say 'No OIDC token' "The job may not ask for one: give it 'permissions: id-token: write'. A workflow called from another repository gets it from its caller."
 fi
 if [[ ! ${ROLE_ARN:-} =~ ^arn:aws[a-z-]*:iam::[0-9]{12}:role/.+ ]]; then
-  say 'No role' "The role is '${ROLE_ARN:-}': set the variable of this environment to the stack's output, arn:aws:iam::<account>:role/<name> (docs/getting-to-aws.md)."
+  say 'No role' "The role is '${ROLE_ARN:-}': set the variable of this environment to the stack's output, arn:aws:iam::<account>:role/<name> (./build.sh Docs getting-to-aws)."
 fi
 
 # Secrets by standard input: arguments are visible to every process.
@@ -29,7 +29,7 @@ case $message in
   '') say "AWS gives $ROLE_ARN now" "It did not a moment ago. Run the job again; a role or provider that was just made takes a while to be known everywhere." ;;
   *MaxSessionDuration*) say "AWS refuses $ROLE_ARN" "AWS says: $message The job asks for $seconds seconds. Run ./build.sh ProvisionInfra once with a person's rights: it sets the role's limit." ;;
   'Not authorized'*) ;;
-  *) say "AWS refuses $ROLE_ARN" "AWS says: $message. The account needs an OIDC provider for https://token.actions.githubusercontent.com with the audience sts.amazonaws.com (docs/getting-to-aws.md)." ;;
+  *) say "AWS refuses $ROLE_ARN" "AWS says: $message. The account needs an OIDC provider for https://token.actions.githubusercontent.com with the audience sts.amazonaws.com (./build.sh Docs getting-to-aws)." ;;
 esac
 
 payload=$(cut -d. -f2 <<<"$token" | tr '_-' '/+')

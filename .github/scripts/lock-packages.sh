@@ -2,4 +2,8 @@
 # Writes each project's packages.lock.json: the content that every package must have from now on.
 set -euo pipefail
 export QUORUM_PACKAGES=real
-dotnet restore Quorum.slnx --force-evaluate -p:RestorePackagesWithLockFile=true -p:RestoreLockedMode=false
+projects=(build/*.csproj infra/*.csproj)
+[ ! -f Quorum.slnx ] || projects=(Quorum.slnx)
+for project in "${projects[@]}"; do
+  dotnet restore "$project" --force-evaluate -p:RestorePackagesWithLockFile=true -p:RestoreLockedMode=false
+done

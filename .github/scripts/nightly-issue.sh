@@ -16,6 +16,6 @@ elif [ -n "$number" ]; then
 else
   gh issue create --title "$title" --body "The run ended with: $RESULT. $RUN_URL
 
-Its summary names the checks that failed, what was seen, and the next command; docs/runbooks has a page for each kind of bad day.
+Its summary names the checks that failed, what was seen, and the next command; \`./build.sh Docs runbooks\` has a page for each kind of bad day.
 This issue is closed by the first nightly that passes."
 fi

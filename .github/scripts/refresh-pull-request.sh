@@ -3,8 +3,9 @@
 # FILE: path from the root; BRANCH, TITLE, BODY of the pull request; BASE: the branch it is for; GH_TOKEN with contents: write and pull-requests: write.
 set -euo pipefail
 : "${FILE:?}" "${BRANCH:?}" "${TITLE:?}" "${BODY:?}" "${BASE:?}"
+paths=("$FILE" ':!.quorum') # the workflow's checkout of Quorum is no change
 
-if [ -z "$(git status --porcelain -- "$FILE")" ]; then
+if [ -z "$(git status --porcelain -- "${paths[@]}")" ]; then
   echo "$FILE is up to date."
   exit 0
 fi
@@ -12,7 +13,7 @@ fi
 git config user.name 'github-actions[bot]'
 git config user.email '41898282+github-actions[bot]@users.noreply.github.com'
 git switch -c "$BRANCH"
-git add -- "$FILE"
+git add -- "${paths[@]}"
 git commit -m "$TITLE"
 gh auth setup-git # the token reaches git from the environment, not from its command line
 git push --force origin "$BRANCH"

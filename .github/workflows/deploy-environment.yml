@@ -6,7 +6,8 @@
 #       permissions: { contents: read, id-token: write }
 #       with: { environment: production, profile: prod }
 #
-# It deploys the commit that it is itself from: the one that the caller names.
+# It deploys the caller's cluster; .quorum is Quorum at this file's commit. A caller that lacks .nuke/parameters*.json or
+# images/elasticsearch/ holds no cluster, and gets the one of this file's repository and commit.
 # The environment (of the calling repository) has the variables DEPLOY_ROLE_ARN, AWS_REGION, AWS_ACCOUNT_ID, and the reviewers.
 # The role's trust is about the calling repository too: the token's subject is the caller's.
 name: deploy-environment
@@ -65,9 +66,20 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - name: The caller holds no cluster, so take the one beside this workflow
+        if: hashFiles('.nuke/parameters*.json') == '' || hashFiles('images/elasticsearch/*') == ''
+        uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
           repository: ${{ job.workflow_repository }}
           ref: ${{ job.workflow_sha }}
-      - uses: ./.github/actions/aws-role
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          repository: ${{ job.workflow_repository }}
+          ref: ${{ job.workflow_sha }}
+          path: .quorum
+      - uses: ./.quorum/.github/actions/aws-role
         with:
           what: Deployment of ${{ inputs.profile }}
           environment: ${{ inputs.environment }}

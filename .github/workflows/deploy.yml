@@ -1,4 +1,4 @@
-# Push to main, or by hand: the tests, staging, then production behind its environment's reviewers. What happens is in deploy-environment.yml.
+# Push to main, or by hand: staging, then production behind its environment's reviewers.
 name: deploy
 on:
   push:
@@ -14,18 +14,19 @@ permissions: {}
 
 # No group here: each environment has its own, in deploy-environment.yml. One over both would let a wait for reviewers hold staging up.
 jobs:
-  test:
+  test: # not in the template
     uses: ./.github/workflows/ci.yml
     permissions:
       contents: read # to check the code out
 
   staging:
-    needs: test
+    needs: test # not in the template
     uses: ./.github/workflows/deploy-environment.yml
     permissions:
       contents: read # to check the code out
       id-token: write # to assume the deploy role by OIDC
-    secrets: inherit # only so do the environment's own reach the called workflow
+    secrets:
+      PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state
     with:
       environment: staging
       profile: staging
@@ -37,7 +38,8 @@ jobs:
     permissions:
       contents: read # to check the code out
       id-token: write # to assume the deploy role by OIDC
-    secrets: inherit # only so do the environment's own reach the called workflow
+    secrets:
+      PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state
     with:
       environment: production
       profile: prod

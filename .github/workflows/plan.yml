@@ -10,51 +10,10 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  # Compared with the base branch, without an account.
-  change:
-    strategy:
-      fail-fast: false
-      matrix:
-        profile: [staging, prod]
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
-    permissions:
-      contents: read # to check the code out
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-          fetch-depth: 2 # GitHub's merge commit; its first parent is the base branch
-      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
-      - run: .github/scripts/plan-change.sh
-        env:
-          PROFILE: ${{ matrix.profile }}
-
-  # Compared with what staging has, when the environment 'plan' names a role that can only read it. No fork's code gets one.
-  staging:
-    if: github.event.pull_request.head.repo.full_name == github.repository && github.event.pull_request.user.login != 'dependabot[bot]'
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
-    environment: plan
+  plan:
+    uses: ./.github/workflows/plan-change.yml
     permissions:
       contents: read # to check the code out
       id-token: write # to assume the read-only role by OIDC
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - if: vars.NIGHTLY_ROLE_ARN != ''
-        uses: ./.github/actions/aws-role
-        with:
-          what: Plan of staging
-          environment: plan
-          variable: NIGHTLY_ROLE_ARN
-          role: ${{ vars.NIGHTLY_ROLE_ARN }}
-          region: ${{ vars.AWS_REGION }}
-          account: ${{ vars.AWS_ACCOUNT_ID }}
-      - if: vars.NIGHTLY_ROLE_ARN != ''
-        run: ./build.sh Plan --profile staging
-        env:
-          DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
-          DEPLOY_REGION: ${{ vars.AWS_REGION }}
-          PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+    secrets:
+      PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state

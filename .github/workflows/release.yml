@@ -1,4 +1,5 @@
-# A tag such as v1.2.0 becomes a release, with that version's section of CHANGELOG.md as its notes.
+# A tag such as v1.2.0 becomes a release, with the packages, and that version's section of CHANGELOG.md as its notes.
+# Where the repository's variable PACKAGE_FEED names a NuGet feed, they go there too, with the secret PACKAGE_FEED_KEY.
 name: release
 on:
   push:
@@ -6,8 +7,39 @@ on:
 
 permissions: {}
 
+# What runs packages has neither the right to write nor the feed's key.
 jobs:
+  test:
+    uses: ./.github/workflows/ci.yml
+    permissions:
+      contents: read # to check the code out
+
+  pack:
+    needs: test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: read # to check the code out
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - run: .github/scripts/last-packages.sh
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - run: ./build.sh Pack --pack-version "$GITHUB_REF_NAME"
+        env:
+          QUORUM_PACKAGES: real
+          RestoreAdditionalProjectSources: ${{ github.workspace }}/artifacts/last
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: release
+          path: artifacts/packages
+          if-no-files-found: error
+
   release:
+    needs: pack
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     permissions:
@@ -16,6 +48,31 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: release
+          path: artifacts/packages
       - run: .github/scripts/release.sh
         env:
           GH_TOKEN: ${{ github.token }}
+
+  feed:
+    needs: release
+    if: vars.PACKAGE_FEED != ''
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      contents: read # to check the code out
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: release
+          path: artifacts/packages
+      - run: .github/scripts/push-packages.sh
+        env:
+          PACKAGE_FEED: ${{ vars.PACKAGE_FEED }}
+          NUGET_API_KEY: ${{ secrets.PACKAGE_FEED_KEY }}

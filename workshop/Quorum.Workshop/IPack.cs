@@ -39,9 +39,10 @@ public interface IPack : IStage
             };
         }));
 
-    private static StageOutcome Made(string stage, string summary, string version)
+    private StageOutcome Made(string stage, string summary, string version)
     {
         var outcome = StageOutcome.Changed(stage, summary, ("version", version));
+        if (WorkflowSource.Of(RootDirectory).Warning is { } warning) outcome = outcome.With(StageOutcome.Warning, warning);
         const string limit = "these packages have stand-ins for Pulumi and parts of the AWS SDK: they deploy to the embedded AWS only";
         return Packages.HaveStandIns ? outcome.With(StageOutcome.Warning, limit) : outcome;
     }

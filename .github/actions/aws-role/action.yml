@@ -27,7 +27,7 @@ runs:
   using: composite
   steps:
     - if: inputs.role == ''
-      run: .github/scripts/skip.sh
+      run: '"$GITHUB_ACTION_PATH"/../../scripts/skip.sh'
       shell: bash
       env:
         WHAT: ${{ inputs.what }}
@@ -38,7 +38,7 @@ runs:
     - if: inputs.role != ''
       uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
       with:
-        pulumi-version-file: infra/.pulumi.version
+        pulumi-version-file: ${{ github.action_path }}/../../../infra/.pulumi.version
     - id: role
       if: inputs.role != ''
       uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
@@ -48,7 +48,7 @@ runs:
         allowed-account-ids: ${{ inputs.account }}
         role-duration-seconds: ${{ inputs.seconds }}
     - if: failure() && steps.role.outcome == 'failure'
-      run: .github/scripts/explain-trust.sh
+      run: '"$GITHUB_ACTION_PATH"/../../scripts/explain-trust.sh'
       shell: bash
       env:
         ROLE_ARN: ${{ inputs.role }}

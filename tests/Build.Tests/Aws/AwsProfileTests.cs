@@ -48,12 +48,12 @@ public sealed class AwsProfileTests
             Assert.Contains(action, called);
 
         Assert.Contains(
-            "nothing to restore", await PlayAsync("nightly.yml", "restore", "./build.sh RestoreDrill"), StringComparison.Ordinal);
+            "nothing to restore", await PlayAsync("nightly.yml", "nightly / restore", "./build.sh RestoreDrill"), StringComparison.Ordinal);
 
         repository.EventName = "pull_request";
         repository.Event["pull_request"] = JsonNode.Parse(
             """{ "head": { "repo": { "full_name": "octo/quorum" } }, "user": { "login": "octo" } }""");
-        var plan = await PlayAsync("plan.yml", "staging", "./build.sh Plan");
+        var plan = await PlayAsync("plan.yml", "plan / staging", "./build.sh Plan");
         foreach (var said in (string[])["nothing to build or push", "\nnothing to change\n"])
             Assert.Contains(said, plan, StringComparison.Ordinal);
         Assert.DoesNotContain("s3:PutObject", await account.ActionsAsync($"{Role}-nightly"));

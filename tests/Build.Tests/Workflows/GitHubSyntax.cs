@@ -13,6 +13,7 @@ internal sealed class GitHubSyntax : IDisposable
         import { register } from 'node:module';
         import { createInterface } from 'node:readline';
         import { readFileSync } from 'node:fs';
+        import { spawnSync } from 'node:child_process';
         register('data:text/javascript,' + encodeURIComponent(`
           import { readFile } from 'node:fs/promises';
           export const load = async (url, context, next) => url.endsWith('.json')
@@ -21,25 +22,29 @@ internal sealed class GitHubSyntax : IDisposable
         const { parseAction, convertActionTemplate } = await import('@actions/workflow-parser/actions/index');
         const { Lexer, Parser, Evaluator, data } = await import('@actions/expressions');
         const file = name => ({ name, content: readFileSync(name, 'utf8') });
-        async function read(name) {
+        async function read({ file: name, quorum }) {
           const action = name.endsWith('/action.yml');
           const { context, value } = (action ? parseAction : parseWorkflow)(file(name), new NoOperationTraceWriter());
           const errors = () => context.errors.getErrors().map(error => error.message);
           if (action) return { steps: convertActionTemplate(context, value).runs?.steps, errors: errors(), text: value };
-          const called = { getFileContent: async ({ path }) => file(name.replace(/\.github.*/, path)) };
+          const called = {
+            getFileContent: async ({ owner, path }) => file(owner ? `${quorum}/${path}` : name.replace(/\.github.*/, path)) };
           const { jobs } = await convertWorkflowTemplate(context, value, called, { fetchReusableWorkflowDepth: 1 });
           return { errors: errors(), text: value, jobs };
         }
         function evaluate({ expression, context, status }) {
           const functions = ['success', 'failure', 'cancelled', 'always'].map(name =>
             ({ name, minArgs: 0, maxArgs: 0, call: () => new data.BooleanData(name === 'always' || name === status) }));
+          // Only whether it is empty counts: the names do for a hash.
+          functions.push({ name: 'hashfiles', minArgs: 1, maxArgs: 1, call: ({ value }) => new data.StringData(
+            spawnSync('bash', ['-c', 'compgen -G "$0"', value], { cwd: context.github.workspace, encoding: 'utf8' }).stdout) });
           const tree = new Parser(new Lexer(expression).lex().tokens, Object.keys(context), functions).parse();
           const known = JSON.parse(JSON.stringify(context), data.reviver);
           return { value: JSON.parse(JSON.stringify(new Evaluator(tree, known, new Map(functions.map(each => [each.name, each]))).evaluate(), data.replacer)) };
         }
         for await (const line of createInterface({ input: process.stdin })) {
           const asked = JSON.parse(line);
-          try { console.log(JSON.stringify(asked.file ? await read(asked.file) : evaluate(asked))); }
+          try { console.log(JSON.stringify(asked.file ? await read(asked) : evaluate(asked))); }
           catch (error) { console.log(JSON.stringify({ errors: [error.message] })); }
         }
         """;
@@ -62,11 +67,11 @@ internal sealed class GitHubSyntax : IDisposable
     public JsonNode Read(string file)
     {
         Assert.Empty(Errors(file));
-        return Ask(new() { ["file"] = file });
+        return Parse(file);
     }
 
     public IEnumerable<string> Errors(string file) =>
-        Ask(new() { ["file"] = file })["errors"]!.AsArray().Select(error => $"{Path.GetFileName(file)}: {error}");
+        Parse(file)["errors"]!.AsArray().Select(error => $"{Path.GetFileName(file)}: {error}");
 
     /// <summary>A part of a workflow with its expressions evaluated.</summary>
     /// <param name="status">
@@ -94,6 +99,8 @@ internal sealed class GitHubSyntax : IDisposable
         mapping?["map"]?.AsArray().Select(pair => ((string)pair!["Key"]!, pair["Value"])) ?? [];
 
     public static JsonNode? Get(JsonNode? mapping, string key) => Entries(mapping).FirstOrDefault(entry => entry.Key == key).Value;
+
+    private JsonObject Parse(string file) => Ask(new() { ["file"] = file, ["quorum"] = ProcessRun.Repository });
 
     // Tests that run at the same time share the process.
     private JsonObject Ask(JsonObject question)

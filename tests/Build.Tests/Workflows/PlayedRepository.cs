@@ -18,25 +18,19 @@ internal sealed record PlayedStep(string What, string Outcome, JsonObject With, 
 /// </summary>
 internal sealed class PlayedRepository : IDisposable
 {
-    private static readonly Dictionary<string, string> ActionInputs = new()
-    {
-        ["actions/checkout"] = "fetch-depth persist-credentials ref repository",
-        ["actions/setup-dotnet"] = "cache dotnet-version global-json-file",
-        ["actions/upload-artifact"] = "if-no-files-found include-hidden-files name path",
-        ["actions/download-artifact"] = "merge-multiple name path pattern",
-        ["aws-actions/configure-aws-credentials"] = "allowed-account-ids aws-region role-duration-seconds role-to-assume",
-        ["pulumi/actions"] = "pulumi-version pulumi-version-file",
-        ["docker://rhysd/actionlint"] = "",
-    };
+    /// <summary>Where a team finds Quorum: in another organisation.</summary>
+    public const string Makers = "makers/quorum";
 
-    private const string Name = "octo/quorum";
+    private const string Name = PlayedCheckout.Own;
     private readonly TemporaryFolder _folder = new();
     private readonly GitHubSyntax _syntax;
     private readonly List<PlayedJob> _jobs = [];
-    private string _commit = "", _without = "";
+    private string _commit = "", _without = "", _files = ProcessRun.Repository;
 
     // What all machines see: the repository, the stacks, and what the doubles were asked.
     private string Outside => _folder.Path;
+
+    private string Origin => PlayedCheckout.Bare(Outside, Name);
 
     private readonly AwsAccount? _account;
 
@@ -49,8 +43,9 @@ internal sealed class PlayedRepository : IDisposable
 
     public string EventName { get; set; } = "push";
 
-    /// <summary>Where the called workflow file is from; null: this repository.</summary>
-    public (string Repository, string Commit)? CalledFrom { get; set; }
+    public string Ref { get; set; } = "refs/heads/main";
+
+    public JsonObject Secrets { get; } = [];
 
     /// <summary>With a commit of everything that git would take from the checkout that these tests are of.</summary>
     /// <param name="account">Where the build really runs; null: it has a double, which writes down how it is called.</param>
@@ -59,14 +54,28 @@ internal sealed class PlayedRepository : IDisposable
         Assert.SkipWhen(OperatingSystem.IsWindows() || ProcessRun.OnPath("git") is null, "The workflows run on Linux, and need git.");
         var shared = (await TestContext.Current.GetFixture<SharedCheckout>())!;
         var repository = new PlayedRepository(await shared.Syntax, account);
-        await SharedCheckout.GitAsync(repository.Outside, "clone", "-q", "--bare", "--shared", await shared.Origin, "origin");
+        await SharedCheckout.GitAsync(repository.Outside, "clone", "-q", "--bare", "--shared", await shared.Origin, repository.Origin);
         return repository;
+    }
+
+    /// <summary>A team's, with the files of a folder. The main branch of <see cref="Makers"/> has moved on to something else.</summary>
+    public static async Task<PlayedRepository> OfATeamAsync(string files)
+    {
+        var team = await CreateAsync();
+        var makers = PlayedCheckout.Bare(team.Outside, Makers);
+        Directory.Move(Path.GetDirectoryName(team.Origin)!, Path.GetDirectoryName(makers)!);
+        await SharedCheckout.CommitAsync(makers, Directory.CreateDirectory(team._folder.At("empty")).FullName);
+        team._files = files;
+        // Two, as a pull request has a base.
+        await SharedCheckout.CommitAsync(team.Origin, files);
+        await SharedCheckout.CommitAsync(team.Origin, files);
+        return team;
     }
 
     /// <summary>What the doubles were asked in the last run, one a line.</summary>
     public string[] Calls => File.ReadAllLines(_folder.At("calls"));
 
-    /// <summary>An environment's variable. The environment itself needs no making: GitHub makes it when a job names it.</summary>
+    /// <summary>An environment's variable, or with "" the repository's. GitHub makes an environment when a job names it.</summary>
     public void Set(string environment, string name, string value) =>
         File.AppendAllText(_folder.At("variables"), $"{environment} {name} {value}\n");
 
@@ -74,14 +83,17 @@ internal sealed class PlayedRepository : IDisposable
     public async Task<PlayedRunner> DeskAsync()
     {
         var desk = new PlayedRunner(Outside, Failing, mayHaveToken: false, _account);
-        Assert.Equal("success", (await desk.UseAsync("actions/checkout", [])).Outcome);
+        Assert.Equal("success", (await desk.UseAsync("actions/checkout", new() { ["fetch-depth"] = 0 })).Outcome);
         Assert.Equal(
             "success", (await desk.UseAsync("pulumi/actions", new() { ["pulumi-version-file"] = "infra/.pulumi.version" })).Outcome);
         return desk;
     }
 
     /// <summary>A file as it is on main.</summary>
-    public Task<string> ReadAsync(string path) => GitAsync("--git-dir", _folder.At("origin"), "show", $"main:{path}");
+    public Task<string> ReadAsync(string path) => GitAsync("--git-dir", Origin, "show", $"main:{path}");
+
+    /// <summary>The files that each branch but main changes, after its name.</summary>
+    public Task<string> BranchesAsync() => GitAsync("--git-dir", Origin, "log", "--branches", "^main", "--format=%S", "--name-only");
 
     /// <summary>Plays a workflow for an event.</summary>
     /// <param name="without">A job that is left out.</param>
@@ -90,14 +102,15 @@ internal sealed class PlayedRepository : IDisposable
         _jobs.Clear();
         _without = without;
         _folder.Write("calls", "");
-        _commit = (await GitAsync("--git-dir", _folder.At("origin"), "rev-parse", "main")).Trim();
-        await PlayAsync(_syntax.Read(Path.Combine(ProcessRun.Repository, ".github/workflows", workflow)), inputs ?? [], "", null);
+        _commit = (await GitAsync("--git-dir", Origin, "rev-parse", "main")).Trim();
+        var file = _syntax.Read(Path.Combine(_files, ".github/workflows", workflow));
+        await PlayAsync(file, new("", inputs ?? [], Secrets, null, Name, _commit));
         return [.. _jobs];
     }
 
-    private async Task<Dictionary<string, JsonObject>> PlayAsync(
-        JsonNode workflow, JsonObject inputs, string caller, JsonObject? callersRights)
+    private async Task<Dictionary<string, JsonObject>> PlayAsync(JsonNode workflow, Call call)
     {
+        var (caller, inputs, secrets, callersRights, repository, commit) = call;
         var ended = new Dictionary<string, JsonObject>();
         var jobs = workflow["jobs"]!.AsArray().ToDictionary(job => (string)job!["id"]!, job => job!);
         while (ended.Count < jobs.Count)
@@ -110,12 +123,16 @@ internal sealed class PlayedRepository : IDisposable
                 each => before.Any(name => (string)ended[name]["result"]! == each)) ?? "success";
             var context = new JsonObject
             {
-                ["github"] = GitHub(), ["inputs"] = inputs.DeepClone(), ["vars"] = new JsonObject(), ["secrets"] = new JsonObject(),
+                ["github"] = GitHub(),
+                ["inputs"] = inputs.DeepClone(),
+                ["vars"] = Variables(""),
+                ["secrets"] = secrets.DeepClone(),
+                ["job"] = new JsonObject { ["status"] = "success", ["workflow_repository"] = repository, ["workflow_sha"] = commit },
                 ["needs"] = new JsonObject(Needs(job).Select(need => KeyValuePair.Create(need, (JsonNode?)ended[need].DeepClone()))),
             };
             var rights = _syntax.Value(GitHubSyntax.Get(text, "permissions"), context)!.AsObject();
             Assert.True(
-                callersRights is null || rights.All(right => callersRights[right.Key]?.ToString() == right.Value?.ToString()),
+                callersRights is null || rights.All(right => new[] { "write", $"{right.Value}" }.Contains($"{callersRights[right.Key]}")),
                 $"{caller}{id} asks for more than its caller has");
             ended[id] = new() { ["result"] = "skipped", ["outputs"] = new JsonObject() };
             if (id == _without || !True(_syntax.Value(job["if"], context, status))) _jobs.Add(new(caller + id, "skipped", "", []));
@@ -148,19 +165,30 @@ internal sealed class PlayedRepository : IDisposable
                 leg => axis.Value!.AsArray().Select(
                     value => new JsonObject(leg.DeepClone()
                         .AsObject()
-                        .Select(each => KeyValuePair.Create(each.Key, each.Value?.DeepClone()))) { [axis.Key] = value!.DeepClone() })));
+                        .Select(each => KeyValuePair.Create(each.Key, each.Value?.DeepClone())))
+                    { [axis.Key] = value!.DeepClone() })));
     }
 
     private async Task<JsonObject> CallAsync(string called, JsonNode text, JsonObject context, string name, JsonObject rights)
     {
-        var workflow = _syntax.Read(Path.Combine(ProcessRun.Repository, called));
+        var (repository, path, commit) = called.Split('@') is [var file, var at] && file.Split('/', 3) is [var owner, var its, var rest]
+            ? ($"{owner}/{its}", rest, at)
+            : ($"{context["job"]!["workflow_repository"]}", called[2..], $"{context["job"]!["workflow_sha"]}");
+        var content = await GitAsync("--git-dir", PlayedCheckout.Bare(Outside, repository), "show", $"{commit}:{path}");
+        var workflow = _syntax.Read(_folder.Write(path, content));
+        var passed = _syntax.Value(GitHubSyntax.Get(text, "secrets"), context);
+        // Nothing is inherited across organisations.
+        var secrets = (passed?.ToString() == "inherit" && repository == Name ? context["secrets"] : passed) as JsonObject ?? [];
         var call = GitHubSyntax.Get(GitHubSyntax.Get(workflow["text"], "on"), "workflow_call");
         var given = _syntax.Value(GitHubSyntax.Get(text, "with"), context)?.AsObject() ?? [];
         var inputs = new JsonObject(GitHubSyntax.Entries(GitHubSyntax.Get(call, "inputs")).Select(input =>
             KeyValuePair.Create(input.Key, given[input.Key]?.DeepClone() ?? GitHubSyntax.Get(input.Value, "default")?.DeepClone())));
-        var jobs = await PlayAsync(workflow, inputs, name, rights);
-        var known = new JsonObject { ["jobs"] = new JsonObject(
-            jobs.Select(job => KeyValuePair.Create(job.Key, (JsonNode?)job.Value.DeepClone()))) };
+        var jobs = await PlayAsync(workflow, new(name, inputs, secrets, rights, repository, commit));
+        var known = new JsonObject
+        {
+            ["jobs"] = new JsonObject(
+            jobs.Select(job => KeyValuePair.Create(job.Key, (JsonNode?)job.Value.DeepClone())))
+        };
         return new()
         {
             ["result"] = jobs.Values.Any(job => (string?)job["result"] == "failure") ? "failure" : "success",
@@ -172,11 +200,9 @@ internal sealed class PlayedRepository : IDisposable
     private async Task<JsonObject> RunAsync(JsonNode job, JsonNode text, JsonObject context, string name, JsonObject rights)
     {
         var environment = _syntax.Value(GitHubSyntax.Get(text, "environment"), context)?.ToString() ?? "";
-        foreach (var variable in File.Exists(_folder.At("variables")) ? File.ReadAllLines(_folder.At("variables")) : [])
-            if (variable.Split(' ') is [var of, var known, var value] && of == environment) context["vars"]![known] = value;
-        var (workflow, commit) = CalledFrom ?? (Name, _commit);
-        context["job"] = new JsonObject { ["status"] = "success", ["workflow_repository"] = workflow, ["workflow_sha"] = commit };
+        context["vars"] = Variables(environment);
         using var runner = new PlayedRunner(Outside, Failing, rights.ContainsKey("id-token"), _account, environment);
+        context["github"]!["workspace"] = runner.Workspace;
         var steps = new List<PlayedStep>();
         var status = await StepsAsync(job["steps"], GitHubSyntax.Get(text, "steps"), context, runner, steps);
         _jobs.Add(new(name, status, _syntax.Value(GitHubSyntax.Get(text, "runs-on"), context)!.ToString(), steps));
@@ -196,37 +222,32 @@ internal sealed class PlayedRepository : IDisposable
             var what = ((string?)step["uses"])?.Split('@')[0] ?? (string)step["run"]!;
             var with = _syntax.Value(GitHubSyntax.Get(text, "with"), context)?.AsObject() ?? [];
             var (outcome, outputs) = ("", new JsonObject());
-            if (what.StartsWith("./.github/actions/", StringComparison.Ordinal))
+            if (step["uses"] is not null && what.StartsWith("./", StringComparison.Ordinal))
                 outcome = await ActionAsync(what, with, context, runner, played);
             else
             {
-                string said;
-                if (step["uses"] is null)
-                    (outcome, outputs, said) = await runner.RunAsync(
-                        what, _syntax.Value(GitHubSyntax.Get(text, "env"), context)?.AsObject() ?? []);
-                else
-                {
-                    Assert.Empty(
-                        with.Select(input => input.Key)
-                            .Except(ActionInputs[what].Split(' '))
-                            .Select(input => $"{what} has no input {input}"));
-                    (outcome, outputs, said) = await runner.UseAsync(what, with);
-                }
+                var variables = _syntax.Value(GitHubSyntax.Get(text, "env"), context)?.AsObject() ?? [];
+                variables["GITHUB_ACTION_PATH"] = context["github"]!["action_path"]?.DeepClone();
+                variables["GITHUB_REF_NAME"] = Ref.Split('/', 3)[2];
+                var running = step["uses"] is null ? runner.RunAsync(what, variables) : runner.UseAsync(what, with);
+                (outcome, outputs, var said) = await running;
                 played.Add(new(what, outcome, with, said));
             }
             context["steps"]![(string)step["id"]!] = new JsonObject
             {
-                ["outcome"] = outcome, ["conclusion"] = outcome, ["outputs"] = outputs,
+                ["outcome"] = outcome,
+                ["conclusion"] = outcome,
+                ["outputs"] = outputs,
             };
             if (outcome == "failure") status = outcome;
         }
         return status;
     }
 
-    /// <summary>An action of this repository. It sees its inputs, but neither the job's variables nor its secrets.</summary>
+    /// <summary>An action in the workspace. It sees its inputs, but neither the job's variables nor its secrets.</summary>
     private Task<string> ActionAsync(string folder, JsonObject with, JsonObject context, PlayedRunner runner, List<PlayedStep> played)
     {
-        var action = _syntax.Read(Path.Combine(ProcessRun.Repository, folder[2..], "action.yml"));
+        var action = _syntax.Read(Path.Combine(runner.Workspace, folder, "action.yml"));
         var inputs = GitHubSyntax.Entries(GitHubSyntax.Get(action["text"], "inputs"))
             .ToDictionary(input => input.Key, input => input.Value);
         Assert.Empty(with.Select(given => given.Key).Except(inputs.Keys).Select(input => $"{folder} has no input {input}"));
@@ -242,14 +263,29 @@ internal sealed class PlayedRepository : IDisposable
                     input => KeyValuePair.Create(
                         input.Key, with[input.Key]?.DeepClone() ?? GitHubSyntax.Get(input.Value, "default")?.DeepClone()))),
         };
+        seen["github"]!["action_path"] = Path.Combine(runner.Workspace, folder);
         return StepsAsync(action["steps"], GitHubSyntax.Get(GitHubSyntax.Get(action["text"], "runs"), "steps"), seen, runner, played);
+    }
+
+    private JsonObject Variables(string environment)
+    {
+        var variables = new JsonObject();
+        foreach (var line in File.Exists(_folder.At("variables")) ? File.ReadAllLines(_folder.At("variables")) : [])
+            if (line.Split(' ') is [var of, var name, var value] && (of == "" || of == environment)) variables[name] = value;
+        return variables;
     }
 
     private JsonObject GitHub() => new()
     {
-        ["event_name"] = EventName, ["event"] = Event.DeepClone(), ["repository"] = Name, ["ref"] = "refs/heads/main", ["sha"] = _commit,
+        ["event_name"] = EventName,
+        ["event"] = Event.DeepClone(),
+        ["repository"] = Name,
+        ["ref"] = Ref,
+        ["sha"] = _commit,
         ["token"] = "token",
-        ["server_url"] = "https://github.com", ["run_id"] = "1", ["workflow"] = "played",
+        ["server_url"] = "https://github.com",
+        ["run_id"] = "1",
+        ["workflow"] = "played",
     };
 
     private static bool True(JsonNode? value) => value?.ToString() is not (null or "" or "false" or "0");
@@ -257,4 +293,7 @@ internal sealed class PlayedRepository : IDisposable
     private Task<string> GitAsync(params string[] arguments) => SharedCheckout.GitAsync(_folder.Path, arguments);
 
     public void Dispose() => _folder.Dispose();
+
+    /// <summary>What a workflow is given, and where its file is from.</summary>
+    private sealed record Call(string Caller, JsonObject Inputs, JsonObject Secrets, JsonObject? Rights, string Repository, string Commit);
 }

@@ -6,23 +6,38 @@ using Build.Tests.Aws;
 namespace Build.Tests.Workflows;
 
 /// <summary>One machine: an empty home, a clone, and doubles of what would need the outside.</summary>
-/// <param name="outside">Folder in the place of the outside: the repository (<c>origin</c>), and what the doubles write.</param>
+/// <param name="outside">Folder in the place of the outside: the repositories, and what the doubles write.</param>
 /// <param name="failing">Commands of the build that fail.</param>
 /// <param name="account">The account in which the build really runs; null: the build has a double, too.</param>
 /// <param name="environment">The job's GitHub environment.</param>
 internal sealed partial class PlayedRunner(
     string outside, IReadOnlySet<string> failing, bool mayHaveToken, AwsAccount? account = null, string environment = "") : IDisposable
 {
+    /// <summary>In the place of build.sh.</summary>
+    public const string BuildScript = "#!/bin/sh\nexec \"$GITHUB_WORKSPACE/../bin/played-build\" \"$@\"\n";
+
+    private static readonly Dictionary<string, string> ActionInputs = new()
+    {
+        ["actions/checkout"] = "fetch-depth path persist-credentials ref repository",
+        ["actions/setup-dotnet"] = "cache dotnet-version global-json-file",
+        ["actions/upload-artifact"] = "if-no-files-found include-hidden-files name path",
+        ["actions/download-artifact"] = "merge-multiple name path pattern",
+        ["aws-actions/configure-aws-credentials"] = "allowed-account-ids aws-region role-duration-seconds role-to-assume",
+        ["pulumi/actions"] = "pulumi-version pulumi-version-file",
+        ["docker://rhysd/actionlint"] = "",
+    };
+
     private readonly TemporaryFolder _folder = new();
     private readonly Dictionary<string, string?> _environment = [];
 
-    private string Workspace => _folder.At("workspace");
+    public string Workspace => _folder.At("workspace");
 
     public async Task<(string Outcome, JsonObject Outputs, string Said)> UseAsync(string action, JsonObject with)
     {
+        Assert.Empty(with.Select(input => input.Key).Except(ActionInputs[action].Split(' ')).Select(key => $"{action} has no input {key}"));
         var problem = action switch
         {
-            "actions/checkout" => await CheckOutAsync(),
+            "actions/checkout" => await CheckOutAsync(with),
             "pulumi/actions" => InstallPulumi(with),
             "aws-actions/configure-aws-credentials" => await AssumeRoleAsync(with),
             "actions/upload-artifact" => Upload(with),
@@ -39,9 +54,13 @@ internal sealed partial class PlayedRunner(
         var path = _environment.GetValueOrDefault("PATH") ?? Environment.GetEnvironmentVariable("PATH");
         var all = new Dictionary<string, string?>(_environment)
         {
-            ["CI"] = "true", ["GITHUB_ACTIONS"] = "true", ["GITHUB_OUTPUT"] = outputs, ["GITHUB_STEP_SUMMARY"] = _folder.At("summary"),
+            ["CI"] = "true",
+            ["GITHUB_ACTIONS"] = "true",
+            ["GITHUB_OUTPUT"] = outputs,
+            ["GITHUB_STEP_SUMMARY"] = _folder.At("summary"),
             ["GITHUB_WORKSPACE"] = Workspace,
-            ["HOME"] = _folder.At("home"), ["PATH"] = $"{_folder.At("bin")}:{path}",
+            ["HOME"] = _folder.At("home"),
+            ["PATH"] = $"{_folder.At("bin")}:{path}",
         };
         foreach (var (name, value) in variables) all[name] = value?.ToString() ?? "";
         var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", Workspace, ["-e", _folder.Write("step.sh", command)], all));
@@ -56,30 +75,27 @@ internal sealed partial class PlayedRunner(
         File.WriteAllText(Path.Combine(Workspace, file), profile.ToJsonString());
     }
 
-    private async Task<string> CheckOutAsync()
+    private async Task<string> CheckOutAsync(JsonObject with)
     {
         Directory.CreateDirectory(_folder.At("home"));
-        var clone = await ProcessRun.RunAsync(
-            ProcessRun.Start(
-                ProcessRun.OnPath("git")!,
-                _folder.Path,
-                ["clone", "-q", Path.Combine(outside, "origin"), Workspace],
-                new Dictionary<string, string?> { ["HOME"] = _folder.Path }));
-        if (clone.ExitCode != 0) return clone.Error;
+        if (await PlayedCheckout.RunAsync(outside, Workspace, with) is { Length: > 0 } problem) return problem;
+        if (File.Exists(_folder.At("workspace/build.sh"))) _folder.Write("workspace/build.sh", BuildScript);
         // What build.sh compiles is compiled already.
         if (account is not null)
-            Double("workspace/build.sh", $$"""
+            Double("bin/played-build", $$"""
                 case $1 in Test* | Mutate) exit 0 ;; esac
                 NUKE_ROOT='{{Workspace}}' exec dotnet '{{Path.Combine(ProcessRun.Repository, "build/bin/Debug/_build.dll")}}' "$@"
                 """);
-        else Double("workspace/build.sh", $$"""
+        else Double("bin/played-build", $$"""
             echo "$* as=$AWS_ROLE account=$DEPLOY_ACCOUNT token=$PULUMI_ACCESS_TOKEN" >>'{{outside}}/calls'
+            grep -h ClusterName .nuke/parameters.json
             case "$*" in
             'Deploy --'* | Smoke* | RestoreDrill* | RefreshInstances*) [ -x '{{_folder.At("bin/pulumi")}}' ] || { echo 'no pinned pulumi' >&2; exit 1; } ;;
             esac
             case "$*" in
             {{string.Join("|", failing.Append("none").Select(each => $"'{each}'"))}}) result=failed ;;
             PinBaseImage) sed -i 's/"digest": null/"digest": "sha256:0"/' images/elasticsearch/base.lock.json ;;
+            Pack*) mkdir -p artifacts/packages && touch "artifacts/packages/Quorum.Build.${3#v}${QUORUM_PACKAGES#real}.nupkg" ;;
             'Deploy --profile '*--dry-run) ;;
             'Deploy --profile '*) touch "{{outside}}/stack-$3" ;;
             esac
@@ -87,9 +103,13 @@ internal sealed partial class PlayedRunner(
             [ -z "$result" ]
             """);
         // The feed of this machine may lack packages that are to be locked; PackageLockTests does it with one that it has.
-        Double(
-            "bin/dotnet",
-            $"[ \"$1\" != restore ] || exec touch src/packages.lock.json infra/packages.lock.json\nexec '{ProcessRun.OnPath("dotnet")}' \"$@\"");
+        Double("bin/dotnet", $"""
+            case $1 in
+            restore) ls "$2" && touch build/packages.lock.json infra/packages.lock.json ;;
+            nuget) echo "dotnet $* key=$NUGET_API_KEY" >>'{outside}/calls' ;;
+            *) exec '{ProcessRun.OnPath("dotnet")}' "$@" ;;
+            esac
+            """);
         Double("bin/docker", $"echo \"docker $*\" >>'{outside}/calls'");
         Double("bin/gh", $$"""
             echo "gh $*" >>'{{outside}}/calls'
@@ -127,12 +147,15 @@ internal sealed partial class PlayedRunner(
         // Several keep the folders below their common one, which is the root for all of ours.
         foreach (var path in found.Where(path => File.Exists(Path.Combine(Workspace, path))))
             Copy(Path.Combine(Workspace, path), Path.Combine(artifact, paths.Length == 1 ? Path.GetFileName(path) : path));
+        foreach (var folder in found.Select(path => Path.Combine(Workspace, path)).Where(Directory.Exists))
+            foreach (var file in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
+                Copy(file, Path.Combine(artifact, Path.GetRelativePath(folder, file)));
         return "";
     }
 
     private IEnumerable<string> Matching(string path) => !path.Contains('*', StringComparison.Ordinal) ? [path]
         : Directory.EnumerateFiles(Workspace, Path.GetFileName(path), SearchOption.AllDirectories)
-            .Select(file => Path.GetRelativePath(Workspace, file));
+            .Select(file => Path.GetRelativePath(Workspace, file)).Where(file => !file.StartsWith('.'));
 
     private string Download(JsonObject with)
     {
@@ -168,9 +191,10 @@ internal sealed partial class PlayedRunner(
             File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
 
+    // The last value of a name counts.
     private static JsonObject Outputs(string text) =>
         new(
-            Output().Matches(text).Select(
+            Output().Matches(text).Reverse().DistinctBy(match => match.Groups["name"].Value).Select(
                 match => KeyValuePair.Create(match.Groups["name"].Value, (JsonNode?)match.Groups["value"].Value)));
 
     [GeneratedRegex(@"(?m)^(?<name>[a-z-]+)(=(?<value>.*)|<<(?<end>\S+)\n(?<value>[\s\S]*?)\n\k<end>)$")]

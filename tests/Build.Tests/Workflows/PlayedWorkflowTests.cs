@@ -74,10 +74,13 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
         "production / deploy",
         "Deployment of prod skipped::The environment 'production' has no variable DEPLOY_ROLE_ARN")]
     [InlineData(
-        "nightly.yml", "staging", "smoke", "Smoke test of prod skipped::The environment 'nightly' has no variable NIGHTLY_ROLE_ARN")]
+        "nightly.yml", "staging", "nightly / smoke",
+        "Smoke test of prod skipped::The environment 'nightly' has no variable NIGHTLY_ROLE_ARN")]
     [InlineData(
-        "nightly.yml", "nightly", "restore", "Restore drill of staging skipped::The environment 'staging' has no variable DEPLOY_ROLE_ARN")]
-    [InlineData("refresh.yml", "nightly", "ami", "AMI of staging skipped::The environment 'staging' has no variable NIGHTLY_ROLE_ARN")]
+        "nightly.yml", "nightly", "nightly / restore",
+        "Restore drill of staging skipped::The environment 'staging' has no variable DEPLOY_ROLE_ARN")]
+    [InlineData(
+        "refresh.yml", "nightly", "refresh / ami", "AMI of staging skipped::The environment 'staging' has no variable NIGHTLY_ROLE_ARN")]
     public async Task Environment_NotSetUpYet_IsSkippedWithOneLine(string workflow, string setUp, string job, string said)
     {
         SetUp(setUp);
@@ -87,7 +90,9 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
         Assert.All(jobs, each => Assert.True(each.Result == "success", $"{each.Name}: {string.Join('\n', each.Steps)}"));
         var skipped = jobs.First(each => each.Name == job);
         Assert.StartsWith(
-            $"::notice title={said}", skipped.Steps.Single(step => step.What == ".github/scripts/skip.sh").Said, StringComparison.Ordinal);
+            $"::notice title={said}",
+            skipped.Steps.Single(step => step.What.EndsWith("/skip.sh", StringComparison.Ordinal)).Said,
+            StringComparison.Ordinal);
         Assert.DoesNotContain(skipped.Steps, step => step.What.StartsWith("./build.sh", StringComparison.Ordinal));
         Assert.Contains(_repository.Calls, line => line.Contains($"role/{setUp}", StringComparison.Ordinal));
     }
@@ -104,7 +109,7 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
         var jobs = await _repository.PlayAsync("nightly.yml");
 
         Assert.Equal(result, jobs.Take(2).Select(job => job.Result).Min());
-        Assert.Equal("success", jobs.Single(job => job.Name == "issue").Result);
+        Assert.Equal("success", jobs.Single(job => job.Name == "nightly / issue").Result);
         Assert.StartsWith(call, _repository.Calls.Last(line => line.StartsWith("gh", StringComparison.Ordinal)), StringComparison.Ordinal);
     }
 
@@ -129,25 +134,37 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
 
         var jobs = await _repository.PlayAsync("plan.yml");
 
-        Assert.Equal(expected, jobs.Single(job => job.Name == "staging").Result);
+        Assert.Equal(expected, jobs.Single(job => job.Name == "plan / staging").Result);
         Assert.Equal(
             expected == "success" ? 1 : 0,
             _repository.Calls.Count(call => call.Contains("role/staging-nightly", StringComparison.Ordinal)));
     }
 
-    /// <summary>The caller names a commit of the workflow, and gets the build of that commit: not its own, and no branch's head.</summary>
-    [Fact]
-    public async Task DeployEnvironment_CalledFromAnotherRepository_DeploysTheCommitThatWasNamed()
+    [Theory]
+    [InlineData("", "", 1)]
+    [InlineData("https://feed.example", "", 2)]
+    [InlineData("https://feed.example", "Test", 0)]
+    public async Task Tag_Pushed_IsPublishedAfterTheTestsAndToAFeedIfOneIsNamed(string feed, string failing, int places)
     {
-        SetUp("production");
-        _repository.CalledFrom = ("owner/quorum", "0123456789012345678901234567890123456789");
+        using var desk = await _repository.DeskAsync();
+        await desk.RunAsync(
+            @"printf '## 1.10.0\nNew.\n## 1.9.0\n## 1.2.0\n' >CHANGELOG.md"
+            + "\ngit -c user.name=t -c user.email=t@example.org commit -qm notes CHANGELOG.md\ngit push -q", []);
+        _repository.Ref = "refs/tags/v1.10.0";
+        _repository.Set("", "PACKAGE_FEED", feed);
+        _repository.Secrets["PACKAGE_FEED_KEY"] = "k";
+        _repository.Failing.Add(failing);
 
-        var jobs = await _repository.PlayAsync(
-            "deploy-environment.yml", new() { ["environment"] = "production", ["profile"] = "prod", ["runner"] = "ubuntu-24.04" });
+        await _repository.PlayAsync("release.yml");
 
-        var checkout = Assert.Single(Assert.Single(jobs).Steps, step => step.What == "actions/checkout").With;
-        Assert.Equal(
-            ("owner/quorum", "0123456789012345678901234567890123456789"), ((string?)checkout["repository"], (string?)checkout["ref"]));
+        const string package = "artifacts/packages/Quorum.Build.1.10.0.nupkg";
+        string[] published =
+        [
+            $"gh release create v1.10.0 --verify-tag --title Quorum 1.10.0 --notes New. {package}",
+            $"dotnet nuget push {package} --source {feed} --skip-duplicate key=k",
+        ];
+        Assert.Equal(published.Take(places), _repository.Calls.Where(call => call.Contains(package, StringComparison.Ordinal)));
+        Assert.Equal(places > 0, _repository.Calls.Contains("gh release download v1.9.0 --pattern *.nupkg --dir artifacts/last"));
     }
 
     private void SetUp(params string[] environments)

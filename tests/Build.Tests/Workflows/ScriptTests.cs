@@ -1,5 +1,3 @@
-using Quorum.Verification;
-
 namespace Build.Tests.Workflows;
 
 /// <summary>The workflows' scripts, with a <c>gh</c> that answers from a file and writes down how it is called.</summary>
@@ -38,17 +36,47 @@ public sealed class ScriptTests
     }
 
     [Theory]
-    [InlineData("v1.2.0", 0, "release create [v1.2.0] [--verify-tag] [--title] [Quorum 1.2.0] [--notes] [* New.]")]
+    [InlineData(
+        "v1.2.0", 0,
+        "release create [v1.2.0] [--verify-tag] [--title] [Quorum 1.2.0] [--notes] [* New.] [artifacts/packages/Quorum.Build.1.2.0.nupkg]")]
     [InlineData("v1.2", 1, null)]
+    [InlineData("v1.3.0", 1, null)]
     public async Task Release_OfATag_HasItsSectionOfTheChangelogAsNotes(string tag, int exit, string? expected)
     {
         using var folder = Folder();
         folder.Write("CHANGELOG.md", "# Changelog\n\n## Unreleased\n* Later.\n## 1.2.0 (2027-01-31)\n* New.\n## 1.1.0\n* Old.\n");
+        folder.Write($"artifacts/packages/Quorum.Build.{tag[1..]}.nupkg", "");
 
         var run = await RunAsync(folder, "release.sh", folder.Path, new() { ["GITHUB_REF_NAME"] = tag });
 
         Assert.Equal(exit, run.ExitCode);
         Assert.Equal(expected, File.Exists(folder.At("bin/calls")) ? (await File.ReadAllTextAsync(folder.At("bin/calls"))).Trim() : null);
+    }
+
+    [Theory]
+    [InlineData("1.2.0", "Quorum.Build.1.2.0-standins.h0123456789")]
+    [InlineData("1.2.0", "Quorum.Build.1.2.0 Quorum.Infra.1.2.0-local.h0123456789")]
+    [InlineData("1.2.0-local.h0123456789", "Quorum.Build.1.2.0-local.h0123456789")]
+    [InlineData("1.2.0", "Quorum.Build.11.2.0")]
+    [InlineData("1.2.0", "")]
+    public async Task Packages_NotOfTheRelease_AreNeverPublished(string version, string packages)
+    {
+        using var folder = Folder();
+        File.Copy(folder.At("bin/gh"), folder.At("bin/dotnet"));
+        folder.Write("CHANGELOG.md", $"## {version}\n* New.\n");
+        foreach (var name in packages.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            folder.Write($"artifacts/packages/{name}.nupkg", "");
+
+        foreach (var script in (string[])["release.sh", "push-packages.sh"])
+        {
+            var run = await RunAsync(
+                folder, script, folder.Path,
+                new() { ["GITHUB_REF_NAME"] = $"v{version}", ["PACKAGE_FEED"] = "f", ["NUGET_API_KEY"] = "k" });
+
+            Assert.Equal(1, run.ExitCode);
+            Assert.Contains("Nothing is published", run.Output, StringComparison.Ordinal);
+            Assert.False(File.Exists(folder.At("bin/calls")));
+        }
     }
 
     [Theory]

@@ -26,13 +26,20 @@ public sealed class SharedCheckout : IDisposable
         return run.Output;
     }
 
+    /// <summary>Commits a folder's files to a bare repository, which is made if need be.</summary>
+    internal static async Task CommitAsync(string bare, string files)
+    {
+        Directory.CreateDirectory(bare);
+        await GitAsync(bare, "init", "-q", "-b", "main", "--bare");
+        string[] here = ["--git-dir", bare, "--work-tree", files, "-c", "user.name=t", "-c", "user.email=t@example.org"];
+        await GitAsync(bare, [.. here, "add", "-A"]);
+        await GitAsync(bare, [.. here, "commit", "-q", "--allow-empty", "-m", "all"]);
+    }
+
     private async Task<string> MakeAsync()
     {
         var origin = _folder.At("origin");
-        await GitAsync(_folder.Path, "init", "-q", "-b", "main", "--bare", origin);
-        string[] here = ["--git-dir", origin, "--work-tree", ProcessRun.Repository];
-        await GitAsync(_folder.Path, [.. here, "add", "-A"]);
-        await GitAsync(_folder.Path, [.. here, "-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "-q", "-m", "all"]);
+        await CommitAsync(origin, ProcessRun.Repository);
         return origin;
     }
 

@@ -15,16 +15,32 @@ public sealed partial class WorkflowTests
     /// <summary>What each job has: one that needs another right is a decision, to be taken here.</summary>
     private static readonly Dictionary<string, string[]> Permissions = new()
     {
-        ["ci.yml: lint"] = Read, ["ci.yml: test"] = Read, ["ci.yml: containers"] = Read,
-        ["deploy.yml: test"] = Read, ["deploy.yml: staging"] = Role, ["deploy.yml: production"] = Role,
+        ["ci.yml: lint"] = Read,
+        ["ci.yml: test"] = Read,
+        ["ci.yml: containers"] = Read,
+        ["deploy.yml: test"] = Read,
+        ["deploy.yml: staging"] = Role,
+        ["deploy.yml: production"] = Role,
         ["deploy-environment.yml: deploy"] = Role,
-        ["nightly.yml: smoke"] = Role, ["nightly.yml: restore"] = Role, ["nightly.yml: issue"] = ["contents: read", "issues: write"],
-        ["nightly.yml: mutate"] = Read,
+        ["nightly.yml: nightly"] = [.. Role, "issues: write"],
+        ["check-clusters.yml: smoke"] = Role,
+        ["check-clusters.yml: restore"] = Role,
+        ["check-clusters.yml: issue"] = ["contents: read", "issues: write"],
+        ["mutate.yml: mutate"] = Read,
         ["official-images.yml: upgrade"] = Read,
-        ["plan.yml: change"] = Read, ["plan.yml: staging"] = Role,
-        ["refresh.yml: base-image"] = Read, ["refresh.yml: patch"] = Read, ["refresh.yml: packages"] = Read, ["refresh.yml: ami"] = Role,
-        ["refresh.yml: pull-request"] = ["contents: write", "pull-requests: write"],
+        ["plan.yml: plan"] = Role,
+        ["plan-change.yml: change"] = Read,
+        ["plan-change.yml: staging"] = Role,
+        ["refresh.yml: refresh"] = ["contents: write", "id-token: write", "pull-requests: write"],
+        ["refresh-pins.yml: base-image"] = Read,
+        ["refresh-pins.yml: patch"] = Read,
+        ["refresh-pins.yml: packages"] = Read,
+        ["refresh-pins.yml: ami"] = Role,
+        ["refresh-pins.yml: pull-request"] = ["contents: write", "pull-requests: write"],
+        ["release.yml: test"] = Read,
+        ["release.yml: pack"] = Read,
         ["release.yml: release"] = ["contents: write"],
+        ["release.yml: feed"] = Read,
     };
 
     private static readonly IReadOnlyDictionary<string, string> Files = ReadFiles();
@@ -70,8 +86,8 @@ public sealed partial class WorkflowTests
     {
         var deployed = Jobs.Select(job => job.Body["with"]["profile"].Text).OfType<string>().ToList();
         Assert.NotEmpty(deployed);
-        Assert.Empty(deployed.Except(Included("refresh.yml: ami", "profile")));
-        Assert.Empty(deployed.Select(profile => $"ami-{profile}").Except(Included("refresh.yml: pull-request", "artifact")));
+        Assert.Empty(deployed.Except(Included("refresh-pins.yml: ami", "profile")));
+        Assert.Empty(deployed.Select(profile => $"ami-{profile}").Except(Included("refresh-pins.yml: pull-request", "artifact")));
 
         static IEnumerable<string?> Included(string job, string key) =>
             Jobs.Single(each => each.At == job).Body["strategy"]["matrix"]["include"].Items.Select(each => each[key].Text);
@@ -114,12 +130,25 @@ public sealed partial class WorkflowTests
     [Fact]
     public void Runs_OfEachStep_AreOneCommandWithoutExpressions()
     {
-        var runs = Running.SelectMany(job => job.Runs).ToList();
+        var runs = Running.SelectMany(job => job.Runs).Select(run => QuorumsFolder().Replace(run, ".github/")).ToList();
         Assert.NotEmpty(runs);
         // An expression would be pasted in before the shell sees it.
         Assert.All(runs, run => Assert.DoesNotContain("${{", run));
         Assert.All(runs, run => Assert.Matches(@"^(\./build\.sh |\.github/scripts/)[^\n;&|]*$", run));
         Assert.Empty(runs.Select(run => run.Split(' ')[0]).Except([.. Files.Keys, "./build.sh"]));
+    }
+
+    /// <summary>GitHub cancels a called workflow that waits for a group which its caller holds.</summary>
+    [Fact]
+    public void Concurrency_OfACaller_IsNoGroupOfWhatItCalls()
+    {
+        var callers = Jobs.Where(job => job.Body["uses"].Exists).ToList();
+        Assert.NotEmpty(callers);
+        Assert.All(callers, job =>
+            Assert.Empty(Groups(job.File).Intersect(Groups(Workflows.Single(file => $"./{file.Path}" == job.Body["uses"].Text)))));
+
+        static IEnumerable<string> Groups(WorkflowFile file) => file.Jobs.Select(job => job.Body).Append(file.Root)
+            .Select(each => each["concurrency"].Text ?? each["concurrency"]["group"].Text).OfType<string>();
     }
 
     [Fact]
@@ -208,6 +237,9 @@ public sealed partial class WorkflowTests
 
     [GeneratedRegex(@"(?m)^\s*(- )?uses:\s*(?<what>.+?)\s*$")]
     private static partial Regex UsesLine();
+
+    [GeneratedRegex("""^(\.quorum/\.github|"\$GITHUB_ACTION_PATH"/\.\./\.\.)/""")]
+    private static partial Regex QuorumsFolder();
 
     [GeneratedRegex(@"^([\w.-]+/[\w./-]+@[0-9a-f]{40}|docker://[\w./-]+@sha256:[0-9a-f]{64}) # v\d+(\.\d+)*$")]
     private static partial Regex Pinned();

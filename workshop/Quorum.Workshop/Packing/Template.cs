@@ -9,6 +9,7 @@ internal static partial class Template
     public const string Version = "{{version}}";
 
     private const string OwnFiles = "workshop/Template/files";
+    private const string TheirCall = "uses: {{repository}}/${file}@{{commit}}";
 
     private static readonly string[] AsTheyAre =
     [
@@ -21,14 +22,22 @@ internal static partial class Template
 
     private static readonly string[] Profiles = [".nuke/parameters.json", ".nuke/parameters.staging.json", ".nuke/parameters.prod.json"];
 
+    private static readonly string[] Workflows = ["deploy", "nightly", "plan", "refresh"];
+
+    /// <param name="source">Where the workflows that a team calls are; null: where this clone is from.</param>
     /// <returns>Texts by path.</returns>
-    public static SortedDictionary<string, string> Files(string root)
+    public static SortedDictionary<string, string> Files(string root, WorkflowSource? source = null)
     {
+        source ??= WorkflowSource.Of(root);
         var files = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var path in AsTheyAre) files[path] = Read(path);
         foreach (var path in Profiles) files[path] = OurAccount().Replace(OurName().Replace(Read(path), "{{name}}"), "");
+        foreach (var path in Workflows.Select(name => $".github/workflows/{name}.yml"))
+            files[path] = OwnWorkflow().Replace(OnlyOurs().Replace(Read(path).ReplaceLineEndings("\n"), ""), TheirCall);
         foreach (var file in Directory.EnumerateFiles(Path.Combine(root, OwnFiles), "*", SearchOption.AllDirectories))
-            files[Path.GetRelativePath(Path.Combine(root, OwnFiles), file)] = Read(file);
+            files[Path.GetRelativePath(Path.Combine(root, OwnFiles), file)] = Read(file)
+                .Replace("{{packed-repository}}", source.Repository, StringComparison.Ordinal)
+                .Replace("{{packed-commit}}", source.Commit, StringComparison.Ordinal);
         return files;
 
         string Read(string path) => File.ReadAllText(Path.Combine(root, path));
@@ -40,4 +49,11 @@ internal static partial class Template
     // This repository deploys a cluster too. A new one must not point at its account or its state.
     [GeneratedRegex("""(?<="(DeployAccount|InfraOptions)": *")(?!0{12})[^"]+|(?<="InfraOptions": *\{)[^}]+""")]
     private static partial Regex OurAccount();
+
+    // A marked line, and what is indented below it.
+    [GeneratedRegex(@"(?m)^(?<indent> *)\S.* # not in the template\n(\k<indent> .*\n|\n)*")]
+    private static partial Regex OnlyOurs();
+
+    [GeneratedRegex(@"uses: \./(?<file>\S+)")]
+    private static partial Regex OwnWorkflow();
 }

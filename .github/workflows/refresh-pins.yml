@@ -1,0 +1,182 @@
+# The jobs of refresh.yml, here and in a team's repository. They run the caller's build; .quorum is Quorum at this file's commit.
+name: refresh-pins
+on:
+  workflow_call:
+
+permissions: {}
+
+# What looks things up runs packages, and may not push. What may push runs none, and has no AWS role.
+jobs:
+  base-image:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: read # to check the code out
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - run: ./build.sh PinBaseImage
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: base-image
+          path: images/elasticsearch/base.lock.json
+          if-no-files-found: error
+
+  # A new minor or major is for a person to choose: it can need another version in between, and work on old indices.
+  patch:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: read # to check the code out
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - run: ./build.sh NextPatch
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: elasticsearch
+          path: |
+            .nuke/parameters.json
+            images/elasticsearch/base.lock.json
+          include-hidden-files: true
+          if-no-files-found: error
+
+  # The first run makes the lock files; a restore after an update keeps them up to date.
+  packages:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: read # to check the code out
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          repository: ${{ job.workflow_repository }}
+          ref: ${{ job.workflow_sha }}
+          path: .quorum
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - run: .quorum/.github/scripts/lock-packages.sh
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: packages
+          path: "*/**/packages.lock.json"
+          if-no-files-found: error
+
+  # Reads one public parameter of AWS, by the read-only role of the environment that has the profile's region: AMI ids are a region's own.
+  ami:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - profile: staging
+            environment: staging
+          - profile: prod
+            environment: nightly # production's read-only role, without its reviewers
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    environment: ${{ matrix.environment }}
+    permissions:
+      contents: read # to check the code out
+      id-token: write # to assume the read-only role by OIDC
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          repository: ${{ job.workflow_repository }}
+          ref: ${{ job.workflow_sha }}
+          path: .quorum
+      - uses: ./.quorum/.github/actions/aws-role
+        with:
+          what: AMI of ${{ matrix.profile }}
+          environment: ${{ matrix.environment }}
+          variable: NIGHTLY_ROLE_ARN
+          role: ${{ vars.NIGHTLY_ROLE_ARN }}
+          region: ${{ vars.AWS_REGION }}
+          account: ${{ vars.AWS_ACCOUNT_ID }}
+      - if: vars.NIGHTLY_ROLE_ARN != ''
+        run: ./build.sh PinAmi --profile "$PROFILE"
+        env:
+          PROFILE: ${{ matrix.profile }}
+          DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
+          DEPLOY_REGION: ${{ vars.AWS_REGION }}
+      # Also when nothing was pinned: the next job then finds the file as it was, or none before the first pin.
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: ami-${{ matrix.profile }}
+          path: infra/ami.lock.json
+          if-no-files-found: ignore
+
+  # One failure above does not keep the others from their pull request: without its artifact a file is as it was.
+  pull-request:
+    needs: [base-image, patch, packages, ami]
+    if: ${{ !cancelled() }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - artifact: base-image
+            folder: images/elasticsearch
+            file: images/elasticsearch/base.lock.json
+            title: "Base image: its present digest"
+            body: The tag's digest in its registry has moved. Merging this builds a new image and rolls it.
+          - artifact: elasticsearch
+            folder: .
+            file: .
+            title: "Elasticsearch: the next patch"
+            body: |
+              Read its release notes first: https://github.com/elastic/elasticsearch/releases
+              Look for lost data: Quorum refuses only the releases that it knows to be bad (`./build.sh Docs input` says how to add one).
+              Merging this upgrades the cluster.
+          - artifact: packages
+            folder: .
+            file: "*packages.lock.json"
+            title: "Packages: the content that each must have"
+            body: Deployments restore no package with another content than the one in packages.lock.json.
+          - artifact: ami-staging
+            folder: infra
+            file: infra/ami.lock.json
+            title: "AMI of staging: the one that AWS recommends now"
+            body: Merging this changes the slots' launch templates. Instances that run keep their AMI until they are replaced.
+          - artifact: ami-prod
+            folder: infra
+            file: infra/ami.lock.json
+            title: "AMI of prod: the one that AWS recommends now"
+            body: Merging this changes the slots' launch templates. Instances that run keep their AMI until they are replaced.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    permissions:
+      contents: write # to push the branch of the pull request
+      pull-requests: write # to open it
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          repository: ${{ job.workflow_repository }}
+          ref: ${{ job.workflow_sha }}
+          path: .quorum
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          pattern: ${{ matrix.artifact }} # with 'name' it would fail when there is none
+          merge-multiple: true
+          path: ${{ matrix.folder }}
+      - run: .quorum/.github/scripts/refresh-pull-request.sh
+        env:
+          GH_TOKEN: ${{ github.token }}
+          BASE: ${{ github.event.repository.default_branch }}
+          FILE: ${{ matrix.file }}
+          BRANCH: refresh/${{ matrix.artifact }}
+          TITLE: ${{ matrix.title }}
+          BODY: ${{ matrix.body }}

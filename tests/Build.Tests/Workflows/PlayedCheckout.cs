@@ -1,0 +1,35 @@
+using System.Text.Json.Nodes;
+
+namespace Build.Tests.Workflows;
+
+/// <summary>actions/checkout: the repository, ref and depth that it is asked for, in the folder that it is asked for.</summary>
+internal static class PlayedCheckout
+{
+    /// <summary>The repository whose workflows are played.</summary>
+    public const string Own = "octo/quorum";
+
+    private const string Script = """
+        git clone -q --shared --no-checkout "$1" .
+        git checkout -q "$2" --
+        if [ "$3" != 0 ] && oldest=$(git rev-parse -q --verify "HEAD~$(($3 - 1))"); then echo "$oldest" >.git/shallow; fi
+        """;
+
+    /// <summary>Where the played GitHub keeps a repository.</summary>
+    public static string Bare(string outside, string repository) => Path.Combine(outside, "github", repository);
+
+    /// <returns>The problem; empty when there is none.</returns>
+    public static async Task<string> RunAsync(string outside, string workspace, JsonObject with)
+    {
+        var folder = Path.GetFullPath(Input("path", "."), workspace);
+        if (!$"{folder}/".StartsWith($"{workspace}/", StringComparison.Ordinal)) return $"{folder} is outside the workspace";
+        // An earlier checkout below the folder goes too.
+        if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
+        Directory.CreateDirectory(folder);
+        string[] arguments = ["-ec", Script, "-", Bare(outside, Input("repository", Own)), Input("ref", "main"), Input("fetch-depth", "1")];
+        var home = new Dictionary<string, string?> { ["HOME"] = outside };
+        var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", folder, arguments, home));
+        return run.ExitCode == 0 ? "" : run.All;
+
+        string Input(string name, string otherwise) => with[name]?.ToString() is { Length: > 0 } given ? given : otherwise;
+    }
+}

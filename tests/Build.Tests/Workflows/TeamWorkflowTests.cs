@@ -1,0 +1,121 @@
+using System.Text.Json.Nodes;
+using Quorum.Workshop.Packing;
+
+namespace Build.Tests.Workflows;
+
+/// <summary>The workflows that <c>dotnet new quorum</c> writes, played in a repository that has none of Quorum's code.</summary>
+public sealed class TeamWorkflowTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    [Fact]
+    public async Task Workflows_OfTheTemplate_RunTheTeamsBuildWithQuorumsScripts()
+    {
+        await NewAsync(new(PlayedRepository.Makers, await CommitAsync()));
+        _folder.Write("search/build.sh", PlayedRunner.BuildScript);
+        using var team = await PushAsync();
+        team.Secrets["PULUMI_ACCESS_TOKEN"] = "secret";
+
+        Assert.Equal(["Deploy --profile staging", "Deploy --profile prod"], await PlayAsync(team, "deploy.yml", "search"));
+        Assert.All(team.Calls, call => Assert.EndsWith("token=secret", call, StringComparison.Ordinal));
+
+        Assert.Equal(["Smoke --profile prod", "RestoreDrill --profile staging"], await PlayAsync(team, "nightly.yml", "search"));
+        Assert.All(team.Calls[..2], call => Assert.EndsWith("token=secret", call, StringComparison.Ordinal));
+
+        Assert.Equal(
+            ["PinBaseImage", "NextPatch", "PinAmi --profile staging", "PinAmi --profile prod"],
+            await PlayAsync(team, "refresh.yml", "search"));
+        var branches = await team.BranchesAsync();
+        Assert.Contains("refresh/packages\n\nbuild/packages.lock.json\ninfra/packages.lock.json\n", branches, StringComparison.Ordinal);
+        Assert.DoesNotContain("refresh/elasticsearch", branches, StringComparison.Ordinal);
+
+        team.EventName = "pull_request";
+        team.Event["pull_request"] = JsonNode.Parse($$"""{ "head": { "repo": { "full_name": "{{PlayedCheckout.Own}}" } } }""");
+        Assert.Contains("Plan --profile prod --since base/artifacts/plan.json", await PlayAsync(team, "plan.yml", "search"));
+        Assert.EndsWith("role/plan account=123456789012 token=secret", team.Calls[^1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task New_WithAnotherSource_CallsThatOne()
+    {
+        await NewAsync(new("packed/from", "abc"), "--workflows-repository", "our/fork", "--workflows-commit", "def");
+
+        var files = Directory.GetFiles(_folder.At("search/.github"), "*", SearchOption.AllDirectories);
+        Assert.Equal(["deploy.yml", "nightly.yml", "plan.yml", "refresh.yml"], files.Select(Path.GetFileName).Order());
+        Assert.All(
+            files.SelectMany(file => new WorkflowFile(file, File.ReadAllText(file)).Jobs),
+            job => Assert.Matches(@"^our/fork/\.github/workflows/[a-z-]+\.yml@def$", job.Body["uses"].Text));
+    }
+
+    /// <summary>Also when it has a Nuke build or an image for something else.</summary>
+    [Theory]
+    [InlineData(".nuke/parameters.prod.json")]
+    [InlineData("images/elasticsearch/Dockerfile")]
+    public async Task DeployEnvironment_CallerWithoutACluster_DeploysTheCommitThatWasNamed(string file)
+    {
+        _folder.Write($"search/{file}", "");
+        _folder.Write("search/.github/workflows/ship.yml", $$"""
+            on: push
+            jobs:
+              deploy:
+                uses: {{PlayedRepository.Makers}}/.github/workflows/deploy-environment.yml@{{await CommitAsync()}}
+                permissions: { contents: read, id-token: write }
+                with: { environment: production, profile: prod }
+            """);
+        using var caller = await PushAsync();
+
+        Assert.Equal(["Deploy --profile prod"], await PlayAsync(caller, "ship.yml", "quorum"));
+    }
+
+    [Theory]
+    [InlineData("repository", "nobody/quorum")]
+    [InlineData("ref", "0123456789012345678901234567890123456789")]
+    [InlineData("path", "../beside")]
+    public async Task Checkout_OfWhatGitHubRefuses_Fails(string input, string value)
+    {
+        using var repository = await PlayedRepository.CreateAsync();
+        using var runner = await repository.DeskAsync();
+
+        Assert.Equal("failure", (await runner.UseAsync("actions/checkout", new() { [input] = value })).Outcome);
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private static async Task<string> CommitAsync()
+    {
+        var shared = (await TestContext.Current.GetFixture<SharedCheckout>())!;
+        return (await SharedCheckout.GitAsync(await shared.Origin, "rev-parse", "main")).Trim();
+    }
+
+    /// <returns>The commands that the build was given.</returns>
+    private static async Task<IEnumerable<string>> PlayAsync(PlayedRepository repository, string workflow, string cluster)
+    {
+        var jobs = await repository.PlayAsync(workflow);
+        Assert.All(jobs, job => Assert.True(job.Result == "success", $"{job.Name}: {string.Join('\n', job.Steps)}"));
+        Assert.All(
+            jobs.SelectMany(job => job.Steps).Where(step => step.What.StartsWith("./build.sh", StringComparison.Ordinal)),
+            step => Assert.Contains($"\"{cluster}-local\"", step.Said, StringComparison.Ordinal));
+        return repository.Calls.Select(call => call.Split(" as=")).Where(parts => parts.Length > 1).Select(parts => parts[0]);
+    }
+
+    private async Task NewAsync(WorkflowSource source, params string[] options)
+    {
+        foreach (var (path, text) in Template.Files(ProcessRun.Repository, source)) _folder.Write($"template/{path}", text);
+        foreach (var command in (string[][])[["install", _folder.At("template")], ["quorum", "-n", "search", .. options]])
+        {
+            string[] arguments = ["new", .. command, "--debug:custom-hive", _folder.At("hive")];
+            var run = await ProcessRun.RunAsync(ProcessRun.Start(ProcessRun.OnPath("dotnet")!, _folder.Path, arguments, null));
+            Assert.True(run.ExitCode == 0, run.All);
+        }
+    }
+
+    private async Task<PlayedRepository> PushAsync()
+    {
+        var team = await PlayedRepository.OfATeamAsync(_folder.At("search"));
+        team.Set("", "AWS_ACCOUNT_ID", "123456789012");
+        foreach (var environment in (string[])["staging", "production", "nightly", "plan"])
+            foreach (var variable in (string[])["DEPLOY_ROLE_ARN", "NIGHTLY_ROLE_ARN"])
+                team.Set(environment, variable, $"arn:aws:iam::123456789012:role/{environment}");
+        return team;
+    }
+}

@@ -1,0 +1,57 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+
+namespace Quorum.Workshop.Packing;
+
+/// <summary>The GitHub repository and commit whose reusable workflows the template calls. What is not known is a placeholder.</summary>
+/// <param name="Warning">Why GitHub will not find them, and what to do.</param>
+internal sealed partial record WorkflowSource(string Repository, string Commit, string? Warning = null)
+{
+    private const string NoRepository = "OWNER/REPOSITORY", NoCommit = "COMMIT";
+
+    public static WorkflowSource Of(string root) => Of(root, Environment.GetEnvironmentVariable("GITHUB_REPOSITORY"));
+
+    /// <param name="ofTheRun">In GitHub Actions, the repository that runs.</param>
+    public static WorkflowSource Of(string root, string? ofTheRun)
+    {
+        var inActions = !string.IsNullOrEmpty(ofTheRun);
+        var address = OnGitHub().Match(inActions ? $"github.com:{ofTheRun}" : Git(root, "ls-remote", "--get-url") ?? "");
+        var repository = address.Success ? address.Groups["name"].Value : NoRepository;
+        var commit = Git(root, "rev-parse", "--verify", "HEAD") ?? NoCommit;
+        if (repository == NoRepository || commit == NoCommit)
+            return new(repository, commit,
+                $"the workflows call the placeholder {(address.Success ? NoCommit : NoRepository)}, as this is no clone from GitHub: "
+                + "correct 'uses:' in the new .github/workflows, or give dotnet new quorum --workflows-repository and --workflows-commit");
+
+        var pushed = inActions || Git(root, "branch", "--remotes", "--contains", commit) is not null;
+        return new(repository, commit, pushed ? null : $"the workflows call {repository} at {commit}: push that commit before they run");
+    }
+
+    /// <returns>Null without an answer: git may be missing, or the folder an unpacked archive.</returns>
+    private static string? Git(string root, params string[] arguments)
+    {
+        // Without --git-dir, git would answer for a repository further up.
+        var start = new ProcessStartInfo("git", ["--git-dir", Path.Combine(root, ".git"), .. arguments])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        try
+        {
+            using var git = Process.Start(start)!;
+            git.BeginErrorReadLine();
+            var answer = git.StandardOutput.ReadToEnd().Trim();
+            git.WaitForExit();
+            return git.ExitCode == 0 && answer.Length > 0 ? answer : null;
+        }
+        catch (Win32Exception)
+        {
+            return null;
+        }
+    }
+
+    // Only owner and name are taken: an address can hold a token.
+    [GeneratedRegex(@"(?i)^([a-z+]+://)?([^/]*@)?(ssh\.|www\.)?github\.com(:\d+)?[:/](?<name>[\w-]+/[\w.-]+?)(\.git)?/?$")]
+    private static partial Regex OnGitHub();
+}
