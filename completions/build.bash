@@ -15,7 +15,7 @@ _quorum_build_names() { # schema, targets|parameters
     /"Skip": *\{/ || /"ExecutableTarget": *\{/ { targets = 1 } # Nuke 8 and 10 write the names in different places
     targets && /\]/ { targets = 0 }
     targets && want == "targets" && /^ *"[A-Za-z]+",? *$/ { gsub(/[", ]/, ""); print }
-    /"properties": *\{/ { match($0, /^ */); depth = RLENGTH + 2; next }
+    !depth && /"properties": *\{/ { match($0, /^ */); depth = RLENGTH + 2; next }
     depth && /^ *\}/ { match($0, /^ */); if (RLENGTH < depth) depth = 0 }
     depth && want == "parameters" && /^ *"[A-Za-z]+": *\{/ { match($0, /^ */); if (RLENGTH == depth) { split($0, part, "\""); print "--" kebab(part[2]) } }
   ' "$1"

@@ -27,11 +27,8 @@ public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IInspect, ISna
     /// <summary>For targets of your own, e.g. <c>Parameters.ClusterName</c> and <c>Parameters.DryRun</c>.</summary>
     protected IClusterParameters Parameters => this;
 
-    /// <summary>
-    /// The engine writes the schema when it knows its project file, at each run and in the shape of its version. The schema is a tracked
-    /// file: only ./build.sh --shell-completion writes it.
-    /// </summary>
-    AbsolutePath? INukeBuild.BuildProjectFile => QuorumRun.Input(GetType()).IsOn("ShellCompletion") ? BuildProjectFile : null;
+    /// <summary>An engine that knows its project file would replace our schema with its own, in which every value is text.</summary>
+    AbsolutePath? INukeBuild.BuildProjectFile => null;
 
     AbsolutePath INukeBuild.TemporaryDirectory => _logFolder ??= LogFolder.Claim(TemporaryDirectory);
 

@@ -52,7 +52,7 @@ internal static class SlipTests
     }
 
     private static QuorumSettings Fewer(QuorumSettings settings) =>
-        settings with { SlotsPerZone = 1, InfraOptions = "allow=es-a2-data+es-b2-data+es-c2-data" };
+        settings.WithInfraOptions("allow=es-a2-data+es-b2-data+es-c2-data") with { SlotsPerZone = 1 };
 
     private static void RequireRefused(DeployRun run, string words) => Require(
         run.Ended?.Message.Contains(words, StringComparison.Ordinal) == true, $"no refusal names {words}: {run.Ended?.Message}");

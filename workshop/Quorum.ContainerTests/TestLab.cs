@@ -77,11 +77,10 @@ internal sealed class TestLab : IAsyncDisposable
 
     public int SlotsPerZone { get; set; } = 2;
 
-    public QuorumSettings Settings => _base with
+    public QuorumSettings Settings => _base.WithInfraOptions(InfraOptions) with
     {
         ElasticsearchVersion = Version,
         BaseImage = BaseOf(Version),
-        InfraOptions = InfraOptions,
         SlotsPerZone = SlotsPerZone,
     };
 

@@ -51,6 +51,9 @@ internal static class BuildMembers
         var isConverted = item != typeof(string) && attribute.GetType() == typeof(ParameterAttribute);
         return new(name, kind)
         {
+            Description = attribute.Description,
+            IsListed = attribute.List,
+            Form = isConverted ? new(item, Choices(item)) : new(typeof(string)),
             Flaw = text => isConverted ? Flaw(item, text) : null,
             Separator = attribute.Separator is [var separator] ? separator : null,
             IsSecret = member.IsDefined(typeof(SecretAttribute)),
@@ -86,7 +89,8 @@ internal static class BuildMembers
         [
             .. new[] { type, typeof(GitHubActions) }.SelectMany(known => known.Assembly.GetExportedTypes())
                 .Where(host => host.IsSubclassOf(type))
-                .Select(host => host.Name),
+                .Select(host => host.Name)
+                .Order(StringComparer.Ordinal),
         ],
         _ => null,
     };

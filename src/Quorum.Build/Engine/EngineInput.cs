@@ -16,10 +16,10 @@ internal static class EngineInput
     private const BindingFlags Any = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
 
     /// <summary>Reads what this process was given. Secrets in it are redacted from now on.</summary>
-    public static BuildInput Read(Type build)
+    public static BuildInput Read(BuildShape build)
     {
         var sources = InputSources.OfThisProcess();
-        var input = InputReader.Read(BuildMembers.ShapeOf(build), OnlyCompletes ? sources with { Arguments = [] } : sources);
+        var input = InputReader.Read(build, OnlyCompletes ? sources with { Arguments = [] } : sources);
         foreach (var (parameter, item) in input.Values.SelectMany(value => value.Items.Select(item => (value.Parameter, item))))
         {
             if (parameter.IsSecret) Redaction.Shared.Add(item);

@@ -65,7 +65,8 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildIni
         SecretVariables.Register(Redaction.Shared);
         Console.SetOut(new RedactingWriter(Console.Out, Redaction.Shared));
         Console.SetError(new RedactingWriter(Console.Error, Redaction.Shared));
-        var input = EngineInput.Read(build);
+        var shape = BuildMembers.ShapeOf(build);
+        var input = EngineInput.Read(shape);
         try
         {
             if (input.Problems.Count > 0) throw new InputException(GivenSettings.AllProblems(input));
@@ -76,6 +77,8 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildIni
             Environment.Exit(BadInput.Refuse(input, error));
         }
 
+        // In a build that only takes single stages, the file is the engine's.
+        if (build.IsSubclassOf(typeof(QuorumBuild))) ParameterSchema.Update(input.Root, GivenSettings.Schema(shape));
         return input;
     }
 }

@@ -1,10 +1,13 @@
+using System.ComponentModel.DataAnnotations;
 using System.Globalization;
+using static Quorum.Infra.InfraConfigValidator;
 
 namespace Quorum.Infra;
 
 /// <summary>
 /// Everything the infrastructure is told. Made either from the keys of <c>Pulumi.&lt;stack&gt;.yaml</c> or from the pipeline's settings.
-/// Each property that can be set is a key; docs/infrastructure.md describes them, in this order.
+/// Each property that can be set is a key; docs/infrastructure.md describes them, in this order. The validator and the JSON
+/// schema both read the attributes.
 /// </summary>
 public sealed record InfraConfig
 {
@@ -13,18 +16,18 @@ public sealed record InfraConfig
     public required string AccountId { get; init; }
 
     public IReadOnlyList<string> ZoneLetters { get; init; } = ["a", "b", "c"];
-    public int SlotsPerZone { get; init; } = 1;
+    [Range(1, 30)] public int SlotsPerZone { get; init; } = 1;
     public bool DedicatedMasters { get; init; }
     public string InstanceType { get; init; } = "m6i.large";
     public string MasterInstanceType { get; init; } = "m6i.large";
-    public int VolumeSize { get; init; } = 100;
-    public int VolumeIops { get; init; } = 3000;
-    public int VolumeThroughput { get; init; } = 125;
-    public int MasterVolumeSize { get; init; } = 20;
+    [Range(MinVolume, MaxVolume)] public int VolumeSize { get; init; } = 100;
+    [Range(MinIops, MaxIops)] public int VolumeIops { get; init; } = 3000;
+    [Range(MinThroughput, MaxThroughput)] public int VolumeThroughput { get; init; } = 125;
+    [Range(MinVolume, MaxVolume)] public int MasterVolumeSize { get; init; } = 20;
     public string AmiId { get; init; } = "";
 
     public string VpcCidr { get; init; } = "10.42.0.0/16";
-    public string NatGateways { get; init; } = "zone";
+    [AllowedValues("zone", "one")] public string NatGateways { get; init; } = "zone";
     public string VpcId { get; init; } = "";
     public IReadOnlyList<string> SubnetIds { get; init; } = [];
     public bool InterfaceEndpoints { get; init; }
@@ -36,10 +39,12 @@ public sealed record InfraConfig
     public string BastionInstanceType { get; init; } = "t3.micro";
     public string BastionSshCidr { get; init; } = "";
 
+    // What CloudWatch Logs accepts.
+    [AllowedValues(1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653)]
     public int LogRetentionDays { get; init; } = 30;
     public string KmsKey { get; init; } = "aws";
     public string PermissionsBoundary { get; init; } = "own";
-    public int SnapshotVersionDays { get; init; } = 30;
+    [Range(1, 3650)] public int SnapshotVersionDays { get; init; } = 30;
     public string AlarmTopicArn { get; init; } = "";
     public string RepositoryName { get; init; } = "quorum/elasticsearch";
 

@@ -14,6 +14,8 @@ public sealed class InfraConfigKey(PropertyInfo property)
 
     public bool Required { get; } = property.IsDefined(typeof(RequiredMemberAttribute));
 
+    internal PropertyInfo Property => property;
+
     /// <summary>What a readable text looks like.</summary>
     public string Right => type == typeof(int) ? "a whole number in digits" : type == typeof(bool) ? "true or false" : "text";
 
@@ -44,4 +46,6 @@ public static class InfraConfigKeys
 {
     public static readonly IReadOnlyList<InfraConfigKey> All =
         [.. typeof(InfraConfig).GetProperties().Where(property => property.CanWrite).Select(property => new InfraConfigKey(property))];
+
+    internal static InfraConfigKey? Find(string name) => All.FirstOrDefault(key => key.Name == name);
 }

@@ -1,5 +1,7 @@
+using System.ComponentModel.DataAnnotations;
 using System.Net;
 using System.Net.Sockets;
+using System.Reflection;
 using System.Text.RegularExpressions;
 
 namespace Quorum.Infra;
@@ -7,10 +9,10 @@ namespace Quorum.Infra;
 /// <summary>Finds every problem of a configuration before anything is planned.</summary>
 internal static class InfraConfigValidator
 {
-    private const int ZoneCount = 3, MaxSlots = 30, MinMemoryMiB = 4096, MinVolume = 10, MaxVolume = 65_536;
+    internal const int ZoneCount = 3, MinMemoryMiB = 4096, MinVolume = 10, MaxVolume = 65_536;
     internal const int MinIops = 3000, MaxIops = 80_000, IopsPerGiB = 500;
     internal const int MinThroughput = 125, MaxThroughput = 2000, IopsPerThroughput = 4;
-    private const int WidestVpc = 16, NarrowestVpc = 20, WidestSsh = 8, MaxVersionDays = 3650;
+    private const int WidestVpc = 16, NarrowestVpc = 20, WidestSsh = 8;
 
     // arn:aws:service:region:account:…
     private const int ArnRegion = 3, ArnAccount = 4;
@@ -27,10 +29,6 @@ internal static class InfraConfigValidator
 
     // AWS refuses such a group, load balancer or bucket when it is made, in the middle of an apply.
     private static readonly string[] KeptByAws = ["sg-", "internal-", "sthree-", "amzn-s3-demo-"];
-
-    // What CloudWatch Logs accepts.
-    private static readonly int[] Retentions =
-        [1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653];
 
     public static IEnumerable<ConfigProblem> Validate(InfraConfig config) =>
         Texts(config).Concat(Numbers(config)).Concat(Instances(config)).Concat(Addresses(config))
@@ -50,12 +48,13 @@ internal static class InfraConfigValidator
             "a region of the partition aws, e.g. eu-central-1: "
             + "the policies' ARNs begin with arn:aws:, which IAM refuses in China, GovCloud and the isolated regions");
         yield return (Is(config.AccountId, @"^[0-9]{12}\z"), "accountId", config.AccountId,
-            "the 12 digits of the AWS account, e.g. 123456789012");
+            "the 12 digits of the AWS account to deploy into, e.g. 123456789012");
         yield return (Is(config.RepositoryName, @"^(?=.{2,256}\z)[a-z0-9]+([._-][a-z0-9]+)*(/[a-z0-9]+([._-][a-z0-9]+)*)*\z"),
-            "repositoryName", config.RepositoryName, "an ECR repository name, e.g. quorum/elasticsearch");
+            "repositoryName", config.RepositoryName, "an ECR repository name: 2 to 256 lower-case letters, digits, and . _ - between them, "
+            + "parts separated by /, e.g. quorum/elasticsearch");
         yield return (config.AmiId == "" || EcsAmi.IsId(config.AmiId), "amiId", config.AmiId,
             "an AMI id, e.g. ami-0123456789abcdef0, or nothing");
-        yield return (config.NatGateways is "zone" or "one", "natGateways", config.NatGateways, "zone (one in each zone) or one");
+        yield return Declared<AllowedValuesAttribute>(config, "natGateways", _ => "zone (one in each zone) or one");
 
         // AWS would find out in the middle of an apply that a thing is elsewhere.
         yield return (key is "aws" or "own" || Is(key, KeyArn), "kmsKey", key, "aws, own, or the ARN of a key");
@@ -80,18 +79,20 @@ internal static class InfraConfigValidator
     private static IEnumerable<(bool Holds, string Key, string Value, string Right)> Numbers(InfraConfig config)
     {
         var (size, iops, throughput) = (config.VolumeSize, config.VolumeIops, config.VolumeThroughput);
-        yield return Range("slotsPerZone", config.SlotsPerZone, 1, MaxSlots);
-        yield return Range("volumeSize", size, MinVolume, MaxVolume);
-        yield return Range("volumeIops", iops, MinIops, MaxIops);
+        yield return Range("slotsPerZone");
+        yield return Range("volumeSize");
+        yield return Range("volumeIops");
         yield return (iops is <= MinIops or > MaxIops || iops <= (long)size * IopsPerGiB, "volumeIops", $"{iops}",
             $"at most {IopsPerGiB} for each GiB of volumeSize: {(long)size * IopsPerGiB}");
-        yield return Range("volumeThroughput", throughput, MinThroughput, MaxThroughput);
+        yield return Range("volumeThroughput");
         yield return (throughput is < MinThroughput or > MaxThroughput || throughput * IopsPerThroughput <= iops, "volumeThroughput",
             $"{throughput}", $"at most a quarter of volumeIops: {iops / IopsPerThroughput}");
-        if (config.DedicatedMasters) yield return Range("masterVolumeSize", config.MasterVolumeSize, MinVolume, MaxVolume);
-        yield return (Retentions.Contains(config.LogRetentionDays), "logRetentionDays", $"{config.LogRetentionDays}",
-            $"one of {string.Join(", ", Retentions)}");
-        yield return Range("snapshotVersionDays", config.SnapshotVersionDays, 1, MaxVersionDays);
+        if (config.DedicatedMasters) yield return Range("masterVolumeSize");
+        yield return Declared<AllowedValuesAttribute>(config, "logRetentionDays", days => $"one of {string.Join(", ", days.Values)}");
+        yield return Range("snapshotVersionDays");
+
+        (bool, string, string, string) Range(string key) =>
+            Declared<RangeAttribute>(config, key, range => $"a whole number from {range.Minimum} to {range.Maximum}");
     }
 
     private static IEnumerable<(bool Holds, string Key, string Value, string Right)> Instances(InfraConfig config)
@@ -164,8 +165,14 @@ internal static class InfraConfigValidator
     private static bool IsPrivate(IPNetwork block) =>
         Private.Any(all => all.Contains(block.BaseAddress) && all.PrefixLength <= block.PrefixLength);
 
-    private static (bool, string, string, string) Range(string key, int value, int min, int max) =>
-        (value >= min && value <= max, key, $"{value}", $"a whole number from {min} to {max}");
+    /// <summary>The rule that stands as an attribute on the key's property.</summary>
+    private static (bool, string, string, string) Declared<T>(InfraConfig config, string name, Func<T, string> right)
+        where T : ValidationAttribute
+    {
+        var key = InfraConfigKeys.Find(name)!;
+        var rule = key.Property.GetCustomAttribute<T>()!;
+        return (rule.IsValid(key.Property.GetValue(config)), name, key.Get(config), right(rule));
+    }
 
     private static bool Is(string text, string pattern) => Regex.IsMatch(text, pattern);
 

@@ -12,23 +12,59 @@ public static class InstanceTypes
 
     private static readonly Dictionary<string, int> Cpus = new()
     {
-        ["medium"] = 1, ["large"] = 2, ["xlarge"] = 4, ["2xlarge"] = 8, ["3xlarge"] = 12, ["4xlarge"] = 16, ["6xlarge"] = 24,
-        ["8xlarge"] = 32, ["9xlarge"] = 36, ["12xlarge"] = 48, ["16xlarge"] = 64, ["18xlarge"] = 72, ["24xlarge"] = 96,
+        ["medium"] = 1,
+        ["large"] = 2,
+        ["xlarge"] = 4,
+        ["2xlarge"] = 8,
+        ["3xlarge"] = 12,
+        ["4xlarge"] = 16,
+        ["6xlarge"] = 24,
+        ["8xlarge"] = 32,
+        ["9xlarge"] = 36,
+        ["12xlarge"] = 48,
+        ["16xlarge"] = 64,
+        ["18xlarge"] = 72,
+        ["24xlarge"] = 96,
     };
 
     // GiB of memory for each virtual processor.
     private static readonly Dictionary<string, int> Families = new()
     {
-        ["c5"] = 2, ["c6i"] = 2, ["c6g"] = 2, ["c7g"] = 2, ["c7i"] = 2,
-        ["m5"] = 4, ["m5a"] = 4, ["m6i"] = 4, ["m6a"] = 4, ["m6g"] = 4, ["m7g"] = 4, ["m7i"] = 4, ["m8g"] = 4,
-        ["r5"] = 8, ["r6i"] = 8, ["r6g"] = 8, ["r7g"] = 8, ["r7i"] = 8, ["r8g"] = 8,
-        ["i3en"] = 8, ["i4i"] = 8,
+        ["c5"] = 2,
+        ["c6i"] = 2,
+        ["c6g"] = 2,
+        ["c7g"] = 2,
+        ["c7i"] = 2,
+        ["m5"] = 4,
+        ["m5a"] = 4,
+        ["m6i"] = 4,
+        ["m6a"] = 4,
+        ["m6g"] = 4,
+        ["m7g"] = 4,
+        ["m7i"] = 4,
+        ["m8g"] = 4,
+        ["r5"] = 8,
+        ["r6i"] = 8,
+        ["r6g"] = 8,
+        ["r7g"] = 8,
+        ["r7i"] = 8,
+        ["r8g"] = 8,
+        ["i3en"] = 8,
+        ["i4i"] = 8,
     };
 
     private static readonly Dictionary<string, (int Cpus, int GiB)> Burstable = new()
     {
-        ["micro"] = (2, 1), ["small"] = (2, 2), ["medium"] = (2, 4), ["large"] = (2, 8), ["xlarge"] = (4, 16), ["2xlarge"] = (8, 32),
+        ["micro"] = (2, 1),
+        ["small"] = (2, 2),
+        ["medium"] = (2, 4),
+        ["large"] = (2, 8),
+        ["xlarge"] = (4, 16),
+        ["2xlarge"] = (8, 32),
     };
+
+    internal static IEnumerable<string> Names =>
+        Families.Keys.Concat(["t3", "t3a", "t4g"]).SelectMany(SizesOf, (family, size) => $"{family}.{size}");
 
     /// <summary>What to write instead of a type that is not in the table.</summary>
     public static string Instead(string type) =>

@@ -124,7 +124,7 @@ public sealed class BuildImage(StageContext context)
 
     internal static ImageSource ReadSource(QuorumSettings settings)
     {
-        var slots = InfraSettings.From(settings, ProvisionOptions.Parse(settings.InfraOptions)).Slots;
+        var slots = settings.Infra.Slots;
         var smallest = TaskDefinitionSpec.Smallest(slots.Select(slot => slot.InstanceType));
         return ImageSource.Read(settings, new(smallest, TaskDefinitionSpec.MemoryMiB(smallest), slots.All(slot => slot.Roles.Count > 0)));
     }

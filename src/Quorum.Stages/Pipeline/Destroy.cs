@@ -23,10 +23,10 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
         IProgress<StageProgress> progress,
         CancellationToken cancellation)
     {
-        var plan = await DestroyStage.PlanAsync(context.Settings, context.InfraOptions, named);
+        var plan = await DestroyStage.PlanAsync(context.Settings, named);
         await context.RequireLocalCloudAsync(cancellation);
         await context.RequireAccountOnAwsAsync(progress, cancellation);
-        await DestroyStage.RequireAsync(context.Settings, context.InfraOptions, plan, cancellation);
+        await DestroyStage.RequireAsync(context.Settings, plan, cancellation);
         if (!confirmed(plan))
         {
             throw new StageException(
@@ -36,8 +36,7 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
         try
         {
             await StopAsync(progress, cancellation);
-            var outcome = await new DestroyStage(context.Clock).RunAsync(
-                context.Settings, context.InfraOptions, named, progress, cancellation);
+            var outcome = await new DestroyStage(context.Clock).RunAsync(context.Settings, named, progress, cancellation);
             // Only now: until the volumes are gone they may be used again.
             if (plan.EndsTheCluster)
                 await new SsmRollStore(context.Aws.Ssm, context.Settings.ParameterPath).ForgetClusterAsync(cancellation);
@@ -55,7 +54,7 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
     /// <summary>What <see cref="RunAsync"/> would do; changes nothing.</summary>
     public async Task<StageOutcome> PreviewAsync()
     {
-        var plan = await DestroyStage.PlanAsync(context.Settings, context.InfraOptions, named);
+        var plan = await DestroyStage.PlanAsync(context.Settings, named);
         return StageOutcome.Planned(
             DestroyStage.Name,
             $"would delete {plan.Deleted.Count} resources of {context.Settings.ClusterName} and keep {plan.KeptNames.Count}",

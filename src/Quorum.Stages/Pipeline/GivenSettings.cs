@@ -1,5 +1,4 @@
 using Quorum.Foundation;
-using Quorum.Provisioning;
 using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
 
@@ -13,7 +12,7 @@ public static class GivenSettings
     {
         try
         {
-            return SettingsReader.Read(input.Root, input.Profile, Text, SettingsCheck.Problems);
+            return SettingsReader.Read(input.Root, input.Profile, Text, UnknownNames);
         }
         catch (InputException refusal)
         {
@@ -21,14 +20,18 @@ public static class GivenSettings
         }
 
         // A single option on the command line must not drop all others of the profile.
-        string? Text(string name) => name != ProvisionOptions.Parameter ? input.Text(name) : ProvisionOptions.Merge(
+        string? Text(string name) => name != InfraOptions.Parameter ? input.Text(name) : InfraOptions.Merge(
         [
             .. input.Of(name).Reverse().Select(value => value.Text),
             input.Text("Allow") is { Length: > 0 } names ? $"allow={names}" : null,
         ]);
     }
 
+    /// <summary>The JSON schema of the build's parameters files.</summary>
+    public static string Schema(BuildShape build) => ParameterSchema.Of(build, SkippableRules.Names);
+
     /// <summary>Files of the repository that are valid, but not used.</summary>
+    /// <exception cref="StageException">One is damaged.</exception>
     public static IEnumerable<string> Warnings(QuorumSettings settings)
     {
         if (AmiLock.WhyUnused(settings) is { } pin) yield return pin;
@@ -49,5 +52,13 @@ public static class GivenSettings
             var more = ((error as InputException)?.Problems ?? []).Where(problem => problem.Place is not null && problem.Value.Length > 0);
             return [.. input.Problems, .. more.Where(problem => input.Problems.All(told => told.Parameter != problem.Parameter))];
         }
+    }
+
+    private static IEnumerable<InputProblem> UnknownNames(QuorumSettings settings)
+    {
+        var known = settings.KnownVersions.Names;
+        var right = $"names of known problems: {string.Join(", ", known)}";
+        return SkippableRules.Problems(settings)
+            .Concat(settings.AllowVersions.Except(known).Select(name => new InputProblem("AllowVersions", name, right)));
     }
 }

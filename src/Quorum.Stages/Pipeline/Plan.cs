@@ -32,7 +32,7 @@ public sealed class Plan(StageContext context)
     /// <summary>What a deployment would do to the cluster that is there.</summary>
     private async Task<DeploymentPlan> MakeAsync(CancellationToken cancellation)
     {
-        var infra = await InfraPlan.MakeAsync(context.Settings, context.InfraOptions, cancellation);
+        var infra = await InfraPlan.MakeAsync(context.Settings, cancellation);
         if (await WhyNoAccountAsync(cancellation) is { } why)
         {
             var content = await _build.TagAsync(cancellation);
@@ -60,7 +60,7 @@ public sealed class Plan(StageContext context)
     /// <summary>What this checkout would do other than the one of an earlier plan. Asks no account.</summary>
     private async Task<DeploymentPlan> CompareAsync(KeptPlan since, CancellationToken cancellation)
     {
-        var infra = await InfraPlan.MakeAsync(context.Settings, context.InfraOptions, cancellation, since.Graph.GetRawText());
+        var infra = await InfraPlan.MakeAsync(context.Settings, cancellation, since.Graph.GetRawText());
         var tag = await _build.TagAsync(cancellation);
         var same = tag == since.Tag;
         return new(

@@ -25,7 +25,7 @@ public sealed class ProvisionInfra(StageContext context)
         await context.RequireAccountOnAwsAsync(progress, cancellation);
         var down = await LocalUp.IsNeededAsync(context, cancellation);
         var stage = new ProvisionStage(context.Clock, check: down ? null : new SlotGuard(context).RequireAsync);
-        var changes = await stage.PreviewAsync(context.Settings, context.InfraOptions, progress, cancellation);
+        var changes = await stage.PreviewAsync(context.Settings, progress, cancellation);
         var kinds = string.Join(", ", changes.GroupBy(change => change.Change).Select(group => $"{group.Key} {group.Count()}"));
         var outcome = changes.Count == 0
             ? StageOutcome.Unchanged(ProvisionStage.Name, "nothing to change")
@@ -36,10 +36,10 @@ public sealed class ProvisionInfra(StageContext context)
     private async Task<StageRun<ProvisionedInfra>> ApplyAsync(
         KeyValuePair<string, string> account, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var options = context.InfraOptions with { AsDeployRole = await IsDeployRoleAsync(cancellation) };
+        var options = context.Settings.Provision with { AsDeployRole = await IsDeployRoleAsync(cancellation) };
         var guard = new SlotGuard(context);
         var stage = new ProvisionStage(context.Clock, check: guard.RequireAsync);
-        var result = await stage.RunAsync(context.Settings, options, progress, cancellation);
+        var result = await stage.RunAsync(context.Settings with { Provision = options }, progress, cancellation);
         var cluster = new ProvisionedCluster(context, result.Outputs);
         var outcome = await SecureAsync(result.Outcome.With(account), cluster, progress, cancellation);
         await guard.LiftExclusionAsync(cluster, cancellation);
@@ -49,7 +49,7 @@ public sealed class ProvisionInfra(StageContext context)
     private async Task<bool> IsDeployRoleAsync(CancellationToken cancellation)
     {
         if (context.Settings.Cloud != CloudKind.Aws) return false;
-        var role = InfraSettings.From(context.Settings, context.InfraOptions).RoleName("deploy");
+        var role = context.Settings.Infra.RoleName("deploy");
         var caller = await context.Aws.Sts.GetCallerIdentityAsync(new GetCallerIdentityRequest(), cancellation);
         return caller.Arn.Contains($":assumed-role/{role}/", StringComparison.Ordinal);
     }

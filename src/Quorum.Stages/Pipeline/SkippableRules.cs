@@ -15,7 +15,7 @@ public static class SkippableRules
     /// <summary>What the Upgrade Assistant calls critical before a new major version. Indices that are too old are never skipped.</summary>
     public const string UpgradeAssistant = "upgrade-assistant";
 
-    private static IReadOnlyList<string> Names { get; } =
+    public static IReadOnlyList<string> Names { get; } =
     [
         .. AllRules.InOrder.Where(rule => rule.CanBeSwitchedOff).Select(rule => rule.Name)
             .Append(SnapshotBeforeUpgrade)

@@ -22,7 +22,7 @@ public sealed class SlotGuard(StageContext context)
         var (sizes, formed) = await AwsFailures.Told(
             "The slots' volumes could not be checked", "ec2:DescribeVolumes, ssm:GetParameter",
             async () => (await SizesAsync(cancellation), await HasFormedAsync(cancellation)));
-        var change = new SlotChange(InfraSettings.From(context.Settings, context.InfraOptions), sizes, DriftGuard.SlotsLosingData(plan));
+        var change = new SlotChange(context.Settings.Infra, sizes, DriftGuard.SlotsLosingData(plan));
         change.RequireNoSmallerVolume();
         if (!formed || !change.NeedsTheCluster) return;
 

@@ -32,8 +32,6 @@ public sealed class StageContext : IDisposable
 
     public UpgradeCheck Upgrade { get; }
 
-    public ProvisionOptions InfraOptions => ProvisionOptions.Parse(Settings.InfraOptions);
-
     /// <summary>Asks whose account the credentials belong to, once per run, before anything on AWS is changed.</summary>
     /// <returns>For the stage's outcome.</returns>
     /// <exception cref="StageException">It is not the account that the settings name.</exception>
@@ -76,7 +74,7 @@ public sealed class StageContext : IDisposable
     public async Task<ProvisionedCluster> ReadClusterAsync(CancellationToken cancellation)
     {
         var restarted = await RequireLocalCloudAsync(cancellation);
-        var cluster = new ProvisionedCluster(this, await new ProvisionStage(Clock).ReadOutputsAsync(Settings, InfraOptions, cancellation));
+        var cluster = new ProvisionedCluster(this, await new ProvisionStage(Clock).ReadOutputsAsync(Settings, cancellation));
         var deadline = Clock.Now + RestartLimit;
         while (restarted && Clock.Now < deadline && await cluster.HasFormedAsync(cancellation)
             && await cluster.StatusOrNullAsync(cancellation) is not { Health: HealthStatus.Green or HealthStatus.Yellow })

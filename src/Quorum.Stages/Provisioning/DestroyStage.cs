@@ -4,6 +4,7 @@ using Pulumi.Automation.Commands.Exceptions;
 using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Infra;
+using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
 
 namespace Quorum.Provisioning;
@@ -15,9 +16,9 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
 {
     public const string Name = "Destroy";
 
-    public static async Task<DestroyPlan> PlanAsync(QuorumSettings settings, ProvisionOptions? options, IReadOnlyCollection<string> named)
+    public static async Task<DestroyPlan> PlanAsync(QuorumSettings settings, IReadOnlyCollection<string> named)
     {
-        var config = InfraSettings.From(settings, options);
+        var config = AmiLock.Pinned(settings);
         // What was applied counts where it is known: today's settings may have fewer slots or smaller volumes.
         var applied = settings.Cloud == CloudKind.Local ? await AppliedGraph.ReadAsync(settings, CancellationToken.None) : null;
         return DestroyPlan.Of(ResourceGraph.Parse(applied?.Json ?? await GraphExport.ExportAsync(config, settings.Profile)), named);
@@ -25,24 +26,22 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
 
     /// <summary>Checks that Pulumi can carry the plan out, before the caller stops the cluster for it. Changes nothing.</summary>
     /// <exception cref="StageException">The CLI is missing or too old, or the stack cannot be opened.</exception>
-    public static async Task RequireAsync(
-        QuorumSettings settings, ProvisionOptions options, DestroyPlan plan, CancellationToken cancellation)
+    public static async Task RequireAsync(QuorumSettings settings, DestroyPlan plan, CancellationToken cancellation)
     {
         if (settings.Cloud != CloudKind.Aws) return;
-        using var stack = await new PulumiSession(settings, options).OpenAsync(create: false, cancellation);
+        using var stack = await new PulumiSession(settings).OpenAsync(create: false, cancellation);
         RequireVersion(stack, plan);
     }
 
     /// <param name="named">Logical names or URNs of volumes, the snapshot bucket or keys to delete as well.</param>
     public async Task<StageOutcome> RunAsync(
         QuorumSettings settings,
-        ProvisionOptions? options,
         IReadOnlyCollection<string> named,
         IProgress<StageProgress> progress,
         CancellationToken cancellation)
     {
-        var plan = await PlanAsync(settings, options, named);
-        if (settings.Cloud == CloudKind.Aws) await OnAwsAsync(settings, options ?? new(), plan, progress, cancellation);
+        var plan = await PlanAsync(settings, named);
+        if (settings.Cloud == CloudKind.Aws) await OnAwsAsync(settings, plan, progress, cancellation);
         else await LocallyAsync(settings, plan, cancellation);
         var kept = plan.KeptNames;
         return StageOutcome.Changed(
@@ -72,10 +71,9 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
     }
 
     private async Task OnAwsAsync(
-        QuorumSettings settings, ProvisionOptions options, DestroyPlan plan, IProgress<StageProgress> progress,
-        CancellationToken cancellation)
+        QuorumSettings settings, DestroyPlan plan, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var session = new PulumiSession(settings, options);
+        var session = new PulumiSession(settings);
         using var stack = await session.OpenAsync(create: false, cancellation);
         RequireVersion(stack, plan);
         var updates = new PulumiUpdates(stack, progress, clock ?? SystemClock.Instance);

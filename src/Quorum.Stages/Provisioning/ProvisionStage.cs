@@ -1,5 +1,6 @@
 using Quorum.Aws;
 using Quorum.Foundation;
+using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
 
 namespace Quorum.Provisioning;
@@ -15,17 +16,14 @@ public sealed class ProvisionStage(IClock? clock = null, HttpMessageHandler? han
     // Starting the tasks of a large cluster on the embedded AWS takes longer than the default of 100 s allows.
     private static readonly TimeSpan ApplyLimit = TimeSpan.FromMinutes(5);
 
-    /// <exception cref="InputException">The settings are wrong for the infrastructure.</exception>
     /// <exception cref="StageException">A guard stopped the plan, or provisioning failed.</exception>
-    public async Task<ProvisionResult> RunAsync(
-        QuorumSettings settings, ProvisionOptions? options, IProgress<StageProgress> progress, CancellationToken cancellation)
+    public async Task<ProvisionResult> RunAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var config = InfraSettings.From(settings, options);
+        var config = AmiLock.Pinned(settings);
         if (settings.Cloud == CloudKind.Aws)
-            return await new PulumiProvisioner(settings, options ?? new(), clock ?? SystemClock.Instance, check).RunAsync(
-                config, progress, cancellation);
+            return await new PulumiProvisioner(settings, clock ?? SystemClock.Instance, check).RunAsync(config, progress, cancellation);
         using var http = Client(settings);
-        return await new LocalProvisioner(settings, http, options?.Allow, check).RunAsync(config, progress, cancellation);
+        return await new LocalProvisioner(settings, http, settings.Provision.Allow, check).RunAsync(config, progress, cancellation);
     }
 
     /// <summary>
@@ -34,21 +32,20 @@ public sealed class ProvisionStage(IClock? clock = null, HttpMessageHandler? han
     /// </summary>
     /// <exception cref="StageException">A guard would stop the plan.</exception>
     public async Task<IReadOnlyList<InfraChange>> PreviewAsync(
-        QuorumSettings settings, ProvisionOptions? options, IProgress<StageProgress> progress, CancellationToken cancellation)
+        QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var config = InfraSettings.From(settings, options);
+        var config = AmiLock.Pinned(settings);
         return settings.Cloud == CloudKind.Aws
-            ? await new PulumiProvisioner(settings, options ?? new(), clock ?? SystemClock.Instance, check).PreviewAsync(
-                config, progress, cancellation)
+            ? await new PulumiProvisioner(settings, clock ?? SystemClock.Instance, check).PreviewAsync(config, progress, cancellation)
             : await LocalProvisioner.PreviewAsync(settings, config, check, cancellation);
     }
 
     /// <summary>Reads the outputs of the existing infrastructure without changing anything, for a later stage that runs alone.</summary>
     /// <exception cref="StageException">Nothing is provisioned yet.</exception>
-    public async Task<InfraOutputs> ReadOutputsAsync(QuorumSettings settings, ProvisionOptions? options, CancellationToken cancellation)
+    public async Task<InfraOutputs> ReadOutputsAsync(QuorumSettings settings, CancellationToken cancellation)
     {
         if (settings.Cloud == CloudKind.Aws)
-            return await new PulumiProvisioner(settings, options ?? new(), clock ?? SystemClock.Instance).ReadOutputsAsync(cancellation);
+            return await new PulumiProvisioner(settings, clock ?? SystemClock.Instance).ReadOutputsAsync(cancellation);
         if (await AppliedGraph.ReadAsync(settings, cancellation) is not { } applied)
             throw new StageException($"Nothing is provisioned for the profile {settings.Profile} yet.", "./build.sh ProvisionInfra");
         using var http = Client(settings);

@@ -10,9 +10,9 @@ using Quorum.Settings;
 namespace Quorum.Provisioning;
 
 /// <summary>Preview, guard, update, outputs: makes the account match <c>infra/</c>, or touches nothing.</summary>
-internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOptions options, IClock clock, PlanCheck? check = null)
+internal sealed class PulumiProvisioner(QuorumSettings settings, IClock clock, PlanCheck? check = null)
 {
-    private readonly PulumiSession session = new(settings, options);
+    private readonly PulumiSession session = new(settings);
 
     public async Task<ProvisionResult> RunAsync(InfraConfig config, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -22,13 +22,13 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOption
         try
         {
             await stack.SetAllConfigAsync(PulumiSession.Configuration(config), cancellation);
-            if (options.Refresh)
+            if (settings.Provision.Refresh)
             {
                 progress.Report(new(settings.Profile, "reading the account's state"));
                 await updates.RunAsync(events => stack.RefreshAsync(new() { Color = "never", OnEvent = events }), cancellation);
             }
 
-            if (options.Allow.Count > 0)
+            if (settings.Provision.Allow.Count > 0)
                 await updates.OrBreakOwnLockAsync(() => UnprotectNamedAsync(stack, config, steps, cancellation));
             progress.Report(new(settings.Profile, "planning"));
             PreviewResult preview = null!;
@@ -158,7 +158,7 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOption
         await OrNothingAsync(() => PlanAsync(stack, steps, cancellation));
         var graph = ResourceGraph.Parse(await GraphExport.ExportAsync(config, settings.Profile));
         var resources = steps.Concat(graph.Resources.Select(each => new PlannedStep(each.Urn, each.Type, OperationType.Same)));
-        foreach (var urn in DriftGuard.Named(resources, options.Allow).ToList())
+        foreach (var urn in DriftGuard.Named(resources, settings.Provision.Allow).ToList())
             await OrNothingAsync(() => stack.State.UnprotectAsync(urn, cancellation));
 
         // What the engine refuses here, the plan that counts says again.
@@ -177,8 +177,8 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, ProvisionOption
     private async Task GuardAsync(IReadOnlyCollection<PlannedStep> steps, CancellationToken cancellation)
     {
         if (check is not null) await check(steps, cancellation);
-        DriftGuard.Require(steps, options.Allow);
-        if (options.AsDeployRole) DriftGuard.RequireNothingByHand(steps, settings.Profile);
+        DriftGuard.Require(steps, settings.Provision.Allow);
+        if (settings.Provision.AsDeployRole) DriftGuard.RequireNothingByHand(steps, settings.Profile);
     }
 
     private static void Collect(EngineEvent engineEvent, ConcurrentQueue<PlannedStep> steps)

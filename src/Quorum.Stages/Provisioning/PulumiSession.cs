@@ -8,7 +8,7 @@ using Quorum.Settings;
 namespace Quorum.Provisioning;
 
 /// <summary>This profile's stack of the program in <c>infra/</c>, opened through Pulumi Automation.</summary>
-internal sealed class PulumiSession(QuorumSettings settings, ProvisionOptions options)
+internal sealed class PulumiSession(QuorumSettings settings)
 {
     private static readonly string[] PassphraseVariables = ["PULUMI_CONFIG_PASSPHRASE", "PULUMI_CONFIG_PASSPHRASE_FILE"];
 
@@ -18,7 +18,7 @@ internal sealed class PulumiSession(QuorumSettings settings, ProvisionOptions op
         CheckSecrets(Environment.GetEnvironmentVariable);
         var args = new LocalProgramArgs(settings.Profile, Path.Combine(settings.Root, "infra"))
         {
-            SecretsProvider = options.SecretsProvider,
+            SecretsProvider = settings.Infra.SecretsProvider is { Length: > 0 } provider ? provider : null,
             EnvironmentVariables = new Dictionary<string, string?>
             {
                 ["PULUMI_SKIP_UPDATE_CHECK"] = "true",
@@ -27,7 +27,7 @@ internal sealed class PulumiSession(QuorumSettings settings, ProvisionOptions op
                 ["AWS_REGION"] = settings.Region,
             },
         };
-        if (options.StateBackend is { } backend) args.EnvironmentVariables["PULUMI_BACKEND_URL"] = backend;
+        if (settings.Infra.StateBackend is { Length: > 0 } backend) args.EnvironmentVariables["PULUMI_BACKEND_URL"] = backend;
         try
         {
             var stack = create
@@ -73,7 +73,7 @@ internal sealed class PulumiSession(QuorumSettings settings, ProvisionOptions op
 
         if (failed.Message.Contains("PULUMI_ACCESS_TOKEN must be set", StringComparison.Ordinal))
             return new(
-                $"{ProvisionOptions.Parameter} names no stateBackend, and nobody is logged in to Pulumi's own service.",
+                $"{InfraOptions.Parameter} names no stateBackend, and nobody is logged in to Pulumi's own service.",
                 "name one, or log in: pulumi login, in Actions the secret PULUMI_ACCESS_TOKEN (docs/getting-to-aws.md)",
                 failed);
 
@@ -86,18 +86,18 @@ internal sealed class PulumiSession(QuorumSettings settings, ProvisionOptions op
     // Without the variable, the CLI would use the backend that the person last logged in to.
     private string ByHand(string command)
     {
-        var backend = options.StateBackend is { } url ? $"PULUMI_BACKEND_URL='{url}' " : "";
+        var backend = settings.Infra.StateBackend is { Length: > 0 } url ? $"PULUMI_BACKEND_URL='{url}' " : "";
         return $"cd infra && {backend}pulumi {command} --stack {settings.Profile}";
     }
 
     private void CheckSecrets(Func<string, string?> environment)
     {
-        var passphrase = options.SecretsProvider is null or "passphrase";
+        var passphrase = settings.Infra.SecretsProvider is "" or "passphrase";
         // Pulumi's own service keeps the key. With a state backend of your own the passphrase must be set, even when it is empty.
-        if (passphrase && options.StateBackend is not null && PassphraseVariables.All(name => environment(name) is null))
+        if (passphrase && settings.Infra.StateBackend != "" && PassphraseVariables.All(name => environment(name) is null))
             throw new StageException(
-                $"The state backend {options.StateBackend} needs a passphrase or a key to encrypt with.",
+                $"The state backend {settings.Infra.StateBackend} needs a passphrase or a key to encrypt with.",
                 $"Set {PassphraseVariables[0]} (it may be empty), or give secretsProvider=awskms://alias/NAME?region={settings.Region} "
-                    + $"in {ProvisionOptions.Parameter}");
+                    + $"in {InfraOptions.Parameter}");
     }
 }

@@ -27,6 +27,14 @@ public sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<Bui
 /// <param name="Name">As in a parameters file, e.g. <c>DryRun</c>.</param>
 public sealed record BuildParameter(string Name, ParameterKind Kind)
 {
+    public string? Description { get; init; }
+
+    /// <summary>Whether --help and completion offer it.</summary>
+    public bool IsListed { get; init; }
+
+    /// <summary>Of the value, or of each item.</summary>
+    public ValueForm Form { get; init; } = new(typeof(string));
+
     /// <summary>Says what would be right when a value cannot become the parameter's type; null when it can.</summary>
     public Func<string, string?> Flaw { get; init; } = _ => null;
 

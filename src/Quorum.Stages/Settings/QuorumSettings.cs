@@ -1,9 +1,12 @@
+using System.ComponentModel.DataAnnotations;
+using Quorum.Infra;
 using Quorum.Rollout.Versions;
 
 namespace Quorum.Settings;
 
 /// <summary>
 /// All settings of the pipeline as one immutable value, read from the build's parameters and validated before the first stage.
+/// A property with <see cref="SettingAttribute"/> is read, checked and described to editors by its type and attributes.
 /// </summary>
 public sealed record QuorumSettings
 {
@@ -14,6 +17,7 @@ public sealed record QuorumSettings
     public required string Profile { get; init; }
 
     /// <summary><c>local</c>: the embedded AWS on loopback. <c>aws</c>: the account the credentials belong to.</summary>
+    [Setting]
     public required CloudKind Cloud { get; init; }
 
     /// <summary>
@@ -24,38 +28,55 @@ public sealed record QuorumSettings
     /// <summary>AWS is played on this machine, whatever the profile. Its nodes need no image that a Docker engine built.</summary>
     public bool OnThisMachine => Cloud == CloudKind.Local || AwsEndpoint is { IsLoopback: true };
 
-    public required string ClusterName { get; init; }
+    [Setting]
+    public required string ClusterName { get => Infra.ClusterName; init => Infra = Infra with { ClusterName = value }; }
 
-    public required string Region { get; init; }
+    [Setting("DeployRegion")]
+    public required string Region { get => Infra.Region; init => Infra = Infra with { Region = value }; }
+
+    /// <summary>A region that counts as known, although the AWS SDK does not list it.</summary>
+    [Setting]
+    public string? NewRegion { get; init; }
 
     /// <summary>12 digits. Deploying into any other account is refused.</summary>
-    public required string AccountId { get; init; }
+    [Setting("DeployAccount")]
+    public required string AccountId { get => Infra.AccountId; init => Infra = Infra with { AccountId = value }; }
 
     /// <summary>Port of the embedded AWS on 127.0.0.1 (Cloud = local only).</summary>
+    [Setting, Range(Limits.MinPort, Limits.MaxPort)]
     public required int LocalPort { get; init; }
 
     /// <summary>What runs the tasks of the embedded AWS: auto | containers | simulated.</summary>
+    [Setting, AllowedValues("auto", "containers", "simulated")]
     public required string LocalRuntime { get; init; }
 
+    [Setting, AllowedValues(InfraConfigValidator.ZoneCount)]
     public required int ZoneCount { get; init; }
 
-    public required int SlotsPerZone { get; init; }
+    [Setting]
+    public required int SlotsPerZone { get => Infra.SlotsPerZone; init => Infra = Infra with { SlotsPerZone = value }; }
 
-    public required string InstanceType { get; init; }
+    [Setting("SlotInstanceType")]
+    public required string InstanceType { get => Infra.InstanceType; init => Infra = Infra with { InstanceType = value }; }
 
     /// <summary>Size of each slot's data volume in GiB.</summary>
-    public required int VolumeSizeGiB { get; init; }
+    [Setting("VolumeSize")]
+    public required int VolumeSizeGiB { get => Infra.VolumeSize; init => Infra = Infra with { VolumeSize = value }; }
 
-    public required string VpcCidr { get; init; }
+    [Setting]
+    public required string VpcCidr { get => Infra.VpcCidr; init => Infra = Infra with { VpcCidr = value }; }
 
     /// <summary>ECR repository name, e.g. <c>quorum/elasticsearch</c>.</summary>
-    public required string RepositoryName { get; init; }
+    [Setting]
+    public required string RepositoryName { get => Infra.RepositoryName; init => Infra = Infra with { RepositoryName = value }; }
 
     /// <summary>Elasticsearch version, e.g. <c>8.19.26</c>; the base image's tag must agree.</summary>
+    [Setting]
     public required string ElasticsearchVersion { get; init; }
 
     /// <summary>Base image reference without digest, e.g. <c>docker.elastic.co/elasticsearch/elasticsearch:8.19.26</c>.</summary>
-    public required string BaseImage { get; init; }
+    [Setting]
+    public string BaseImage { get => field ?? $"{OfficialImages}{ElasticsearchVersion}"; init; }
 
     /// <summary>
     /// Base images that the embedded AWS can use, best first: the configured one, then the one for tests without a registry.
@@ -69,27 +90,33 @@ public sealed record QuorumSettings
     public const string TestImages = "quorum.test/elasticsearch:";
 
     /// <summary><c>linux/amd64</c>, <c>linux/arm64</c>, or both: <c>linux/amd64+linux/arm64</c>.</summary>
-    public required string Platform { get; init; }
+    [Setting("ImagePlatform"), AllowedValues("linux/amd64", "linux/arm64", "linux/amd64+linux/arm64")]
+    public required string Platform { get; init => field = string.Join('+', value.Split('+').Order(StringComparer.Ordinal)); }
 
     /// <summary><see cref="Platform"/>, one by one, in a fixed order.</summary>
-    public IReadOnlyList<string> Platforms => [.. Platform.Split('+').Order(StringComparer.Ordinal)];
+    public IReadOnlyList<string> Platforms => Platform.Split('+');
 
     /// <summary>How REST calls reach the cluster: <c>direct</c> or <c>ssm</c>.</summary>
+    [Setting("ClusterAccess"), AllowedValues("direct", "ssm")]
     public required string Access { get; init; }
 
     /// <summary>Whether a new cluster gets TLS and users: <c>on</c>, or (only on the embedded AWS) <c>off</c>.</summary>
+    [Setting("ClusterSecurity"), AllowedValues("on", "off")]
     public string Security { get; init; } = "on";
 
     /// <summary>Rollout rules switched off by name; recorded in the outcome.</summary>
+    [Setting]
     public IReadOnlyList<string> SkipRules { get; init; } = [];
 
     /// <summary>True when the smoke test may create, write and delete an index of its own.</summary>
+    [Setting, Required]
     public bool WriteProbe { get; init; }
 
     /// <summary>The list of <see cref="KnownVersionsFile"/>, or the built-in one.</summary>
     public KnownVersions KnownVersions { get; init; } = KnownVersions.Default;
 
     /// <summary>Names of known problems (images/known-versions.json) accepted for this run; recorded in the outcome.</summary>
+    [Setting]
     public IReadOnlyList<string> AllowVersions { get; init; } = [];
 
     /// <summary>
@@ -97,8 +124,10 @@ public sealed record QuorumSettings
     /// </summary>
     public int? MaxSetSize { get; init; }
 
-    /// <summary>Options of the infrastructure that have no parameter of their own, as <c>key=value</c> pairs; empty for none.</summary>
-    public string InfraOptions { get; init; } = "";
+    /// <summary>What <c>infra/</c> is told: the settings above that it shares, and the keys of <see cref="InfraOptions"/>.</summary>
+    public InfraConfig Infra { get; init; } = new() { ClusterName = "", Region = "", AccountId = "" };
+
+    public ProvisionOptions Provision { get; init; } = new();
 
     public string ImageFolder => Path.Combine(Root, "images", "elasticsearch");
 
@@ -116,9 +145,22 @@ public sealed record QuorumSettings
     public string LocalEndpoint => $"http://127.0.0.1:{LocalPort}";
 
     /// <summary>Path below which the pipeline keeps SSM parameters, e.g. <c>/quorum/quorum-local</c>.</summary>
-    public string ParameterPath => $"/quorum/{ClusterName}";
+    public string ParameterPath => Infra.ParameterPath;
 
     public string EcsClusterName => ClusterName;
+}
+
+/// <summary>How this run applies the infrastructure.</summary>
+public sealed record ProvisionOptions
+{
+    /// <summary>Reads the account's real state before planning, so that what somebody deleted by hand is made again.</summary>
+    public bool Refresh { get; init; } = true;
+
+    /// <summary>Names of guarded resources that this run may replace or delete: the parameter <c>Allow</c>.</summary>
+    public IReadOnlyList<string> Allow { get; init; } = [];
+
+    /// <summary>True when this run has only the deploy role's rights. The pipeline finds that out; nobody sets it.</summary>
+    public bool AsDeployRole { get; init; }
 }
 
 public enum CloudKind { Local, Aws }

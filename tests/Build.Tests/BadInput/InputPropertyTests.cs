@@ -2,7 +2,7 @@ using System.Text.Json;
 using CsCheck;
 using Quorum.Foundation;
 using Quorum.Pipeline;
-using Quorum.Provisioning;
+using Quorum.Settings;
 
 namespace Build.Tests.BadInput;
 
@@ -100,11 +100,13 @@ public sealed class InputPropertyTests
     {
         var texts = Gen.OneOf<string>(Noise, Gen.OneOf("clientCidrs=", "kmsKey=", "own", ", ", ";"))
             .Array[1, 6].Select(all => string.Concat(all));
+        var usual = GivenSettings.Read(Given.Read(""));
         Assert.All(Draw(texts), text =>
         {
-            var read = "";
-            var error = Record.Exception(() => read = string.Concat(ProvisionOptions.Parse(ProvisionOptions.Merge([text])).Infra));
-            if (error is null) Assert.Equal(text.Where(char.IsLetterOrDigit), read.Where(char.IsLetterOrDigit));
+            var read = usual;
+            var error = Record.Exception(() => read = usual.WithInfraOptions(InfraOptions.Merge([text])));
+            var pairs = read.Infra.ToKeys().Except(usual.Infra.ToKeys()).OrderBy(pair => text.IndexOf(pair.Key, StringComparison.Ordinal));
+            if (error is null) Assert.Equal(text.Where(char.IsLetterOrDigit), string.Concat(pairs).Where(char.IsLetterOrDigit));
             else Assert.IsType<InputException>(error);
         });
     }

@@ -1,6 +1,5 @@
 using Quorum.Foundation;
 using Quorum.Pipeline;
-using Quorum.Provisioning;
 using Quorum.Settings;
 
 namespace Build.Tests.BadInput;
@@ -82,8 +81,8 @@ public sealed class InputReaderTests
     {
         var input = Given.Read(line, $"{variables}|CLOUD=aws|DEPLOY_ACCOUNT=123456789012", file);
         Assert.Empty(input.Problems);
-        var options = ProvisionOptions.Parse(GivenSettings.Read(input).InfraOptions).Infra;
-        Assert.Equal(("one", "10.7.0.0/16,10.8.0.0/16"), (options["natGateways"], options["clientCidrs"]));
+        var infra = GivenSettings.Read(input).Infra;
+        Assert.Equal(("one", "10.7.0.0/16,10.8.0.0/16"), (infra.NatGateways, string.Join(',', infra.ClientCidrs)));
     }
 
     [Theory]

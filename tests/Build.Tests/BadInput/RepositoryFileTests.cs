@@ -38,7 +38,7 @@ public sealed class RepositoryFileTests : IDisposable
     public void AmiLock_WithoutAField_NamesIt(string fields, string said)
     {
         _root.Write(AmiLock.FileName, $$"""{ "local": { "ami": "{{Ami}}", {{fields}} } }""");
-        Assert.EndsWith(said, Assert.Throws<StageException>(() => Settings()).Message);
+        Assert.EndsWith(said, Assert.Throws<StageException>(() => GivenSettings.Warnings(Settings()).ToList()).Message);
     }
 
     [Fact]

@@ -19,11 +19,12 @@ public sealed class ApprovedTests
             name => Assert.Contains(name, help.Output));
     }
 
-    /// <summary>Completion and editors read it, so it is tracked. Only this switch writes it: runs leave it as it is.</summary>
+    /// <summary>Completion and editors read it, so it is tracked. Any run writes it; this switch does nothing else.</summary>
     [Fact]
     public async Task Schema_IsWhatTheBuildSays()
     {
         await using var copy = new RepositoryCopy();
+        File.Delete(copy.At(".nuke/build.schema.json"));
         var run = await copy.RunWithAsync(null, ["--shell-completion"]);
         Assert.True(run.ExitCode == 0, run.All);
         Match(".nuke/build.schema.json", await File.ReadAllTextAsync(copy.At(".nuke/build.schema.json")));

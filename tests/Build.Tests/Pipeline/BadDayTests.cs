@@ -106,7 +106,7 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         var smaller = await Assert.ThrowsAsync<StageException>(() => _deployment.DeployAsync());
         Assert.Contains("es-a1 has 1000 GiB, the settings ask for 100", smaller.Message, StringComparison.Ordinal);
         var unguarded = await Assert.ThrowsAsync<StageException>(
-            () => new ProvisionStage().RunAsync(_deployment.Settings, null, Deployment.Quiet, default));
+            () => new ProvisionStage().RunAsync(_deployment.Settings, Deployment.Quiet, default));
         Assert.Contains("New size cannot be smaller than existing size", unguarded.Message, StringComparison.Ordinal);
         await _deployment.FollowAsync(smaller, "ProvisionInfra");
         _deployment.Copy.Configure(("VolumeSize", "1000"));

@@ -7,6 +7,7 @@ using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Infra.Components;
 using Quorum.LocalCloud.Iam;
+using Quorum.Settings;
 using Quorum.Verification;
 
 namespace Quorum.Pipeline.Tests;
@@ -240,7 +241,7 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
 
         private static async Task RefreshAsync(Deployment deployment)
         {
-            var settings = deployment.Settings with { InfraOptions = "amiId=ami-0fedcba9876543210" };
+            var settings = deployment.Settings.WithInfraOptions("amiId=ami-0fedcba9876543210");
             using var context = new StageContext(settings, SystemClock.Instance);
             var infra = await new ProvisionInfra(context).RunAsync(Deployment.Quiet, default);
             await new RefreshInstances(context, infra.Value.Cluster).RunAsync(Deployment.Quiet, default);

@@ -12,7 +12,7 @@ public sealed class RefreshInstancesTests : IAsyncDisposable
     private const string Ami = "ami-0fedcba9876543210";
     private readonly Deployment _deployment = new(slotsPerZone: 2);
 
-    private QuorumSettings NewAmi => _deployment.Settings with { InfraOptions = $"amiId={Ami}", InstanceType = "m6i.xlarge" };
+    private QuorumSettings NewAmi => (_deployment.Settings with { InstanceType = "m6i.xlarge" }).WithInfraOptions($"amiId={Ami}");
 
     public ValueTask DisposeAsync() => _deployment.DisposeAsync();
 

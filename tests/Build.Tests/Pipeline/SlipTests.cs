@@ -26,7 +26,7 @@ public sealed class SlipTests : IAsyncDisposable
 
         await DryRunsAndRolesAsync();
         await MastersStayAsync();
-        await RefusedAsync("books[0] on es-", _deployment.By(Fewer) with { InfraOptions = $"allow={Allowed}" });
+        await RefusedAsync("books[0] on es-", _deployment.By(Fewer).WithInfraOptions($"allow={Allowed}"));
         var refused = await RefusedAsync("books[0] on es-", _deployment.By(Fewer));
         Assert.DoesNotContain("--allow", refused.WayOut, StringComparison.Ordinal);
         await _deployment.FollowAsync(refused, Fewer);
@@ -57,8 +57,8 @@ public sealed class SlipTests : IAsyncDisposable
 
     private async Task MastersStayAsync()
     {
-        await RefusedAsync("0 of 3 votes", _deployment.Settings with { InfraOptions = "dedicatedMasters=true" });
-        await RefusedAsync("1 of 3 votes", _deployment.Settings with { InfraOptions = "zoneLetters=a,d,e" });
+        await RefusedAsync("0 of 3 votes", _deployment.Settings.WithInfraOptions("dedicatedMasters=true"));
+        await RefusedAsync("1 of 3 votes", _deployment.Settings.WithInfraOptions("zoneLetters=a,d,e"));
         using var context = new StageContext(_deployment.Settings, SystemClock.Instance);
         var replaced = await Assert.ThrowsAsync<StageException>(
             () => new SlotGuard(context).RequireAsync([Replace("es-a1"), Replace("es-b1")], default));

@@ -35,7 +35,7 @@ public sealed class PulumiProvisionerTests : IDisposable
         Assert.Equal(StageResult.Changed, result.Outcome.Result);
         Assert.Equal("stack prod: 1 to create", result.Outcome.Summary);
         Assert.Equal(6, result.Outputs.Slots.Count);
-        var config = string.Join(' ', InfraSettings.From(settings, ProvisionOptions.Parse(options)).ToKeys()
+        var config = string.Join(' ', settings.WithInfraOptions(options).Infra.ToKeys()
             .Select(pair => $"--plaintext quorum:{pair.Key}={pair.Value}"));
         const string tail = "--color never --exec-kind auto.local --stack prod --non-interactive --event-log FILE";
         const string history = "stack history --json --show-secrets --page-size 1 --page 1 --stack prod --non-interactive";
@@ -118,7 +118,7 @@ public sealed class PulumiProvisionerTests : IDisposable
     {
         await AnswerOutputsAsync();
         pulumi.Plan("""{"update":1}""", "update aws:iam/role:Role role-task");
-        await Assert.ThrowsAsync<StageException>(() => RunAsync(new ProvisionOptions { AsDeployRole = true }));
+        await Assert.ThrowsAsync<StageException>(() => RunAsync(settings with { Provision = new() { AsDeployRole = true } }));
         Assert.False(pulumi.Called("up"));
         await RunAsync();
         Assert.True(pulumi.Called("up"));
@@ -130,7 +130,9 @@ public sealed class PulumiProvisionerTests : IDisposable
         pulumi.Plan("""{"replace":1}""", $"replace {Volume}");
         var stage = new ProvisionStage(check: (plan, _) => throw new StageException(DriftGuard.SlotsLosingData(plan).Single(), ""));
         var error = await Assert.ThrowsAsync<StageException>(() => stage.RunAsync(
-            settings, new() { Allow = ["es-a1-data"] }, new SynchronousProgress<StageProgress>(progress.Add), default));
+            settings with { Provision = new() { Allow = ["es-a1-data"] } },
+            new SynchronousProgress<StageProgress>(progress.Add),
+            default));
         Assert.Equal(("es-a1", false, false), (error.Message, pulumi.Called("state"), pulumi.Called("up")));
     }
 
@@ -220,7 +222,7 @@ public sealed class PulumiProvisionerTests : IDisposable
         using var source = new CancellationTokenSource();
         // Seen only while the update runs.
         var cancel = new SynchronousProgress<StageProgress>(item => { if (item.Item == "vpc") source.Cancel(); });
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new ProvisionStage().RunAsync(settings, null, cancel, source.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new ProvisionStage().RunAsync(settings, cancel, source.Token));
         Assert.Equal(["INT", "finished"], await File.ReadAllLinesAsync(Path.Combine(pulumi.Root, "told")));
     }
 
@@ -278,20 +280,20 @@ public sealed class PulumiProvisionerTests : IDisposable
         """;
 
     private Task<StageOutcome> DestroyAsync() =>
-        new DestroyStage().RunAsync(settings, null, [], new SynchronousProgress<StageProgress>(progress.Add), default);
+        new DestroyStage().RunAsync(settings, [], new SynchronousProgress<StageProgress>(progress.Add), default);
 
     private async Task AnswerOutputsAsync()
     {
-        var graph = await InfraSettings.From(settings).GraphAsync();
+        var graph = await settings.Infra.GraphAsync();
         await File.WriteAllTextAsync(Path.Combine(pulumi.Root, "outputs.json"), graph.Outputs.GetRawText());
         pulumi.Answer("output", "cat \"$here/outputs.json\"");
     }
 
     private Task<IReadOnlyList<InfraChange>> PreviewAsync() =>
-        new ProvisionStage().PreviewAsync(settings, null, new SynchronousProgress<StageProgress>(progress.Add), default);
+        new ProvisionStage().PreviewAsync(settings, new SynchronousProgress<StageProgress>(progress.Add), default);
 
-    private Task<ProvisionResult> RunAsync(string? options = null) => RunAsync(ProvisionOptions.Parse(options));
+    private Task<ProvisionResult> RunAsync(string? options = null) => RunAsync(settings.WithInfraOptions(options));
 
-    private Task<ProvisionResult> RunAsync(ProvisionOptions options) =>
-        new ProvisionStage().RunAsync(settings, options, new SynchronousProgress<StageProgress>(progress.Add), default);
+    private Task<ProvisionResult> RunAsync(QuorumSettings wanted) =>
+        new ProvisionStage().RunAsync(wanted, new SynchronousProgress<StageProgress>(progress.Add), default);
 }

@@ -31,14 +31,14 @@ public sealed class InfraPlanTests
         try
         {
             var settings = Configs.Local(root);
-            var before = await InfraPlan.MakeAsync(settings, null, default);
+            var before = await InfraPlan.MakeAsync(settings, default);
             var all = before.Graph.Resources.Count(resource => resource.Custom);
             Assert.StartsWith($"{all} to add, 0 to change, 0 to remove.", before.RenderDiff(), StringComparison.Ordinal);
             Directory.CreateDirectory(settings.LocalFolder);
-            var applied = await GraphExport.ExportAsync(InfraSettings.From(settings), "local");
+            var applied = await GraphExport.ExportAsync(settings.Infra, "local");
             await File.WriteAllTextAsync(Path.Combine(settings.LocalFolder, "applied-graph.json"), applied);
-            Assert.Equal("Nothing to change.\n", (await InfraPlan.MakeAsync(settings, null, default)).RenderDiff());
-            var after = await InfraPlan.MakeAsync(settings with { VolumeSizeGiB = 200 }, null, default);
+            Assert.Equal("Nothing to change.\n", (await InfraPlan.MakeAsync(settings, default)).RenderDiff());
+            var after = await InfraPlan.MakeAsync(settings with { VolumeSizeGiB = 200 }, default);
             Assert.StartsWith("0 to add, 6 to change, 0 to remove.\n  ~ ebs Volume es-a1-data: size\n", after.RenderDiff());
             Assert.Contains("Policies: 10 checked, none broken.", after.Render(), StringComparison.Ordinal);
         }

@@ -168,29 +168,4 @@ public sealed class GuardTests
         Assert.Equal(3 - named.Split(' ').Length, plan.KeptNames.Count(name => name.EndsWith("-data", StringComparison.Ordinal)));
         Assert.Contains(plan.Unprotected, urn => urn.EndsWith("::es-a1-data", StringComparison.Ordinal));
     }
-
-    [Theory]
-    [InlineData("a=1;b=2", null, "b=3 c=4", "a=1;b=3;c=4")]
-    [InlineData("stateBackend=s3://s?region=r;allow=es-a1", "natGateways=one", "allow=es-b1",
-        "stateBackend=s3://s?region=r;natGateways=one;allow=es-b1")]
-    [InlineData("a=1;a=2", "", null, "a=1;a=2")]
-    public void ProvisionOptions_OfSeveralSources_AreMergedKeyByKey(string? file, string? environment, string? command, string merged) =>
-        Assert.Equal(merged, ProvisionOptions.Merge([file, environment, command]));
-
-    [Theory]
-    [InlineData("natGateways")]
-    [InlineData("=one")]
-    [InlineData("a=1 a=2")]
-    [InlineData("refresh=maybe")]
-    public void ProvisionOptions_Malformed_AreRefused(string text) => Assert.Throws<InputException>(() => ProvisionOptions.Parse(text));
-
-    [Fact]
-    public void ProvisionOptions_AllKinds_AreTold()
-    {
-        var options = ProvisionOptions.Parse(
-            "natGateways=one; kmsKey=own stateBackend=s3://state?region=r secretsProvider=awskms://alias/x refresh=true allow=es-a1-data+key");
-        Assert.Equal(("one", "own"), (options.Infra["natGateways"], options.Infra["kmsKey"]));
-        Assert.Equal(("s3://state?region=r", "awskms://alias/x", true), (options.StateBackend, options.SecretsProvider, options.Refresh));
-        Assert.Equal(["es-a1-data", "key"], options.Allow);
-    }
 }

@@ -84,35 +84,24 @@ public sealed class LocalProvisionTests : IDisposable
     }
 
     [Fact]
-    public async Task RunAsync_WrongSettings_ListsAllByTheNamesOfTheParameters()
-    {
-        var wrong = settings with { VpcCidr = "10.0.0.0/24", InstanceType = "t3.nano" };
-        var error = await Assert.ThrowsAsync<InputException>(() => RunAsync(wrong, "natGateways=none colour=red"));
-        Assert.Equal(
-            ["InfraOptions colour", "InfraOptions natGateways=none", "SlotInstanceType t3.nano", "VpcCidr 10.0.0.0/24"],
-            error.Problems.Select(problem => $"{problem.Parameter} {problem.Value}").Order(StringComparer.Ordinal));
-        Assert.Empty(cloud.Bodies);
-    }
-
-    [Fact]
     public async Task ReadOutputsAsync_NothingApplied_NamesTheCommand()
     {
         var stage = new ProvisionStage(handler: cloud);
-        var error = await Assert.ThrowsAsync<StageException>(() => stage.ReadOutputsAsync(settings, null, default));
+        var error = await Assert.ThrowsAsync<StageException>(() => stage.ReadOutputsAsync(settings, default));
         Assert.Equal("./build.sh ProvisionInfra", error.WayOut);
         var made = await RunAsync(settings);
-        var lost = await Assert.ThrowsAsync<StageException>(() => stage.ReadOutputsAsync(settings, null, default));
+        var lost = await Assert.ThrowsAsync<StageException>(() => stage.ReadOutputsAsync(settings, default));
         Assert.Contains("has no instance of es-", lost.Message);
         var instances = made.Outputs.Slots.Select((slot, index) => $$"""{"slot":"{{slot.Name}}","address":"127.70.3.{{index + 11}}"}""");
         cloud.Answer = $$"""{"instances":[{{string.Join(',', instances)}}]}""";
-        var read = await stage.ReadOutputsAsync(settings, null, default);
+        var read = await stage.ReadOutputsAsync(settings, default);
         Assert.Equal(["127.70.3.11", "127.70.3.12"], read.Slots.Select(slot => slot.Address).Take(2));
         // Reading applies nothing: what has gone meanwhile stays away until ProvisionInfra.
         Assert.Single(cloud.Bodies);
     }
 
     private Task<ProvisionResult> RunAsync(QuorumSettings wanted, string? options = null) => new ProvisionStage(handler: cloud).RunAsync(
-        wanted, ProvisionOptions.Parse(options), new SynchronousProgress<StageProgress>(_ => { }), default);
+        wanted.WithInfraOptions(options), new SynchronousProgress<StageProgress>(_ => { }), default);
 
     private sealed class FakeCloud : HttpMessageHandler
     {

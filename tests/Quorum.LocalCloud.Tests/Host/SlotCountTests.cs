@@ -53,15 +53,27 @@ public sealed class SlotCountTests : IAsyncDisposable
         _cloud ??= await TestCloud.StartAsync(folder: Path.Combine(_root, ".nuke", "temp", "local", "local"));
         var settings = new QuorumSettings
         {
-            Root = _root, Profile = "local", Cloud = CloudKind.Local, ClusterName = "quorum-local", Region = "us-east-1",
-            AccountId = "000000000000", LocalPort = _cloud.Host.Address.Port, LocalRuntime = "simulated", ZoneCount = 3,
-            SlotsPerZone = slotsPerZone, InstanceType = "m6i.large", VolumeSizeGiB = 100, VpcCidr = "10.42.0.0/16",
-            RepositoryName = "quorum/elasticsearch", ElasticsearchVersion = "8.17.2",
+            Root = _root,
+            Profile = "local",
+            Cloud = CloudKind.Local,
+            ClusterName = "quorum-local",
+            Region = "us-east-1",
+            AccountId = "000000000000",
+            LocalPort = _cloud.Host.Address.Port,
+            LocalRuntime = "simulated",
+            ZoneCount = 3,
+            SlotsPerZone = slotsPerZone,
+            InstanceType = "m6i.large",
+            VolumeSizeGiB = 100,
+            VpcCidr = "10.42.0.0/16",
+            RepositoryName = "quorum/elasticsearch",
+            ElasticsearchVersion = "8.17.2",
             BaseImage = "docker.elastic.co/elasticsearch/elasticsearch:8.17.2",
-            Platform = "linux/amd64", Access = "direct",
+            Platform = "linux/amd64",
+            Access = "direct",
         };
         return await new ProvisionStage().RunAsync(
-            settings, ProvisionOptions.Parse(options), new SynchronousProgress<StageProgress>(_ => { }),
+            settings.WithInfraOptions(options), new SynchronousProgress<StageProgress>(_ => { }),
             TestContext.Current.CancellationToken);
     }
 

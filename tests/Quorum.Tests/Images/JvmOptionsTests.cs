@@ -1,3 +1,5 @@
+using Quorum.Settings;
+
 namespace Quorum.Tests.Images;
 
 public sealed class JvmOptionsTests : IDisposable
@@ -24,7 +26,7 @@ public sealed class JvmOptionsTests : IDisposable
     [Fact]
     public void Heap_TooLargeForTheMastersOnly_IsRefused()
     {
-        _folder.Settings = _folder.Settings with { InfraOptions = "dedicatedMasters=true;masterInstanceType=t3.medium" };
+        _folder.Settings = _folder.Settings.WithInfraOptions("dedicatedMasters=true;masterInstanceType=t3.medium");
 
         Assert.Contains("t3.medium", _folder.Write(Heap, "-Xms4g\n-Xmx4g").Refusal());
     }

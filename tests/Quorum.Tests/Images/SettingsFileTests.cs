@@ -1,4 +1,5 @@
 using System.Text;
+using Quorum.Settings;
 using static Quorum.Tests.Images.TeamFolder;
 
 namespace Quorum.Tests.Images;
@@ -83,7 +84,7 @@ public sealed class SettingsFileTests : IDisposable
     [Fact]
     public void Roles_EverySlotHasItsOwn_AreOnlyAWarning()
     {
-        _folder.Settings = _folder.Settings with { InfraOptions = "dedicatedMasters=true" };
+        _folder.Settings = _folder.Settings.WithInfraOptions("dedicatedMasters=true");
 
         Assert.Contains("is ignored", Assert.Single(_folder.Write(Yml, "node.roles: [data]").Read().Warnings));
     }

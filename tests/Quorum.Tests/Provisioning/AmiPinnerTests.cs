@@ -45,7 +45,7 @@ public sealed class AmiPinnerTests : IDisposable
         foreach (var profile in (string[])["prod", "staging"])
             AmiLock.Write(_folder.Path, profile, new("eu-central-1", "x86_64", before, "2026-01-01"));
 
-        var outcome = await PinAsync(ssm, Settings() with { InfraOptions = options }, write);
+        var outcome = await PinAsync(ssm, Settings().WithInfraOptions(options), write);
 
         Assert.Equal((result, summary), (outcome.Result, outcome.Summary));
         Assert.Equal(write ? New : before, AmiLock.AmiFor(Settings()));
@@ -57,11 +57,11 @@ public sealed class AmiPinnerTests : IDisposable
     {
         AmiLock.Write(_folder.Path, "staging", new("eu-central-1", "x86_64", New, "2026-01-01"));
 
-        Assert.Equal(New, InfraSettings.From(Settings()).AmiId);
+        Assert.Equal(New, AmiLock.Pinned(Settings()).AmiId);
         // An AMI id is valid in one region, for one architecture.
-        Assert.Equal("", InfraSettings.From(Settings() with { Region = "eu-west-1" }).AmiId);
-        Assert.Equal("", InfraSettings.From(Settings() with { InstanceType = "m7g.large" }).AmiId);
-        Assert.Equal(Old, InfraSettings.From(Settings(), ProvisionOptions.Parse($"amiId={Old}")).AmiId);
+        Assert.Equal("", AmiLock.Pinned(Settings() with { Region = "eu-west-1" }).AmiId);
+        Assert.Equal("", AmiLock.Pinned(Settings() with { InstanceType = "m7g.large" }).AmiId);
+        Assert.Equal(Old, AmiLock.Pinned(Settings().WithInfraOptions($"amiId={Old}")).AmiId);
     }
 
     [Fact]
@@ -156,7 +156,9 @@ public sealed class AmiPinnerTests : IDisposable
 
     private QuorumSettings Settings() => EngineFinderTests.Settings(_folder.Path, CloudKind.Aws) with
     {
-        Profile = "staging", Region = "eu-central-1", AccountId = "123456789012",
+        Profile = "staging",
+        Region = "eu-central-1",
+        AccountId = "123456789012",
     };
 
     private string Text() => System.IO.File.ReadAllText(_folder[AmiLock.FileName]);

@@ -1,8 +1,5 @@
 using Quorum.Foundation;
-using Quorum.Rollout;
 using Quorum.Settings;
-using Quorum.Smoke;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Settings;
 
@@ -10,8 +7,15 @@ public sealed class SettingsReaderTests
 {
     private static readonly Dictionary<string, string> Good = new()
     {
-        ["Cloud"] = "local", ["ClusterName"] = "quorum-local", ["DeployRegion"] = "us-east-1", ["DeployAccount"] = "000000000000",
-        ["LocalPort"] = "4599", ["LocalRuntime"] = "auto", ["ZoneCount"] = "3", ["SlotsPerZone"] = "1", ["SlotInstanceType"] = "m6i.large",
+        ["Cloud"] = "local",
+        ["ClusterName"] = "quorum-local",
+        ["DeployRegion"] = "us-east-1",
+        ["DeployAccount"] = "000000000000",
+        ["LocalPort"] = "4599",
+        ["LocalRuntime"] = "auto",
+        ["ZoneCount"] = "3",
+        ["SlotsPerZone"] = "1",
+        ["SlotInstanceType"] = "m6i.large",
         ["VolumeSize"] = "100",
         ["VpcCidr"] = "10.42.0.0/16",
         ["RepositoryName"] = "quorum/elasticsearch",
@@ -79,6 +83,10 @@ public sealed class SettingsReaderTests
     [InlineData("ClusterAccess", "vpn")]
     [InlineData("WriteProbe", "yes")]
     [InlineData("WriteProbe", "")]
+    [InlineData("InfraOptions", "natGateways")]
+    [InlineData("InfraOptions", "=one")]
+    [InlineData("InfraOptions", "refresh=maybe")]
+    [InlineData("InfraOptions", "volumeIops=many")]
     public void Read_OneBadValue_IsTheOneProblemNamed(string parameter, string value)
     {
         var problem = Assert.Single(Problems(new() { [parameter] = value }));
@@ -125,6 +133,44 @@ public sealed class SettingsReaderTests
         changes["ElasticsearchVersion"] = "8.17";
         Assert.Equal("ElasticsearchVersion", Assert.Single(Problems(changes)).Parameter);
     }
+
+    [Theory]
+    [InlineData("a=1;b=2", null, "b=3 c=4", "a=1;b=3;c=4")]
+    [InlineData("stateBackend=s3://s?region=r;allow=es-a1", "natGateways=one", "allow=es-b1",
+        "stateBackend=s3://s?region=r;natGateways=one;allow=es-b1")]
+    [InlineData("a=1;a=2", "", null, "a=1;a=2")]
+    public void InfraOptions_OfSeveralSources_AreMergedKeyByKey(string? file, string? environment, string? command, string merged) =>
+        Assert.Equal(merged, InfraOptions.Merge([file, environment, command]));
+
+    [Fact]
+    public void Read_InfraOptionsOfAllKinds_AreTypedBesideTheParameters()
+    {
+        const string options = "kmsKey=own; volumeIops=4000 bastion=no stateBackend=s3://state?region=r refresh=off allow=es-a1-data+key";
+        var settings = Read(new() { ["InfraOptions"] = options, ["SlotsPerZone"] = "4", ["SlotInstanceType"] = "r6i.large" });
+        var infra = settings.Infra;
+        Assert.Equal(("own", 4000, false, "s3://state?region=r"), (infra.KmsKey, infra.VolumeIops, infra.Bastion, infra.StateBackend));
+        Assert.Equal((12, "r6i.large", false), (infra.Slots.Count, infra.MasterInstanceType, infra.LoadBalancer));
+        Assert.False(settings.Provision.Refresh);
+        Assert.Equal(["es-a1-data", "key"], settings.Provision.Allow);
+    }
+
+    [Fact]
+    public void Read_AMalformedPairAmongWrongValues_ListsAllByTheNamesOfTheParameters()
+    {
+        var problems = Problems(
+            new() { ["VpcCidr"] = "10.0.0.0/24", ["SlotInstanceType"] = "t3.nano", ["InfraOptions"] = "natGateways=none colour=red x" });
+        Assert.Equal(
+            ["InfraOptions colour", "InfraOptions natGateways=none", "InfraOptions x", "SlotInstanceType t3.nano", "VpcCidr 10.0.0.0/24"],
+            problems.Select(problem => $"{problem.Parameter} {problem.Value}").Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("SlotsPerZone", "31", "30")]
+    [InlineData("VolumeSize", "9", "10")]
+    [InlineData("LocalPort", "80", "1024")]
+    [InlineData("ClusterAccess", "smm", "ssm")]
+    public void Read_ANearMiss_SuggestsTheNearestValue(string parameter, string value, string instead) =>
+        Assert.Equal(instead, Assert.Single(Problems(new() { [parameter] = value })).Instead);
 
     private static QuorumSettings Read(Dictionary<string, string> changes) =>
         SettingsReader.Read("/repo", "local", name => changes.GetValueOrDefault(name) ?? Good.GetValueOrDefault(name));

@@ -16,7 +16,7 @@ sealed class TeamBuild : CompanyBuild, IChat
 
     public static int Main()
     {
-        var input = EngineInput.Read(typeof(TeamBuild));
+        var input = EngineInput.Read(BuildMembers.ShapeOf(typeof(TeamBuild)));
         try
         {
             if (input.Problems.Count > 0) throw new InputException(input.Problems);

@@ -19,6 +19,10 @@ public static class AmiLock
         return pin?.Region == settings.Region && pin.Architecture == ArchitectureOf(settings.InstanceType) ? pin.Ami : null;
     }
 
+    /// <summary>The infrastructure with the pinned AMI, unless it names one. Read late: PinAmi may be part of the same run.</summary>
+    public static InfraConfig Pinned(QuorumSettings settings) =>
+        settings.Infra.AmiId == "" && AmiFor(settings) is { } ami ? settings.Infra with { AmiId = ami } : settings.Infra;
+
     /// <summary>Says why the profile's pin is not used; null when it is, or when there is none.</summary>
     public static string? WhyUnused(QuorumSettings settings) =>
         Read(settings.Root).GetValueOrDefault(settings.Profile) is { } pin && AmiFor(settings) is null

@@ -16,7 +16,7 @@ public sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock)
     public const string Stage = "PinAmi";
 
     private const string ByHand =
-        $"set amiId=ami-… in {ProvisionOptions.Parameter}; aws ec2 describe-images --owners amazon lists the ids";
+        $"set amiId=ami-… in {InfraOptions.Parameter}; aws ec2 describe-images --owners amazon lists the ids";
 
     /// <param name="write">False in a dry run: only says what would be written.</param>
     /// <exception cref="StageException">
@@ -29,7 +29,7 @@ public sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock)
         // Bad input is reported before AWS is asked.
         var architecture = AmiLock.ArchitectureOf(settings.InstanceType)
             ?? throw new InputException([new("SlotInstanceType", settings.InstanceType, InstanceTypes.Instead(settings.InstanceType))]);
-        var chosen = ProvisionOptions.Parse(settings.InfraOptions).Infra.GetValueOrDefault("amiId");
+        var chosen = settings.Infra.AmiId;
         var before = AmiLock.AmiFor(settings);
 
         var ami = await RecommendedAsync(settings.Region, architecture == "arm64", cancellation);
@@ -46,7 +46,7 @@ public sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock)
 
         StageOutcome Outcome()
         {
-            var note = chosen is null ? "" : $"; {ProvisionOptions.Parameter} has amiId={chosen}, which is used instead";
+            var note = chosen == "" ? "" : $"; {InfraOptions.Parameter} has amiId={chosen}, which is used instead";
             if (before == ami) return StageOutcome.Unchanged(Stage, $"{ami} is pinned and recommended{note}", facts);
             var change = $"{ami} instead of {before ?? "none"} into {AmiLock.FileName}";
             if (!write) return StageOutcome.Planned(Stage, $"would write {change}{note}", facts);

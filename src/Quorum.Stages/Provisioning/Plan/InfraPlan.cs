@@ -1,6 +1,7 @@
 using System.Text;
 using Quorum.Infra;
 using Quorum.Infra.Components;
+using Quorum.Provisioning.Pinning;
 using Quorum.Provisioning.Policies;
 using Quorum.Rollout;
 using Quorum.Settings;
@@ -16,10 +17,9 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     /// <param name="since">
     /// An earlier graph to compare with. Null: the one last applied to the embedded AWS; on an account the engine's preview counts.
     /// </param>
-    public static async Task<InfraPlan> MakeAsync(
-        QuorumSettings settings, ProvisionOptions? options, CancellationToken cancellation, string? since = null)
+    public static async Task<InfraPlan> MakeAsync(QuorumSettings settings, CancellationToken cancellation, string? since = null)
     {
-        var json = await GraphExport.ExportAsync(InfraSettings.From(settings, options), settings.Profile);
+        var json = await GraphExport.ExportAsync(AmiLock.Pinned(settings), settings.Profile);
         var graph = ResourceGraph.Parse(json);
         if (settings.Cloud == CloudKind.Local) since ??= (await AppliedGraph.ReadAsync(settings, cancellation))?.Json;
         var diff = GraphDiff.Between(since is null ? null : ResourceGraph.Parse(since), graph);

@@ -1,0 +1,34 @@
+using System.ComponentModel.DataAnnotations;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Quorum.Infra;
+
+namespace Quorum.Settings;
+
+/// <summary>Fills a property of <see cref="QuorumSettings"/> from the parameter of the same name, or of the given one.</summary>
+[AttributeUsage(AttributeTargets.Property)]
+internal sealed class SettingAttribute(string? parameter = null) : Attribute
+{
+    public string? Parameter { get; } = parameter;
+}
+
+/// <summary>A parameter and the property that it fills.</summary>
+internal sealed record Setting(string Parameter, PropertyInfo Property)
+{
+    public static IReadOnlyList<Setting> All { get; } =
+    [
+        .. from property in typeof(QuorumSettings).GetProperties()
+           from attribute in property.GetCustomAttributes<SettingAttribute>()
+           select new Setting(attribute.Parameter ?? property.Name, property),
+    ];
+
+    /// <summary>Set where the infrastructure holds and checks the value.</summary>
+    public InfraConfigKey? Key { get; } =
+        InfraConfigKeys.All.FirstOrDefault(key => key.Property.Name == Property.Name || key.Property.Name == Parameter);
+
+    public bool IsRequired => Property.IsDefined(typeof(RequiredMemberAttribute)) || Property.IsDefined(typeof(RequiredAttribute));
+
+    public ValueForm Form => ValueForm.Of(Key?.Property ?? Property);
+
+    public static Setting? OfKey(string key) => All.FirstOrDefault(setting => setting.Key?.Name == key);
+}

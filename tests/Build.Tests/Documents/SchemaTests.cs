@@ -1,0 +1,61 @@
+using System.Text.Json;
+using Build.Tests.BadInput;
+using Json.Schema;
+using Quorum.Pipeline;
+using Quorum.Settings;
+
+namespace Build.Tests.Documents;
+
+/// <summary>What an editor underlines in a parameters file.</summary>
+public sealed class SchemaTests
+{
+    private static readonly JsonSchema Schema = JsonSchema.FromText(GivenSettings.Schema(Given.Build));
+
+    [Theory]
+    [InlineData(true, """{ "$schema": "./build.schema.json", "SlotsPerZone": 30, "VolumeSize": "300 ", "LocalPort": 4600.0 }""")]
+    [InlineData(true, """{ "Cloud": "AWS", "DeployAccount": 123456789012, "ZoneCount": 3, "BaseImage": null }""")]
+    [InlineData(true, """{ "DryRun": "Yes", "WriteProbe": false, "Forget": 0, "Strict": true, "ZoneCount": "3" }""")]
+    [InlineData(true, """{ "ImagePlatform": ["linux/arm64", "linux/amd64"], "SkipRules": ["ha-cluster"], "Allow": "a+b" }""")]
+    [InlineData(true, """{ "Target": "Plan", "Skip": ["BuildImage"], "Verbosity": "Quiet", "InfraOptions": "kmsKey=own" }""")]
+    [InlineData(true, """{ "InfraOptions": ["kmsKey=own", "natGateways=one"] }""")]
+    [InlineData(true, """{ "InfraOptions": { "logRetentionDays": 7, "zoneLetters": ["a", "b", "d"], "refresh": "no" } }""")]
+    [InlineData(false, """{ "SlotPerZone": 2 }""")]
+    [InlineData(false, """{ "SlotsPerZone": 31 }""")]
+    [InlineData(false, """{ "VolumeSize": "100GB" }""")]
+    [InlineData(false, """{ "ZoneCount": 2 }""")]
+    [InlineData(false, """{ "LocalRuntime": "Auto" }""")]
+    [InlineData(false, """{ "DryRun": "perhaps" }""")]
+    [InlineData(false, """{ "Target": ["Deploi"] }""")]
+    [InlineData(false, """{ "SkipRules": ["all"] }""")]
+    [InlineData(false, """{ "InfraOptions": { "natGateways": "none" } }""")]
+    [InlineData(false, """{ "InfraOptions": { "volumeIops": 100 } }""")]
+    [InlineData(false, """{ "InfraOptions": { "volumeSize": 100 } }""")]
+    public void Schema_OnAFile_AgreesWithTheReader(bool right, string file) => Assert.Equal(
+        (right, right), (GivenSettings.AllProblems(Given.Read("", "", file)).Count == 0, Schema.Evaluate(JsonElement.Parse(file)).IsValid));
+
+    [Theory]
+    [InlineData("local")]
+    [InlineData("staging")]
+    [InlineData("prod")]
+    public void Schema_OnOurProfiles_UnderlinesNothing(string profile) => Assert.True(
+        Schema.Evaluate(JsonElement.Parse(File.ReadAllText(Path.Combine(ProcessRun.Repository, ParameterFile.For(profile))))).IsValid);
+
+    [Theory]
+    [InlineData("old\n", "new\n")]
+    [InlineData("new\r\n", "new\r\n")]
+    public void Update_OfAFile_WritesOnlyWhenItDiffers(string before, string after)
+    {
+        using var root = new TemporaryFolder();
+        var file = root.Write(ParameterSchema.FileName, before);
+        ParameterSchema.Update(root.Path, "new\n");
+        Assert.Equal(after, File.ReadAllText(file));
+    }
+
+    [Fact]
+    public void Update_WhereItCannotWrite_FailsNoRun()
+    {
+        using var root = new TemporaryFolder();
+        Directory.CreateDirectory(root.At(ParameterSchema.FileName));
+        Assert.Null(Record.Exception(() => ParameterSchema.Update(root.Path, "{}")));
+    }
+}
