@@ -69,6 +69,12 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildIni
         var input = EngineInput.Read(shape);
         try
         {
+            if (IDocs.IsAllThatIsAsked(input))
+            {
+                IDocs.Print(input.Root, input.Text(nameof(IDocs.DocsPage)));
+                Environment.Exit(0);
+            }
+
             if (input.Problems.Count > 0) throw new InputException(GivenSettings.AllProblems(input));
             EngineInput.HandOver(input);
         }

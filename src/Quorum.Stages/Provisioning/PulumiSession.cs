@@ -74,7 +74,7 @@ internal sealed class PulumiSession(QuorumSettings settings)
         if (failed.Message.Contains("PULUMI_ACCESS_TOKEN must be set", StringComparison.Ordinal))
             return new(
                 $"{InfraOptions.Parameter} names no stateBackend, and nobody is logged in to Pulumi's own service.",
-                "name one, or log in: pulumi login, in Actions the secret PULUMI_ACCESS_TOKEN (docs/getting-to-aws.md)",
+                "name one, or log in: pulumi login, in Actions the secret PULUMI_ACCESS_TOKEN (./build.sh Docs getting-to-aws)",
                 failed);
 
         return new(

@@ -1,0 +1,100 @@
+using System.Text.RegularExpressions;
+using Build.Tests.BadInput;
+using Quorum.Documentation;
+using Quorum.Foundation;
+using Quorum.Reporting;
+
+namespace Build.Tests.Documents;
+
+public sealed class ManualTests
+{
+    private const int Width = 80;
+
+    private static readonly Manual Ours = Manual.Of(ProcessRun.Repository, typeof(ManualTests).Assembly);
+
+    /// <summary>The lines that may reach a team: all but the comments of the packages' code.</summary>
+    private static IEnumerable<string> Shipped =>
+        from folder in (string[])["src", "simulator", "infra", "images/elasticsearch", "workshop/Template", ".github/scripts"]
+        from file in Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, folder), "*", SearchOption.AllDirectories)
+        where !Regex.IsMatch(Path.GetRelativePath(ProcessRun.Repository, file), @"[/\\](bin|obj)[/\\]|\.csproj$")
+        from line in File.ReadLines(file)
+        where folder is not ("src" or "simulator") || !line.TrimStart().StartsWith("//", StringComparison.Ordinal)
+        select line;
+
+    [Fact]
+    public void Product_NamingAPage_NamesOneThatExists()
+    {
+        var named = Shipped.Concat(Page.All.SelectMany(page => page.Commands))
+            .SelectMany(line => Regex.Matches(line, @"build\.sh Docs ([a-z][\w/-]*)")).Select(match => match.Groups[1].Value).ToHashSet();
+        Assert.Contains("red", named);
+        Assert.All(named, name => Assert.NotEmpty(Ours.Show(name, Width)));
+    }
+
+    [Fact]
+    public void Product_Anywhere_NamesNoPathThatATeamLacks() =>
+        Assert.DoesNotContain(Shipped, line => Regex.IsMatch(line, @"(?<![\w/])(docs/\w|src/Quorum\S+\.cs\b)"));
+
+    [Theory]
+    [InlineData("red", "The cluster is red")]
+    [InlineData("RED", "The cluster is red")]
+    [InlineData("docs/runbooks/red.md", "The cluster is red")]
+    [InlineData(@"runbooks\red.md#first", "The cluster is red")]
+    [InlineData("runbooks", "Bad days")]
+    [InlineData("docs/runbooks/README.md", "Bad days")]
+    public void Page_ByNameOrPath_IsShown(string name, string title) => Assert.StartsWith($"{title}\n═", Ours.Show(name, Width));
+
+    [Theory]
+    [InlineData("runbok", "./build.sh Docs runbooks")]
+    [InlineData("disk", "./build.sh Docs disk-full")]
+    [InlineData("../CHANGELOG.md", "all pages: ./build.sh Docs")]
+    public void Page_Unknown_GetsTheNearest(string name, string next) =>
+        Assert.Equal(next, Assert.Throws<StageException>(() => Ours.Show(name, Width)).WayOut.Split('\n')[0]);
+
+    [Fact]
+    public void Pages_OnANarrowTerminal_KeepEveryWordAndCommand()
+    {
+        Assert.Distinct(Ours.Pages.Select(page => page.Name));
+        Assert.All(Ours.Pages, page =>
+        {
+            var shown = Ours.Show(page.Name, 40);
+            var prose = Regex.Replace(page.Text, @"<!--.*-->|\]\([^)]*\)|```\w+|<br>", " ");
+            Assert.All(Regex.Matches(prose, @"\p{L}+").Select(word => word.Value).Distinct(), word => Assert.Contains(word, shown));
+            Assert.All(new Page(page.File).Commands, command => Assert.Contains(command, shown));
+            Assert.DoesNotContain("| ---", shown);
+        });
+    }
+
+    [Theory]
+    [InlineData("[Help](sub/b.md#top) [here](#top)", "Help (./build.sh Docs b) here\n")]
+    [InlineData("[It](../B.cs)", "It (B.cs in Quorum's source)\n")]
+    [InlineData("3. Now **run** this: `./build.sh Deploy`", "3. Now run this:\n   `./build.sh Deploy`\n")]
+    [InlineData("| a | b |\n| - | - |\n| one | two |", "a    b\n────────\none  two\n")]
+    [InlineData(
+        "| a | b |\n| - | - |\n| one | too long for columns of this width |", "a: one\n  b: too long for columns of\n    this width\n")]
+    public void Markdown_In30Columns_IsLaidOut(string text, string shown) =>
+        Assert.Equal(shown, new Manual([new("docs/a.md", text), new("docs/sub/b.md", "# B")]).Show("a", 30));
+
+    [Fact]
+    public void NextCommand_ForAPage_GetsNoProfile() =>
+        Assert.Equal("./build.sh Docs red", NextCommand.For("./build.sh Docs red", "prod", []));
+
+    [Fact]
+    public async Task Docs_WithBrokenSettingsAndATeamsOwnDocs_ShowsThePackagesPage()
+    {
+        await using var copy = new RepositoryCopy();
+        copy.Write(".nuke/parameters.json", "{ broken");
+        copy.Write("docs/red.md", "# Our colours");
+        var run = await copy.RunWithAsync(null, ["Docs", "red"]);
+        Assert.True(run.ExitCode == 0, run.All);
+        Assert.StartsWith("The cluster is red", run.Output);
+    }
+
+    [Fact]
+    public async Task Page_EditedInQuorumsRepository_ShowsWithoutACompile()
+    {
+        await using var copy = new RepositoryCopy();
+        copy.Write("src/Quorum.Build/Quorum.Build.csproj", "");
+        copy.Write("docs/red.md", "# Edited");
+        Assert.EndsWith("\n  red  Edited\n", Manual.Of(copy.Root, typeof(ManualTests).Assembly).Show(null, Width));
+    }
+}
