@@ -1,7 +1,6 @@
 using Docker.DotNet;
 using Quorum.Foundation;
 using Quorum.Images;
-using Quorum.Provisioning;
 using Quorum.Registry;
 using Quorum.Roll;
 using Quorum.Settings;

@@ -1,13 +1,10 @@
-using System.Text.Json.Nodes;
 using Amazon.ECS.Model;
 using Build.Tests;
 using Build.Tests.Documents;
 using Quorum.Aws;
-using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Rollout;
-using Quorum.Settings;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Pipeline.Tests;

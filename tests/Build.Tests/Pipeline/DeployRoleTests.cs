@@ -5,10 +5,8 @@ using Quorum.ApiModels;
 using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Infra;
-using Quorum.Infra.Components;
 using Quorum.LocalCloud.Iam;
 using Quorum.Settings;
-using Quorum.Verification;
 
 namespace Quorum.Pipeline.Tests;
 

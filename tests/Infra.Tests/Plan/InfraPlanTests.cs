@@ -1,5 +1,4 @@
 using Quorum.Infra;
-using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
 
 namespace Infra.Tests.Plan;

@@ -5,13 +5,10 @@ using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Pipeline;
-using Quorum.Provisioning;
 using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
 using Quorum.Tests.Images;
-using Quorum.Tests.Registry;
 using Quorum.Tests.Smoke;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Provisioning;
 

@@ -1,9 +1,7 @@
 using System.Text;
 using Quorum.Infra;
-using Quorum.Infra.Components;
 using Quorum.Provisioning.Pinning;
 using Quorum.Provisioning.Policies;
-using Quorum.Rollout;
 using Quorum.Settings;
 
 namespace Quorum.Provisioning.Plan;
