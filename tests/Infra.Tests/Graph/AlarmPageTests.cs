@@ -27,7 +27,7 @@ public sealed class AlarmPageTests
     [Fact]
     public async Task Page_OfAlarms_SaysWhatTheAlarmsSay()
     {
-        var folder = Path.GetDirectoryName(SecurityDocumentTests.Document)!;
+        var folder = SecurityDocumentTests.Docs;
         var file = Path.Combine(folder, "alarms.md");
         var names = (await Configs.Full.GraphAsync()).OfType(AlarmType).Select(alarm => alarm.Text("name")!.Split('/')).ToList();
         var expected = Read().Split(Mark)[0] + Mark + string.Concat(AlarmText.All.Select(Section));

@@ -5,8 +5,7 @@ using Quorum.Provisioning;
 
 namespace Infra.Tests.Policies;
 
-/// <summary>What docs/security.md says about the roles, read against their policies: its two tables hold the calls, and the policies must
-/// answer as it says.</summary>
+/// <summary>Checks what docs/security.md and docs/reference/role-limits.md say about the roles against their policies.</summary>
 public sealed class SecurityClaimsTests
 {
     private static readonly InfraConfig Config = Configs.Full;
@@ -79,19 +78,20 @@ public sealed class SecurityClaimsTests
             if (touched.Any(resource => ProvisioningRights.ByHand.Contains(resource.Type))) needing.Add(key.Name);
         }
 
-        Assert.Equal(string.Join(' ', Code(Text("options").Split("\n\n")[1]).Order()), string.Join(' ', needing.Order()));
+        Assert.Equal(string.Join(' ', Code(Text("security.md", "options").Split("\n\n")[1]).Order()), string.Join(' ', needing.Order()));
     }
 
     /// <summary>Cells of the rows of the table that stands behind <c>&lt;!-- name --&gt;</c>.</summary>
     private static List<string[]> Rows(string name) =>
     [
-        .. Text(name).Split('\n').SkipWhile(line => !line.StartsWith('|')).TakeWhile(line => line.StartsWith('|')).Skip(2)
+        .. Text("reference/role-limits.md", name).Split('\n')
+            .SkipWhile(line => !line.StartsWith('|')).TakeWhile(line => line.StartsWith('|')).Skip(2)
             .Select(line => line.Trim('|', ' ').Split(" | ").Select(cell => cell.Trim()).ToArray()),
     ];
 
-    private static string Text(string name)
+    private static string Text(string page, string name)
     {
-        var text = File.ReadAllText(SecurityDocumentTests.Document).ReplaceLineEndings("\n");
+        var text = File.ReadAllText(Path.Combine(SecurityDocumentTests.Docs, page)).ReplaceLineEndings("\n");
         return text[text.IndexOf($"<!-- {name}", StringComparison.Ordinal)..];
     }
 

@@ -4,16 +4,17 @@ using System.Text.RegularExpressions;
 
 namespace Infra.Tests.Policies;
 
-/// <summary>docs/security.md lists every IAM action with its reason. The list is made from the policies themselves; this keeps the two the
-/// same.</summary>
+/// <summary>docs/reference/rights.md lists every IAM action with its reason. The list is generated from the policies.</summary>
 public sealed class SecurityDocumentTests
 {
     private const string Begin = "<!-- rights: made from infra/, see SecurityDocumentTests -->", End = "<!-- /rights -->";
 
     /// <summary>Set to 1, the test writes the list instead of comparing it.</summary>
-    private const string Write = "QUORUM_WRITE_DOCS";
+    private const string Write = "QUORUM_ACCEPT";
 
-    internal static readonly string Document = Path.Combine(Repository(), "docs", "security.md");
+    internal static readonly string Docs = Path.Combine(Repository(), "docs");
+
+    private static readonly string Document = Path.Combine(Docs, "reference", "rights.md");
 
     [Fact]
     public async Task Rights_OfEveryRole_StandInTheDocumentWithTheirReason()
@@ -40,7 +41,7 @@ public sealed class SecurityDocumentTests
         var text = new StringBuilder();
         foreach (var (role, names) in RolePolicies.Of)
         {
-            text.Append($"\n### {role}\n\n| actions | on | why |\n| --- | --- | --- |\n");
+            text.Append($"\n## {role}\n\n| actions | on | why |\n| --- | --- | --- |\n");
             var statements = policies.Statements(names);
             var reasons = statements.Select(statement => statement.GetProperty("Sid").GetString()!).ToHashSet();
             foreach (var statement in statements)
@@ -62,7 +63,10 @@ public sealed class SecurityDocumentTests
     private static string Conditions(JsonElement condition) => string.Join(" and ",
         from test in condition.EnumerateObject()
         from key in test.Value.EnumerateObject()
-        select $"`{key.Name}` {(test.Name == "Null" ? "given" : $"= {Code(key.Value, " or ")}")}");
+        let values = Code(key.Value, " or ")
+        select test.Name == "Null"
+            ? $"`{key.Name}` {(values == "`true`" ? "absent" : "given")}"
+            : $"`{key.Name}` = {values}{(test.Name.EndsWith("IfExists", StringComparison.Ordinal) ? " if given" : "")}");
 
     // TheInstanceJoinsItsCluster → the instance joins its cluster. A number that only makes a repeated reason unique goes.
     private static string Sentence(string reason, HashSet<string> reasons)
