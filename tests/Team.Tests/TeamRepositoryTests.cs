@@ -27,6 +27,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
 
         Assert.InRange(File.ReadAllLines(desk.At("files")).Length, 1, MostFiles);
         Assert.Contains("\"search-prod\"", File.ReadAllText(desk.At("search/.nuke/parameters.prod.json")));
+        Assert.Contains("./build.sh Status", await desk.RunAsync("search", "./build.sh Docs red"));
         desk.Edit("search/.nuke/parameters.json", text => text.Replace("\"on\"", "\"off\""));
         await WriteBooksAsync("search");
         await RollAsync("search");

@@ -17,7 +17,7 @@ internal static partial class Deployments
         bench.Add(new("Clean Deploy", "6 nodes from nothing, embedded AWS started, smoke-tested", "s", clean));
 
         const string point = "Unchanged Deploy", what = "with drift check and smoke test";
-        var (script, whyNot) = await DeployScript.FindAsync(sandbox);
+        var (script, whyNot) = await DeployScript.FindAsync(sandbox, bench.Root);
         List<double> ours = [], alone = [], updating = [];
         if (script is not null) await script.RunAsync(update: false);
         for (var run = 0; run < bench.Runs; run++)
@@ -47,22 +47,26 @@ internal static partial class Deployments
 /// <summary>docker build, docker push, aws ecs wait, against the same embedded AWS.</summary>
 internal sealed class DeployScript(Sandbox sandbox, string baseImage, string cluster, IReadOnlyList<string> services)
 {
-    private const string Repository = "bench/script";
+    private const string Repository = "bench/script", Context = "script-context";
 
     private string Image => $"127.0.0.1:{sandbox.Port}/{Repository}:latest";
 
     /// <summary>Looks for the programs and a base image, makes the repository and logs in once: that is not measured.</summary>
     /// <returns>No script, and why, when it cannot run here.</returns>
-    public static async Task<(DeployScript? Script, string WhyNot)> FindAsync(Sandbox sandbox)
+    public static async Task<(DeployScript? Script, string WhyNot)> FindAsync(Sandbox sandbox, string repository)
     {
         var shell = sandbox.Shell;
         var missing = await shell.WhyNotAsync("aws", "--version")
             ?? await shell.WhyNotAsync("docker", "version", "--format", "{{.Server.Version}}");
         if (missing is not null) return (null, missing);
         var images = await shell.RunAsync(
-            "docker", "images", "--filter", "reference=*/*/elasticsearch", "--format", "{{.Repository}}:{{.Tag}}");
+            "docker", "images", "--filter", "reference=*/*/elasticsearch", "--filter", "reference=quorum.test/elasticsearch",
+            "--format", "{{.Repository}}:{{.Tag}}");
         var image = images.Split('\n').FirstOrDefault(name => name.Length > 0 && !name.Contains("<none>", StringComparison.Ordinal));
         if (image is null) return (null, "the Docker engine has no Elasticsearch image to build on");
+        // The Dockerfile copies the entry point, which the pipeline adds by itself.
+        await shell.RunAsync("cp", "-R", "images/elasticsearch", Context);
+        await shell.RunAsync("cp", "-R", $"{repository}/src/Quorum.Stages/Images/EntryPoint/.", Context);
         await shell.RunAsync("aws", "ecr", "create-repository", "--repository-name", Repository);
         // The token goes from one program to the other and is never an argument.
         await shell.RunAsync(
@@ -79,7 +83,7 @@ internal sealed class DeployScript(Sandbox sandbox, string baseImage, string clu
         var shell = sandbox.Shell;
         await shell.RunAsync(
             "docker", "build", "-q", "--force-rm", "--network", "none", "-t", Image, "--build-arg", $"BASE_IMAGE={baseImage}",
-            "images/elasticsearch");
+            Context);
         await shell.RunAsync("docker", "push", "-q", Image);
         foreach (var service in update ? services : [])
             await shell.RunAsync("aws", "ecs", "update-service", "--cluster", cluster, "--service", service);
