@@ -41,8 +41,7 @@ jobs:
       - run: ./build.sh Test
         env:
           QUORUM_PACKAGES: ${{ matrix.packages }}
-      - if: runner.os == 'Linux'
-        run: .github/scripts/check-schema.sh
+      - run: .github/scripts/check-schema.sh
       - if: matrix.packages == 'real'
         run: ./build.sh TestFormat
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
