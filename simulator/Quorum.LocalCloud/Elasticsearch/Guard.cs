@@ -12,7 +12,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// </summary>
 internal sealed class Guard(World world)
 {
-    private const string BasicScheme = "Basic ";
+    private const string BasicScheme = "Basic ", NoIndex = "-*";
     private const int MaxSeen = 1000;
 
     // Caches password checks, as Elasticsearch's realm does: deriving the hash for each request would dominate a write proof.
@@ -26,10 +26,45 @@ internal sealed class Guard(World world)
     public Caller Admit(NodeSecurity security, RestCall call, Route? route)
     {
         var caller = Authenticate(security, call);
-        var roles = world.Do(() =>
-            caller.Roles.Select(name => SecurityDocuments.Role(call.Node.Cluster, name)).OfType<StoredRole>().ToList());
-        foreach (var action in route?.Actions ?? []) Authorize(caller, roles, action, call["index"]);
+        foreach (var action in route?.Actions ?? []) Require(caller, action, Indices(caller, action, call));
         return caller;
+    }
+
+    /// <param name="caller">Null on a node without security.</param>
+    /// <param name="indices">None for an action on the cluster, or on any one index.</param>
+    /// <exception cref="RestError">403.</exception>
+    public static void Require(Caller? caller, string action, params string[] indices)
+    {
+        if (caller is null) return;
+        var refused = indices.Where(index => !caller.May(action, index)).ToArray();
+        if (refused.Length == 0 && caller.May(action)) return;
+        var where = refused.Length == 0 ? "" : $" on indices [{string.Join(",", refused)}]";
+        throw new RestError(
+            403,
+            "security_exception",
+            $"action [{action}] is unauthorized for user [{caller.Name}] with effective roles "
+                + $"[{string.Join(",", caller.Roles.Order(StringComparer.Ordinal))}]{where}, this action is granted by the "
+                + $"{(Privileges.IsOfCluster(action) ? "cluster" : "index")} privileges [{string.Join(",", Privileges.Granting(action))}]");
+    }
+
+    /// <summary>The indices on which the call needs the action. Narrows a search's wildcards to what the caller may read.</summary>
+    private string[] Indices(Caller caller, string action, RestCall call)
+    {
+        // A bulk is checked item by item, and a scroll by who opened it.
+        if (Privileges.IsOfCluster(action) || action is "indices:data/write/bulk" or "indices:data/read/scroll") return [];
+        var names = call["index"] is { } given and not "_all" ? given.Split(',') : ["*"];
+        // Stricter than the real listings, which leave out what may not be seen: a roll must not overlook a shard.
+        if (action != "indices:data/read/search") return names;
+        var readable = world.Do(() =>
+            call.Node.Cluster?.Indices.Select(each => each.Name).Where(each => caller.May(action, each)).ToList());
+        string[] meant =
+        [
+            .. names.SelectMany(name => name.Contains('*') && !caller.May(action, name)
+                ? readable?.Where(each => Privileges.Matches(name, each)) ?? []
+                : [name]),
+        ];
+        call.Set("index", meant.Length > 0 ? string.Join(',', meant) : NoIndex);
+        return meant;
     }
 
     private Caller Authenticate(NodeSecurity security, RestCall call)
@@ -50,34 +85,9 @@ internal sealed class Guard(World world)
         var right = user is { Enabled: true } && (user.Hash.Length > 0
             ? Matches(user, password)
             : security.BootstrapPassword is { } bootstrap && Same(password, bootstrap));
-        return right
-            ? new(name, user!.Roles)
-            : throw Unauthorized($"unable to authenticate user [{name}] for REST request [{call.Path}]");
-    }
-
-    private static void Authorize(Caller caller, List<StoredRole> roles, string action, string? index)
-    {
-        var where = "";
-        if (action.StartsWith("cluster:", StringComparison.Ordinal))
-        {
-            if (roles.Exists(role => role.Cluster.Any(privilege => Privileges.Grants(privilege, action)))) return;
-        }
-        else
-        {
-            // Listings of all indices answer with those that may be seen; here the right to see all is asked for.
-            var names = index is null or "_all" ? ["*"] : index.Split(',');
-            var refused = names.Where(name => !roles.Exists(role => role.Indices.Any(rights =>
-                rights.Names.Any(pattern => Privileges.Matches(pattern, name))
-                && rights.Privileges.Any(privilege => Privileges.Grants(privilege, action))))).ToArray();
-            if (refused.Length == 0) return;
-            where = $" on indices [{string.Join(",", refused)}]";
-        }
-        throw new RestError(
-            403,
-            "security_exception",
-            $"action [{action}] is unauthorized for user [{caller.Name}] with effective roles "
-                + $"[{string.Join(",", caller.Roles.Order(StringComparer.Ordinal))}]{where}, this action is granted by the "
-                + $"{action.Split(':')[0].Replace("indices", "index")} privileges [{string.Join(",", Privileges.Granting(action))}]");
+        if (!right) throw Unauthorized($"unable to authenticate user [{name}] for REST request [{call.Path}]");
+        return world.Do(() => new Caller(
+            name, user!.Roles, [.. user.Roles.Select(role => SecurityDocuments.Role(call.Node.Cluster, role)).OfType<StoredRole>()]));
     }
 
     private bool Matches(StoredUser user, string password)

@@ -9,7 +9,15 @@ public sealed partial class Rest
 {
     private static readonly TimeSpan DefaultWriteTimeout = TimeSpan.FromMinutes(1);
 
-    private sealed record Write(WriteOperation Operation, string Index, string Id, string Source);
+    private sealed record Write(WriteOperation Operation, string Index, string Id, string Source)
+    {
+        public string Action => Operation switch
+        {
+            WriteOperation.Delete => "indices:data/write/delete",
+            WriteOperation.Create => "indices:data/write/index:op_type/create",
+            _ => "indices:data/write/index:op_type/index",
+        };
+    }
 
     private string NewDocumentId() => world.Do(() => Identifiers.Base64Url(world.Random.NextUInt64(), world.Random.NextUInt64())[..20]);
 
@@ -87,6 +95,7 @@ public sealed partial class Rest
     /// <summary>Tries until acknowledged, refused, or out of time, as a coordinating node does.</summary>
     private async Task<(int Status, JsonObject Line)> WriteAsync(RestCall call, Write write)
     {
+        Guard.Require(call.Caller, write.Action, write.Index);
         if (write.Operation != WriteOperation.Delete) CheckSource(write.Source);
         var timeout = call.Time("timeout", DefaultWriteTimeout);
         var wait = WaitFor(call);
@@ -144,6 +153,7 @@ public sealed partial class Rest
         if (there == "yes") return;
         if (there is null) throw RestError.NoMasterBlock();
         if (write.Operation == WriteOperation.Delete) throw RestError.IndexNotFound(write.Index);
+        Guard.Require(call.Caller, "indices:admin/auto_create", write.Index);
         CheckName(write.Index);
         await UpdateAsync(call, state => state.Index(write.Index) is not null || model.CreateIndex(call.Node, write.Index) is not null
             ? UpdateOutcome.Done

@@ -52,13 +52,14 @@ public sealed partial class Rest
 
         new("GET", "/_ssl/certificates", "cluster:monitor/xpack/ssl/certificates/get", Here(Certificates)),
         new("GET", "/_security/_authenticate", "", Here(Authenticated)),
-        new("GET", "/_security/user/{name}", "cluster:admin/xpack/security/user/get", FromState(User)),
+        new("GET", "/_security/user/{name?}", "cluster:admin/xpack/security/user/get", FromState(User)),
         new("PUT|POST", "/_security/user/{name}", "cluster:admin/xpack/security/user/put", PutUserAsync, "refresh"),
         new("PUT|POST", "/_security/user/{name}/_password", "cluster:admin/xpack/security/user/change_password", PutPasswordAsync,
             "refresh"),
         new("DELETE", "/_security/user/{name}", "cluster:admin/xpack/security/user/delete", DeleteUserAsync, "refresh"),
-        new("GET", "/_security/role/{name}", "cluster:admin/xpack/security/role/get", FromState(Role)),
+        new("GET", "/_security/role/{name?}", "cluster:admin/xpack/security/role/get", FromState(Role)),
         new("PUT|POST", "/_security/role/{name}", "cluster:admin/xpack/security/role/put", PutRoleAsync, "refresh"),
+        new("DELETE", "/_security/role/{name}", "cluster:admin/xpack/security/role/delete", DeleteRoleAsync, "refresh"),
 
         new("GET", "/_snapshot", "cluster:admin/repository/get", FromState(Repositories)),
         new("GET", "/_snapshot/_status", "cluster:admin/snapshot/status", FromState(SnapshotStatus)),
@@ -80,7 +81,6 @@ public sealed partial class Rest
         new("DELETE", "/_slm/policy/{id}", "cluster:admin/slm/delete", Change(DeletePolicy), "timeout"),
         new("PUT|POST", "/_slm/policy/{id}/_execute", "cluster:admin/slm/execute", ExecutePolicyAsync),
 
-        // Stricter than the real check, which looks at who opened the search: only the id says which indices it reads.
         new("POST", "/_search/scroll", "indices:data/read/scroll", Here(Scroll)),
         new("DELETE", "/_search/scroll", "indices:data/read/scroll", Here(CloseScroll)),
         new("GET|POST", "/{index?}/_search", "indices:data/read/search", Here(Search), Searching),

@@ -20,6 +20,8 @@ public sealed partial class Rest
     private sealed record Found(Queue<(string Index, Document Document)> Hits, int Total, int PageSize, object Shards)
     {
         public TimeSpan Until { get; set; }
+
+        public string? Owner { get; init; }
     }
 
     private object Count(RestCall call)
@@ -33,7 +35,7 @@ public sealed partial class Rest
         var json = call.Json("query", "size", "from", "track_total_hits", "sort");
         if (json["sort"]?.ToJsonString() is { } sort and not "[\"_doc\"]") throw RestError.NotModelled(call, $"sort {sort}");
         var found = Find(call, json);
-        if (call.Query("scroll") is { } keep) return OpenScroll(found, RestCall.Time("scroll", keep));
+        if (call.Query("scroll") is { } keep) return OpenScroll(found with { Owner = call.Caller?.Name }, RestCall.Time("scroll", keep));
         for (var skip = Number(call, json, "from", 0); skip > 0 && found.Hits.Count > 0; skip--) found.Hits.Dequeue();
         return Page(found, null);
     }
@@ -110,7 +112,7 @@ public sealed partial class Rest
     {
         var json = call.Json("scroll", "scroll_id");
         var id = $"{json["scroll_id"] ?? throw RestError.Argument("scrollId is missing")}";
-        if (!_scrolls.TryGetValue(id, out var found) || found.Until < model.Now)
+        if (!_scrolls.TryGetValue(id, out var found) || found.Until < model.Now || found.Owner != call.Caller?.Name)
             throw new RestError(404, "search_context_missing_exception", $"No search context found for id [{id}]");
         if (json["scroll"] is { } keep) found.Until = model.Now + RestCall.Time("scroll", $"{keep}");
         return Page(found, id);

@@ -31,21 +31,19 @@ public sealed partial class Rest
         };
     }
 
-    private static object User(RestCall call, ClusterState state)
-    {
-        Known(call);
-        var name = call["name"]!;
-        return SecurityDocuments.User(state, name) is { } user
-            ? One(name, new { username = name, roles = user.Roles, metadata = new { }, enabled = user.Enabled })
-            : Nobody;
-    }
+    private static object User(RestCall call, ClusterState state) =>
+        SecurityListing(call, state, SecurityDocuments.UserId(""), [SecurityDocuments.Elastic], name =>
+            SecurityDocuments.User(state, name) is not { } user ? null : new
+            {
+                username = name,
+                roles = user.Roles,
+                metadata = ReservedUsers.Contains(name) ? SecurityDocuments.Reserved : user.Metadata ?? new JsonObject(),
+                enabled = user.Enabled,
+            });
 
-    private static object Role(RestCall call, ClusterState state)
-    {
-        Known(call);
-        return SecurityDocuments.Role(state, call["name"]!) is not { } role
-            ? Nobody
-            : One(call["name"]!, new
+    private static object Role(RestCall call, ClusterState state) =>
+        SecurityListing(call, state, SecurityDocuments.RoleId(""), SecurityDocuments.ReservedRoles.Keys, name =>
+            SecurityDocuments.Role(state, name) is not { } role ? null : new
             {
                 cluster = role.Cluster,
                 indices = role.Indices.Select(index => new
@@ -54,13 +52,23 @@ public sealed partial class Rest
                     privileges = index.Privileges,
                     allow_restricted_indices = index.AllowRestrictedIndices,
                 }),
-                metadata = new { managed_by = "quorum" },
+                applications = role.Applications ?? new JsonArray(),
+                run_as = role.RunAs,
+                metadata = role.Metadata ?? new JsonObject(),
+                transient_metadata = new { enabled = true },
+                description = role.Description,
             });
+
+    /// <summary>Those that the path names, or all.</summary>
+    private static RestReply SecurityListing(
+        RestCall call, ClusterState state, string prefix, IEnumerable<string> reserved, Func<string, object?> show)
+    {
+        Known(call);
+        var stored = state.Security.Keys.Where(id => id.StartsWith(prefix, StringComparison.Ordinal)).Select(id => id[prefix.Length..]);
+        var found = (call["name"]?.Split(',') ?? reserved.Concat(stored)).Distinct()
+            .Select(name => (name, shown: show(name))).Where(each => each.shown is not null).ToDictionary();
+        return RestReply.Of(found, found.Count > 0 ? 200 : 404);
     }
-
-    private static RestReply One(string name, object value) => RestReply.Of(new Dictionary<string, object> { [name] = value });
-
-    private static RestReply Nobody => RestReply.Of(new { }, 404);
 
     private Task<RestReply> PutUserAsync(RestCall call)
     {
@@ -73,11 +81,12 @@ public sealed partial class Rest
         return PutAsync(call, SecurityDocuments.UserId(name), state =>
         {
             var present = SecurityDocuments.User(state, name);
-            var roles = body["roles"] is { } given ? Texts(given) : present?.Roles ?? [];
+            var roles = Texts(body["roles"] ?? throw RestError.Invalid("roles are missing"));
             var enabled = (bool?)body["enabled"] ?? true;
-            return password is not null ? StoredUser.Make(password, roles, enabled)
+            var user = password is not null ? StoredUser.Make(password, roles, enabled)
                 : present is not null ? present with { Roles = roles, Enabled = enabled }
                 : throw RestError.Invalid("password must be specified unless you are updating an existing user");
+            return user with { Metadata = SecurityMetadata(body) };
         }, known => new { created = !known });
     }
 
@@ -90,7 +99,7 @@ public sealed partial class Rest
         return PutAsync(call, SecurityDocuments.UserId(name), state =>
         {
             var present = SecurityDocuments.User(state, name) ?? throw RestError.Invalid("user must exist in order to change password");
-            return StoredUser.Make(password, present.Roles, present.Enabled);
+            return StoredUser.Make(password, present.Roles, present.Enabled) with { Metadata = present.Metadata };
         }, _ => new { });
     }
 
@@ -105,10 +114,22 @@ public sealed partial class Rest
     private Task<RestReply> PutRoleAsync(RestCall call)
     {
         Known(call);
-        var body = call.Json("cluster", "indices", "metadata");
+        if (SecurityDocuments.ReservedRoles.ContainsKey(call["name"]!))
+            throw RestError.Invalid($"Role [{call["name"]}] is reserved and may not be used.");
+        var body = call.Json("cluster", "indices", "metadata", "description", "applications", "run_as", "transient_metadata");
+        if ((body["indices"] as JsonArray ?? []).Any(index => (index!["query"] ?? index["field_security"]) is not null))
+            throw new RestError(403, "security_exception", "current license is non-compliant for [field and document level security]");
         var indices = (body["indices"] as JsonArray ?? []).Select(index => new StoredIndexRights(
             Texts(index!["names"]), Texts(index["privileges"]), (bool?)index["allow_restricted_indices"] ?? false));
-        var role = new StoredRole(Texts(body["cluster"]), [.. indices]);
+        var role = new StoredRole(Texts(body["cluster"]), [.. indices])
+        {
+            Metadata = SecurityMetadata(body),
+            Description = body["description"]?.ToString(),
+            Applications = body["applications"],
+            RunAs = Texts(body["run_as"]),
+        };
+        if (role.Indices.Any(index => index.Names.Count == 0 || index.Privileges.Count == 0))
+            throw RestError.Parse($"failed to parse indices privileges for role [{call["name"]}]. missing [names] or [privileges]");
         if (role.Cluster.FirstOrDefault(privilege => !Privileges.IsKnown("cluster:", privilege)) is { } cluster)
             throw RestError.Invalid($"unknown cluster privilege [{cluster}]");
         if (role.Indices.SelectMany(i => i.Privileges).FirstOrDefault(each => !Privileges.IsKnown("indices:", each)) is { } other)
@@ -116,7 +137,20 @@ public sealed partial class Rest
         return PutAsync(call, SecurityDocuments.RoleId(call["name"]!), _ => role, known => new { role = new { created = !known } });
     }
 
-    private static string[] Texts(JsonNode? list) => [.. (list as JsonArray ?? []).Select(text => $"{text}")];
+    private Task<RestReply> DeleteRoleAsync(RestCall call)
+    {
+        Known(call);
+        var name = call["name"]!;
+        if (SecurityDocuments.ReservedRoles.ContainsKey(name)) throw RestError.Argument($"role [{name}] is reserved and cannot be deleted");
+        return PutAsync(call, SecurityDocuments.RoleId(name), _ => null, known => RestReply.Of(new { found = known }, known ? 200 : 404));
+    }
+
+    private static JsonNode? SecurityMetadata(JsonObject body) =>
+        body["metadata"] is JsonObject given && given.Any(pair => pair.Key.StartsWith('_'))
+            ? throw RestError.Invalid("metadata keys may not start with [_]")
+            : body["metadata"];
+
+    private static string[] Texts(JsonNode? list) => list is JsonValue ? [$"{list}"] : [.. (list as JsonArray ?? []).Select(text => $"{text}")];
 
     private static void CheckPassword(string password)
     {

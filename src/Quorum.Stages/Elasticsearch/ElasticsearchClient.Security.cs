@@ -8,6 +8,8 @@ namespace Quorum.Elasticsearch;
 /// <param name="Username">The user that the cluster sees.</param>
 public sealed record Authentication(string Username, IReadOnlyList<string> Roles);
 
+public sealed record NativeUser(string Username, IReadOnlyList<string> Roles, JsonObject Metadata, bool Enabled = true);
+
 // Roles and users of the native realm. Passwords are sent in bodies only, and no exception or log contains a body.
 public sealed partial class ElasticsearchClient
 {
@@ -39,17 +41,29 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>Creates or updates the user with this password and role.</summary>
-    public Task PutUserAsync(string user, SecretInBody password, string role, CancellationToken cancellation) => SendSecretAsync(
-        HttpMethod.Put, $"/_security/user/{Escape(user)}",
-        new JsonObject
-        {
-            ["password"] = SecretInBody.Placeholder,
-            ["roles"] = new JsonArray(role),
-            ["enabled"] = true,
-            ["metadata"] = new JsonObject { ["managed_by"] = "quorum" },
-        },
-        password,
-        cancellation);
+    public Task PutUserAsync(string user, SecretInBody password, string role, CancellationToken cancellation) =>
+        PutUserAsync(new NativeUser(user, [role], new() { ["managed_by"] = "quorum" }), password, cancellation);
+
+    /// <param name="password">Null keeps that of an existing user.</param>
+    public Task PutUserAsync(NativeUser user, SecretInBody? password, CancellationToken cancellation)
+    {
+        var body = password is null ? [] : new JsonObject { ["password"] = SecretInBody.Placeholder };
+        body["roles"] = JsonSerializer.SerializeToNode(user.Roles);
+        body["enabled"] = user.Enabled;
+        body["metadata"] = user.Metadata.DeepClone();
+        return SendSecretAsync(HttpMethod.Put, $"/_security/user/{Escape(user.Username)}", body, password, cancellation);
+    }
+
+    /// <param name="names">Empty for all users.</param>
+    public async Task<IReadOnlyList<NativeUser>> UsersAsync(IEnumerable<string> names, CancellationToken cancellation)
+    {
+        var path = $"/_security/user/{string.Join(',', names.Select(Escape))}".TrimEnd('/');
+        return [.. (await GetAsync<Dictionary<string, NativeUser>>(path, cancellation, default, HttpStatusCode.NotFound)).Values];
+    }
+
+    /// <summary>Deletes the role if it exists.</summary>
+    public Task DeleteRoleAsync(string role, CancellationToken cancellation) =>
+        DeleteAsync($"/_security/role/{Escape(role)}", cancellation);
 
     /// <summary>Once this returns, only the new password works.</summary>
     public Task ChangePasswordAsync(string user, SecretInBody password, CancellationToken cancellation) =>
@@ -61,7 +75,7 @@ public sealed partial class ElasticsearchClient
     public Task DeleteUserAsync(string user, CancellationToken cancellation) =>
         DeleteAsync($"/_security/user/{Escape(user)}", cancellation);
 
-    private Task SendSecretAsync(HttpMethod method, string path, JsonObject body, SecretInBody secret, CancellationToken cancellation) =>
+    private Task SendSecretAsync(HttpMethod method, string path, JsonObject body, SecretInBody? secret, CancellationToken cancellation) =>
         _transport.SendAsync(new ElasticsearchCall(method, path) { Body = Json(body), Secret = secret }, cancellation);
 
     // Elasticsearch returns lists in its own order.

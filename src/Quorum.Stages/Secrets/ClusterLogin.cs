@@ -66,6 +66,17 @@ public sealed class LoginReader(SecretStore store, SecretNames names)
         return new(user, parameter, names.TrustedCas, cas, await NeedAsync(parameter, cancellation));
     }
 
+    /// <summary>The published login of an application or a person; null when there is none.</summary>
+    public async Task<ClusterCredentials?> CredentialsAsync(string account, CancellationToken cancellation) =>
+        (await store.ReadAsync(names.Login(account), cancellation))?.Split(':', 2) switch
+        {
+            null => null,
+            [var user, var password] when user == $"{account}-a" || user == $"{account}-b" => new(user, password),
+            _ => throw new StageException(
+                $"The SSM parameter {names.Login(account)} holds no login of {account}.",
+                $"delete the parameter; the command that made {account} writes it again"),
+        };
+
     // Until the cluster has formed and its users exist, there is only the superuser.
     private async Task<(string User, string Parameter)> UserAsync(ClusterUse use, CancellationToken cancellation)
     {

@@ -40,6 +40,12 @@ public sealed record SecretNames(string Path, string ClusterName)
 
     public string UserPassword(string user) => $"{Path}/users/{user}";
 
+    /// <summary>Folder of the logins of applications and people.</summary>
+    public string Logins => $"{Path}/logins";
+
+    /// <summary><c>user:password</c> in one parameter, so that a task that starts during a rotation gets a matching pair.</summary>
+    public string Login(string account) => $"{Logins}/{account}";
+
     /// <summary>
     /// The CA's certificate and private key, PEM, in one parameter. Not below <see cref="Path"/>: roles that can read the slots' secrets
     /// must not be able to issue certificates.

@@ -9,6 +9,19 @@ public static class Privileges
 {
     private const string SeesSnapshots = "cluster:admin/snapshot/status* cluster:admin/snapshot/get cluster:admin/repository/get";
     private const string Bulk = "indices:data/write/bulk*";
+    private const string Templates = "indices:admin/template/* indices:admin/index_template/*";
+
+    // Privileges that a role may name, and that grant none of the modelled calls.
+    private static readonly string[] OtherOfCluster =
+    [
+        "cancel_task", "grant_api_key", "manage_api_key", "manage_ccr", "manage_enrich", "manage_inference", "manage_logstash_pipelines",
+        "manage_ml", "manage_oidc", "manage_own_api_key", "manage_rollup", "manage_saml", "manage_search_synonyms",
+        "manage_service_account", "manage_token", "manage_transform", "manage_watcher", "monitor_enrich", "monitor_inference", "monitor_ml",
+        "monitor_rollup", "monitor_transform", "monitor_watcher", "none", "read_ccr",
+    ];
+
+    private static readonly string[] OtherOfIndices =
+        ["manage_data_stream_lifecycle", "manage_follow_index", "manage_leader_index", "none", "read_cross_cluster"];
 
     // Patterns of actions; those after "but" are taken out again.
     private static readonly (string Name, string Actions)[] Known =
@@ -16,18 +29,23 @@ public static class Privileges
         ("monitor_snapshot", SeesSnapshots),
         ("create_snapshot", $"cluster:admin/snapshot/create {SeesSnapshots}"),
         ("read_ilm", "cluster:admin/ilm/get cluster:admin/ilm/operation_mode/get"),
-        ("manage_ilm", "cluster:admin/ilm/*"),
+        ("manage_ilm", "cluster:admin/ilm/* indices:admin/ilm/*"),
+        ("manage_index_templates", $"cluster:admin/component_template/* {Templates}"),
+        ("read_pipeline", "cluster:admin/ingest/pipeline/get cluster:admin/ingest/pipeline/simulate"),
+        ("manage_ingest_pipelines", "cluster:admin/ingest/pipeline/*"),
+        ("manage_pipeline", "cluster:admin/ingest/pipeline/*"),
         ("read_slm", "cluster:admin/slm/get cluster:admin/slm/status"),
         ("manage_slm", "cluster:admin/slm/*"),
         ("read_security", "cluster:admin/xpack/security/user/get cluster:admin/xpack/security/role/get"),
         ("manage_security", "cluster:admin/xpack/security/*"),
-        ("create_doc", $"indices:data/write/index {Bulk}"),
+        ("create_doc", $"indices:data/write/index indices:data/write/index:op_type/create {Bulk}"),
         ("create", $"indices:data/write/index* {Bulk}"),
         ("delete", $"indices:data/write/delete* {Bulk}"),
         ("index", $"indices:data/write/index* indices:data/write/update* {Bulk}"),
         ("write", "indices:data/write/*"),
         ("read", "indices:data/read/*"),
-        ("create_index", "indices:admin/create"),
+        ("auto_configure", "indices:admin/auto_create"),
+        ("create_index", "indices:admin/create indices:admin/auto_create"),
         ("delete_index", "indices:admin/delete"),
         ("view_index_metadata", "indices:admin/get indices:monitor/settings/get indices:admin/ilm/explain"),
         ("maintenance", "indices:admin/refresh* indices:admin/flush* indices:admin/forcemerge*"),
@@ -36,15 +54,25 @@ public static class Privileges
         ("all", "cluster:* indices:*"),
     ];
 
+    /// <summary>Templates belong to the cluster, although their actions are named like those of indices.</summary>
+    public static bool IsOfCluster(string action) => Covers($"cluster:* {Templates}", action);
+
     /// <summary>A role has privileges by name, or single actions.</summary>
     public static bool Grants(string privilege, string action) => privilege.Contains(':')
         ? Matches(privilege, action)
         : Array.Exists(Known, known => known.Name == privilege && Covers(known.Actions, action));
 
     /// <param name="scope"><c>cluster:</c> or <c>indices:</c>.</param>
-    public static bool IsKnown(string scope, string privilege) => privilege.Contains(':')
-        ? privilege.StartsWith(scope, StringComparison.Ordinal)
-        : Array.Exists(Known, known => known.Name == privilege && known.Actions.Contains(scope));
+    public static bool IsKnown(string scope, string privilege)
+    {
+        var ofCluster = scope == "cluster:";
+        return privilege.Contains(':')
+            ? InScope(privilege)
+            : (ofCluster ? OtherOfCluster : OtherOfIndices).Contains(privilege)
+                || Array.Exists(Known, known => known.Name == privilege && known.Actions.Split(' ').Any(InScope));
+
+        bool InScope(string action) => IsOfCluster(action) ? ofCluster : action.StartsWith(scope, StringComparison.Ordinal);
+    }
 
     /// <summary>The named privileges that grant the action, as Elasticsearch tells who was refused.</summary>
     public static IEnumerable<string> Granting(string action) =>

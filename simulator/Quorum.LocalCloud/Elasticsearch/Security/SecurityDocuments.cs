@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
@@ -11,6 +12,8 @@ public sealed record StoredUser(string Salt, string Hash, IReadOnlyList<string> 
 
     /// <summary>A low number, because all simulated nodes share one machine. Only the owner can read the file with the hashes.</summary>
     private const int Rounds = 10_000;
+
+    public JsonNode? Metadata { get; init; }
 
     public static StoredUser Make(string password, IReadOnlyList<string> roles, bool enabled)
     {
@@ -27,7 +30,17 @@ public sealed record StoredUser(string Salt, string Hash, IReadOnlyList<string> 
 
 public sealed record StoredIndexRights(IReadOnlyList<string> Names, IReadOnlyList<string> Privileges, bool AllowRestrictedIndices);
 
-public sealed record StoredRole(IReadOnlyList<string> Cluster, IReadOnlyList<StoredIndexRights> Indices);
+public sealed record StoredRole(IReadOnlyList<string> Cluster, IReadOnlyList<StoredIndexRights> Indices)
+{
+    public JsonNode? Metadata { get; init; }
+
+    public string? Description { get; init; }
+
+    /// <summary>Only kept: no modelled call depends on it, or on <see cref="RunAs"/>.</summary>
+    public JsonNode? Applications { get; init; }
+
+    public IReadOnlyList<string> RunAs { get; init; } = [];
+}
 
 /// <summary>Users and roles in the cluster's state, where every node finds them.</summary>
 public static class SecurityDocuments
@@ -35,7 +48,15 @@ public static class SecurityDocuments
     public const string Elastic = "elastic", SuperuserRole = "superuser";
 
     private static readonly JsonSerializerOptions Json = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
-    private static readonly StoredRole Superuser = new(["all"], [new(["*"], ["all"], true)]);
+
+    public static IReadOnlyDictionary<string, StoredRole> ReservedRoles { get; } = new Dictionary<string, StoredRole>
+    {
+        [SuperuserRole] = new(["all"], [new(["*"], ["all"], true)]) { Metadata = Reserved },
+        ["viewer"] = new([], [new(["*"], ["read", "view_index_metadata"], false)]) { Metadata = Reserved },
+    };
+
+    /// <summary>The metadata of what is built in.</summary>
+    public static JsonObject Reserved => new() { ["_reserved"] = true };
 
     /// <summary>Until its password is first changed, <c>elastic</c> has the bootstrap password and no document.</summary>
     private static readonly StoredUser Unset = new("", "", [SuperuserRole], true);
@@ -48,7 +69,7 @@ public static class SecurityDocuments
         Find<StoredUser>(state, UserId(name)) ?? (name == Elastic ? Unset : null);
 
     public static StoredRole? Role(ClusterState? state, string name) =>
-        name == SuperuserRole ? Superuser : Find<StoredRole>(state, RoleId(name));
+        ReservedRoles.GetValueOrDefault(name) ?? Find<StoredRole>(state, RoleId(name));
 
     public static string Text(object document) => JsonSerializer.Serialize(document, Json);
 

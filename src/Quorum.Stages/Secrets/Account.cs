@@ -1,0 +1,40 @@
+using System.Text.RegularExpressions;
+
+namespace Quorum.Secrets;
+
+/// <summary>An application or a person that uses the cluster.</summary>
+/// <param name="Roles">Names of Elasticsearch's roles.</param>
+/// <param name="OwnRole">The one of them that comes and goes with the account.</param>
+public sealed partial record Account(string Name, IReadOnlyList<string> Roles, ClusterRole? OwnRole = null)
+{
+    /// <summary><c>GET /</c>, with which Elastic's clients test a connection.</summary>
+    private const string Greeting = "cluster:monitor/main";
+
+    /// <summary>True when a file of the repository declares it, false when a command made it.</summary>
+    public bool Declared { get; init; }
+
+    /// <summary>May use and manage the index of its name and those that begin with its name and a hyphen.</summary>
+    public static Account Application(string name) =>
+        With(name, $"quorum_application_{name}", [name, $"{name}-*"], ["manage", "read", "write"]);
+
+    /// <param name="indices">Names or patterns.</param>
+    public static Account Reader(string name, IEnumerable<string> indices) =>
+        With(name, $"quorum_reader_{name}", indices, ["read", "view_index_metadata"]);
+
+    /// <returns>What a right name looks like; null when this is one.</returns>
+    public static string? NameProblem(string name) =>
+        !ValidName().IsMatch(name) ? "up to 40 lower-case letters, digits and . _ -, beginning with a letter, e.g. shop"
+        : name.StartsWith("quorum", StringComparison.Ordinal) ? "a name that does not begin with quorum: those are the pipeline's"
+        : null;
+
+    /// <inheritdoc cref="NameProblem"/>
+    public static string? ApplicationNameProblem(string name) => NameProblem(name) ?? (name.Split('-') is [var first, _, ..]
+        ? $"a name without a hyphen, e.g. {name.Replace('-', '_')}: the indices {first}-* would also belong to an application {first}"
+        : null);
+
+    private static Account With(string name, string role, IEnumerable<string> indices, string[] rights) =>
+        new(name, [role], new(role, [Greeting], [.. indices.Distinct().Select(pattern => new IndexRights(pattern, rights))]));
+
+    [GeneratedRegex(@"^[a-z][a-z0-9._-]{0,39}\z")]
+    private static partial Regex ValidName();
+}

@@ -1,0 +1,108 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Secrets;
+
+/// <summary>
+/// Keeps accounts in the cluster and their logins in SSM. An account has two users that take turns, <c>shop-a</c> and <c>shop-b</c>, so
+/// that the old password works until every client has the new one. The login is published last, so it always works.
+/// </summary>
+/// <param name="client">Needs <c>manage_security</c>; for <see cref="ListAsync"/>, only the right to read users.</param>
+public sealed class ClusterAccounts(SecretStore store, SecretNames names, ElasticsearchClient client)
+{
+    private const string AccountKey = "quorum_account", DeclaredKey = "quorum_declared";
+
+    /// <summary>The accounts in the cluster, with their roles by name only. Reads no secret.</summary>
+    public async Task<IReadOnlyList<Account>> ListAsync(CancellationToken cancellation) =>
+    [
+        .. (await client.UsersAsync([], cancellation)).Where(user => AccountOf(user) is not null).DistinctBy(AccountOf)
+            .Select(user => new Account(AccountOf(user)!, user.Roles) { Declared = IsDeclared(user) })
+            .OrderBy(account => account.Name, StringComparer.Ordinal),
+    ];
+
+    /// <summary>Creates the account, or gives it these roles. An existing password stays.</summary>
+    /// <returns>False when nothing had to change.</returns>
+    /// <exception cref="StageException">Somebody else made a user of its name.</exception>
+    public async Task<bool> EnsureAsync(Account account, CancellationToken cancellation)
+    {
+        var users = await UsersAsync(account.Name, cancellation);
+        var changed = account.OwnRole is { } role && await client.PutRoleIfOtherAsync(role.Name, role.ToJson(), cancellation);
+        foreach (var user in users.Where(user => !user.Roles.ToHashSet().SetEquals(account.Roles) || IsDeclared(user) != account.Declared))
+        {
+            await client.PutUserAsync(UserOf(account, user.Username) with { Enabled = user.Enabled }, password: null, cancellation);
+            changed = true;
+        }
+        var login = await new LoginReader(store, names).CredentialsAsync(account.Name, cancellation);
+        if (users.Any(user => user.Username == login?.User)) return changed;
+
+        // Running clients may hold a password that only the cluster or only the login has lost.
+        var name = login?.User ?? (users is [var only] ? only.Username : Twins(account.Name)[0]);
+        var password = login?.Password ?? await store.ReadAsync(names.UserPassword(name), cancellation) ?? Passwords.Make();
+        await PublishAsync(account.Name, UserOf(account, name), password, cancellation);
+        return true;
+    }
+
+    /// <summary>Publishes a new login. The former one works until <see cref="RetireAsync"/>.</summary>
+    /// <returns>False, with nothing changed, when the last rotation's former login still works: clients may depend on it.</returns>
+    public async Task<bool> RotateAsync(string account, CancellationToken cancellation)
+    {
+        if (await UsersAsync(account, cancellation) is not [var present]) return false;
+        var next = Twins(account).Single(name => name != present.Username);
+        await PublishAsync(account, present with { Username = next }, Passwords.Make(), cancellation);
+        return true;
+    }
+
+    /// <summary>Deletes the user that the published login does not name.</summary>
+    /// <returns>False when there is none.</returns>
+    public async Task<bool> RetireAsync(string account, CancellationToken cancellation)
+    {
+        if (await new LoginReader(store, names).CredentialsAsync(account, cancellation) is not { } login) return false;
+        if ((await UsersAsync(account, cancellation)).FirstOrDefault(user => user.Username != login.User) is not { } former) return false;
+        await DeleteUserAsync(former.Username, cancellation);
+        return true;
+    }
+
+    /// <summary>Deletes its login, own role and users. Its indices stay.</summary>
+    public async Task RemoveAsync(string account, CancellationToken cancellation)
+    {
+        // The users go last: by them a second run finds what an interrupted one left.
+        var users = await UsersAsync(account, cancellation);
+        await store.DeleteAsync(names.Login(account), cancellation);
+        foreach (var role in Account.Application(account).Roles.Concat(Account.Reader(account, []).Roles))
+            await client.DeleteRoleAsync(role, cancellation);
+        foreach (var user in users) await DeleteUserAsync(user.Username, cancellation);
+    }
+
+    private async Task DeleteUserAsync(string user, CancellationToken cancellation)
+    {
+        await store.DeleteAsync(names.UserPassword(user), cancellation);
+        await client.DeleteUserAsync(user, cancellation);
+    }
+
+    private async Task PublishAsync(string account, NativeUser user, string password, CancellationToken cancellation)
+    {
+        var parameter = names.UserPassword(user.Username);
+        await store.WriteSecretAsync(parameter, password, overwrite: true, cancellation);
+        await client.PutUserAsync(user, new SecretInBody(parameter, password), cancellation);
+        await store.WriteSecretAsync(names.Login(account), $"{user.Username}:{password}", overwrite: true, cancellation);
+    }
+
+    private async Task<IReadOnlyList<NativeUser>> UsersAsync(string account, CancellationToken cancellation)
+    {
+        var users = await client.UsersAsync(Twins(account), cancellation);
+        return users.FirstOrDefault(user => AccountOf(user) != account) is { } foreign
+            ? throw new StageException(
+                $"{account} needs the user {foreign.Username}, which somebody made by hand.", "choose another name, or delete that user")
+            : users;
+    }
+
+    private static string[] Twins(string account) => [$"{account}-a", $"{account}-b"];
+
+    private static NativeUser UserOf(Account account, string name) => new(
+        name, account.Roles, new JsonObject { ["managed_by"] = "quorum", [AccountKey] = account.Name, [DeclaredKey] = account.Declared });
+
+    private static string? AccountOf(NativeUser user) => user.Metadata[AccountKey]?.ToString();
+
+    private static bool IsDeclared(NativeUser user) => user.Metadata[DeclaredKey]?.ToString() == "true";
+}
