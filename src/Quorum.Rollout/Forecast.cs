@@ -54,22 +54,16 @@ public sealed record RollForecast(
 /// <summary>The remaining time of a roll, from what its own sets took so far. Pure.</summary>
 public static class Forecast
 {
-    /// <summary>A set with data, when neither this roll nor the last one has measured any: a start of a minute and some recovery.</summary>
-    public static readonly TimeSpan AssumedWithData = TimeSpan.FromMinutes(3);
-
-    /// <summary>A set without data, likewise.</summary>
-    public static readonly TimeSpan AssumedWithout = TimeSpan.FromMinutes(1);
-
     /// <param name="steps">What is still to be done, without the set that is down now.</param>
     /// <returns>Null when nothing is left to be restarted.</returns>
-    public static RollForecast? Of(IReadOnlyList<PlannedStep> steps, Observation observation, Goal goal)
+    public static RollForecast? Of(IReadOnlyList<PlannedStep> steps, Observation observation, Goal goal, Policy policy)
     {
         var (record, openedAt) = (observation.Record, observation.Memory.OpenedAt);
         var restarts = steps.Where(step => step.What != "create").ToList();
         var data = restarts.Count(step => step.HoldsData);
         var others = restarts.Count - data;
-        var (perData, dataFrom) = Pace(record, true);
-        var (perOther, otherFrom) = Pace(record, false);
+        var (perData, dataFrom) = Pace(record, true, policy.AssumedWithData);
+        var (perOther, otherFrom) = Pace(record, false, policy.AssumedWithout);
         var left = data * perData + others * perOther;
         var isUnderWay = !record.OpenSet.IsEmpty
             && openedAt > DateTimeOffset.MinValue
@@ -83,10 +77,10 @@ public static class Forecast
         return new RollForecast(left, data, perData, others, perOther, data > 0 ? dataFrom : otherFrom);
     }
 
-    private static (TimeSpan Time, ForecastSource Source) Pace(RollRecord record, bool holdsData)
+    private static (TimeSpan Time, ForecastSource Source) Pace(RollRecord record, bool holdsData, TimeSpan assumed)
     {
         if (record.Pace.Mean(holdsData) is { } own) return (own, ForecastSource.ThisRoll);
         if (record.LastPace.Mean(holdsData) is { } last) return (last, ForecastSource.LastRoll);
-        return (holdsData ? AssumedWithData : AssumedWithout, ForecastSource.Assumed);
+        return (assumed, ForecastSource.Assumed);
     }
 }

@@ -22,7 +22,7 @@ public sealed class Planner
         var setsToCome = planner._steps.Where(step => step.What is not ("start" or "await" or "replace")).ToList();
         return new RollPlan([.. planner._steps], [.. policy.SkipRules.Order(StringComparer.Ordinal)])
         {
-            Forecast = Forecast.Of(setsToCome, observation, goal),
+            Forecast = Forecast.Of(setsToCome, observation, goal, policy),
         };
     }
 

@@ -37,6 +37,12 @@ public sealed record Policy
     /// </summary>
     public TimeSpan BalancerDrain { get; init; }
 
+    /// <summary>The forecast for a set with data until one is measured: a start of a minute and some recovery.</summary>
+    public TimeSpan AssumedWithData { get; init; } = TimeSpan.FromMinutes(3);
+
+    /// <summary>For a set without data, likewise.</summary>
+    public TimeSpan AssumedWithout { get; init; } = TimeSpan.FromMinutes(1);
+
     /// <summary>Most slots down at once, by our hand.</summary>
     public int MaxSetSize { get; init; } = 30;
 

@@ -24,16 +24,22 @@ internal sealed class RunReports(QuorumSettings settings, StageValues values, IA
         (string, string)[] parts = [("Image", plan.Image), ("Infrastructure", plan.Infra), ("Roll", plan.Roll)];
         foreach (var (title, text) in parts)
             Console.WriteLine($"{title}\n{new string('─', title.Length)}\n{text}");
+        var refusal = plan.Refusal is null
+            ? ""
+            : NextCommand.For($"Deploy would say: {plan.Refusal}\n\n", settings.Profile, Environment.GetCommandLineArgs().Skip(1));
+        Console.Write(refusal);
         _artifacts.WriteJson("plan.json", plan.Kept, PlanJson.Default.KeptPlan);
         var picture = Path.GetRelativePath(settings.Root, _artifacts.WriteText("topology.mmd", plan.Mermaid));
         Log.Information(
             "{Verdict}; topology as Mermaid in {Picture}",
-            plan.Changes ? "Deploy would change something" : "Deploy would change nothing",
+            plan.Refusal is not null ? "Deploy would be refused"
+                : plan.Changes ? "Deploy would change something"
+                : "Deploy would change nothing",
             picture);
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
         if (github.IsActive)
             github.AppendSummary(
-                $"## Plan of {settings.Profile}\n\nImage: {plan.Image}\n\n```\n{plan.Infra}\nRoll: {plan.Roll}\n```\n\n"
+                $"## Plan of {settings.Profile}\n\nImage: {plan.Image}\n\n```\n{refusal}{plan.Infra}\nRoll: {plan.Roll}\n```\n\n"
                     + $"```mermaid\n{plan.Mermaid}\n```\n");
     }
 

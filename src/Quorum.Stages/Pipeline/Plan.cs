@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Quorum.Foundation;
+using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
 using Quorum.Settings;
 using Quorum.Verification;
@@ -10,7 +11,11 @@ namespace Quorum.Pipeline;
 /// <param name="Roll">The roll's order with reasons; says why when it cannot be told yet.</param>
 /// <param name="Mermaid">Picture of the topology; also in <c>artifacts/topology.mmd</c>.</param>
 /// <param name="Kept">For a later plan to be compared with.</param>
-public sealed record DeploymentPlan(string Image, string Infra, string Roll, string Mermaid, bool Changes, KeptPlan Kept);
+public sealed record DeploymentPlan(string Image, string Infra, string Roll, string Mermaid, bool Changes, KeptPlan Kept)
+{
+    /// <summary>Why Deploy would not carry it out; null when nothing stands in the way.</summary>
+    public StageException? Refusal { get; init; }
+}
 
 /// <summary>What <c>artifacts/plan.json</c> keeps of a plan.</summary>
 /// <param name="Tag">Of the image: what is in it.</param>
@@ -54,7 +59,24 @@ public sealed class Plan(StageContext context)
         var image = digest is null ? $"build and push {Name(tag)}" : $"nothing to build or push: {Name(tag)} is in the registry";
         var (order, rolls, cluster) = await RollService.ForecastAsync(context, _build, cancellation);
         order = await context.Upgrade.ChecklistAsync(cluster, cancellation) + order;
-        return new(Warned(image), infra.Render(diff), order, infra.Mermaid, digest is null || changes || rolls, Keep(tag, infra));
+        return new(Warned(image), infra.Render(diff), order, infra.Mermaid, digest is null || changes || rolls, Keep(tag, infra))
+        {
+            // On an account the guards are part of the stack's preview, which has passed.
+            Refusal = context.Settings.Cloud == CloudKind.Local ? await RefusalAsync(infra.Diff, cancellation) : null,
+        };
+    }
+
+    private async Task<StageException?> RefusalAsync(GraphDiff diff, CancellationToken cancellation)
+    {
+        try
+        {
+            await LocalProvisioner.GuardAsync(diff, new SlotGuard(context).RequireAsync, context.Settings.Provision.Allow, cancellation);
+            return null;
+        }
+        catch (StageException refusal)
+        {
+            return refusal;
+        }
     }
 
     /// <summary>What this checkout would do other than the one of an earlier plan. Asks no account.</summary>

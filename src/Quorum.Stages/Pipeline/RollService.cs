@@ -58,11 +58,18 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
         try
         {
             cluster = await context.ReadClusterAsync(cancellation);
-            var goal = await cluster.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: false, cancellation);
+            // ProvisionInfra comes first: the roll will not meet the slots that it removes.
+            var wanted = context.Settings.Infra.Slots.Select(slot => slot.Name).ToList();
+            var slots = cluster.Infra.Slots.Where(slot => wanted.Contains(slot.Name)).ToList();
+            var added = string.Join(", ", wanted.Except(slots.Select(slot => slot.Name)));
+            var starts = added.Length > 0 ? $"new slots to start: {added}\n" : "";
+            if (slots.Count == 0) return (starts, true, cluster);
+            var staying = new ProvisionedCluster(context, cluster.Infra with { Slots = slots });
+            var goal = await staying.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: false, cancellation);
             // A plan only looks, and whoever may do no more than that can make one.
-            var plan = await cluster.PlanAsync(goal, ClusterUse.Smoke, cancellation);
-            var left = await cluster.Site.OnOldInstancesAsync(cancellation);
-            return ($"{plan}{(left.Length > 0 ? left + "\n" : "")}", !plan.NothingToDo, cluster);
+            var plan = await staying.PlanAsync(goal, ClusterUse.Smoke, cancellation);
+            var left = await staying.Site.OnOldInstancesAsync(cancellation);
+            return ($"{starts}{plan}{(left.Length > 0 ? left + "\n" : "")}", added.Length > 0 || !plan.NothingToDo, cluster);
         }
         catch (StageException unknown)
         {

@@ -37,9 +37,7 @@ internal sealed class LocalProvisioner(
         var json = applied?.Identity == identity ? applied.Json : await GraphExport.ExportAsync(config, settings.Profile);
         var graph = ResourceGraph.Parse(json);
         var diff = GraphDiff.Between(applied is null ? null : ResourceGraph.Parse(applied.Json), graph);
-        if (check is not null) await check(Steps(diff), cancellation);
-        // The same guard as on an account: removing a slot removes its data volume.
-        DriftGuard.Require(Steps(diff), allowed ?? []);
+        await GuardAsync(diff, check, allowed ?? [], cancellation);
         var count = graph.Resources.Count(resource => resource.Custom);
         progress.Report(new("graph", "applying", Detail: $"{count} resources"));
         var report = await ApplyAsync(json, cancellation);
@@ -69,6 +67,15 @@ internal sealed class LocalProvisioner(
         var diff = GraphDiff.Between(applied is null ? null : ResourceGraph.Parse(applied.Json), graph);
         if (check is not null) await check(Steps(diff), cancellation);
         return diff.Changes;
+    }
+
+    /// <summary>The same guards as on an account: removing a slot removes its data volume.</summary>
+    /// <exception cref="StageException">One of them stops the change.</exception>
+    public static async Task GuardAsync(
+        GraphDiff diff, PlanCheck? check, IReadOnlyCollection<string> allowed, CancellationToken cancellation)
+    {
+        if (check is not null) await check(Steps(diff), cancellation);
+        DriftGuard.Require(Steps(diff), allowed);
     }
 
     private static List<PlannedStep> Steps(GraphDiff diff) =>

@@ -11,6 +11,8 @@ public static class RollPolicies
     private static readonly Policy Local = Policy.Default with
     {
         CanarySoak = TimeSpan.FromSeconds(2),
+        AssumedWithData = TimeSpan.FromSeconds(45),
+        AssumedWithout = TimeSpan.FromSeconds(30),
         JoinBudget = TimeSpan.FromMinutes(4),
         InstanceBudget = TimeSpan.FromMinutes(4),
         ShortBudget = TimeSpan.FromMinutes(2),
@@ -26,6 +28,9 @@ public static class RollPolicies
         Lock = new LockPolicy { HeartbeatEvery = TimeSpan.FromSeconds(5), Expiry = TimeSpan.FromSeconds(20) },
     };
 
+    private static readonly Policy Simulated =
+        Local with { AssumedWithData = TimeSpan.FromSeconds(2), AssumedWithout = TimeSpan.FromSeconds(2) };
+
     /// <summary>
     /// Two failed health checks, ten seconds apart, and the 30 to 40 seconds for which a network load balancer has been seen to go on
     /// sending connections to a target that it calls unhealthy. The rest is for clocks.
@@ -39,7 +44,7 @@ public static class RollPolicies
     public static Policy For(QuorumSettings settings)
     {
         ArgumentNullException.ThrowIfNull(settings);
-        var policy = settings.OnThisMachine ? Local : Policy.Default;
+        var policy = !settings.OnThisMachine ? Policy.Default : settings.LocalRuntime == "simulated" ? Simulated : Local;
         return policy with
         {
             SkipRules = [.. settings.SkipRules],

@@ -24,6 +24,7 @@ public sealed class SlipTests : IAsyncDisposable
         await FillSecondSlotsAsync(client);
         var (tasks, election) = (await _deployment.TasksAsync(), await ElectionAsync());
 
+        await PlansAsync();
         await DryRunsAndRolesAsync();
         await MastersStayAsync();
         await RefusedAsync("books[0] on es-", _deployment.By(Fewer).WithInfraOptions($"allow={Allowed}"));
@@ -41,6 +42,26 @@ public sealed class SlipTests : IAsyncDisposable
         await client.RefreshAsync(Index, default);
         Assert.Equal(Documents, await client.CountAsync(Index, default));
         Assert.Equal(election, await ElectionAsync());
+    }
+
+    private async Task PlansAsync()
+    {
+        var good = await File.ReadAllTextAsync(_deployment.ConfigFile);
+        await _deployment.ConfigureAsync("80mb");
+        var fewer = await PlanAsync(Fewer);
+        var smaller = await PlanAsync(["--volume-size", "50", "--slots-per-zone", "3"]);
+        await File.WriteAllTextAsync(_deployment.ConfigFile, good);
+
+        Assert.Multiple(
+            () => Assert.Contains($" {fewer.Infra.Split("\n  - ").Length - 1} to remove", fewer.Infra),
+            () => Assert.Contains("takes about 10 s: 3 sets", fewer.Roll),
+            () => Assert.DoesNotMatch("es-.2|blocked", fewer.Roll),
+            () => Assert.Contains("books[0] on es-", fewer.Refusal?.Message),
+            () => Assert.Contains("A volume cannot shrink", smaller.Refusal?.Message),
+            () => Assert.Contains("new slots to start: es-a3, es-b3, es-c3", smaller.Roll));
+
+        Task<DeploymentPlan> PlanAsync(string[] arguments) =>
+            _deployment.OnClusterAsync((context, _) => new Plan(context).RunAsync(null, default), _deployment.By(arguments));
     }
 
     private async Task DryRunsAndRolesAsync()

@@ -22,7 +22,7 @@ public sealed class ForecastTests
     {
         var forecast = Of(Make.Calm(Goal))!;
         Assert.Equal((3, 1), (forecast.DataSets, forecast.OtherSets));
-        Assert.Equal(3 * Forecast.AssumedWithData + Forecast.AssumedWithout, forecast.Left);
+        Assert.Equal(3 * Policy.Default.AssumedWithData + Policy.Default.AssumedWithout, forecast.Left);
         Assert.Equal(
             "about 10 min: 3 sets with data × 3 min + 1 set without × 60 s (assumed, nothing is measured yet)",
             forecast.ToString());

@@ -10,7 +10,8 @@ namespace Quorum.Provisioning.Plan;
 /// <param name="Json">The graph as exported.</param>
 public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff, IReadOnlyList<PolicyFinding> Findings)
 {
-    private const int MostListed = 20;
+    /// <summary>What changes or goes is always listed in full.</summary>
+    private const int MostAdditionsListed = 20;
 
     /// <param name="since">
     /// An earlier graph to compare with. Null: the one last applied to the embedded AWS; on an account the engine's preview counts.
@@ -48,16 +49,16 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     {
         if (Diff.IsEmpty) return "Nothing to change.\n";
         var text = new StringBuilder($"{Diff.Added.Count} to add, {Diff.Changed.Count} to change, {Diff.Removed.Count} to remove.\n");
-        List(text, "+", Diff.Added.Select(resource => $"{PlanTree.Kind(resource.Type)} {resource.Name}"));
+        List(text, "+", Diff.Added.Select(resource => $"{PlanTree.Kind(resource.Type)} {resource.Name}"), MostAdditionsListed);
         List(text, "~", Diff.Changed.Select(pair => $"{PlanTree.Kind(pair.Key.Type)} {pair.Key.Name}: {string.Join(", ", pair.Value)}"));
         List(text, "-", Diff.Removed.Select(resource => $"{PlanTree.Kind(resource.Type)} {resource.Name}"));
         return text.ToString();
     }
 
-    private static void List(StringBuilder text, string mark, IEnumerable<string> lines)
+    private static void List(StringBuilder text, string mark, IEnumerable<string> lines, int most = int.MaxValue)
     {
         var all = lines.Order(StringComparer.Ordinal).ToArray();
-        foreach (var line in all.Take(MostListed)) text.Append($"  {mark} {line}\n");
-        if (all.Length > MostListed) text.Append($"  {mark} … and {all.Length - MostListed} more\n");
+        foreach (var line in all.Take(most)) text.Append($"  {mark} {line}\n");
+        if (all.Length > most) text.Append($"  {mark} … and {all.Length - most} more\n");
     }
 }
