@@ -42,7 +42,7 @@ internal static class DecisionText
         WaitFor.Balancer => $"waiting until the load balancer sends {slots} no more connections",
         WaitFor.Recovery => $"waiting for recovery: {why}",
         WaitFor.Rule => $"waiting by rule {decision.Why?.Name}: {why}",
-        WaitFor.Reading when why.Length == 0 => "reading anew",
+        WaitFor.Reading when why.Length == 0 => "reading again",
         _ => $"waiting: {why}",
     };
 
@@ -67,7 +67,7 @@ internal static class DecisionText
     {
         if (set.IsEmpty) return "";
         var (slot, record, cluster) = (goal.Slots[set.First], observation.Record, observation.Cluster);
-        if (record.Direction == RollDirection.Back) return "the way back takes the sets in reverse";
+        if (record.Direction == RollDirection.Back) return "a rollback takes the sets in reverse";
         if (cluster.Unread is null && !cluster.Joined.Overlaps(set)) return "out of the cluster already: nothing to lose";
         var isVersionChange = record.ChangesVersion(goal);
         if (isVersionChange && slot.Phase == RollPhase.MasterEligible) return "a new version: master-eligible slots go last and one by one";

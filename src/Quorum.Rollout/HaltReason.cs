@@ -72,8 +72,8 @@ public static class HaltReason
     public static Finding OldAmongNew(RollView view, int slot) => new(
         OldAmongNewName,
         $"{view.NameOf(slot)} would join with Elasticsearch {view.Ecs.Slots[slot].Version}, "
-            + "but every node of the cluster runs a newer version and refuses it: the way back cannot end",
-        $"./build.sh Deploy again: it goes forward from here and takes {view.NameOf(slot)} up first");
+            + "but every node of the cluster runs a newer version and refuses it: the rollback cannot finish",
+        $"./build.sh Deploy again: it goes forward from here and starts with {view.NameOf(slot)}");
 
     /// <param name="slot">The first slot that is not in the cluster; -1 when all are.</param>
     public static Finding NotFormed(RollView view, int slot)
@@ -82,7 +82,7 @@ public static class HaltReason
         return new(
             "not-formed",
             $"the first deployment did not form a cluster{missing}{(view.Cluster.Unread is { } why ? $" ({why})" : "")}",
-            $"correct the cause and run again: there is no data yet, all slots start anew; ./build.sh Logs says more"
+            $"correct the cause and run again: there is no data yet, all slots start afresh; ./build.sh Logs says more"
                 + "\nsee ./build.sh Docs slot-will-not-start");
     }
 
@@ -160,10 +160,10 @@ public static class HaltReason
         "no-progress",
         $"nothing could be done for {Words.Span(view.Policy.NoProgressBudget)} (waiting for {wait.For.ToString().ToLowerInvariant()}"
             + $"{(wait.Slots.IsEmpty ? "" : $" of {view.NameOf(wait.Slots.First)}")})",
-        "./build.sh Status shows where it stands; run again to go on\nsee ./build.sh Docs stuck-roll");
+        "./build.sh Status shows where it stands; run again to continue\nsee ./build.sh Docs stuck-roll");
 
     public static Finding RollBudget(TimeSpan limit) => new(
-        "roll-budget", $"the roll took longer than {Words.Span(limit)}", "run again to go on from there");
+        "roll-budget", $"the roll took longer than {Words.Span(limit)}", "run again to continue from there");
 
     public static Finding TooManyActions(int actions) => new(
         "too-many-actions",
@@ -172,8 +172,8 @@ public static class HaltReason
 
     public static Finding NoEffect(string action, TimeSpan tried) => new(
         "no-effect",
-        $"{action} was done again and again for {Words.Span(tried)} without any effect",
-        "look at the service's events and at Elasticsearch's log; run again to go on");
+        $"this step had no effect after {Words.Span(tried)} of retries: {action}",
+        "look at the service's events and at Elasticsearch's log; run again to continue");
 
     /// <summary><c>family:revision</c> of a task definition ARN.</summary>
     internal static string RevisionName(string? arn) => arn is null ? "(nothing)" : arn[(arn.LastIndexOf('/') + 1)..];

@@ -43,4 +43,4 @@ public sealed class RollLockedException(string cluster, LockAnswer held, TimeSpa
 
 /// <summary>Cancelled between two steps; says where things stand.</summary>
 public sealed class RollCancelledException(string state)
-    : StageException(state, "run the same command again: the roll goes on where it stands");
+    : StageException(state, "run the same command again: the roll continues where it stopped");

@@ -199,7 +199,7 @@ internal static class FailureTests
             },
             cancellation);
         await Task.WhenAll(healed.Values);
-        Require(healed.Count == voters.Length, "a slot that was cut off was not started anew");
+        Require(healed.Count == voters.Length, "a slot that was cut off was not restarted");
         var after = await lab.TasksAsync();
         Require(before.All(slot => Revision(after[slot.Key]) == Revision(slot.Value)), "a slot does not run its earlier revision");
         return new(string.Join(" → ", report.Sets.Select(set => string.Join(" ", set))), Seconds: report.Seconds);

@@ -16,13 +16,13 @@ public interface IPlan
 /// <summary>Looking at the cluster.</summary>
 public interface IInspect : ILocalCloud, IPlan
 {
-    [Parameter("Status: draws the screen anew every two seconds, until Ctrl+C")]
+    [Parameter("Status: refreshes the screen every two seconds, until Ctrl+C")]
     sealed bool Watch => TryGetValue<bool?>(() => Watch) ?? false;
 
     [Parameter("Status: as JSON, on the output and in artifacts/status.json")]
     sealed bool Json => TryGetValue<bool?>(() => Json) ?? false;
 
-    [Parameter("Curl: the path; a word behind Curl does as well")]
+    [Parameter("Curl: the path; it may also follow Curl directly")]
     [Follows(nameof(Curl))]
     sealed string CurlPath => TryGetValue(() => CurlPath) ?? "/";
 
@@ -38,7 +38,7 @@ public interface IInspect : ILocalCloud, IPlan
 
     Target Status => _ => _
         .Description(
-            "Zones × slots: health, roles, master, version, digest, revision, disk, heap, uptime; --watch goes on, --json for programs; "
+            "Zones × slots: health, roles, master, version, digest, revision, disk, heap, uptime; --watch refreshes, --json for programs; "
             + "changes nothing")
         .Executes(() => Session.ShowAsync(nameof(Status), async (console, cancellation) =>
         {

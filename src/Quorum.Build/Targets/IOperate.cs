@@ -11,11 +11,11 @@ public interface IOperate : ISmokeTestCluster
     [Parameter("Connect: the port on 127.0.0.1; 9200 when not given")]
     sealed string? ConnectPort => TryGetValue(() => ConnectPort);
 
-    [Parameter("Rollback: believes ECS alone while Elasticsearch does not answer; only for a cluster that is down itself")]
+    [Parameter("Rollback: skips the Elasticsearch checks while the cluster does not answer; use it only if the cluster is down")]
     sealed bool EcsAlone => TryGetValue<bool?>(() => EcsAlone) ?? false;
 
     Target RotateSecrets => _ => _
-        .Description("New passwords, then new certificates of a new CA in two rolls; goes on where it was when it was ended")
+        .Description("New passwords, then new certificates of a new CA in two rolls; resumes an interrupted rotation")
         .Executes(() => RunStage(
             nameof(RotateSecrets),
             Changing((cluster, progress, cancellation) => new RotateSecrets(Session.Context, cluster).RunAsync(progress, cancellation)),

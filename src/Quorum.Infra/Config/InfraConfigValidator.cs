@@ -70,7 +70,7 @@ internal static class InfraConfigValidator
         if (config.GitHubRepository == "") yield break;
         yield return (Is(config.GitHubRepository, @"^[A-Za-z0-9-]+@[0-9]+/[A-Za-z0-9._-]+@[0-9]+\z"), "gitHubRepository",
             config.GitHubRepository, "owner@owner-id/repository@repository-id, e.g. octo-org@1234/octo-repo@5678; "
-            + "gh api repos/OWNER/NAME --jq '[.owner.id,.id]' tells the ids");
+            + "gh api repos/OWNER/NAME --jq '[.owner.id,.id]' prints the ids");
         yield return (Is(config.GitHubEnvironment, GitHubName), "gitHubEnvironment", config.GitHubEnvironment,
             "the name of a GitHub environment, e.g. production");
         yield return (Is(config.GitHubBranch, GitHubName), "gitHubBranch", config.GitHubBranch, "the name of a branch, e.g. main");

@@ -21,7 +21,7 @@ internal static class ClusterRules
     /// </summary>
     public static Obstacle? Green(RollView view, SlotSet set)
     {
-        const string goesOn = "it goes on by itself when copies have recovered; watch GET /_cat/recovery?active_only=true";
+        const string goesOn = "the roll continues when copies have recovered; watch GET /_cat/recovery?active_only=true";
         var cluster = view.Cluster;
         var moving = cluster.Initializing + cluster.Relocating;
         if (moving > 0) return new($"{Count(moving, "copy", "copies")} initializing or relocating", goesOn);

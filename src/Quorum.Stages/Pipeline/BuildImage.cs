@@ -48,7 +48,7 @@ public sealed class BuildImage(StageContext context)
             // The Dockerfile would set the version's label, but it is not run here.
             labels["org.opencontainers.image.version"] = _settings.ElasticsearchVersion;
             var files = Durations.Count(image.Context.Entries.Count(entry => entry.Kind == ContextKind.File), "file");
-            var said = $"packed {files} for simulated nodes, not built";
+            var said = $"packed {files}; simulated nodes need no Docker build";
             return Ended(
                 StageOutcome.Changed(nameof(BuildImage), said, [.. facts, ("why not built", whyNone)]),
                 image with { Packed = new(image.Context.ToTar(), labels) });

@@ -170,7 +170,7 @@ public sealed class Drill
                     if (!Lasts
                         && await StartedAsync(cancellation) is var now
                         && Array.TrueForAll(slots, slot => now.GetValueOrDefault(slot) is { } at && at != started.GetValueOrDefault(slot)))
-                        return $"{_names} started anew";
+                        return $"{_names} restarted";
                 }
                 catch (ElasticsearchException)
                 {

@@ -42,7 +42,7 @@ public static class LostConnection
     private static StageException Refused(Exception error) =>
         new(
             $"AWS refused a call: {error.Message}",
-            $"./build.sh Verify says which right or quota is missing; then {StageException.SameCommand} goes on",
+            $"./build.sh Verify says which right or quota is missing; then {StageException.SameCommand}",
             error);
 
     private static string WayOut(QuorumSettings settings) => $"{StageException.SameCommand} goes on where this was; "

@@ -70,7 +70,7 @@ public sealed class PushToEcr(StageContext context, BuiltImage built)
         if (built.Digest is not null)
             throw new StageException(
                 $"{uri}:{built.Tag} was in the registry when BuildImage looked and is gone now.",
-                "Run BuildImage and PushToEcr again: it is built anew.");
+                "Run BuildImage and PushToEcr again: they rebuild it.");
         using var engine = built.Packed is null ? await new EngineFinder().DockerAsync(cancellation) : null;
         foreach (var part in built.Parts)
         {

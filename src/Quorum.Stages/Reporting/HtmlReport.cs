@@ -32,7 +32,7 @@ public static class HtmlReport
         if (report.Smoke is { } smoke) Section(page, "Smoke test", "Smoke test", () => Smoke(page, smoke));
         if (report.Infra.Count > 0)
             Section(page, "Infrastructure", "Infrastructure", () => page.Table(
-                $"{report.Infra.Count} changes",
+                Durations.Count(report.Infra.Count, "change"),
                 ["Change", "Resource", "Name", "Detail"],
                 report.Infra.Select(change =>
                     Row(change.Change is "replace" or "delete" ? "warn" : "", change.Change, change.Type, change.Name, change.Detail))));
@@ -120,7 +120,7 @@ public static class HtmlReport
         if (!isTold) page.Add($"<div class=\"box{(roll.Outcome == "completed" ? "" : " bad")}\">{roll.Reason}</div>");
         page.Add($"<p class=\"soft\">{Durations.Day(roll.Started)}, {Durations.Text(roll.Ended - roll.Started)}, ")
             .Add($"{Durations.Count(roll.Sets, "set")}, {Durations.Count(roll.Elections, "election")}</p>")
-            .Add($"<div class=\"scroll timeline\" tabindex=\"0\" role=\"region\" aria-label=\"Timeline, scrolls sideways\">\n")
+            .Add($"<div class=\"timeline\">\n")
             .Add($"{TimelineSvg.Draw(roll)}</div><div class=\"legend\" aria-hidden=\"true\">");
         Key("serve", "serving");
         foreach (var activity in roll.Slots.SelectMany(slot => slot.Spans).Select(span => span.Activity).Distinct().Order())
@@ -228,7 +228,7 @@ public static class HtmlReport
     }
 
     private static void Smoke(HtmlPage page, SmokeResult smoke) => page.Table(
-        $"Looked {Durations.Count(smoke.Attempts, "time")}, {Durations.Text(smoke.Took)}",
+        $"{Durations.Count(smoke.Attempts, "attempt")} in {Durations.Text(smoke.Took)}",
         ["Verdict", "Check", "Evidence", "Remedy"],
         from check in smoke.Checks
         orderby check.Verdict == Verdict.Fail ? 0 : check.PassedOnRetry ? 1 : 2
@@ -238,5 +238,5 @@ public static class HtmlReport
             Verdict.Skip => ("", "skipped"),
             _ => check.PassedOnRetry ? ("warn", $"✓ on attempt {check.Attempt}") : ("good", "✓ pass"),
         }
-        select Row(look.Item1, look.Item2, check.Name, check.WholeEvidence, check.Remedy));
+        select Row(look.Item1, look.Item2, check.Name, check.WholeEvidence, check.Remedy.Length > 0 ? Lines(check.Remedy, "div") : ""));
 }

@@ -19,7 +19,7 @@ internal static class HtmlStyle
         body { margin:0; background:var(--ground); color:var(--text);
           font:15px/1.5 system-ui, -apple-system, "Segoe UI", Roboto, "DejaVu Sans", sans-serif; }
         main { max-width:1080px; margin:0 auto; padding:24px 20px 64px; }
-        h1 { font-size:26px; line-height:1.25; margin:0 0 4px; } h2 { font-size:19px; margin:36px 0 10px; }
+        h1 { font-size:26px; line-height:1.25; margin:0 0 4px; overflow-wrap:anywhere; } h2 { font-size:19px; margin:36px 0 10px; }
         h3 { font-size:15px; margin:18px 0 6px; }
         p { margin:6px 0; } .soft { color:var(--soft); }
         code { font-family:ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace; font-size:13px; overflow-wrap:anywhere; }
@@ -36,18 +36,19 @@ internal static class HtmlStyle
         caption { text-align:left; color:var(--soft); font-size:13px; padding:2px 0; }
         th { text-align:left; color:var(--soft); font-weight:600; font-size:13px; }
         th, td { padding:7px 10px 7px 0; border-bottom:1px solid var(--line); vertical-align:top; overflow-wrap:break-word; }
-          th, td:first-child, td.line { white-space:nowrap; } td:last-child { overflow-wrap:anywhere; }
+          th, td:first-child, td.line { white-space:nowrap; }
+        td:not(.line, :first-child) { overflow-wrap:anywhere; min-width:9em; }
+        @media (min-width:641px) { td[data-head=Evidence] + td { width:30%; } }
         dl { margin:4px 0; font-size:13px; color:var(--soft); }
         dl div { display:grid; grid-template-columns:9em 1fr; gap:8px; } dt { overflow-wrap:anywhere; }
         dd { margin:0; overflow-wrap:anywhere; color:var(--text); }
         tr.good, tr.bad, tr.warn { color:var(--text); } tr.good td:first-child { color:var(--good); }
         tr.bad td:first-child { color:var(--bad); font-weight:600; }
         tr.warn td:first-child { color:var(--warn); }
-        .scroll { overflow-x:auto; border:1px solid var(--line); border-radius:8px; background:var(--panel); padding:8px; }
-        .timeline { display:flex; padding-left:0; }
-        .timeline svg { display:block; flex:1 0 auto; width:0; min-width:600px; overflow:visible; }
-        .names { position:sticky; left:0; flex:none; max-width:130px; padding:0 10px 0 8px; background:var(--panel);
-          font-size:12px; white-space:nowrap; }
+        .timeline { display:flex; border:1px solid var(--line); border-radius:8px; background:var(--panel); padding:8px 8px 8px 0; }
+        .timeline svg { display:block; flex:1 0 auto; width:0; overflow:visible; }
+        @media (max-width:820px) { svg .minor { display:none; } }
+        .names { flex:none; max-width:130px; padding:0 10px 0 8px; font-size:12px; white-space:nowrap; }
         .names span { display:block; overflow:hidden; text-overflow:ellipsis; }
         .names .slot { padding-left:12px; } .names .soft { font-size:11px; }
         svg text { fill:var(--text); font:12px system-ui, -apple-system, "Segoe UI", Roboto, "DejaVu Sans", sans-serif; }
@@ -72,6 +73,6 @@ internal static class HtmlStyle
           td:empty { display:none; }
           td::before { content:attr(data-head); grid-row:1 / span 9; color:var(--soft); font-size:12px; line-height:22px; }
           td > * { grid-column:2; } dl div { grid-template-columns:1fr; gap:0; margin:0 0 4px; } }
-        @media print { .scroll { overflow:visible; } details { display:block; } }
+        @media print { details { display:block; } }
         """;
 }

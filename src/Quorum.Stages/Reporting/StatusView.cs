@@ -12,9 +12,9 @@ namespace Quorum.Reporting;
 /// <summary>The status screen: zones × slots.</summary>
 public static class StatusView
 {
-    private const int DigestShown = 19, HexShown = 8, ShardsShown = 8, AlarmsShown = 8;
+    private const int DigestShown = 12, HexShown = 8, ShardsShown = 8, AlarmsShown = 8;
 
-    /// <summary>From this width on there is room for a column of zones and for longer digests.</summary>
+    /// <summary>From this width on there is room for the cluster's UUID.</summary>
     private const int WideColumns = 110;
     private const double DiskWarn = 80;
     private static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
@@ -58,7 +58,7 @@ public static class StatusView
         Rows Screen(ClusterStatus seen) => new(
         [
             .. Parts(console.Profile, seen),
-            new Text($"as of {Durations.Clock(seen.At)} UTC, again every {every.TotalSeconds:0} s, Ctrl+C ends", new Style(Color.Grey)),
+            new Text($"as of {Durations.Clock(seen.At)} UTC, every {every.TotalSeconds:0} s, Ctrl+C to quit", new Style(Color.Grey)),
         ]);
     }
 
@@ -76,7 +76,7 @@ public static class StatusView
             .Append(
                 $"  master {Or(status.Master, "none")}  {status.Shards} copies, {status.UnassignedShards} "
                     + $"unassigned{(wide ? $"  uuid {Or(status.ClusterUuid, "unknown")}" : "")}\n");
-        yield return Slots(status, wide, screen.Capabilities.Unicode);
+        yield return FittingTable(status, screen);
         if (status.WithoutPrimary is { Count: > 0 } missing)
         {
             var more = missing.Count > ShardsShown ? $" and {missing.Count - ShardsShown} more" : "";
@@ -99,8 +99,22 @@ public static class StatusView
         if (status.LastRoll.Length > 0) yield return new Text($"last roll: {status.LastRoll}\n");
     }
 
-    /// <param name="wide">False for 80 columns: a line for each zone, and everything shorter.</param>
-    private static Table Slots(ClusterStatus status, bool wide, bool unicode)
+    /// <summary>The fullest table that fits the screen, because a table that is too wide breaks its cells.</summary>
+    private static Table FittingTable(ClusterStatus status, Profile screen)
+    {
+        string[] expendable = ["Zone", "Digest", "Rev", "Heap", "Copies", "Roles", "Up", "Version"];
+        var options = new RenderOptions(screen.Capabilities, new Size(screen.Width, screen.Height));
+        var tables =
+            from dropped in Enumerable.Range(0, expendable.Length + 1)
+            from wide in (bool[])[true, false]
+            where wide ? dropped <= 1 : dropped >= 1
+            select Slots(status, wide, expendable[..dropped], screen.Capabilities.Unicode);
+        return tables.FirstOrDefault(table => ((IRenderable)table).Measure(options, short.MaxValue).Max <= screen.Width) ?? tables.Last();
+    }
+
+    /// <param name="wide">False for shorter values and no frame.</param>
+    /// <param name="dropped">Columns to leave out. Without its column, a zone gets a row.</param>
+    private static Table Slots(ClusterStatus status, bool wide, string[] dropped, bool unicode)
     {
         var table = new Table().Border((wide, unicode) switch
         {
@@ -111,20 +125,21 @@ public static class StatusView
         });
         var roles = wide ? "Roles, * votes" : "Roles";
         string[] columns = ["Zone", "Slot", "State", roles, "Version", "Digest", "Rev", "Disk", "Heap", "Copies", "Up"];
-        foreach (var column in columns.Skip(wide ? 0 : 1))
-            table.AddColumn(new TableColumn(column) { Padding = wide ? new Padding(1, 0) : new Padding(0, 0, 1, 0) }.NoWrap());
+        foreach (var column in columns.Except(dropped))
+            table.AddColumn(new TableColumn(column) { Padding = new Padding(wide ? 1 : 0, 0) }.NoWrap());
         foreach (var zone in status.Zones)
         {
-            if (!wide) table.AddRow(new Text(zone.Name, new Style(decoration: Decoration.Bold)));
+            if (dropped.Contains("Zone")) table.AddRow(new Text(zone.Name, new Style(decoration: Decoration.Bold)));
             foreach (var (index, slot) in zone.Slots.Index())
-                table.AddRow(new[] { new Text(index == 0 ? zone.Name : "") }.Concat(Cells(slot, wide)).Skip(wide ? 0 : 1));
+                table.AddRow(new[] { new Text(index == 0 ? zone.Name : "") }.Concat(Cells(slot, wide))
+                    .Where((_, column) => !dropped.Contains(columns[column])));
         }
         return table;
     }
 
     private static Text[] Cells(SlotStatus slot, bool wide)
     {
-        var digest = wide ? slot.Digest : slot.Digest.Split(':')[^1];
+        var digest = slot.Digest.Split(':')[^1];
         var up = slot.Uptime is { } time ? Durations.Text(time) : "";
         return
         [

@@ -5,8 +5,8 @@ using static Quorum.Reporting.HtmlPage;
 namespace Quorum.Reporting;
 
 /// <summary>
-/// The roll as a picture of slots × time, with the health above and the proof's gaps and the waits below. The column of names stays while
-/// the picture scrolls sideways. Times are percentages, so that the picture can widen while its text keeps its size.
+/// The roll as a picture of slots × time, with the health above and the proof's gaps and the waits below. Times are percentages,
+/// so that the picture fits any width while its text keeps its size.
 /// </summary>
 internal sealed class TimelineSvg
 {
@@ -94,11 +94,14 @@ internal sealed class TimelineSvg
     {
         var ticks = new HtmlPage();
         var step = TimeSpan.FromSeconds(TickSeconds.FirstOrDefault(each => _length.TotalSeconds / each <= MaxTicks, TickSeconds[^1]));
+        // A narrow screen has room for two labels.
+        var middle = step * Math.Round(_length / step / 2);
         for (var at = TimeSpan.Zero; at <= _length - (step / 2); at += step)
         {
             var (x, tick) = (X(_start + at), at == TimeSpan.Zero ? Durations.Clock(_start) : $"+{Durations.Text(at)}");
+            var style = at == TimeSpan.Zero || at == middle ? "soft" : "soft minor";
             ticks.Add($"<line class=\"axis\" x1=\"{x}%\" x2=\"{x}%\" y1=\"{AxisHeight - 6}\" y2=\"{_bottom}\"/>")
-                .Add($"<text class=\"soft\" x=\"{x}%\" dx=\"3\" y=\"14\">{tick}</text>\n");
+                .Add($"<text class=\"{style}\" x=\"{x}%\" dx=\"3\" y=\"14\">{tick}</text>\n");
         }
         return Of($"<div class=\"names\" aria-hidden=\"true\">{_names}</div>\n")
             .Add($"<svg height=\"{_bottom}\" role=\"img\" aria-labelledby=\"roll-title roll-text\">")

@@ -68,11 +68,10 @@ public sealed record ProofResult(DateTimeOffset Started, DateTimeOffset Ended, i
             var health = RedSeconds > 0 ? $"RED FOR {RedSeconds:0.0} s{where}"
                 : RedMoments.Count > 0 ? $"RED FOR A MOMENT{where}"
                 : "never red";
-            var gap = LongestReadGap > LongestWriteGap ? WorstRead : WorstWrite;
-            var client = gap is null ? "" : $" ({gap.Client})";
+            var gap = LongestReadGap > LongestWriteGap ? LongestReadGap : LongestWriteGap;
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"{zones}, {health}, longest gap of a client {gap?.Length.TotalSeconds ?? 0:0.0} s{client}{AtEndpoint}");
+                $"{zones}, {health}, clients waited at most {gap.TotalSeconds:0.0} s{AtEndpoint}");
         }
     }
 

@@ -178,7 +178,7 @@ public static class VerifyChecks
         var cpus = missing.Sum(slot => InstanceTypes.Find(slot.InstanceType)?.VirtualCpus ?? 0);
         return Skip(
             $"{string.Join(", ", missing.Select(slot => slot.Name))} {(missing.Count == 1 ? "has" : "have")} no running instance; {cpus} "
-                + "vCPU more are needed, the quota is told by: aws service-quotas get-service-quota --service-code ec2 --quota-code "
+                + "vCPU more are needed, to see the quota: aws service-quotas get-service-quota --service-code ec2 --quota-code "
                 + StandardInstances);
     }
 }

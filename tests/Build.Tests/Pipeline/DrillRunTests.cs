@@ -16,7 +16,7 @@ public sealed class DrillRunTests(DeployedCluster cluster) : IClassFixture<Deplo
         var (outcome, result) = await _deployment.OnClusterAsync(
             (context, cluster) => new Drill(context, kind, null).RunAsync(cluster, Deployment.Quiet, default));
         Assert.True(result.Proof.Proved, outcome.Summary);
-        Assert.Contains("started anew", result.Noticed);
+        Assert.Contains("restarted", result.Noticed);
         Assert.True(result.Proof.MostZonesDown <= 1, outcome.Summary);
         // A slot had two instances then, the terminated one and the new one, and no command found its way any more.
         var (again, _) = await _deployment.DeployAsync();

@@ -17,6 +17,9 @@ public sealed class AlarmPageTests
         {
             var text = alarm.Text("alarmDescription")!;
             Assert.Matches(@"^.+: \./build\.sh Docs [a-z-]+\n\n1\. .+\n2\. ", text);
+            // Status prints the headline, also on the embedded AWS, where an alarm's hour passes in seconds.
+            Assert.DoesNotMatch("hour|minute", text.Split('\n')[0]);
+            Assert.Contains("\nCondition: ", text);
             Assert.DoesNotMatch("CLUSTER|SLOT|LOGS", text);
             var longest = alarm.Text("name")!.Split('/')[..^1].Aggregate(text, (all, name) => all.Replace(name, new string('x', 64)));
             Assert.InRange(longest.Length, 1, 1024);

@@ -115,10 +115,8 @@ public sealed class HtmlReportTests
     [Theory]
     [InlineData(2)]
     [InlineData(30)]
-    public void Timeline_ScrolledSideways_KeepsEachNameBesideItsBars(int slotsPerZone)
+    public void Timeline_OfAnySize_KeepsEachNameBesideItsBars(int slotsPerZone)
     {
-        var html = HtmlReport.Render(SampleReport.Of(slotsPerZone: slotsPerZone));
-        Assert.Matches(@"\.names \{ position:sticky; left:0;", html);
         var tree = XDocument.Parse($"<div>{TimelineSvg.Draw(SampleReport.Of(slotsPerZone: slotsPerZone).Roll!)}</div>");
         var top = 0.0;
         var rows = tree.Descendants("span")
@@ -132,6 +130,20 @@ public sealed class HtmlReportTests
             Assert.InRange(Number(bar, "y") + Number(bar, "height"), row.Top, row.Bottom);
         }
         static double Height(string style) => Number(Regex.Match(style, @"^height:([\d.]+)px").Groups[1].Value);
+    }
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(180)]
+    [InlineData(2500)]
+    public void Timeline_OnAPhone_KeepsTwoLabelsFarApart(int seconds)
+    {
+        var roll = SampleReport.Of().Roll!;
+        var tree = XDocument.Parse($"<div>{TimelineSvg.Draw(roll with { Ended = roll.Started.AddSeconds(seconds) })}</div>");
+        Assert.Collection(
+            tree.Descendants("text").Where(label => label.Attribute("class")!.Value == "soft"),
+            first => Assert.Equal(0, Percent(first, "x")),
+            second => Assert.InRange(Percent(second, "x"), 33, 67));
     }
 
     [Fact]
@@ -209,7 +221,10 @@ public sealed class HtmlReportTests
         };
         return sample with
         {
-            ClusterName = Evil, Profile = Evil, Failure = Evil, Stages = [outcome],
+            ClusterName = Evil,
+            Profile = Evil,
+            Failure = Evil,
+            Stages = [outcome],
             Roll = sample.Roll! with
             {
                 Outcome = Evil,
@@ -221,7 +236,9 @@ public sealed class HtmlReportTests
             },
             Proof = sample.Proof! with { Lost = [Evil], Disagreements = [Evil], Gaps = [new(Evil, Healthy.Now, Healthy.Now)] },
             Smoke = sample.Smoke! with { Checks = [new(Evil, Verdict.Fail, Evil, Evil, 1), new(Evil, Verdict.Pass, Evil, "", 2, Evil)] },
-            Before = Status(sample.Before!), After = Status(sample.After!), Infra = [new(Evil, Evil, Evil, Evil)],
+            Before = Status(sample.Before!),
+            After = Status(sample.After!),
+            Infra = [new(Evil, Evil, Evil, Evil)],
         };
     }
 }

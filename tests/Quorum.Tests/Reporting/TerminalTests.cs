@@ -55,7 +55,7 @@ public sealed class TerminalTests : IDisposable
         var text = _output.ToString();
         string[] parts =
         [
-            "quorum-local  green  master es-b1", "us-east-1a", "es-c2", "master+data*", "sha256:0123456789ab", "41 %",
+            "quorum-local  green  master es-b1", "us-east-1a", "es-c2", "master+data*", " 0123456789ab ", "41 %",
             "deployment under way: es-c2 → quorum-local-es-c2:5",
             "left over: persistent cluster.routing.allocation.enable = primaries",
             "last roll: completed 2026-11-23",
@@ -83,6 +83,24 @@ public sealed class TerminalTests : IDisposable
         Assert.All(rows, row => Assert.InRange(row.TrimEnd().Length, 1, 80));
         Assert.Equal(SampleReport.Of().After!.Zones.Sum(zone => zone.Slots.Count), rows.Length);
         Assert.Contains("01234567", rows[0], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(60)]
+    [InlineData(80)]
+    [InlineData(110)]
+    [InlineData(120)]
+    [InlineData(140)]
+    public void Status_WithLongValues_BreaksNoCell(int width)
+    {
+        var sample = SampleReport.Of().After!;
+        var up = sample.Zones[0].Slots[0] with { Uptime = TimeSpan.FromSeconds(619), DiskUsedPercent = 100, Version = "8.19.26" };
+        var down = up with { Name = "es-a10", InCluster = false, TaskStatus = "DEACTIVATING" };
+        StatusView.Write(
+            Terminal.Create(_output, redirected: true, name => name == "COLUMNS" ? $"{width}" : null),
+            sample with { Zones = [new("ap-southeast-1a", [up, down])] });
+        Assert.Contains("ap-southeast-1a", _output.ToString());
+        Assert.Matches(@"es-a10 .*deactivating .*8\.19\.26 .*100 % .*10 ?m ?19 ?s", _output.ToString());
     }
 
     [Fact]

@@ -16,7 +16,9 @@ public sealed class RollDriverTests
     private static readonly Policy Calm = Make.Quick, Balanced = Calm with { BalancerDrain = TimeSpan.FromSeconds(25) },
         Impatient = Calm with
         {
-            BackgroundWorkBudget = TimeSpan.FromSeconds(8), RecheckBudget = TimeSpan.FromSeconds(2), ShortBudget = TimeSpan.FromSeconds(3),
+            BackgroundWorkBudget = TimeSpan.FromSeconds(8),
+            RecheckBudget = TimeSpan.FromSeconds(2),
+            ShortBudget = TimeSpan.FromSeconds(3),
             MaxErrorsInARow = 2,
         },
         ShortLock = Calm with { Lock = new LockPolicy { Expiry = TimeSpan.FromSeconds(30) } };
@@ -71,9 +73,9 @@ public sealed class RollDriverTests
                 + "=> Halted too-many-actions"),
         ["marks that do not appear"] = (One, Impatient, At("read Elasticsearch", Unmarked),
             "lock; ready; note es-b1; flush; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; "
-                + "mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.6 s; mark n1; note Halted es-b1 keep copies of es-b1 from "
-                + "being rebuilt elsewhere (restart records) was done again and again for 3 s without any effect; unlock => Halted "
-                + "no-effect"),
+                + "mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.6 s; mark n1; note Halted es-b1 "
+                + "this step had no effect after 3 s of retries: "
+                + "keep copies of es-b1 from being rebuilt elsewhere (restart records); unlock => Halted no-effect"),
         ["the machine stood still"] = (One, Calm, Once("decide Stop", c => c.Now += TimeSpan.FromSeconds(31)),
             "lock; ready; note es-b1; flush; mark n1; beat; trouble: 31 s passed between the decision and its call: looking again; "
                 + "wait 0.5 s; beat; stop es-b1; start es-b1; unmark n1; note 1 done in 32 s; note Completed 1 done in 32 s; unlock => "
@@ -154,7 +156,7 @@ public sealed class RollDriverTests
                 + "starting or running (limit 2 s); unlock => Halted instance-late"),
         ["too old to come back"] = (One, Calm, At("read the record", A1TurnedBack) + At("read ECS", OldAmongNew),
             "lock; wait 10 s; wait 5 s; beat; stop es-b1; start es-b1; note Halted es-b1 would join with Elasticsearch 8.17.2, but "
-                + "every node of the cluster runs a newer version and refuses it: the way back cannot end; unlock => Halted old-among-new"),
+                + "every node of the cluster runs a newer version and refuses it: the rollback cannot finish; unlock => Halted old-among-new"),
         ["record read refused"] = (One, Calm, At("read the record", Refused), "lock; unlock => the roll's record cannot be read: no right"),
         ["ECS unread once, and it does not start"] = (One, Calm, Once("read ECS", Throttled) + At("read ECS", DoesNotStart),
             "lock; wait 0.5 s; ready; note es-b1; flush; mark n1; beat; stop es-b1; start es-b1; beat; note back; note back es-b1; "
@@ -181,8 +183,8 @@ public sealed class RollDriverTests
                 + "=> Halted call-refused"),
         ["a slot of the set has not joined yet"] = (Two, Impatient, At("read the record", OneOfZoneBJoins),
             "lock; ready; flush; mark n2; wait 0.5 s 6 times; wait 0.6 s; unmark n2; note Halted es-b1, es-b2 of unknown nodes "
-                + "keep copies of es-b1, es-b2 from being rebuilt elsewhere (restart records) was done again and again for 3 s without "
-                + "any effect; unlock => Halted no-effect"),
+                + "this step had no effect after 3 s of retries: "
+                + "keep copies of es-b1, es-b2 from being rebuilt elsewhere (restart records); unlock => Halted no-effect"),
         ["instance not ended once"] = (Refresh, Calm, Once("end", Throttled),
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; beat; note es-b1; end es-b1-0; trouble: throttled; wait "
                 + "0.5 s; beat; note es-b1; end es-b1-0; start es-b1; unmark n1; note 1 done in 1 s; note Completed 1 done in 1 s; "
@@ -233,15 +235,16 @@ public sealed class RollDriverTests
         ["marks that do not appear, flushed again"] = (One, Impatient with { FlushLife = TimeSpan.FromSeconds(2) },
             At("read Elasticsearch", Unmarked),
             "lock; ready; note es-b1; flush; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; "
-                + "mark n1; wait 0.5 s; flush; mark n1; wait 0.5 s; mark n1; wait 0.6 s; mark n1; note Halted es-b1 keep copies of es-b1 "
-                + "from being rebuilt elsewhere (restart records) was done again and again for 3 s without any effect; unlock => Halted "
-                + "no-effect"),
+                + "mark n1; wait 0.5 s; flush; mark n1; wait 0.5 s; mark n1; wait 0.6 s; mark n1; note Halted es-b1 "
+                + "this step had no effect after 3 s of retries: "
+                + "keep copies of es-b1 from being rebuilt elsewhere (restart records); unlock => Halted no-effect"),
         ["marks that do not appear after a wait"] = (One, Impatient,
             Once("lock", Snapshot(1)) + At("wait 0.86 s", Snapshot(0)) + At("read Elasticsearch", Unmarked),
             "lock; wait 0.5 s 6 times; wait 0.6 s; wait 0.72 s; wait 0.86 s; ready; note es-b1; flush; mark n1; wait 0.5 s; mark "
                 + "n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.6 "
-                + "s; mark n1; note Halted es-b1 keep copies of es-b1 from being rebuilt elsewhere (restart records) was done again and "
-                + "again for 3 s without any effect; unlock => Halted no-effect"),
+                + "s; mark n1; note Halted es-b1 "
+                + "this step had no effect after 3 s of retries: "
+                + "keep copies of es-b1 from being rebuilt elsewhere (restart records); unlock => Halted no-effect"),
         ["somebody else deploys"] = (One, Calm,
             At("start", c => c.Seen = c.Seen with { Ecs = c.Seen.Ecs.With(0, s => s with { TaskDefinition = "x:9" }) }),
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; start es-b1; unmark n1; note Superseded somebody else set "
@@ -398,7 +401,8 @@ public sealed class RollDriverTests
 
     private static void Undeployed(ObedientCluster cluster) => cluster.Seen = cluster.Seen with
     {
-        Bootstrapped = null, Ecs = cluster.Seen.Ecs.With(0, _ => SlotService.Absent).With(B1, _ => SlotService.Absent),
+        Bootstrapped = null,
+        Ecs = cluster.Seen.Ecs.With(0, _ => SlotService.Absent).With(B1, _ => SlotService.Absent),
     };
 
     /// <summary>The new revision ends as soon as it has begun.</summary>
