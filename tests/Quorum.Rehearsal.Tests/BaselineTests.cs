@@ -19,8 +19,8 @@ public sealed class BaselineTests
         var results = new BaselineResult[runs.Count];
         Parallel.For(0, results.Length, i => results[i] = Baseline.Run(runs[i].method, runs[i].size, runs[i].isLoaded));
         var (light, loaded) = (Table(results, isLoaded: false), Table(results, isLoaded: true));
-        Docs.Rehearsal.Write("baselines light", light);
-        Docs.Rehearsal.Write("baselines loaded", loaded);
+        Docs.Comparison.Write("baselines light", light);
+        Docs.Comparison.Write("baselines loaded", loaded);
 
         foreach (var ours in results.Where(result => result.Method == RollMethod.Quorum))
         {
@@ -32,8 +32,8 @@ public sealed class BaselineTests
         }
         // The other must show what it is known for, else the simulator shows nothing.
         Assert.Contains(results, result => result.Method == RollMethod.PlainEcs && result.RedMoments > 0);
-        Docs.Rehearsal.AssertSame("baselines light", light);
-        Docs.Rehearsal.AssertSame("baselines loaded", loaded);
+        Docs.Comparison.AssertSame("baselines light", light);
+        Docs.Comparison.AssertSame("baselines loaded", loaded);
     }
 
     /// <summary>One at a time never takes less time, and many times as long for a large cluster.</summary>

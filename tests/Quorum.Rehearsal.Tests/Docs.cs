@@ -1,16 +1,17 @@
 namespace Quorum.Rehearsal.Tests;
 
-/// <summary>Tables of a page that are made from the code. With QUORUM_APPROVE=1 a test writes its table, else it compares.</summary>
+/// <summary>Tables of a page that are made from the code. With QUORUM_ACCEPT=1 a test writes its table, else it compares.</summary>
 internal sealed class Docs(string page)
 {
-    public static readonly Docs Rehearsal = new("rehearsal.md");
-    public static readonly Docs Rollout = new("rollout.md");
+    public static readonly Docs Checks = new("reference/rehearsal-checks.md");
+    public static readonly Docs Comparison = new("reference/roll-comparison.md");
+    public static readonly Docs Rules = new("reference/rules.md");
 
     private readonly string _path = Path.Combine(Root(), "docs", page);
 
     public void Write(string name, string table)
     {
-        if (Environment.GetEnvironmentVariable("QUORUM_APPROVE") != "1") return;
+        if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") != "1") return;
         var (text, from, to) = Find(name);
         File.WriteAllText(_path, string.Concat(text.AsSpan(0, from), table, text.AsSpan(to)));
     }
@@ -20,7 +21,7 @@ internal sealed class Docs(string page)
         var (text, from, to) = Find(name);
         Assert.True(
             text[from..to] == table,
-            $"docs/{page} is not up to date. Run this test with QUORUM_APPROVE=1 and look at the difference. The table is now:\n{table}");
+            $"docs/{page} is not up to date. Run this test with QUORUM_ACCEPT=1 and look at the difference. The table is now:\n{table}");
     }
 
     private (string Text, int From, int To) Find(string name)

@@ -15,8 +15,8 @@ public sealed class RuleTableTests
         {
             table.Append(CultureInfo.InvariantCulture, $"| `{rule.Name}` | {rule.BlocksWhen} | {Waits(rule.Patience(Policy.Default))} |\n");
         }
-        Docs.Rollout.Write("rules", table.ToString());
-        Docs.Rollout.AssertSame("rules", table.ToString());
+        Docs.Rules.Write("rules", table.ToString());
+        Docs.Rules.AssertSame("rules", table.ToString());
     }
 
     private static string Waits(TimeSpan patience) => patience switch

@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Bench;
 
-/// <summary>The roll of 6 nodes after a changed configuration. Other ways to roll are compared in docs/rehearsal.md.</summary>
+/// <summary>The roll of 6 nodes after a changed configuration. For other ways, see docs/reference/roll-comparison.md.</summary>
 internal static class Rolls
 {
     private const string Point = "Roll of 6 nodes after a changed configuration";

@@ -35,7 +35,7 @@ var folder = Directory.CreateDirectory(Path.Combine(root, "artifacts", "mutation
 string[] head = ["| area | faults | noticed | | change nothing | not noticed |", "| --- | ---: | ---: | ---: | ---: | ---: |"];
 var (figures, missed, noLonger) = (new List<string>(), new List<string>(), new List<string>());
 // The page lists them, each with its reason.
-var changeNothing = File.ReadLines(Path.Combine(root, "docs", "mutation.md"))
+var changeNothing = File.ReadLines(Path.Combine(root, "workshop", "Mutation", "harmless-faults.md"))
     .Where(line => line.StartsWith("- `", StringComparison.Ordinal)).Select(line => line[2..]).ToHashSet();
 Console.WriteLine(head[0]);
 foreach (var areas in Area.All.Where(area => args.Length == 1 || args.Contains(area.Name)).GroupBy(area => area.Project))
@@ -59,7 +59,7 @@ foreach (var areas in Area.All.Where(area => args.Length == 1 || args.Contains(a
             .Except(survivors.Select(each => each.First.Text)).Where(changeNothing.Contains).Select(text => $"- {text}"));
         File.WriteAllLines(
             Path.Combine(root, "artifacts", "mutation.md"),
-            [.. head, .. figures, "", "Not noticed:", "", .. missed, "", "In docs/mutation.md, but noticed:", "", .. noLonger]);
+            [.. head, .. figures, "", "Not noticed:", "", .. missed, "", "Listed as harmless, but noticed:", "", .. noLonger]);
     }
 }
 Console.WriteLine("what was not noticed: artifacts/mutation.md");
