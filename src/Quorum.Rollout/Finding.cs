@@ -6,6 +6,9 @@ namespace Quorum.Rollout;
 /// <param name="WayOut">What a person can do about it, with the command or call.</param>
 public sealed record Finding(string Name, string Text, string WayOut)
 {
+    /// <summary>Stands before an option in a way out. A rule names no target: the roll may be a deployment or the way back.</summary>
+    public const string RunAgainWith = "repeat the command with";
+
     /// <summary>How long a roll waits for it to pass; zero: waiting cannot help.</summary>
     public TimeSpan Patience { get; init; }
 }

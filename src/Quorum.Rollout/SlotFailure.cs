@@ -65,7 +65,7 @@ internal static partial class SlotFailure
     public static string WaysOut(RollView view, int slot)
     {
         var name = view.NameOf(slot);
-        var lost = view.Cluster.Shards.FirstOrDefault(shard => !shard.HasStartedOutside(SlotSet.Of(slot)));
+        var lost = view.Cluster.Shards.FirstOrDefault(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(slot)));
         var onlyThere = !view.ClusterRead ? "perhaps a shard (the cluster cannot be read)" : lost is null ? null : $"shard {lost}";
         return string.Join(
             Environment.NewLine,

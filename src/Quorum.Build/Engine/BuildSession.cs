@@ -15,6 +15,9 @@ internal sealed class BuildSession : IDisposable
 {
     private static readonly TimeSpan InterruptLimit = TimeSpan.FromSeconds(60);
 
+    // Pulumi finishes the resources that it has begun. Ended earlier, it leaves its lock, and resources that its state does not know.
+    private static readonly TimeSpan PulumiInterruptLimit = TimeSpan.FromMinutes(20);
+
     // As a shell reports a program that the signal ended.
     private const int EndedBySigInt = 130, EndedBySigTerm = 143;
 
@@ -30,6 +33,7 @@ internal sealed class BuildSession : IDisposable
 
     private readonly bool _everything;
     private bool _endsByInterrupt;
+    private bool _runsPulumi;
 
     /// <param name="everything">Shows each item of each stage, as <c>--verbosity verbose</c> asks.</param>
     public BuildSession(QuorumSettings settings, bool dryRun, bool everything)
@@ -111,6 +115,7 @@ internal sealed class BuildSession : IDisposable
     /// <summary>Runs one stage, measures it, and keeps its outcome; a failure is kept as one too and thrown on.</summary>
     public Task<StageOutcome> RunAsync(string name, Func<IProgress<StageProgress>, CancellationToken, Task<StageOutcome>> run)
     {
+        _runsPulumi = Settings.Cloud == CloudKind.Aws && name is nameof(ProvisionInfra) or nameof(Destroy);
         var work = MeasureAsync(name, run);
         _running = work;
         return work;
@@ -127,6 +132,7 @@ internal sealed class BuildSession : IDisposable
                 outcome with
                 {
                     Stage = name,
+                    Summary = Fitting(outcome.Summary),
                     Started = started,
                     Duration = watch.Elapsed,
                     Next = [.. outcome.Next.Select(Fitting)],
@@ -156,7 +162,7 @@ internal sealed class BuildSession : IDisposable
     private (StageException Told, StageOutcome Outcome) Explained(string name, Exception error)
     {
         var told = LostConnection.Explain(error, Settings) is StageException known
-            ? new StageException(known.Message, Fitting(known.WayOut), known)
+            ? new StageException(Fitting(known.Message), Fitting(known.WayOut), known)
             : new StageException(
                 $"{error.GetType().Name}: {error.Message}", Fitting($"{StageException.SameCommand} --verbosity verbose shows more"), error);
         RedactedLog.LeaveOut(told);
@@ -237,9 +243,10 @@ internal sealed class BuildSession : IDisposable
             Console.Error.WriteLine("Interrupted: stopping after the present step; once more ends at once.");
         }
         _ = _interrupted.CancelAsync();
-        Thread.Sleep(InterruptLimit);
-        Console.Error.WriteLine(
-            $"It did not stop within {InterruptLimit.TotalSeconds:0} s and is ended; a rerun finds out where things stand.");
+        if (_runsPulumi) Console.Error.WriteLine("Pulumi first finishes the resources that it has begun. That can take minutes.");
+        var limit = _runsPulumi ? PulumiInterruptLimit : InterruptLimit;
+        Thread.Sleep(limit);
+        Console.Error.WriteLine($"It did not stop within {limit.TotalSeconds:0} s and is ended; a rerun finds out where things stand.");
         Environment.Exit(code);
     }
 }

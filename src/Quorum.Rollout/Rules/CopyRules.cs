@@ -20,7 +20,7 @@ internal static class CopyRules
             if (!shard.Placed.Overlaps(set) || shard.HasStartedOutside(set)) continue;
             return new(
                 $"shard {shard} has no started copy outside the set: it is on {view.Goal.Names(shard.Placed)}",
-                $"let its replica start in another zone: {ExplainAllocation(shard, primary: false)}; {OrSkip("copy-outside-set")}");
+                $"let its replica start in another zone: {ExplainAllocation(shard, primary: false)}; then run again");
         }
         return null;
     }

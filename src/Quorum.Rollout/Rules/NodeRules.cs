@@ -41,7 +41,7 @@ internal static class NodeRules
         return new(
             $"{view.NameOf(slot)} came back as {Describe(view.Cluster.Nodes[slot]!.Roles)}, but is planned as "
                 + Describe(view.Goal.Slots[slot].Roles),
-            $"remove what sets node.roles from images/elasticsearch, then ./build.sh Deploy{back}");
+            "remove what sets node.roles from images/elasticsearch, then ./build.sh Deploy" + back);
 
         static string Kind(SlotRoles roles) => Duties(roles).HoldsData ? "a data node" : "a node without data";
 
@@ -139,7 +139,7 @@ internal static class NodeRules
             if (!(node.DiskUsed >= node.LowWatermark)) continue;
             return new(
                 $"the disk of {node.Name} is {node.DiskUsed * 100:0.#} % full, the low watermark is {node.LowWatermark * 100:0.#} %",
-                $"delete or move data, or grow the volumes (VolumeSizeGiB); {OrSkip("disk-low-watermark")}");
+                $"delete or move data, or grow the volumes (VolumeSize); {OrSkip("disk-low-watermark")}");
         }
         return null;
     }

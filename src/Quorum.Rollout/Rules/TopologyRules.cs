@@ -8,7 +8,7 @@ internal static class TopologyRules
     private const int LeastMasters = 3, LeastZones = 2;
 
     private static readonly string BringVotersBack =
-        $"bring the missing master-eligible slots back, or deploy three of them; {OrSkip("voters-under-half")}";
+        "bring the missing master-eligible slots back, or deploy three of them; then run again";
 
     private static readonly SlotRoles[] Tiers =
         [SlotRoles.Content, SlotRoles.Hot, SlotRoles.Warm, SlotRoles.Cold, SlotRoles.Frozen, SlotRoles.Data];

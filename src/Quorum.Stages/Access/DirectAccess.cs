@@ -58,7 +58,7 @@ public static class DirectAccess
         static StageException Bad(Exception? e) =>
             new(
                 "The cluster's CA is not a PEM certificate.",
-                "The SSM parameter <path>/ca-certificate must hold -----BEGIN CERTIFICATE-----; ./build.sh RotateSecrets makes a new one",
+                "delete the SSM parameter /quorum/<cluster>/ca-certificate, then ./build.sh ProvisionInfra writes it again",
                 e);
     }
 

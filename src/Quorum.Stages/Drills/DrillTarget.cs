@@ -30,7 +30,8 @@ public static class DrillTarget
         foreach (var slot in goal.All - cluster.Joined) problems.Add($"{goal.Slots[slot].Name} has already left the cluster");
         foreach (var shard in cluster.Shards)
         {
-            if (shard.StartedElsewhere > 0 || !(shard.Started - lost).IsEmpty) continue;
+            // A mounted shard comes back from its snapshot.
+            if (shard.IsMounted || shard.HasStartedOutside(lost)) continue;
             problems.Add(shard.Copies.Length == 1 && !shard.Placed.IsEmpty
                 ? $"shard {shard} has no replica: its only copy is on {goal.Names(shard.Placed)}"
                 : shard.Placed.IsEmpty ? $"shard {shard} has no started copy already now"

@@ -31,7 +31,7 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
         {
             throw new StageException(
                 "Nothing was deleted: the cluster's name was not given.",
-                $"./build.sh Destroy --confirm {context.Settings.ClusterName}");
+                $"{StageException.SameCommand} --confirm {context.Settings.ClusterName}");
         }
         try
         {

@@ -40,6 +40,7 @@ public sealed class ProvisionInfra(StageContext context)
         var guard = new SlotGuard(context);
         var stage = new ProvisionStage(context.Clock, check: guard.RequireAsync);
         var result = await stage.RunAsync(context.Settings with { Provision = options }, progress, cancellation);
+        await guard.DeleteServicesAsync(cancellation);
         var cluster = new ProvisionedCluster(context, result.Outputs);
         var outcome = await SecureAsync(result.Outcome.With(account), cluster, progress, cancellation);
         await guard.LiftExclusionAsync(cluster, cancellation);

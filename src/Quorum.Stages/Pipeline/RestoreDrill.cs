@@ -84,7 +84,7 @@ public sealed class RestoreDrill(StageContext context, ProvisionedCluster cluste
             catch (ElasticsearchException e)
             {
                 throw new StageException(
-                    $"The restore drill stopped: {e.Message}", $"./build.sh RestoreDrill runs it again and removes {Prefix}* first", e);
+                    $"The restore drill stopped: {e.Message}", $"{StageException.SameCommand} first removes {Prefix}*", e);
             }
         }
 

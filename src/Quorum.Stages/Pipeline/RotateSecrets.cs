@@ -16,6 +16,7 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
         var started = clock.Now;
         var deployed = new DeployedImages(context.Aws.Ecs, context.Aws.Ssm, context.Settings);
         var (image, version) = await deployed.SingleAsync(cancellation);
+        await cluster.Material.RequireCertificatesAsync(cancellation);
         var (store, names) = (cluster.Secrets, cluster.SecretNames);
         var nodes = await cluster.NodesAsync(cancellation);
         var users = new ClusterUsers(store, names, new LoginReader(store, names), login => cluster.Connect(login, nodes));

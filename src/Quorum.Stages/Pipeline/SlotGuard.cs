@@ -14,6 +14,9 @@ public sealed class SlotGuard(StageContext context)
     /// <summary>Slots of a running cluster that the checked plan may take away.</summary>
     private IReadOnlyList<string> _leaving = [];
 
+    /// <summary>Slots that the checked plan removes and does not replace.</summary>
+    private IReadOnlyList<string> _removed = [];
+
     /// <summary>Only reads, and not even that when the plan leaves the volumes alone.</summary>
     /// <exception cref="StageException">The plan would shrink a volume, lose a shard or cost the masters their quorum.</exception>
     public async Task RequireAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
@@ -24,12 +27,36 @@ public sealed class SlotGuard(StageContext context)
             async () => (await SizesAsync(cancellation), await HasFormedAsync(cancellation)));
         var change = new SlotChange(context.Settings.Infra, sizes, DriftGuard.SlotsLosingData(plan));
         change.RequireNoSmallerVolume();
+        _removed = [.. change.Leaving.Except(change.Wanted.Slots.Select(slot => slot.Name))];
         if (!formed || !change.NeedsTheCluster) return;
 
         var (nodes, voting, copies) = await AskAsync(change, cancellation);
         change.RequireQuorum(nodes, voting);
         change.RequireCopies(nodes, copies);
         _leaving = change.Leaving;
+    }
+
+    /// <summary>After the plan was applied: a service left behind would count as a slot that still runs its old image.</summary>
+    public async Task DeleteServicesAsync(CancellationToken cancellation)
+    {
+        if (_removed.Count == 0) return;
+        var (ecs, cluster) = (context.Aws.Ecs, context.Settings.EcsClusterName);
+        try
+        {
+            var services = await new EcsClusterReader(ecs, cluster).ServicesAsync(cancellation);
+            foreach (var name in services.Select(service => service.ServiceName).Intersect(_removed))
+            {
+                var request = new Amazon.ECS.Model.DeleteServiceRequest { Cluster = cluster, Service = name, Force = true };
+                await AwsFailures.Sorted($"ecs:DeleteService {name}", () => ecs.DeleteServiceAsync(request, cancellation), cancellation);
+            }
+        }
+        catch (Exception e) when (e is Rollout.TransientPortException or Rollout.RefusedPortException)
+        {
+            throw new StageException(
+                $"{string.Join(", ", _removed)} were removed, but not their ECS services: {e.Message}",
+                $"delete these services of {cluster} in the ECS console, then {StageException.SameCommand}",
+                e);
+        }
     }
 
     /// <summary>After the plan was applied: lifts the exclusion that emptied the slots, which would halt the next roll.</summary>

@@ -47,7 +47,8 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
         {
             throw new StageException(
                 $"{string.Join(" and ", running)} → {wanted} has no way back without a snapshot, and there is none. {none.Message}",
-                $"{none.WayOut}; or go without a way back: ./build.sh Deploy --skip-rules {SkippableRules.SnapshotBeforeUpgrade}",
+                $"{none.WayOut}; or go without a way back: "
+                    + $"{StageException.SameCommand} --skip-rules {SkippableRules.SnapshotBeforeUpgrade}",
                 none);
         }
     }

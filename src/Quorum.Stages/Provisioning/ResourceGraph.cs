@@ -20,7 +20,11 @@ public sealed record ResourceGraph(
         catch (JsonException error)
         {
             throw new StageException(
-                $"The resource graph cannot be read: {error.Message}", "Delete it and run ./build.sh ProvisionInfra again", error);
+                $"The resource graph cannot be read: {error.Message}",
+                "if it comes from --since, leave that option out\n"
+                    + "otherwise go back to the settings of the last deployment: without the graph, nothing stops the removal of a slot\n"
+                    + "then delete .nuke/temp/local/<profile>/applied-graph.json and run ./build.sh ProvisionInfra",
+                error);
         }
     }
 

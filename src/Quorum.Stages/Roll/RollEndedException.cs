@@ -5,7 +5,9 @@ namespace Quorum.Roll;
 
 /// <summary>The roll did not complete. The report says what was done.</summary>
 public sealed class RollEndedException(RollReport report)
-    : StageException(report.Outcome == "rolled back" ? report.Reason : $"{report.Outcome}: {report.Reason}", report.WayOut)
+    : StageException(
+        report.Outcome == "rolled back" ? report.Reason : $"{report.Outcome}: {report.Reason}",
+        report.WayOut.Replace(Finding.RunAgainWith, SameCommand, StringComparison.Ordinal))
 {
     public RollReport Report { get; } = report;
 }

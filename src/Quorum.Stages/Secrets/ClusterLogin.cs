@@ -61,9 +61,13 @@ public sealed class LoginReader(SecretStore store, SecretNames names)
     public async Task<ClusterLogin?> ReadAsync(ClusterUse use, CancellationToken cancellation)
     {
         if (await store.ReadAsync(names.TlsState, cancellation) is null) return null;
-        var cas = await NeedAsync(names.TrustedCas, cancellation);
+        var cas = await NeedAsync(names.TrustedCas, "./build.sh ProvisionInfra writes it again", cancellation);
         var (user, parameter) = await UserAsync(use, cancellation);
-        return new(user, parameter, names.TrustedCas, cas, await NeedAsync(parameter, cancellation));
+        // A cluster that has formed would not know a newly made password of the superuser.
+        var wayOut = user == Superuser
+            ? "store it again (aws ssm put-parameter --type SecureString); elasticsearch-reset-password on a node gives a new one"
+            : "./build.sh RotateSecrets makes new passwords";
+        return new(user, parameter, names.TrustedCas, cas, await NeedAsync(parameter, wayOut, cancellation));
     }
 
     /// <summary>The published login of an application or a person; null when there is none.</summary>
@@ -91,9 +95,7 @@ public sealed class LoginReader(SecretStore store, SecretNames names)
         return (Superuser, names.ElasticPassword);
     }
 
-    private async Task<string> NeedAsync(string name, CancellationToken cancellation) =>
+    private async Task<string> NeedAsync(string name, string wayOut, CancellationToken cancellation) =>
         await store.ReadAsync(name, cancellation)
-        ?? throw new StageException(
-            $"The SSM parameter {name} is missing, though the cluster has security.",
-            "./build.sh ProvisionInfra creates missing certificates and passwords; for a user's password run ./build.sh RotateSecrets");
+        ?? throw new StageException($"The SSM parameter {name} is missing, though the cluster has security.", wayOut);
 }

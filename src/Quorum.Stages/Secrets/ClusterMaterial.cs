@@ -22,9 +22,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             made.Add(names.ElasticPassword);
         made.AddRange(await SecureSettings.EnsureEncryptionAsync(store, names, there, cancellation));
         var generation = (state ?? TlsState.First).Certificates;
-        var slots = infra.Slots.Where(slot =>
-                !there.Contains(names.Certificate(generation, slot.Name)) || !there.Contains(names.Key(generation, slot.Name)))
-                    .ToList();
+        var slots = WithoutCertificate(generation, there);
         if (slots.Count > 0 || !there.Contains(names.TrustedCas))
         {
             // When slots already have certificates, nobody trusts a new CA yet: that needs a rotation with its two rolls.
@@ -38,6 +36,17 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         if (state is null && await store.WriteAsync(names.TlsState, TlsState.First.ToText(), overwrite: false, cancellation))
             made.Add(names.TlsState);
         return made;
+    }
+
+    /// <exception cref="StageException">A slot lacks its certificate or key, so it would not start again once it is stopped.</exception>
+    public async Task RequireCertificatesAsync(CancellationToken cancellation)
+    {
+        if (await StateAsync(cancellation) is not { } state) return;
+        var slots = WithoutCertificate(state.Certificates, await store.NamesAsync(names.Tls, cancellation));
+        if (slots.Count == 0) return;
+        throw new StageException(
+            $"Nothing was changed: the certificate or key of {string.Join(", ", slots.Select(slot => slot.Name))} is missing in SSM.",
+            "./build.sh ProvisionInfra makes it again");
     }
 
     /// <summary>
@@ -72,6 +81,9 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             names.Certificate(generation, slot.Name), identity.CertificatePem, overwrite: certificateIsThere, cancellation);
     }
 
+    private List<SlotOutputs> WithoutCertificate(int generation, IReadOnlySet<string> there) =>
+        [.. infra.Slots.Where(slot => !there.IsSupersetOf([names.Certificate(generation, slot.Name), names.Key(generation, slot.Name)]))];
+
     private async Task<CertificateAuthority> CaAsync(TlsState? state, List<string> made, CancellationToken cancellation)
     {
         // In the second roll of a rotation the next CA has signed the present certificates.
@@ -87,7 +99,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             pem
                 ?? throw new StageException(
                     $"The CA's key is gone ({names.CurrentCa}), so no certificate can be made for a new slot.",
-                    "./build.sh RotateSecrets replaces the CA with two rolls"));
+                    "deploy without the new slots, replace the CA with ./build.sh RotateSecrets, then add them again"));
     }
 
     private IEnumerable<string> DnsNames(SlotOutputs slot) =>

@@ -32,7 +32,7 @@ public sealed record SecurityChoice(bool On, string Why)
             "restore the parameters, or restore a snapshot into a new cluster: running nodes refuse nodes with other certificates"),
         { Formed: true } => new(
             false,
-            "none: the cluster was formed without TLS and cannot switch (./build.sh LocalDown --forget deletes it with its data)"),
+            "none: the cluster was formed without TLS and cannot switch (to delete it with its data: ./build.sh LocalDown --forget)"),
         { Wanted: false } => new(false, "none: switched off (ClusterSecurity = off)"),
         { ImageHasSecurity: false } => new(false, "none: the test image quorum.test/elasticsearch has no x-pack, so neither TLS nor users"),
         _ => new(true, "TLS and users"),

@@ -27,7 +27,8 @@ public static class Preflight
     {
         var checks = VerifyChecks.All.Where(check => names.Contains(check.Name) && !skipped.Contains(check.Name));
         var made = VerifyResult.Of(facts, checks, progress, default, default);
-        made.Require("Nothing was changed yet", failed => $"or skip the check: ./build.sh Deploy --skip-rules {string.Join('+', failed)}");
+        // Skipping the check of the account is not offered: the run would change another account.
+        made.Require("Nothing was changed yet", names.Intersect(BeforeTheFirstChange).Any() ? null : OrSkip);
         (string What, IEnumerable<string> Names)[] parts =
         [
             ("hold", made.Names(Verdict.Pass)),
@@ -37,4 +38,7 @@ public static class Preflight
         var told = parts.Where(part => part.Names.Any()).Select(part => $"{part.What}: {string.Join(", ", part.Names)}");
         return new("Conditions", string.Join("; ", told));
     }
+
+    private static string OrSkip(IEnumerable<string> failed) =>
+        $"or, if you know that the check is wrong: {StageException.SameCommand} --skip-rules {string.Join('+', failed)}";
 }

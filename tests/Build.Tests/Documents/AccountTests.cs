@@ -67,6 +67,7 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
             Assert.Contains(
                 "account: the credentials are of 000000000000, DeployAccount is 111111111111", run.All, StringComparison.Ordinal);
             Assert.Contains("aws sts get-caller-identity", run.All, StringComparison.Ordinal);
+            Assert.DoesNotContain("--skip-rules", run.All, StringComparison.Ordinal);
         }
 
         Assert.Empty(_account.PulumiCalls);
@@ -79,8 +80,7 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
         var run = await _account.RunAsync(["Deploy"], credentials: false);
         Assert.NotEqual(0, run.ExitCode);
         Assert.Contains("Nothing was changed yet: account: there are no AWS credentials", run.All, StringComparison.Ordinal);
-        // The next command is for the profile that was asked for.
-        Assert.Contains("./build.sh Deploy --profile staging --skip-rules account", run.All, StringComparison.Ordinal);
+        Assert.Contains("aws sts get-caller-identity", run.All, StringComparison.Ordinal);
         Assert.Empty(_account.PulumiCalls);
     }
 

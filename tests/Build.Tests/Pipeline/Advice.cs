@@ -12,7 +12,10 @@ internal static partial class Advice
     /// <param name="typed">The arguments of the run that failed.</param>
     /// <returns>The arguments of each printed command that does more than show a page.</returns>
     public static IReadOnlyList<string[]> Commands(this StageException failed, params string[] typed) =>
-        [.. Command().Matches(NextCommand.For(failed.WayOut, "local", typed)).Select(match => Page.Arguments(match.Value))];
+        Commands(NextCommand.For(failed.WayOut, "local", typed));
+
+    public static IReadOnlyList<string[]> Commands(string printed) =>
+        [.. Command().Matches(printed).Select(match => Page.Arguments(match.Value))];
 
     /// <summary>Runs the first printed command with the real build. It must succeed.</summary>
     public static Task<ProcessResult> FollowAsync(this Deployment deployment, StageException failed, params string[] typed) =>

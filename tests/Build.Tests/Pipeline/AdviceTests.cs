@@ -1,5 +1,6 @@
 using Quorum.Aws;
 using Quorum.Foundation;
+using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Secrets;
 
@@ -16,7 +17,9 @@ public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<Deploye
         await using var deployment = new Deployment(slotsPerZone: 1);
         await UpAsync("simulated");
         await deployment.FollowAsync(await RefusedAsync("Nothing is provisioned", deployment.StatusAsync));
-        await deployment.FollowAsync(await RefusedAsync("is not deployed", RefreshAsync));
+        var undeployed = await RefusedAsync("is not deployed", RefreshAsync);
+        Assert.Equal(undeployed.Commands(), (await RefusedAsync("No slot runs yet", () => RotateAsync(deployment))).Commands());
+        await deployment.FollowAsync(undeployed);
         await RefreshAsync();
 
         var plan = await deployment.FollowAsync(await RefusedAsync("no roll to take back", () => deployment.RollbackAsync()));
@@ -51,7 +54,10 @@ public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<Deploye
         var all = await new SecretStore(aws.Ssm, new Redaction()).NamesAsync(_shared.Settings.ParameterPath, default);
         await aws.Ssm.DeleteParameterAsync(new() { Name = all.Single(each => each.EndsWith(name, StringComparison.Ordinal)) });
 
-        await _shared.FollowAsync(await RefusedAsync(name, LookAsync));
+        var missing = await RefusedAsync(name, LookAsync);
+        Assert.Equal(missing.Commands()[0], (await RefusedAsync("is missing", () => RotateAsync(_shared))).Commands()[0]);
+
+        await _shared.FollowAsync(missing);
 
         await LookAsync();
 
@@ -60,6 +66,56 @@ public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<Deploye
             await _shared.StatusAsync();
             await _shared.OnClusterAsync((context, there) => new Verify(context, there).RunAsync(write: true, Deployment.Quiet, default));
         }
+    }
+
+    [Fact]
+    public async Task CaCertificate_Overwritten_IsWrittenAgainByThePrintedCommand()
+    {
+        using var aws = new AwsClients(_shared.Settings);
+        var name = (await _shared.LoginAsync(ClusterUse.Smoke))!.CaParameter;
+        await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "a slip", Type = "String", Overwrite = true });
+        var refused = await RefusedAsync("not a PEM", _shared.StatusAsync);
+        Assert.Contains($"delete the SSM parameter {name}", refused.WayOut.Replace("<cluster>", _shared.Settings.ClusterName));
+
+        await aws.Ssm.DeleteParameterAsync(new() { Name = name });
+        await _shared.FollowAsync(refused);
+
+        await _shared.SmokeAsync();
+    }
+
+    [Fact]
+    public async Task AppliedGraph_Damaged_IsMadeAgainAndNoNodeStops()
+    {
+        const string file = ".nuke/temp/local/local/applied-graph.json";
+        var tasks = await _shared.TasksAsync();
+        await File.WriteAllTextAsync(_shared.Copy.At(file), "{");
+        var refused = await RefusedAsync("graph cannot be read", () => _shared.DeployAsync());
+        Assert.Contains($"delete {file}", refused.WayOut.Replace("<profile>", "local"), StringComparison.Ordinal);
+
+        File.Delete(_shared.Copy.At(file));
+        await _shared.FollowAsync(refused);
+
+        await _shared.StatusAsync();
+        Assert.Equal(tasks, await _shared.TasksAsync());
+    }
+
+    [Fact]
+    public async Task Rollback_HaltedByARule_GoesBackWithThePrintedCommand()
+    {
+        var (before, good) = (await _shared.TasksAsync(), await File.ReadAllTextAsync(_shared.ConfigFile));
+        await _shared.ConfigureAsync("61mb");
+        await _shared.DeployAsync();
+        var client = await _shared.ClientAsync();
+        await client.CreateIndexAsync("single", shards: 3, replicas: 0, default);
+        var halted = await Assert.ThrowsAsync<RollEndedException>(() => _shared.RollbackAsync());
+
+        // The smoke test after it fails, as it should for an index without replicas.
+        var run = await _shared.Copy.RunWithAsync(null, halted.Commands("Rollback")[0]);
+
+        await client.DeleteIndexAsync("single", default);
+        await File.WriteAllTextAsync(_shared.ConfigFile, good);
+        Assert.Matches("Rollback +Changed", run.Output);
+        Assert.Equal(Deployment.Revisions(before), Deployment.Revisions(await _shared.TasksAsync()));
     }
 
     [Fact]
@@ -95,6 +151,8 @@ public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<Deploye
     {
         using var aws = new AwsClients(_shared.Settings);
         var name = (await _shared.LoginAsync(ClusterUse.Smoke))!.PasswordParameter;
+        await aws.Ssm.DeleteParameterAsync(new() { Name = name });
+        Assert.Equal([["RotateSecrets"]], (await RefusedAsync("is missing", _shared.StatusAsync)).Commands());
         await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "not-the-password", Type = "SecureString", Overwrite = true });
         var refused = await _shared.Copy.RunWithAsync(null, ["Curl", "--curl-path", "/"]);
         Assert.Contains("refuses the pipeline's password", refused.All, StringComparison.Ordinal);
@@ -116,6 +174,9 @@ public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<Deploye
 
         await _shared.SmokeAsync();
     }
+
+    private static Task RotateAsync(Deployment deployment) =>
+        deployment.OnClusterAsync((context, there) => new RotateSecrets(context, there).RunAsync(Deployment.Quiet, default));
 
     private static async Task<StageException> RefusedAsync(string words, Func<Task> command)
     {

@@ -1,4 +1,5 @@
 using Pulumi.Automation;
+using Quorum.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Provisioning;
@@ -38,6 +39,9 @@ public sealed class SlipTests : IAsyncDisposable
         await _deployment.FollowAsync(await RefusedAsync("es-a2-data", _deployment.By(Fewer)), Fewer);
 
         Assert.Equal(3, (await _deployment.InstancesAsync("running")).Count);
+        using var aws = new AwsClients(_deployment.Settings);
+        var services = await new EcsClusterReader(aws.Ecs, _deployment.Settings.EcsClusterName).ServicesAsync(default);
+        Assert.Equal(["es-a1", "es-b1", "es-c1"], services.Where(each => each.Status == "ACTIVE").Select(each => each.ServiceName).Order());
         Assert.Equal(Rollout.HealthStatus.Green, (await client.HealthAsync(default)).Status);
         await client.RefreshAsync(Index, default);
         Assert.Equal(Documents, await client.CountAsync(Index, default));

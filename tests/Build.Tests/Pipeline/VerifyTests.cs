@@ -49,8 +49,17 @@ public sealed class VerifyTests(DeployedCluster cluster)
         Assert.Contains("in the bastion's place", (await VerifyAsync(ssm)).Checks.Single(check => check.Name == "bastion").Evidence);
         await _deployment.TerminateAsync(await _deployment.InstancesAsync("running"));
         Assert.Contains("bastion", Failed(await VerifyAsync(ssm)));
+        await SilentClusterKeepsItsSlotsAsync();
         await _deployment.OpenAsync(true, "abc");
         await _deployment.BringBackAsync();
+    }
+
+    private async Task SilentClusterKeepsItsSlotsAsync()
+    {
+        using var context = new StageContext(
+            _deployment.Settings.WithInfraOptions("zoneLetters=a,b,d;allow=es-c1-data"), SystemClock.Instance);
+        var refused = await Assert.ThrowsAsync<StageException>(() => new ProvisionInfra(context).RunAsync(Deployment.Quiet, default));
+        Assert.Contains("volumes of es-c1, and the cluster cannot say whether that is safe", refused.Message, StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> Failed(VerifyResult result) => result.Names(Verdict.Fail);

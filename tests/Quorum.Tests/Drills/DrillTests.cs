@@ -12,6 +12,13 @@ public sealed class DrillTests
     private static readonly Goal Goal = Make.Goal(3, 2);
 
     [Fact]
+    public void Survival_OnlyCopyIsMountedFromASnapshot_NoProblem() =>
+        Assert.Empty(Problems(SlotSet.Of(1), c => c with
+        {
+            Shards = [new ShardView("cold", 0, [new CopyView(1, true, CopyState.Started, true)]) { IsMounted = true }],
+        }));
+
+    [Fact]
     public void Survival_EveryShardHasACopyElsewhere_NoProblem() =>
         Assert.Empty(Problems(SlotSet.Of(0, 1), c => c with { Shards = [Make.Shard("logs", 0, 1, 3)] }));
 

@@ -22,6 +22,18 @@ public sealed class NextCommandTests
         Assert.Equal(text, NextCommand.For(text, "local", []));
     }
 
+    [Theory]
+    [InlineData("Deploy --cluster-name b --volume-size 200", "Rollback --ecs-alone", "Rollback --cluster-name b --ecs-alone")]
+    [InlineData("-VolumeSize 200 Verify --skip-rules image", "ProvisionInfra, then", "ProvisionInfra --volume-size 200, then")]
+    [InlineData("--infra-options a=1;b=2 c=3 Deploy", "Curl /_cat/nodes", "Curl /_cat/nodes --infra-options 'a=1;b=2' c=3")]
+    [InlineData("Deploy --base-image a", "PinBaseImage --base-image b", "PinBaseImage --base-image b")]
+    [InlineData("Deploy --cluster-name b", "Docs red", "Docs red")]
+    [InlineData("Deploy --cluster-name", "Status", "Status")]
+    [InlineData("Rollback --skip-rules capacity", "(again) --skip-rules same-node", "Rollback --skip-rules capacity+same-node")]
+    [InlineData("Deploy --allow es-a2-data", "(again) --allow es-b2-data", "Deploy --allow es-a2-data+es-b2-data")]
+    public void Command_AfterARunWithOptions_KeepsThoseThatItNeeds(string typed, string advice, string expected) =>
+        Assert.Equal($"./build.sh {expected}", NextCommand.For($"./build.sh {advice}", "local", typed.Split(' ')));
+
     [Fact]
     public void Command_OfThisRun_IsWrittenAsItCanBeTyped() =>
         Assert.Equal(

@@ -55,7 +55,7 @@ internal static class CoordinationChecks
                 ],
                 "no temporary settings"))),
         new("no-initial-master-nodes",
-            "The bootstrapped flag (SSM parameter <path>/bootstrapped) must be set and the slot restarted: ./build.sh RollService. With "
+            "The bootstrapped flag (SSM parameter <path>/bootstrapped) must be set and the slot restarted: ./build.sh RollService; with "
                 + "the setting, a node that loses its volume may form a second cluster",
             (seen, expected) => seen.Nodes.Judge(nodes => InitialMasters(nodes, expected.BootstrappedAt))),
         new("pending-tasks",

@@ -10,7 +10,7 @@ internal static class MembershipChecks
     [
         new("cluster-answers",
             "refused or unresolved: use ClusterAccess = ssm outside the VPC, and ./build.sh Verify checks the bastion; a certificate: the "
-                + "nodes do not use the CA in <path>/ca-certificate (./build.sh RotateSecrets); 401: the password in SSM is wrong "
+                + "nodes do not use the CA in <path>/ca-certificate (restore its earlier version); 401: the password in SSM is wrong "
                 + "(./build.sh RotateSecrets)",
             (seen, _) => Answers(seen.Roots)),
         new("one-cluster-uuid",
