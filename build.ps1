@@ -29,6 +29,7 @@ $program = [IO.Path]::Combine($root, 'build', 'bin', 'Debug', '_build.dll')
 $temp = [IO.Path]::Combine($root, '.nuke', 'temp')
 $state = Join-Path $temp 'build.inputs.ps1'
 $packages = Join-Path $temp 'packages'
+$progress = Join-Path $temp 'progress.log'
 
 try { [void][IO.Directory]::CreateDirectory($temp) }
 catch { Fail $unusable @("$temp cannot be created: make $root writable.") }
@@ -174,18 +175,66 @@ function Invoke-Quietly([string] $file, [string[]] $arguments) {
 }
 
 # ---- compiling
+function Read-Progress {
+    if (-not [IO.File]::Exists($progress)) { return '' }
+    $reader = New-Object IO.StreamReader ([IO.File]::Open($progress, 'Open', 'Read', 'ReadWrite'))
+    try { return $reader.ReadToEnd() } finally { $reader.Dispose() }
+}
+
+function Measure-CachedPackages {
+    $userHome = if ($env:DOTNET_CLI_HOME) { $env:DOTNET_CLI_HOME } else { [Environment]::GetFolderPath('UserProfile') }
+    $cache = if ($env:NUGET_PACKAGES) { $env:NUGET_PACKAGES } else { [IO.Path]::Combine($userHome, '.nuget', 'packages') }
+    try { return @([IO.Directory]::GetDirectories($cache) | ForEach-Object { [IO.Directory]::GetDirectories($_) }).Count }
+    catch { return 0 }
+}
+
+# Until the process ends. A terminal gets one line, redrawn every second; a log gets a line now and then.
+function Show-Progress([Diagnostics.Process] $process, [int] $total) {
+    $inPlace = -not [Console]::IsErrorRedirected -and $env:TERM -ne 'dumb'
+    $every, $format = if ($inPlace) { 1000, "`r  {0,-38}`r" } else { 10000, "  {0}`n" }
+    $watch = [Diagnostics.Stopwatch]::StartNew()
+    $cached = Measure-CachedPackages
+    while (-not $process.WaitForExit($every)) {
+        $log = Read-Progress
+        $compiled = [regex]::Matches($log, ' -> ').Count
+        $fetched = (Measure-CachedPackages) - $cached
+        if ($compiled -gt 0) {
+            if ($total -eq 0) {
+                $total = if ($log -match 'of (\d+) projects') { $Matches[1] } else { [regex]::Matches($log, 'Restored ').Count }
+            }
+            $text = "projects compiled: $compiled"
+            if ($total -ge $compiled) { $text += " of $total" }
+        }
+        elseif ($fetched -gt 0) { $text = "packages fetched: $fetched" }
+        else { $text = 'reading the projects' }
+        [Console]::Error.Write(($format -f "$text ($([int]$watch.Elapsed.TotalSeconds) s)"))
+    }
+    if ($inPlace) { [Console]::Error.Write(($format -f '')) }
+}
+
 function Invoke-Compile([string] $verb, [string] $compileMode) {
-    $packagesBefore = $env:QUORUM_PACKAGES
-    $env:QUORUM_PACKAGES = $compileMode
-    $env:DOTNET_CLI_UI_LANGUAGE = 'en'
-    Push-Location -LiteralPath $root
+    $projects = [regex]::Matches((Read-Progress), ' -> ').Count # of the last compile
+    [IO.File]::Delete($progress)
+    $start = New-Object Diagnostics.ProcessStartInfo -Property @{
+        FileName = $script:dotnet
+        Arguments = "$verb $project -nologo -v:q -tl:off -nodeReuse:false -clp:NoSummary;ErrorsOnly " +
+            '-flp:LogFile=.nuke/temp/progress.log;Verbosity=minimal -p:Configuration=Debug'
+        WorkingDirectory = $root
+        UseShellExecute = $false
+        RedirectStandardOutput = $true
+        RedirectStandardError = $true
+    }
+    $start.Environment['QUORUM_PACKAGES'] = $compileMode
+    $start.Environment['DOTNET_CLI_UI_LANGUAGE'] = 'en'
+    $process = [Diagnostics.Process]::Start($start)
     try {
-        return Invoke-Quietly $script:dotnet @($verb, $project, '-nologo', '-v:q', '-tl:off', '-nodeReuse:false', '-clp:NoSummary;ErrorsOnly', '-p:Configuration=Debug')
+        $output, $errors = $process.StandardOutput.ReadToEndAsync(), $process.StandardError.ReadToEndAsync()
+        Show-Progress $process $projects
+        return @{ Code = $process.ExitCode; Output = @(($output.Result + $errors.Result).TrimEnd() -split '\r?\n') }
     }
     finally {
-        Pop-Location
-        $env:QUORUM_PACKAGES = $packagesBefore
-        $env:DOTNET_CLI_UI_LANGUAGE = $null
+        if (-not $process.HasExited) { $process.Kill() }
+        $process.Dispose()
     }
 }
 
@@ -198,6 +247,7 @@ function Show-Errors([string[]] $output) {
 
 # ---- real packages, or stand-ins
 function Select-Packages {
+    [Console]::Error.WriteLine('First run: fetching packages. With an empty cache this takes a few minutes ...')
     $restore = Invoke-Compile 'restore' 'real'
     if ($restore.Code -eq 0) {
         $chosen = 'real'
@@ -220,7 +270,9 @@ function Select-Packages {
             Fail $unusable @('The packages could not be restored.')
         }
         $chosen = 'standins'
-        [Console]::Error.WriteLine("The package feed lacks $($missing -join ', '): the subsets in workshop/standins/ are compiled instead (kept in .nuke/temp/packages).")
+        [Console]::Error.WriteLine('Using the included stand-ins for packages that this feed does not offer:')
+        foreach ($id in $missing) { [Console]::Error.WriteLine("  $id") }
+        [Console]::Error.WriteLine('Local runs need nothing more. AWS needs the real packages.')
     }
     [IO.File]::WriteAllText($packages, "$chosen`n")
     return $chosen
@@ -249,6 +301,10 @@ function Enter-Lock {
     $said = $false
     while ($true) {
         try { return [IO.File]::Open((Join-Path $temp 'build.lock'), [IO.FileMode]::OpenOrCreate, [IO.FileAccess]::ReadWrite, [IO.FileShare]::None) }
+        catch [UnauthorizedAccessException] {
+            Fail $unusable @("$temp/build.lock cannot be written: another user has run the build here. " +
+                'Run it as that user, or in a clone of your own.')
+        }
         catch [IO.IOException] {
             if (-not $said) { [Console]::Error.WriteLine('Waiting for another run that compiles ...') }
             $said = $true

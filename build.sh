@@ -31,6 +31,7 @@ temp=$root/.nuke/temp
 state=$temp/build.inputs    # header and input files of the last good compile; its time is when that began
 content=$temp/build.content # checksums of the same
 packages=$temp/packages
+progress=$temp/progress.log # MSBuild adds a line for each project that it has restored or compiled
 
 # ---- the environment -----------------------------------------------------------------------------------------------------------------
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 NUKE_TELEMETRY_OPTOUT=1
@@ -142,6 +143,7 @@ find_sdk() {
 # ---- real packages, or stand-ins -----------------------------------------------------------------------------------------------------
 choose_packages() {
   local log=$temp/restore.log id missing=''
+  echo 'First run: fetching packages. With an empty cache this takes a few minutes …' >&2
   if QUORUM_PACKAGES=real compile restore "$log"; then
     mode=real
   else
@@ -153,11 +155,12 @@ choose_packages() {
     fi
     while read -r id; do
       [ -d "$root/workshop/standins/$id" ] || { show_errors "$log"; fail "$unusable" "The package feed lacks $id, which has no stand-in: add a feed that has it."; }
-      missing="$missing${missing:+, }$id"
+      missing=$missing$'\n'"  $id"
     done < <(sed -n 's/.*NU110[12]: Unable to find package \([A-Za-z0-9._-]*[A-Za-z0-9]\)[. ].*/\1/p' "$log" | LC_ALL=C sort -u)
     [ -n "$missing" ] || { show_errors "$log"; fail "$unusable" "The packages could not be restored."; }
     mode=standins
-    echo "The package feed lacks $missing: the subsets in workshop/standins/ are compiled instead (kept in .nuke/temp/packages)." >&2
+    printf '%s\n' "Using the included stand-ins for packages that this feed does not offer:$missing" \
+      "Local runs need nothing more. AWS needs the real packages." >&2
   fi
   printf '%s\n' "$mode" >"$packages.$$" && mv -f "$packages.$$" "$packages"
 }
@@ -165,8 +168,50 @@ choose_packages() {
 # ---- compiling -----------------------------------------------------------------------------------------------------------------------
 # In the root, for global.json; without our lock's descriptor, which a compiler server would keep.
 compile() { # verb, log
+  local projects
+  projects=$(logged ' -> ') # of the last compile
+  rm -f "$progress"
+  # Nothing goes through the pipe. It closes when the compiler has ended.
+  { run_msbuild "$@" || exit; } | show_progress "${projects:-0}" >&2
+}
+
+run_msbuild() { # verb, log
   (cd "$root" && DOTNET_CLI_UI_LANGUAGE=en "$dotnet" "$1" "$project" -nologo -v:q -tl:off -nodeReuse:false '-clp:NoSummary;ErrorsOnly' \
-    -p:Configuration=Debug) >"$2" 2>&1 </dev/null 9>&-
+    '-flp:LogFile=.nuke/temp/progress.log;Verbosity=minimal' -p:Configuration=Debug) >"$2" 2>&1 </dev/null 9>&-
+}
+
+logged() { grep -c "$1" "$progress" 2>/dev/null || true; }
+
+cached_packages() (
+  shopt -s nullglob
+  set -- "${NUGET_PACKAGES:-${DOTNET_CLI_HOME:-${HOME:-}}/.nuget/packages}"/*/*/.nupkg.metadata
+  echo $#
+)
+
+# Until its input ends. A terminal gets one line, redrawn every second; a log gets a line now and then.
+show_progress() { # number of projects, 0 when unknown
+  local total=$1 began=$SECONDS looked=$SECONDS every=10 format='  %s\n' cached fetched compiled text
+  if [ -t 2 ] && [ "${TERM:-dumb}" != dumb ]; then every=1 format='\r\033[K  %s'; fi
+  cached=$(cached_packages)
+  # In bash 3.2, only the time tells a timeout from the end of the input.
+  while read -r -t "$every" _ || [ $((SECONDS - looked)) -ge "$every" ]; do
+    compiled=$(logged ' -> ')
+    fetched=$(($(cached_packages) - cached))
+    if [ "${compiled:-0}" -gt 0 ]; then
+      [ "$total" -gt 0 ] || total=$(sed -n 's/.* of \([0-9]*\) projects .*/\1/p' "$progress")
+      [ -n "$total" ] || total=$(logged 'Restored ')
+      text="projects compiled: $compiled"
+      [ "$total" -lt "$compiled" ] || text="$text of $total"
+    elif [ "$fetched" -gt 0 ]; then
+      text="packages fetched: $fetched"
+    else
+      text='reading the projects'
+    fi
+    # shellcheck disable=SC2059 # one of the two formats above
+    printf "$format" "$text ($((SECONDS - began)) s)"
+    looked=$SECONDS
+  done
+  [ "$every" -gt 1 ] || printf '\r\033[K'
 }
 
 show_errors() {
@@ -252,6 +297,10 @@ unlock() {
 }
 
 if ! is_current; then
+  for each in "$temp/build.lock" "$root/build/bin" "$root/build/obj"; do
+    [ ! -e "$each" ] || [ -w "$each" ] ||
+      fail "$unusable" "$each cannot be written: another user has run the build here. Run it as that user, or in a clone of your own."
+  done
   lock
   if is_current; then unlock; else refresh; fi
 fi

@@ -29,7 +29,7 @@ public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IInspect, ISna
     /// <summary>An engine that knows its project file would replace our schema with its own, in which every value is text.</summary>
     AbsolutePath? INukeBuild.BuildProjectFile => null;
 
-    AbsolutePath INukeBuild.TemporaryDirectory => _logFolder ??= LogFolder.Claim(TemporaryDirectory);
+    AbsolutePath INukeBuild.TemporaryDirectory => _logFolder ??= LogFolder.Claim(TemporaryDirectory, QuorumRun.Input(GetType()));
 
     /// <summary>Like Nuke's <c>Execute</c>, but checks the command line, environment and files before Nuke has seen any of them.</summary>
     /// <returns>The exit code.</returns>

@@ -33,7 +33,7 @@ public sealed class InputException(IReadOnlyList<InputProblem> problems)
 
     private static string WayOutOf(IReadOnlyList<InputProblem> problems) => problems.All(problem => problem.Instead is not null)
         ? SameCommand + string.Concat(problems.Select(problem => $" --{InputProblem.Kebab(problem.Parameter)} {problem.Instead}"))
-        : "correct it and run again; ./build.sh --help says what each parameter is";
+        : "correct it and run again; ./build.sh --help all says what each parameter is";
 }
 
 /// <param name="Parameter">Name without dashes, e.g. <c>ZoneCount</c>.</param>

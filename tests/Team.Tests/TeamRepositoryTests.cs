@@ -56,6 +56,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
         desk.Edit($"{team}/build/Build.cs", WithItsExample);
         desk.Edit($"{team}/infra/Program.cs", WithItsExample);
         Assert.Matches(@"\+.* audit", await desk.RunAsync(team, "./build.sh Plan"));
+        Assert.Matches("own:\n  Announce *\n\nOptions", await desk.RunAsync(team, "./build.sh --help"));
         Assert.Contains("shop-search-local is deployed", await RollAsync(team));
         Assert.Contains("/quorum/shop-search-local/audit", File.ReadAllText(desk.At($"{team}/.nuke/temp/local/local/applied-graph.json")));
 

@@ -22,9 +22,15 @@ internal static class BuildMembers
         new("GenerateConfiguration", ParameterKind.Text) { OfEngine = true },
     ];
 
-    public static BuildShape ShapeOf(Type build)
+    public static BuildShape ShapeOf(Type build) => ShapeOf(build, _ => true);
+
+    /// <summary>Without what Quorum and the engine bring along.</summary>
+    public static BuildShape TeamsPartOf(Type build) =>
+        ShapeOf(build, type => type.Assembly.GetName().Name is not ("Quorum.Build" or "Quorum.Workshop" or "Nuke.Build"));
+
+    private static BuildShape ShapeOf(Type build, Func<Type, bool> counts)
     {
-        var members = Classes(build).Concat(build.GetInterfaces()).SelectMany(type => type.GetMembers(Declared)).ToList();
+        var members = Classes(build).Concat(build.GetInterfaces()).Where(counts).SelectMany(type => type.GetMembers(Declared)).ToList();
         var targets = members.OfType<PropertyInfo>()
             .Where(property => property.PropertyType == typeof(Target))
             // An explicit implementation is named IPlan.Plan.

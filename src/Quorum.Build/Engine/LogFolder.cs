@@ -1,4 +1,6 @@
 using Nuke.Common.IO;
+using Quorum.Pipeline;
+using Quorum.Settings;
 
 namespace Quorum.Build;
 
@@ -12,21 +14,25 @@ internal static class LogFolder
     // Open until the process ends: that is what claims the folder.
     private static FileStream? _claim;
 
-    /// <summary>The first folder that no other run has: the usual one, or one in it.</summary>
-    public static AbsolutePath Claim(AbsolutePath usual)
+    /// <summary>The first folder that no other run has: the usual one, or one in it. Ends a run that may not write there.</summary>
+    public static AbsolutePath Claim(AbsolutePath usual, BuildInput input)
     {
         for (var run = 1; ; run++)
         {
             var folder = run == 1 ? usual : usual / "beside" / $"{run}";
-            Directory.CreateDirectory(folder);
             try
             {
+                Directory.CreateDirectory(folder);
                 _claim = new FileStream(folder / "run.lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
                 return folder;
             }
             catch (IOException) when (run < MostRuns)
             {
                 // Another run has this one.
+            }
+            catch (UnauthorizedAccessException denied)
+            {
+                Environment.Exit(BadInput.Refuse(input, MissingAccess.ToFile(denied)));
             }
         }
     }

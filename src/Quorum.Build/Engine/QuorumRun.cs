@@ -3,12 +3,13 @@ using Nuke.Common.Execution;
 using Quorum.Foundation;
 using Quorum.Local;
 using Quorum.Pipeline;
+using Quorum.Provisioning;
 using Quorum.Settings;
 
 namespace Quorum.Build;
 
 /// <summary>Begins and ends the session of any build that has one of our components. The engine runs one build in a process.</summary>
-internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildInitialized, IOnTargetFailed, IOnBuildFinished
+internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCreated, IOnBuildInitialized, IOnTargetFailed, IOnBuildFinished
 {
     private static BuildInput? _input;
     private static BuildSession? _session;
@@ -25,9 +26,12 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildIni
     /// <summary>Call it while the targets are defined: the engine has read no file yet.</summary>
     public static ITargetDefinition Join(NukeBuild build, ITargetDefinition target)
     {
-        EngineInput.ReplaceOwnReaders(build, new QuorumRun(build, Input(build.GetType())));
+        var input = Input(build.GetType());
+        EngineInput.ReplaceOwnReaders(build, new QuorumRun(build, input), new ShortHelp(build.GetType(), input));
         return target;
     }
+
+    public void OnBuildCreated(IReadOnlyCollection<ExecutableTarget> executableTargets) => build.NoLogo = true;
 
     public void OnBuildInitialized(
         IReadOnlyCollection<ExecutableTarget> executableTargets, IReadOnlyCollection<ExecutableTarget> executionPlan)
@@ -40,6 +44,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildIni
             var settings = GivenSettings.Read(input);
             BadInput.CheckAgainst(executionPlan, input);
             BadInput.Warn(settings);
+            if (MeansThePresentCluster(executionPlan)) settings = LocalClusterName.Adopt(settings);
             _session = new BuildSession(LocalCloudProcess.Locate(settings), input.IsOn(nameof(IClusterParameters.DryRun)), everything);
         }
         catch (StageException error)
@@ -55,6 +60,11 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildIni
         [.. build.SkippedTargets.Select(target => target.Name)],
         [.. build.ExecutionPlan.Where(target => target.Status == ExecutionStatus.NotRun).Select(target => target.Name)]);
 
+    // After "Deploy --cluster-name x", a plain "Status" or "LocalDown" is about x.
+    private bool MeansThePresentCluster(IReadOnlyCollection<ExecutableTarget> plan) =>
+        input.Of(nameof(QuorumSettings.ClusterName)).All(name => name.Place.IsFile)
+        && plan.All(target => target.Name != nameof(ILocalCloud.LocalUp));
+
     private static BuildInput Read(Type build)
     {
         // build.sh says it too, but an IDE and dotnet run do not go through it.
@@ -67,6 +77,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildIni
         Console.SetError(new RedactingWriter(Console.Error, Redaction.Shared));
         var shape = BuildMembers.ShapeOf(build);
         var input = EngineInput.Read(shape);
+        DataOutput.ReserveFor(input);
         try
         {
             if (IDocs.IsAllThatIsAsked(input))

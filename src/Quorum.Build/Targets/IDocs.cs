@@ -25,7 +25,6 @@ public interface IDocs : IStage
 
     internal static void Print(string root, string? page)
     {
-        var console = Reporting.Terminal.Create(Console.Out, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
-        Console.Write(Manual.Of(root, typeof(IDocs).Assembly).Show(page, console.Profile.Width));
+        DataOutput.Writer.Write(Manual.Of(root, typeof(IDocs).Assembly).Show(page, DataOutput.Screen.Profile.Width));
     }
 }

@@ -40,19 +40,22 @@ public interface IInspect : ILocalCloud, IPlan
         .Description(
             "Zones × slots: health, roles, master, version, digest, revision, disk, heap, uptime; --watch refreshes, --json for programs; "
             + "changes nothing")
-        .Executes(() => Session.ShowAsync(nameof(Status), async (console, cancellation) =>
+        .Executes(() => Session.ShowAsync(nameof(Status), async (_, cancellation) =>
         {
             if (Watch) Session.EndsByInterrupt();
-            await new Status(Session.Context, await Session.ClusterAsync(cancellation), Watch, Json).RunAsync(console, cancellation);
+            await new Status(Session.Context, await Session.ClusterAsync(cancellation), Watch, Json)
+                .RunAsync(DataOutput.Screen, cancellation);
         }));
 
     Target Logs => _ => _
         .Description("What the slots' containers wrote within the last hour, from CloudWatch Logs; --logs-of for one slot; changes nothing")
         .Executes(() => Session.ShowAsync(nameof(Logs), async (_, cancellation) =>
-            await new RecentLogs(await Session.ClusterAsync(cancellation), LogsOf).RunAsync(Console.WriteLine, cancellation)));
+            await new RecentLogs(await Session.ClusterAsync(cancellation), LogsOf)
+                .RunAsync(DataOutput.Writer.WriteLine, Console.Error.WriteLine, cancellation)));
 
     Target Curl => _ => _
         .Description("Asks the cluster by hand, as a user who may only read, e.g. ./build.sh Curl /_cat/nodes")
         .Executes(() => Session.ShowAsync(nameof(Curl), async (_, cancellation) =>
-            Console.WriteLine((await new Curl(await Session.ClusterAsync(cancellation)).RunAsync(CurlPath, cancellation)).TrimEnd())));
+            DataOutput.Writer.WriteLine(
+                (await new Curl(await Session.ClusterAsync(cancellation)).RunAsync(CurlPath, cancellation)).TrimEnd())));
 }

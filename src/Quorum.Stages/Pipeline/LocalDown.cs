@@ -1,5 +1,6 @@
 using Quorum.Foundation;
 using Quorum.Local;
+using Quorum.Provisioning;
 using Quorum.Settings;
 
 namespace Quorum.Pipeline;
@@ -12,6 +13,7 @@ public sealed class LocalDown(QuorumSettings settings, IClock clock, bool forget
 
     public async Task<StageOutcome> RunAsync(CancellationToken cancellation)
     {
+        LocalClusterName.Require(settings);
         var ended = await _process.StopAsync(forget, cancellation);
         var kept = forget ? "its state and data are deleted" : $"its state and data stay in {Folder}";
         return ended
@@ -22,6 +24,7 @@ public sealed class LocalDown(QuorumSettings settings, IClock clock, bool forget
     /// <summary>What <see cref="RunAsync"/> would do; changes nothing.</summary>
     public async Task<StageOutcome> PreviewAsync(CancellationToken cancellation)
     {
+        LocalClusterName.Require(settings);
         if (await _process.FindAsync(cancellation) is { } running)
         {
             var and = forget ? " and delete its state and data" : "";

@@ -1,5 +1,6 @@
 using Quorum.Foundation;
 using Quorum.Local;
+using Quorum.Provisioning;
 using Quorum.Settings;
 
 namespace Quorum.Pipeline;
@@ -15,6 +16,7 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
     /// </returns>
     public async Task<StageRun<QuorumSettings>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        LocalClusterName.Require(settings);
         await new LocalCloudProcess(settings, clock).EndOrphansAsync(cancellation);
         var here = await LocalCloudProcess.OnFreePortAsync(settings, clock, cancellation);
         progress.Report(new("embedded AWS", "looking", Detail: here.LocalEndpoint));
@@ -48,7 +50,7 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
         ];
         var where = here.LocalPort == settings.LocalPort
             ? here.LocalEndpoint
-            : $"{here.LocalEndpoint} ({settings.LocalPort} is another checkout's)";
+            : $"{here.LocalEndpoint} ({settings.LocalPort} belongs to another checkout or profile)";
         var outcome = started
             ? StageOutcome.Changed(nameof(LocalUp), $"started on {where}, {health.RuntimeReason}", facts)
             : StageOutcome.Unchanged(nameof(LocalUp), $"running on {where}, {health.RuntimeReason}", facts);
@@ -56,10 +58,13 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
     }
 
     /// <summary>Starts nothing. One that runs is asked for the settings, as in a real run.</summary>
-    public async Task<StageRun<QuorumSettings>> PreviewAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
-        await IsDownAsync(cancellation)
+    public async Task<StageRun<QuorumSettings>> PreviewAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        LocalClusterName.Require(settings);
+        return await IsDownAsync(cancellation)
             ? new(StageOutcome.Planned(nameof(LocalUp), $"would start on {settings.LocalEndpoint}"), settings)
             : await RunAsync(progress, cancellation);
+    }
 
     /// <summary>True when the embedded AWS is meant and would have to be started: none runs, or an outdated one.</summary>
     internal static async Task<bool> IsNeededAsync(StageContext context, CancellationToken cancellation) =>

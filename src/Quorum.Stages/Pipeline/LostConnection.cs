@@ -20,7 +20,9 @@ public static class LostConnection
         ArgumentNullException.ThrowIfNull(settings);
         return error switch
         {
+            _ when settings.Cloud == CloudKind.Aws && MissingAccess.ToAws(error) is { } noLogin => noLogin,
             StageException => error,
+            UnauthorizedAccessException denied => MissingAccess.ToFile(denied),
             Pulumi.RunException => new StageException(
                 $"infra/ failed: {error.GetBaseException().Message}", $"correct it, then {StageException.SameCommand}", error),
             RefusedPortException => Refused(error),

@@ -6,10 +6,10 @@ namespace Quorum.Pipeline;
 /// <param name="slot">Null for all.</param>
 public sealed class RecentLogs(ProvisionedCluster cluster, string? slot)
 {
-    public async Task RunAsync(Action<string> print, CancellationToken cancellation)
+    public async Task RunAsync(Action<string> print, Action<string> remark, CancellationToken cancellation)
     {
         var lines = await cluster.LogsAsync(slot, cancellation);
         foreach (var line in lines) print(Redaction.Shared.Apply($"{line.At:HH:mm:ss.fff} {line.Slot} {line.Text}"));
-        if (lines.Count == 0) print("nothing was written within the last hour");
+        if (lines.Count == 0) remark("nothing was written within the last hour");
     }
 }

@@ -90,6 +90,7 @@ public sealed class StageContext : IDisposable
     public async Task<bool> RequireLocalCloudAsync(CancellationToken cancellation)
     {
         if (Settings.Cloud != CloudKind.Local) return false;
+        LocalClusterName.Require(Settings);
         var process = new LocalCloudProcess(Settings, Clock);
         var running = await process.FindAsync(cancellation)
             ?? throw new StageException("The embedded AWS of this checkout does not run.", "./build.sh Deploy");

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Quorum.Settings;
 
 namespace Quorum.Provisioning;
@@ -27,6 +29,21 @@ internal sealed record AppliedGraph(string Json, string? Identity)
             && digest == DigestOf(json)
                 ? identity
                 : null);
+    }
+
+    /// <summary>Null on AWS, before the first apply, and for an unreadable file, which LocalDown must still be able to delete.</summary>
+    public static string? ClusterName(QuorumSettings settings)
+    {
+        var file = Path.Combine(settings.LocalFolder, FileName);
+        if (settings.Cloud != CloudKind.Local || !File.Exists(file)) return null;
+        try
+        {
+            return (string?)JsonNode.Parse(File.ReadAllBytes(file))?["outputs"]?["clusterName"];
+        }
+        catch (Exception unread) when (unread is JsonException or InvalidOperationException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
     }
 
     public static async Task SaveAsync(QuorumSettings settings, AppliedGraph graph, CancellationToken cancellation)

@@ -12,6 +12,9 @@ public sealed record BuildInput(
     /// <summary>Empty for the default target.</summary>
     public IReadOnlyList<string> Targets => Items(BuildShape.Target);
 
+    /// <summary>The command line has <c>--help all</c>.</summary>
+    public bool WantsAllHelp { get; init; }
+
     public string Profile => Items(BuildShape.Profile) is [.., var last] ? last : "local";
 
     public IEnumerable<GivenValue> Of(string name) => Values.Where(value => value.Parameter.Name == name);

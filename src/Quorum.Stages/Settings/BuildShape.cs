@@ -6,7 +6,7 @@ namespace Quorum.Settings;
 public sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<BuildParameter> Parameters)
 {
     /// <summary>Parameters of the engine that decide what is read and what runs.</summary>
-    public const string Target = "Target", Skip = "Skip", Profile = "Profile", Root = "Root";
+    public const string Target = "Target", Skip = "Skip", Profile = "Profile", Root = "Root", Help = "Help";
 
     /// <summary>Ignores case and dashes, as the engine does.</summary>
     internal string? FindTarget(string word) => Targets.FirstOrDefault(target => TypedText.Plain(target) == TypedText.Plain(word));
@@ -21,7 +21,7 @@ public sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<Bui
     internal string NoTarget(string word) => "no target of this build; " + (
         FindParameter(word) is { } parameter ? $"did you mean {parameter.Option}?"
         : TypedText.Nearest(word, Targets) is { } near ? $"did you mean {near}?"
-        : "./build.sh --help lists them");
+        : "./build.sh --help all lists them");
 }
 
 /// <param name="Name">As in a parameters file, e.g. <c>DryRun</c>.</param>

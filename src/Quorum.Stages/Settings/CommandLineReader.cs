@@ -12,6 +12,9 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     private readonly List<string> _targets = [];
     private readonly List<GivenValue> _values = [];
 
+    /// <inheritdoc cref="BuildInput.WantsAllHelp"/>
+    public bool WantsAllHelp { get; private set; }
+
     /// <summary>The next word, unless it is an option.</summary>
     private string? NextWord => _rest.TryPeek(out var next) && TypedText.Trim(next) is var word && !IsOption(word) ? word : null;
 
@@ -26,7 +29,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         while (_rest.TryDequeue(out var next))
         {
             var word = TypedText.Trim(next);
-            if (IsOption(word)) ReadOption(word);
+            if (IsOption(word)) ReadOption(word is "-h" or "-?" ? "--help" : word);
             else if (Awaited is { } parameter) _values.Add(new(parameter, [word], InputPlace.CommandLine));
             else ReadTarget(word);
         }
@@ -64,6 +67,12 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
             RefuseUnknown(option);
             while (NextWord is { } word && !IsTarget(word)) _rest.Dequeue();
             return;
+        }
+
+        if (parameter.Name == BuildShape.Help && "all".Equals(NextWord, StringComparison.OrdinalIgnoreCase))
+        {
+            _rest.Dequeue();
+            WantsAllHelp = true;
         }
 
         var words = new List<string>();
@@ -112,7 +121,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         if (parameter is null)
         {
             var hint = build.NearestParameter(name) is { } near ? $"did you mean --{InputProblem.Kebab(near)}? " : "";
-            Refuse(option, $"no parameter of this build; {hint}./build.sh --help lists them");
+            Refuse(option, $"no parameter of this build; {hint}./build.sh --help all lists them");
         }
         else if (parts[0].All(char.IsAscii)) Refuse(option, $"a space between name and value: {string.Join(' ', parts)}");
         else Refuse(option, $"this has a typographic dash; type plain hyphens: {parameter.Option}");

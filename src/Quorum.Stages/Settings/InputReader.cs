@@ -12,7 +12,8 @@ public static class InputReader
     {
         var problems = new List<InputProblem>();
         var values = new List<GivenValue>();
-        foreach (var value in new CommandLineReader(build, sources.Arguments, problems).Read()) Take(value);
+        var commandLine = new CommandLineReader(build, sources.Arguments, problems);
+        foreach (var value in commandLine.Read()) Take(value);
 
         var environment = new EnvironmentReader(build, sources, problems);
         foreach (var value in build.Parameters.Where(IsOpen).Select(environment.Read).OfType<GivenValue>()) Take(value);
@@ -27,7 +28,7 @@ public static class InputReader
                 problems.Add(value.Parameter.Problem(value.Text, $"has no effect in a file; use {value.Parameter.Option}", value.Place));
         }
 
-        return new(root ?? sources.WorkingFolder, values, environment.Others(), problems);
+        return new(root ?? sources.WorkingFolder, values, environment.Others(), problems) { WantsAllHelp = commandLine.WantsAllHelp };
 
         // A value that another source overrides does no harm, whatever it is.
         bool IsOpen(BuildParameter parameter) =>

@@ -24,9 +24,6 @@ namespace Quorum.Verification;
 /// </summary>
 internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, InfraOutputs infra, HttpClient downloads, IClock clock)
 {
-    /// <summary>Beginning of AWSSDK.Core's message when it finds no credentials.</summary>
-    private const string Unresolved = "Failed to resolve AWS credentials";
-
     private readonly EcsClusterReader _cluster = new(aws.Ecs, settings.EcsClusterName);
 
     /// <param name="client">Null while there is no node.</param>
@@ -236,6 +233,11 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
         {
             return await read();
         }
+        catch (Exception e) when (AwsFailures.LacksCredentials(Cause(e)))
+        {
+            // The original message has a line for each provider of credentials.
+            return new Failed("there are no AWS credentials: none in the environment, in a profile, by web identity or of an instance");
+        }
         catch (Exception e) when (Cause(e) is AmazonServiceException refusal)
         {
             return refusal.Message.Contains("not modelled by the embedded AWS", StringComparison.Ordinal)
@@ -244,11 +246,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
         }
         catch (Exception e) when (Cause(e) is AmazonClientException or HttpRequestException)
         {
-            // The original message has a line for each provider of credentials.
-            return new Failed(
-                Cause(e).Message.StartsWith(Unresolved, StringComparison.Ordinal)
-                    ? "there are no AWS credentials: none in the environment, in a profile, by web identity or of an instance"
-                    : Cause(e).Message);
+            return new Failed(Cause(e).Message);
         }
     }
 

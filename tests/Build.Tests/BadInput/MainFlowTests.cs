@@ -18,7 +18,7 @@ public sealed class MainFlowTests(Ward ward)
             Assert.True(File.Exists(_copy.At($"artifacts/{stage}.json")), stage);
         }
 
-        Assert.Contains(ward.First.Lines, line => line.Contains("NUKE Execution Engine version ", StringComparison.Ordinal));
+        Assert.DoesNotContain("NUKE Execution Engine", ward.First.All, StringComparison.Ordinal);
         Assert.Matches(@"digest<<[^\n]+\nsha256:[0-9a-f]{64}\n", ward.Actions.Outputs);
         Assert.Matches(@"revision<<[^\n]+\nquorum-local-es-a1:1 ", ward.Actions.Outputs);
         Assert.Matches(@"result<<[^\n]+\nsucceeded\n", ward.Actions.Outputs);
@@ -76,7 +76,7 @@ public sealed class MainFlowTests(Ward ward)
 
         var up = await other.RunWithAsync(null, ["LocalUp", .. port]);
         Assert.True(up.ExitCode == 0, up.All);
-        Assert.Contains($"({_copy.Port} is another checkout's)", up.Output, StringComparison.Ordinal);
+        Assert.Contains($"({_copy.Port} belongs to another checkout or profile)", up.Output, StringComparison.Ordinal);
         // Found where it is, whatever port the command names.
         Assert.Equal(0, (await other.RunWithAsync(null, ["LocalDown", .. port])).ExitCode);
         Assert.Null(other.CloudPid);

@@ -70,7 +70,7 @@ public sealed class BootstrapTests
 
         Assert.Equal(["restore real", "build standins"], tree.Calls);
         Assert.Equal("standins\n", File.ReadAllText(tree.At("repository/.nuke/temp/packages")));
-        Assert.Contains("The package feed lacks AWSSDK.ECS, Pulumi: ", first.Error, StringComparison.Ordinal);
+        Assert.Matches("^First run: fetching packages(?s:.*)Using the included stand-ins .*\n  AWSSDK.ECS\n  Pulumi\n", first.Error);
         Assert.Equal("", second.Error);
     }
 
@@ -232,6 +232,23 @@ public sealed class BootstrapTests
 
         Assert.Equal((1, ""), (result.ExitCode, result.Output));
         Assert.Contains("The compiler did not write", result.Error, StringComparison.Ordinal);
+    }
+
+    /// <summary>The compiler goes on until its progress has been shown.</summary>
+    [Theory, MemberData(nameof(Scripts))]
+    public async Task Compile_ThatTakesLong_SaysHowFarItIs(string script)
+    {
+        using var tree = Tree(script);
+        var hold = tree.Write("fake/progress.txt", "  Restored a\n  Restored b\n  Restored c\n  a -> a.dll\n");
+        var start = tree.Start(Path.Combine(tree.Repository, script), tree.Repository, null);
+        string[] errorsOnly = ["-c", "exec \"$@\" 2>&1 >/dev/null", "sh", start.FileName];
+        foreach (var (at, word) in errorsOnly.Index()) start.ArgumentList.Insert(at, word);
+        start.FileName = "/bin/sh";
+
+        var result = await ProcessRun.RunAsync(start, ("projects compiled", _ => Task.Run(() => File.Delete(hold))));
+
+        Assert.True(result.ExitCode == 0, result.All);
+        Assert.Matches(@"\n  projects compiled: 1 of 3 \(\d+ s\)\n", result.Output);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 
 namespace Build.Tests.Bootstrap;
@@ -12,6 +13,7 @@ internal sealed class BootstrapTree : IDisposable
         #!/bin/sh
         # calls: one line per call. no-sdk: --version fails. restore.txt, compile.txt: what restore and build print before they fail.
         # NAME.env: the environment of a call. elsewhere: build succeeds without writing the program.
+        # progress.txt: what build logs; it goes on until the file is gone.
         fake=${0%/*}
         env >"$fake/${1##*/}.env"
         case $1 in
@@ -25,6 +27,8 @@ internal sealed class BootstrapTree : IDisposable
             echo "build $QUORUM_PACKAGES" >>"$fake/calls"
             mkdir "$fake/compiling" 2>/dev/null || echo overlap >>"$fake/calls"
             if [ -f "$fake/slow" ]; then sleep 0.5; fi
+            if [ -f "$fake/progress.txt" ]; then cp "$fake/progress.txt" .nuke/temp/progress.log; fi
+            while [ -f "$fake/progress.txt" ]; do sleep 0.2; done
             rmdir "$fake/compiling"
             if [ -f "$fake/compile.txt" ]; then cat "$fake/compile.txt"; exit 1; fi
             if [ -f "$fake/elsewhere" ]; then exit; fi
@@ -98,6 +102,10 @@ internal sealed class BootstrapTree : IDisposable
         RunScriptAsync(Path.Combine(Repository, Script), Repository, environment, arguments);
 
     public Task<ProcessResult> RunScriptAsync(
+        string script, string folder, IReadOnlyDictionary<string, string?>? environment, params string[] arguments) =>
+        ProcessRun.RunAsync(Start(script, folder, environment, arguments));
+
+    public ProcessStartInfo Start(
         string script, string folder, IReadOnlyDictionary<string, string?>? environment, params string[] arguments)
     {
         var shell = Script.EndsWith(".ps1", StringComparison.Ordinal)
@@ -109,7 +117,7 @@ internal sealed class BootstrapTree : IDisposable
             ["DOTNET_ROOT"] = null,
         };
         all.TryAdd("HOME", At("home"));
-        return ProcessRun.RunAsync(ProcessRun.Start(shell.Item1, folder, [.. shell.Item2, .. arguments], all));
+        return ProcessRun.Start(shell.Item1, folder, [.. shell.Item2, .. arguments], all);
     }
 
     // Installed as a .NET tool, pwsh is a program that starts the dotnet on PATH, which is the recording one here.

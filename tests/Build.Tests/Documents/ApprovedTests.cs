@@ -10,7 +10,7 @@ public sealed class ApprovedTests
     public async Task Help_NamesAndDescribesEveryTargetAndParameter()
     {
         await using var copy = new RepositoryCopy();
-        var help = await copy.RunWithAsync(null, ["--help"]);
+        var help = await copy.RunWithAsync(null, ["--help", "all"]);
         Assert.True(help.ExitCode == 0, help.All);
         Assert.Contains("Deploy (default)", help.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("<no description>", help.Output, StringComparison.Ordinal);

@@ -69,6 +69,22 @@ public sealed class LostConnectionTests
         Assert.StartsWith("./build.sh RotateSecrets", told.WayOut, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Failed to resolve AWS credentials. The credential providers used …", null, "There are no AWS credentials.")]
+    [InlineData("Unable to get IAM security credentials from EC2 Instance Metadata Service.", null, "There are no AWS credentials.")]
+    [InlineData("The security token included in the request is expired", "ExpiredTokenException", "The AWS credentials have expired.")]
+    public async Task Credentials_MissingOrExpired_AreNotBlamedOnTheNetwork(string message, string? code, string expected)
+    {
+        var cause = new AmazonServiceException(message) { ErrorCode = code };
+        var error = await Assert.ThrowsAsync<StageException>(
+            () => AwsFailures.Told("Not read", "ssm:GetParameter", () => AwsFailures.Sorted<int>("ssm", () => throw cause, default)));
+
+        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local with { Cloud = CloudKind.Aws }));
+
+        Assert.Equal(expected, told.Message);
+        Assert.StartsWith("log in", told.WayOut, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void AnythingElse_StaysAsItIs()
     {

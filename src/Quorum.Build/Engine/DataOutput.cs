@@ -1,0 +1,28 @@
+using Nuke.Common;
+using Quorum.Settings;
+using Spectre.Console;
+
+namespace Quorum.Build;
+
+/// <summary>Keeps the standard output for the result of a command that programs read.</summary>
+internal static class DataOutput
+{
+    private static TextWriter? _reserved;
+
+    /// <summary>The standard output.</summary>
+    public static TextWriter Writer => _reserved ?? Console.Out;
+
+    /// <summary>The same, with a layout.</summary>
+    public static IAnsiConsole Screen => Reporting.Terminal.Create(Writer, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
+
+    /// <summary>If the run asks for data, all else goes to the error output from now on. Actions reads its commands there too.</summary>
+    public static void ReserveFor(BuildInput input)
+    {
+        if (input.IsOn(BuildShape.Help) || input.IsOn(nameof(NukeBuild.Plan)) || !input.Targets.Any(PrintsData)) return;
+        _reserved = Console.Out;
+        Console.SetOut(Console.Error);
+
+        bool PrintsData(string target) => target is nameof(IInspect.Curl) or nameof(IInspect.Logs) or nameof(IDocs.Docs)
+            || (target is nameof(IInspect.Status) && input.IsOn(nameof(IInspect.Json)));
+    }
+}

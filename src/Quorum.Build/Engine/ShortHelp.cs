@@ -1,0 +1,78 @@
+using Nuke.Common.Execution;
+using Quorum.Foundation;
+using Quorum.Settings;
+using Spectre.Console;
+
+namespace Quorum.Build;
+
+/// <summary><c>--help</c> on one screen: the daily targets and the team's own. The engine answers <c>--help all</c>.</summary>
+internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitialized
+{
+    private const int NameWidth = 16;
+
+    private static readonly (string Name, string Text)[] Daily =
+    [
+        (nameof(QuorumBuild.Deploy), "Builds, provisions, rolls and tests what changed"),
+        (nameof(IPlan.Plan), "Shows what Deploy would do"),
+        (nameof(IInspect.Status), "Shows the cluster's health and nodes; --watch, --json"),
+        (nameof(IInspect.Logs), "Prints the last hour of logs; --logs-of es-a1"),
+        (nameof(IInspect.Curl), "Reads from Elasticsearch: Curl /_cat/nodes"),
+        (nameof(IOperate.Connect), "Opens a way to the cluster for your own tools"),
+        (nameof(ISnapshots.Snapshot), "Takes a snapshot now"),
+        (nameof(IOperate.Rollback), "Undoes the last roll"),
+        (nameof(ILocalCloud.LocalDown), "Stops the local cluster; --forget deletes its data"),
+        (nameof(IDocs.Docs), "Lists the manual's pages, or shows one: Docs runbooks"),
+    ];
+
+    private static readonly (string Name, string Text)[] Options =
+    [
+        ("--profile NAME", "Chooses the cluster, e.g. staging; the default is local"),
+        ("--dry-run", "Says what would happen and changes nothing"),
+        ("--help all", "Lists all targets and parameters"),
+    ];
+
+    /// <summary>Before the engine's help, which has 5.</summary>
+    public float Priority => 6;
+
+    public void OnBuildInitialized(
+        IReadOnlyCollection<ExecutableTarget> executableTargets, IReadOnlyCollection<ExecutableTarget> executionPlan)
+    {
+        if (!input.IsOn(BuildShape.Help) || input.WantsAllHelp) return;
+        var targets = executableTargets.Where(target => target.Listed).ToDictionary(target => target.Name);
+        var own = BuildMembers.TeamsPartOf(build);
+        var defaults = string.Join(' ', executableTargets.Where(target => target.IsDefault).Select(target => target.Name));
+        Console.WriteLine($"Usage: ./build.sh [target] [options]{(defaults.Length > 0 ? $"    The default target is {defaults}." : "")}");
+        if (input.Targets.Count > 0)
+        {
+            Section("Targets", Described(input.Targets));
+            Section("Options", [.. Listed(BuildMembers.ShapeOf(build).Parameters.Where(IsOfNamedTarget)), .. Options]);
+        }
+        else
+        {
+            Section("Targets", Daily.Where(row => targets.ContainsKey(row.Name) && !own.Targets.Contains(row.Name)));
+            Section("This repository's own", [.. Described(own.Targets), .. Listed(own.Parameters)]);
+            Section("Options", Options);
+        }
+
+        Environment.Exit(0);
+
+        IEnumerable<(string, string)> Described(IEnumerable<string> names) =>
+            names.Where(targets.ContainsKey).Select(name => (name, targets[name].Description ?? ""));
+    }
+
+    // Its description starts with the targets that it is for: "Plan, Smoke: …".
+    private bool IsOfNamedTarget(BuildParameter parameter) =>
+        parameter.Description?.Split(':') is [var targets, _, ..] && targets.Split(", ").Intersect(input.Targets).Any();
+
+    private static IEnumerable<(string, string)> Listed(IEnumerable<BuildParameter> parameters) =>
+        parameters.Where(each => each.IsListed).Select(each => ($"--{InputProblem.Kebab(each.Name)}", each.Description ?? ""));
+
+    private static void Section(string title, IEnumerable<(string Name, string Text)> rows)
+    {
+        var grid = new Grid().AddColumn(new GridColumn().NoWrap()).AddColumn();
+        foreach (var (name, text) in rows) grid.AddRow(new Text($"  {name}".PadRight(NameWidth)), new Text(text));
+        if (grid.Rows.Count == 0) return;
+        Console.WriteLine($"\n{title}:");
+        DataOutput.Screen.Write(grid);
+    }
+}

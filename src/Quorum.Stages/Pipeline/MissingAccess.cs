@@ -1,0 +1,30 @@
+using Amazon.Runtime;
+using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Roll;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Failures that come from who runs the build. Trying again does not help.</summary>
+public static class MissingAccess
+{
+    public static StageException ToFile(UnauthorizedAccessException denied) => new(
+        $"The user {Environment.UserName} may not use a file, probably because another user has run the build here. {denied.Message}",
+        "run the build as that user, or in a clone of your own"
+            + (OperatingSystem.IsWindows() ? "" : "\nor, if the checkout is yours, run in its root: sudo chown -R \"$(id -u)\" ."),
+        denied);
+
+    /// <returns>Null unless the error, or one of its causes, is that credentials are missing or no longer valid.</returns>
+    internal static StageException? ToAws(Exception? error) => error switch
+    {
+        // A roll that ended must say in which state it left the cluster.
+        null or RollEndedException => null,
+        _ when AwsFailures.LacksCredentials(error) => LogIn("There are no AWS credentials.", error),
+        AmazonServiceException { ErrorCode: "ExpiredToken" or "ExpiredTokenException" } =>
+            LogIn("The AWS credentials have expired.", error),
+        _ => ToAws(error.InnerException),
+    };
+
+    private static StageException LogIn(string what, Exception cause) =>
+        new(what, $"log in with aws sso login, or set AWS_PROFILE or AWS_ACCESS_KEY_ID\nthen: {StageException.SameCommand}", cause);
+}

@@ -1,0 +1,106 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Build.Tests.Documents;
+
+namespace Build.Tests.BadInput;
+
+/// <summary>What people and programs get from a command, typed into a shell.</summary>
+[Collection<SharedCluster>]
+public sealed class OutputTests(Ward ward)
+{
+    [Fact]
+    public async Task PipedCommands_OfAllPages_RunWithTheirPipe()
+    {
+        Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
+        var commands = Page.All.SelectMany(page => page.Commands)
+            // A table escapes the bar.
+            .Select(command => Regex.Replace(command, @" --profile (prod|staging)\b|\\(?=\|)", ""))
+            .Where(command => command.Contains(" | ", StringComparison.Ordinal)).Distinct().ToList();
+        Assert.NotEmpty(commands);
+        foreach (var command in commands) Assert.NotEmpty(await OutputOfAsync(command));
+    }
+
+    [Fact]
+    public async Task Data_InActionsAndVerbose_IsAloneOnTheOutput()
+    {
+        const string build = "GITHUB_ACTIONS=true ./build.sh --verbosity verbose";
+
+        Assert.NotNull(JsonNode.Parse(await OutputOfAsync($"{build} --json LocalUp Status"))!["zones"]);
+        Assert.NotNull(JsonNode.Parse(await OutputOfAsync($"{build} Curl --no-logo /_nodes"))!["nodes"]);
+        Assert.Matches(@"\A([\d:.]+ es-a1 .*\n)+\z", await OutputOfAsync($"{build} Logs --logs-of es-a1"));
+    }
+
+    [Theory]
+    [InlineData("Curl /no-such-index/_count")]
+    [InlineData("Status --json --zone-count 99")]
+    [InlineData("Docs no-such-page")]
+    public async Task Data_ThatCannotBeHad_LeavesTheOutputEmpty(string arguments)
+    {
+        var run = await RunAsync($"GITHUB_ACTIONS=true ./build.sh {arguments}");
+
+        Assert.Equal((255, ""), (run.ExitCode, run.Output));
+        Assert.Contains("::error ", run.Error);
+    }
+
+    [Fact]
+    public async Task Help_WithoutAll_FitsOneScreen()
+    {
+        var lines = (await OutputOfAsync("./build.sh -h")).Split('\n');
+
+        Assert.InRange(lines.Length, 1, 24);
+        Assert.All(lines, line => Assert.InRange(line.Length, 0, 80));
+        Assert.Equal(10, lines.Count(line => Regex.IsMatch(line, "^  [A-Z]")));
+        Assert.Contains("--confirm", await OutputOfAsync("./build.sh Destroy --help"));
+    }
+
+    [Fact]
+    public async Task SecondCluster_InTheSameProfile_IsRefusedAndRunsBesideTheFirstAsAdvised()
+    {
+        const string refusal = "has the cluster quorum-local, not second";
+        var refused = await RunAsync("./build.sh Deploy --cluster-name second");
+        BadInputProcessTests.Refused(refused, refusal);
+        BadInputProcessTests.Refused(await RunAsync("./build.sh Status --cluster-name second"), refusal);
+        BadInputProcessTests.Refused(await RunAsync("./build.sh LocalDown --forget --cluster-name second"), refusal);
+        try
+        {
+            foreach (Match advice in Regex.Matches(refused.Output, "(?<=both: |then: ).*")) await OutputOfAsync(advice.Value);
+            // Without a name on the command line, a command is about the cluster that is there.
+            ward.Copy.Write(".nuke/parameters.local-second.json", "{}");
+
+            Assert.Matches("(?s)second.*green", await OutputOfAsync("./build.sh Status --profile local-second"));
+            Assert.Contains("quorum-local", await OutputOfAsync("./build.sh Curl /_cluster/health"));
+        }
+        finally
+        {
+            await RunAsync("./build.sh LocalDown --forget --profile local-second; rm .nuke/parameters.local-second.json");
+        }
+    }
+
+    [Fact]
+    public async Task Run_ThatMayNotOpenItsLock_SaysWhatToDo()
+    {
+        await using var copy = new RepositoryCopy();
+        // Opening a folder is denied to root as well.
+        Directory.CreateDirectory(copy.At(".nuke/temp/run.lock"));
+
+        BadInputProcessTests.Refused(await copy.RunAsync("Status"), "→ run the build as that user");
+    }
+
+    private async Task<string> OutputOfAsync(string line)
+    {
+        var run = await RunAsync(line);
+        Assert.True(run.ExitCode == 0, $"{line}: {run.All}");
+        return run.Output;
+    }
+
+    private Task<ProcessResult> RunAsync(string line) => ProcessRun.RunAsync(ProcessRun.Start(
+        ProcessRun.OnPath("bash")!,
+        ward.Copy.Root,
+        ["-o", "pipefail", "-c", line.Replace("./build.sh", "dotnet \"$PROGRAM\"", StringComparison.Ordinal)],
+        new Dictionary<string, string?>
+        {
+            ["PROGRAM"] = Path.Combine(ProcessRun.Repository, "build", "bin", "Debug", "_build.dll"),
+            ["LOCAL_PORT"] = $"{ward.Copy.Port}",
+            ["LOCAL_RUNTIME"] = "simulated",
+        }));
+}
