@@ -30,7 +30,13 @@ internal static class ClusterSettings
     ];
 
     private static readonly string[] KeptWithoutEffect =
-        ["cluster.max_shards_per_node", "cluster.metadata.*", "indices.recovery.*", "logger.*", "action.destructive_requires_name"];
+    [
+        "cluster.max_shards_per_node", "cluster.metadata.*", "indices.recovery.*", "logger.*", "action.destructive_requires_name",
+        "action.auto_create_index", "cluster.indices.close.enable", "cluster.info.update.interval", "cluster.routing.allocation.balance.*",
+        "cluster.routing.allocation.cluster_concurrent_rebalance", "indices.breaker.*.limit", "indices.lifecycle.poll_interval",
+        "ingest.geoip.downloader.enabled", "script.max_compilations_rate", "search.allow_expensive_queries",
+        "search.default_search_timeout", "search.max_buckets", "search.max_open_scroll_context", "slm.retention_schedule",
+    ];
 
     private static readonly string[] Static =
         ["node.*", "path.*", "network.*", "discovery.*", "http.*", "bootstrap.*", "cluster.name", "cluster.initial_master_nodes"];
@@ -50,6 +56,8 @@ internal static class ClusterSettings
             throw RestError.Argument($"not modelled by the embedded Elasticsearch: {key} other than its default");
         if (!Defaults.ContainsKey(key) && !IsOneOf(ObeyedWithoutDefault, key) && !IsOneOf(KeptWithoutEffect, key))
             throw RestError.Argument($"{scope} setting [{key}], not {(IsOneOf(Static, key) ? "dynamically updateable" : "recognized")}");
+        if (IsOneOf(["cluster.max_*", "search.max_*"], key) && !uint.TryParse(value ?? "0", out _))
+            throw RestError.Argument($"Failed to parse value [{value}] for setting [{key}]");
         if (key == "cluster.routing.allocation.enable" && value is not null && AllocationSettings.ParseEnable(value) is null)
             throw RestError.Argument(
                 "No enum constant org.elasticsearch.cluster.routing.allocation.decider.EnableAllocationDecider.Allocation."

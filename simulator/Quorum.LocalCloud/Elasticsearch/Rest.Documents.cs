@@ -155,9 +155,7 @@ public sealed partial class Rest
         if (write.Operation == WriteOperation.Delete) throw RestError.IndexNotFound(write.Index);
         Guard.Require(call.Caller, "indices:admin/auto_create", write.Index);
         CheckName(write.Index);
-        await UpdateAsync(call, state => state.Index(write.Index) is not null || model.CreateIndex(call.Node, write.Index) is not null
-            ? UpdateOutcome.Done
-            : UpdateOutcome.NoMaster);
+        await UpdateAsync(call, state => state.Index(write.Index) is null ? CreateIndex(call, state, write.Index, []) : UpdateOutcome.Done);
     }
 
     /// <summary>The error of a write that no waiting helps; null otherwise.</summary>

@@ -20,7 +20,13 @@ public sealed partial class Rest
         "index.blocks.read_only_allow_delete",
         "index.hidden",
         "index.lifecycle.name",
+        // Kept without effect.
+        "index.lifecycle.rollover_alias", "index.default_pipeline", "index.final_pipeline", "index.mapping.*.limit", "index.priority",
+        "index.max_result_window", "index.max_ngram_diff", "index.query.default_field", "index.search.slowlog.*",
+        "index.indexing.slowlog.*",
     ];
+
+    private static readonly string[] StaticIndexSettings = ["index.number_of_shards", "index.codec", "index.analysis.*", "index.sort.*"];
 
     private static bool Matches(IEnumerable<string> patterns, string name) =>
         patterns.Any(pattern => pattern == "_all" || FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
@@ -42,10 +48,7 @@ public sealed partial class Rest
     {
         var name = call["index"]!;
         CheckName(name);
-        var settings = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var (key, value) in IndexChanges(call.Json("settings")["settings"])) if (value is not null) settings[key] = value;
-        foreach (var key in settings.Keys) CheckIndexSetting(key);
-        var (shards, replicas) = (Take("index.number_of_shards", 1), Take("index.number_of_replicas", 0));
+        var settings = NewIndexSettings(call.Json("settings")["settings"]);
         var wait = WaitFor(call) ?? (settings.GetValueOrDefault("index.write.wait_for_active_shards") is { } own ? ParseWait(own) : 1);
         await UpdateAsync(call, state => state.Index(name) is { } there
             ? throw new RestError(
@@ -54,13 +57,36 @@ public sealed partial class Rest
                 $"index [{name}/{there.Uuid}] already exists",
                 ("index_uuid", there.Uuid),
                 ("index", name))
-            : model.CreateIndex(call.Node, name, shards, replicas, settings) is null ? UpdateOutcome.NoMaster : UpdateOutcome.Done);
+            : CreateIndex(call, state, name, settings));
         var active = await UntilAsync(
             call,
             () => call.Node.Cluster?.Index(name)?.Shards.All(s => s.ActiveCopies >= (wait == IndexState.AllShards ? s.Copies.Count : wait))
                 is true ? "active" : null,
             call.Time("timeout", DefaultTimeout));
         return RestReply.Of(new { acknowledged = true, shards_acknowledged = active is not null, index = name });
+    }
+
+    private UpdateOutcome CreateIndex(RestCall call, ClusterState state, string name, Dictionary<string, string> given)
+    {
+        var settings = Definitions.SettingsFor(call, state, name);
+        foreach (var (key, value) in given) settings[key] = value;
+        var (shards, replicas) = TakeCounts(settings);
+        return model.CreateIndex(call.Node, name, shards, replicas, settings) is null ? UpdateOutcome.NoMaster : UpdateOutcome.Done;
+    }
+
+    /// <summary>The checked settings of a new index or a template, by their full names.</summary>
+    internal static Dictionary<string, string> NewIndexSettings(System.Text.Json.Nodes.JsonNode? given)
+    {
+        var settings = IndexChanges(given).Where(each => each.Value is not null).ToDictionary(each => each.Key, each => each.Value!);
+        foreach (var key in settings.Keys) CheckIndexSetting(key);
+        TakeCounts(new(settings));
+        if (settings.GetValueOrDefault("index.refresh_interval") is { } time and not "-1") RestCall.Time("index.refresh_interval", time);
+        return settings;
+    }
+
+    private static (int Shards, int Replicas) TakeCounts(Dictionary<string, string> settings)
+    {
+        return (Take("index.number_of_shards", 1), Take("index.number_of_replicas", 0));
 
         int Take(string key, int least) =>
             !settings.Remove(key, out var text) ? 1
@@ -92,8 +118,8 @@ public sealed partial class Rest
     /// <param name="open">The index whose settings change; null for a new one.</param>
     private static void CheckIndexSetting(string key, IndexState? open = null)
     {
-        if (DynamicIndexSettings.Contains(key)) return;
-        if (key is not ("index.number_of_shards" or "index.codec"))
+        if (Matches(DynamicIndexSettings, key)) return;
+        if (!Matches(StaticIndexSettings, key))
             throw RestError.Argument($"unknown setting [{key}] {NodeSettings.PleaseCheck}");
         if (open is not null)
             throw RestError.Argument($"Can't update non dynamic settings [[{key}]] for open indices [[{open.Name}/{open.Uuid}]]");

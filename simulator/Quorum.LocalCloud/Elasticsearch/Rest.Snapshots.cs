@@ -31,7 +31,8 @@ public sealed partial class Rest
         var where = type == "s3" ? "bucket" : "location";
         var settings = RestCall.Flatten(json["settings"]).Where(each => each.Value is not null).ToDictionary(e => e.Key, e => e.Value!);
         foreach (var key in settings.Keys)
-            if (key != where && key is not ("compress" or "chunk_size" or "max_snapshot_bytes_per_sec" or "max_restore_bytes_per_sec"))
+            if (key != where
+                && key is not ("readonly" or "compress" or "chunk_size" or "max_snapshot_bytes_per_sec" or "max_restore_bytes_per_sec"))
                 throw RestError.NotModelled(call, $"repository setting {key}");
         if (!settings.ContainsKey(where))
             throw new RestError(500, "repository_exception", $"[{name}] failed to create repository: missing {where}");
@@ -41,6 +42,8 @@ public sealed partial class Rest
         {
             if (type == "s3" && !state.Nodes.TrueForAll(node => node.Start.HasS3))
                 throw new RestError(500, "repository_exception", $"[{name}] repository type [s3] does not exist");
+            if (repository.IsReadOnly())
+                return model.PutRepository(call.Node, repository with { Snapshots = files.Find(call.Node, repository) });
             if (call.Flag("verify", true)) files.Verify(repository, state);
             return model.PutRepository(call.Node, repository);
         });
@@ -156,6 +159,7 @@ public sealed partial class Rest
                 500,
                 "snapshot_exception",
                 $"[{repository.Name}:{name}] Indices don't have primary shards [{string.Join(", ", missing.Select(index => index.Name))}]");
+        SnapshotFiles.RequireWritable(repository);
         if (state.Master is not { } master
             || model.StartSnapshot(master, repository.Name, name, SnapshotDuration, indices, policy) is not { } started)
             return null;
@@ -168,6 +172,7 @@ public sealed partial class Rest
         var gone = FindSnapshots(call, state).ToArray();
         foreach (var (repository, snapshot) in gone)
         {
+            SnapshotFiles.RequireWritable(repository);
             if (model.DeleteSnapshot(call.Node, repository, snapshot) != UpdateOutcome.Done) return UpdateOutcome.NoMaster;
             files.Delete(state.Master!, repository, snapshot);
         }

@@ -13,7 +13,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// <param name="bucketOf">Folder that plays a bucket, for a task whose role may use it; else null.</param>
 public sealed class SnapshotFiles(Func<ElasticsearchNode, TaskLaunch?> launchOf, Func<TaskLaunch, string, string?> bucketOf)
 {
-    private const string Bucket = "s3://";
+    private const string Bucket = "s3://", InfoExtension = ".info";
 
     // Derived properties of values would be written and never read.
     private static readonly JsonSerializerOptions Json = new() { IgnoreReadOnlyProperties = true };
@@ -80,6 +80,20 @@ public sealed class SnapshotFiles(Func<ElasticsearchNode, TaskLaunch?> launchOf,
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         File.WriteAllText(path + ".new", JsonSerializer.Serialize(content, Json));
         File.Move(path + ".new", path, overwrite: true);
+        File.WriteAllText(path + InfoExtension, JsonSerializer.Serialize(snapshot with { EndedAt = snapshot.StartedAt }, Json));
+    }
+
+    /// <summary>The snapshots at the repository's location, whichever cluster took them.</summary>
+    public List<Snapshot> Find(ElasticsearchNode node, SnapshotRepository repository) =>
+        Folder(node, LocationOf(repository)) is { } folder && Directory.Exists(folder)
+            ? [.. Directory.GetFiles(folder, $"*{InfoExtension}").Select(ReadInfo).OrderBy(snapshot => snapshot.StartedAt)]
+            : [];
+
+    private static Snapshot ReadInfo(string file) => JsonSerializer.Deserialize<Snapshot>(File.ReadAllText(file), Json)!;
+
+    public static void RequireWritable(SnapshotRepository repository)
+    {
+        if (repository.IsReadOnly()) throw new RestError(400, "repository_exception", $"[{repository.Name}] repository is readonly");
     }
 
     /// <exception cref="RestError">The file is gone or broken: the snapshot is listed and cannot be restored.</exception>
@@ -99,8 +113,11 @@ public sealed class SnapshotFiles(Func<ElasticsearchNode, TaskLaunch?> launchOf,
         }
     }
 
-    public void Delete(ElasticsearchNode node, SnapshotRepository repository, Snapshot snapshot) =>
+    public void Delete(ElasticsearchNode node, SnapshotRepository repository, Snapshot snapshot)
+    {
+        File.Delete(PathOf(node, repository, snapshot) + InfoExtension);
         File.Delete(PathOf(node, repository, snapshot));
+    }
 
     private string PathOf(ElasticsearchNode node, SnapshotRepository repository, Snapshot snapshot) =>
         Path.Combine(

@@ -134,6 +134,13 @@ public sealed partial class ClusterModel
         }
     }
 
+    /// <summary>Keeps or (null) removes a template, lifecycle policy or ingest pipeline.</summary>
+    public UpdateOutcome PutDefinition(ElasticsearchNode via, string path, string? json) => Update(via, state =>
+    {
+        if (json is null) state.Definitions.Remove(path);
+        else state.Definitions[path] = json;
+    });
+
     /// <summary>Adds or replaces a node shutdown record; the id is not validated, as in life.</summary>
     public UpdateOutcome PutShutdown(
         ElasticsearchNode via, string nodeId, ShutdownType type, string reason, TimeSpan? allocationDelay = null) =>
@@ -152,9 +159,9 @@ public sealed partial class ClusterModel
     {
         if (record.Type is ShutdownType.Restart || state.NodeById(record.NodeId) is not { Copies: > 0 } node) return "COMPLETE";
         foreach (var index in state.Indices)
-        foreach (var group in index.Shards)
-        foreach (var copy in group.Copies)
-            if (copy.Node == node && (copy.State == CopyState.Relocating || BestNode(state, copy) is not null)) return "IN_PROGRESS";
+            foreach (var group in index.Shards)
+                foreach (var copy in group.Copies)
+                    if (copy.Node == node && (copy.State == CopyState.Relocating || BestNode(state, copy) is not null)) return "IN_PROGRESS";
         return "STALLED";
     }
 }

@@ -5,8 +5,9 @@ public sealed partial class ClusterModel
 {
     /// <summary>Adds a repository or replaces its settings; its snapshots stay.</summary>
     public UpdateOutcome PutRepository(ElasticsearchNode via, SnapshotRepository repository) => Update(via, state =>
-        state.Repositories[repository.Name] =
-            repository with { Snapshots = state.Repositories.GetValueOrDefault(repository.Name)?.Snapshots ?? [] });
+        state.Repositories[repository.Name] = repository.IsReadOnly()
+            ? repository
+            : repository with { Snapshots = state.Repositories.GetValueOrDefault(repository.Name)?.Snapshots ?? [] });
 
     /// <summary>What a snapshot taken now holds of these indices: the live documents of each primary, refreshed or not.</summary>
     public static IReadOnlyList<SnapshotIndex> Content(IEnumerable<IndexState> indices)

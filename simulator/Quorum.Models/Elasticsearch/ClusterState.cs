@@ -34,6 +34,9 @@ public sealed class ClusterState
     /// <summary>Users and roles: what Elasticsearch keeps in its security index, by the documents' ids.</summary>
     public SortedDictionary<string, string> Security { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Templates, lifecycle policies and ingest pipelines: JSON, by their REST paths.</summary>
+    public SortedDictionary<string, string> Definitions { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Queued cluster state updates a host wants seen (an overloaded master); 0 as a rule.</summary>
     public int PendingTasks { get; set; }
 

@@ -18,6 +18,8 @@ public sealed record ClusterStateImage(
     /// <summary>Users and roles; absent in images of clusters without.</summary>
     public IReadOnlyDictionary<string, string> Security { get; init; } = new Dictionary<string, string>();
 
+    public IReadOnlyDictionary<string, string>? Definitions { get; init; }
+
     public IReadOnlyList<SlmPolicy> SlmPolicies { get; init; } = [];
 }
 
@@ -44,6 +46,7 @@ public sealed partial class ClusterModel
         _allocationIds)
     {
         Security = state.Security,
+        Definitions = state.Definitions,
         SlmPolicies = [.. state.SlmPolicies.Values],
     };
 
@@ -71,6 +74,7 @@ public sealed partial class ClusterModel
         foreach (var (key, value) in image.Persistent) state.Persistent[key] = value;
         foreach (var (key, value) in image.Transient) state.Transient[key] = value;
         foreach (var (id, document) in image.Security) state.Security[id] = document;
+        foreach (var (path, json) in image.Definitions?.AsEnumerable() ?? []) state.Definitions[path] = json;
         foreach (var record in image.Shutdowns) state.Shutdowns[record.NodeId] = record with { StartedAt = Now };
         foreach (var each in image.Repositories)
             state.Repositories[each.Name] = each with

@@ -4,6 +4,8 @@ namespace Quorum.Models.Elasticsearch;
 public sealed record SnapshotRepository(string Name, string Type, IReadOnlyDictionary<string, string> Settings)
 {
     public List<Snapshot> Snapshots { get; init; } = [];
+
+    public bool IsReadOnly() => Settings.GetValueOrDefault("readonly") == "true";
 }
 
 /// <param name="Policy">The lifecycle policy that took it; null for one taken by hand.</param>

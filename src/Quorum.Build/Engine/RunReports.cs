@@ -22,6 +22,7 @@ internal sealed class RunReports(QuorumSettings settings, StageValues values, IA
     public void ShowPlan(DeploymentPlan plan)
     {
         (string, string)[] parts = [("Image", plan.Image), ("Infrastructure", plan.Infra), ("Roll", plan.Roll)];
+        if (plan.Declared.Length > 0) parts = [.. parts, ("cluster/", plan.Declared)];
         foreach (var (title, text) in parts)
             Console.WriteLine($"{title}\n{new string('─', title.Length)}\n{text}");
         var refusal = plan.Refusal is null
@@ -40,6 +41,7 @@ internal sealed class RunReports(QuorumSettings settings, StageValues values, IA
         if (github.IsActive)
             github.AppendSummary(
                 $"## Plan of {settings.Profile}\n\nImage: {plan.Image}\n\n```\n{refusal}{plan.Infra}\nRoll: {plan.Roll}\n```\n\n"
+                    + (plan.Declared.Length > 0 ? $"cluster/:\n\n```\n{plan.Declared}```\n\n" : "")
                     + $"```mermaid\n{plan.Mermaid}\n```\n");
     }
 

@@ -40,6 +40,9 @@ public sealed class ElasticsearchException(
 
     public string Reason { get; } = reason;
 
+    /// <summary>The reason of the innermost <c>caused_by</c>; null when there is none.</summary>
+    public string? Cause { get; init; }
+
     /// <summary>
     /// No complete answer, or one that may be another in a moment. 9.x says 429 of some timeouts, after which a call may still take effect.
     /// </summary>

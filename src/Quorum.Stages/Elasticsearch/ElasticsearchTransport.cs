@@ -162,7 +162,7 @@ internal sealed record ElasticsearchAnswer(string Call, Uri Node, HttpStatusCode
                 if (error.ValueKind == JsonValueKind.String) return new(Call, Node, Status, "error", error.GetString() ?? "");
                 var type = error.TryGetProperty("type", out var t) ? t.GetString() : null;
                 var reason = error.TryGetProperty("reason", out var r) ? r.GetString() : null;
-                return new(Call, Node, Status, type ?? "error", reason ?? "no reason given");
+                return new(Call, Node, Status, type ?? "error", reason ?? "no reason given") { Cause = CauseOf(error) };
             }
         }
         catch (JsonException)
@@ -175,6 +175,11 @@ internal sealed record ElasticsearchAnswer(string Call, Uri Node, HttpStatusCode
         new(
             Call, Node, Status, ElasticsearchException.TypeUnreadable,
             $"not the expected JSON ({inner.Message}); it begins: {Beginning()}", inner);
+
+    private static string? CauseOf(JsonElement error) =>
+        error.TryGetProperty("caused_by", out var cause) && cause.ValueKind == JsonValueKind.Object
+            ? CauseOf(cause) ?? (cause.TryGetProperty("reason", out var reason) ? $"{reason}" : null)
+            : null;
 
     private string Beginning()
     {

@@ -26,6 +26,8 @@ public sealed class BuildImage(StageContext context)
     /// <exception cref="StageException">Refused (configuration, unpinned base, no engine) or failed; nothing was pushed.</exception>
     public async Task<StageRun<BuiltImage>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        // The first stage refuses a wrong cluster/ too, before anything is pushed or provisioned.
+        ClusterDeclarations.Read(_settings);
         await context.RequireAccountOnAwsAsync(progress, cancellation);
         var upgrade = await context.Upgrade.RequireAsync(cancellation);
         var (image, arguments, found, whyNone) = await ReadAsync(_settings.Cloud == CloudKind.Aws, cancellation);

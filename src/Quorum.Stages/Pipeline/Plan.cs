@@ -15,12 +15,19 @@ public sealed record DeploymentPlan(string Image, string Infra, string Roll, str
 {
     /// <summary>Why Deploy would not carry it out; null when nothing stands in the way.</summary>
     public StageException? Refusal { get; init; }
+
+    /// <summary>What the folder <c>cluster/</c> would change; empty without one.</summary>
+    public string Declared { get; init; } = "";
 }
 
 /// <summary>What <c>artifacts/plan.json</c> keeps of a plan.</summary>
 /// <param name="Tag">Of the image: what is in it.</param>
 /// <param name="Graph">The resources.</param>
-public sealed record KeptPlan(string Tag, JsonElement Graph);
+/// <param name="Declared">A hash of each definition in <c>cluster/</c>.</param>
+public sealed record KeptPlan(
+    string Tag,
+    JsonElement Graph,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Dictionary<string, string>? Declared = null);
 
 [JsonSerializable(typeof(KeptPlan))]
 public sealed partial class PlanJson : JsonSerializerContext;
@@ -29,6 +36,7 @@ public sealed partial class PlanJson : JsonSerializerContext;
 public sealed class Plan(StageContext context)
 {
     private readonly BuildImage _build = new(context);
+    private readonly ClusterDeclarations _declarations = new(context);
 
     /// <param name="since">The file of an earlier plan to compare with; null compares with the cluster.</param>
     public Task<DeploymentPlan> RunAsync(string? since, CancellationToken cancellation) =>
@@ -42,7 +50,10 @@ public sealed class Plan(StageContext context)
         {
             var content = await _build.TagAsync(cancellation);
             var roll = $"cannot be told: {why}{Environment.NewLine}";
-            return new(Warned(Name(content)), infra.Render(infra.RenderDiff()), roll, infra.Mermaid, Changes: true, Keep(content, infra));
+            return new(Warned(Name(content)), infra.Render(infra.RenderDiff()), roll, infra.Mermaid, Changes: true, Keep(content, infra))
+            {
+                Declared = (await _declarations.PlanAsync(cluster: null, cancellation)).Text,
+            };
         }
 
         var diff = infra.RenderDiff();
@@ -59,8 +70,11 @@ public sealed class Plan(StageContext context)
         var image = digest is null ? $"build and push {Name(tag)}" : $"nothing to build or push: {Name(tag)} is in the registry";
         var (order, rolls, cluster) = await RollService.ForecastAsync(context, _build, cancellation);
         order = await context.Upgrade.ChecklistAsync(cluster, cancellation) + order;
+        var declared = await _declarations.PlanAsync(cluster, cancellation);
+        changes |= declared.Changes;
         return new(Warned(image), infra.Render(diff), order, infra.Mermaid, digest is null || changes || rolls, Keep(tag, infra))
         {
+            Declared = declared.Text,
             // On an account the guards are part of the stack's preview, which has passed.
             Refusal = context.Settings.Cloud == CloudKind.Local ? await RefusalAsync(infra.Diff, cancellation) : null,
         };
@@ -85,16 +99,20 @@ public sealed class Plan(StageContext context)
         var infra = await InfraPlan.MakeAsync(context.Settings, cancellation, since.Graph.GetRawText());
         var tag = await _build.TagAsync(cancellation);
         var same = tag == since.Tag;
+        var declared = _declarations.Since(since.Declared);
         return new(
             Warned(same ? "the same as before" : $"another one: {Name(tag)}"),
             infra.RenderDiff(),
             same ? $"none for the image{Environment.NewLine}" : $"every slot, for the image{Environment.NewLine}",
             infra.Mermaid,
-            !same || !infra.Diff.IsEmpty,
-            Keep(tag, infra));
+            !same || !infra.Diff.IsEmpty || declared.Length > 0,
+            Keep(tag, infra))
+        {
+            Declared = declared,
+        };
     }
 
-    private static KeptPlan Keep(string tag, InfraPlan infra) => new(tag, JsonElement.Parse(infra.Json));
+    private KeptPlan Keep(string tag, InfraPlan infra) => new(tag, JsonElement.Parse(infra.Json), _declarations.Hashes);
 
     private string Warned(string image) => image + string.Concat(_build.Source.Warnings.Select(warning => $"\n  warning: {warning}"));
 

@@ -18,12 +18,14 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
 
     public async Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        var declarations = new ClusterDeclarations(context);
         await context.Upgrade.RequireAsync(cancellation);
         var conditions = await RequireConditionsAsync(progress, cancellation);
         var away = await cluster.WhyAwayAsync(cancellation);
         if (away is not null) progress.Report(new("cluster", $"does not answer: {away}"));
         // Before the roll, because a new version of the pipeline may need new rights; after it, when there was no cluster to make users in.
         var users = away is null ? await EnsureUsersAsync(progress, cancellation) : null;
+        if (away is null) await declarations.RequireAsync(cluster, cancellation);
         var data = await context.Upgrade.RequireDataAsync(cluster, ClusterUse.Deploy, cancellation);
         var snapshot = await _snapshot.TakeAsync(progress, cancellation);
         var goal = await cluster.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: true, cancellation);
@@ -33,17 +35,21 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
         var outcome = rolled.Outcome.With([conditions, .. snapshot, await _snapshot.SetUpAsync(progress, cancellation)]);
         if (data is not null) outcome = outcome.With("Data before the upgrade", data);
         if (users is not null) outcome = outcome.With("Users", users);
+        outcome = await declarations.ApplyAsync(cluster, outcome, progress, cancellation);
         var old = await cluster.Site.OnOldInstancesAsync(cancellation);
         return rolled with { Outcome = old.Length == 0 ? outcome : outcome with { Next = [old] } };
     }
 
     public static async Task<StageOutcome> PreviewAsync(StageContext context, BuildImage build, CancellationToken cancellation)
     {
+        var declarations = new ClusterDeclarations(context);
         if (await LocalUp.IsNeededAsync(context, cancellation))
             return StageOutcome.Planned(nameof(RollService), $"would roll what does not run its revision: {LocalUp.NotRunning}");
         var (text, rolls, cluster) = await ForecastAsync(context, build, cancellation);
         if (cluster is not null) await context.Upgrade.RequireDataAsync(cluster, ClusterUse.Smoke, cancellation);
-        return rolls
+        var (declared, changes) = await declarations.PlanAsync(cluster, cancellation);
+        if (declared.Length > 0) text = $"{text.TrimEnd()}\ncluster/:\n{declared}";
+        return rolls || changes
             ? StageOutcome.Planned(nameof(RollService), text.TrimEnd())
             : StageOutcome.Unchanged(nameof(RollService), text.TrimEnd());
     }

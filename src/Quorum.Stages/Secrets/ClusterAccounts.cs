@@ -11,7 +11,7 @@ namespace Quorum.Secrets;
 /// <param name="client">Needs <c>manage_security</c>; for <see cref="ListAsync"/>, only the right to read users.</param>
 public sealed class ClusterAccounts(SecretStore store, SecretNames names, ElasticsearchClient client)
 {
-    private const string AccountKey = "quorum_account", DeclaredKey = "quorum_declared";
+    internal const string AccountKey = "quorum_account", DeclaredKey = "quorum_declared";
 
     /// <summary>The accounts in the cluster, with their roles by name only. Reads no secret.</summary>
     public async Task<IReadOnlyList<Account>> ListAsync(CancellationToken cancellation) =>

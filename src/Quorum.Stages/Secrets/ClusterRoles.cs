@@ -43,6 +43,13 @@ public static class ClusterRoles
         "cluster:admin/migration/get_system_feature", // the same for Elasticsearch's own indices
     ];
 
+    // To compare the cluster with the folder cluster/. No answer holds a password or its hash.
+    private static readonly string[] ReadingDefinitions =
+    [
+        "indices:admin/index_template/get", "cluster:admin/component_template/get", "cluster:admin/ingest/pipeline/get",
+        "cluster:admin/xpack/security/role/get", "cluster:admin/xpack/security/user/get",
+    ];
+
     // Where each copy of each shard is; replicas, wait_for_active_shards and lifecycle steps.
     private static readonly string[] LookingAtIndices = ["monitor", "view_index_metadata"];
 
@@ -58,13 +65,15 @@ public static class ClusterRoles
                 "cluster:admin/repository/*", // registers and verifies the snapshot repository
                 "cluster:admin/snapshot/*", // the snapshot before a version change
                 "manage_slm", // the snapshot policy
+                .. ReadingDefinitions,
+                "indices:admin/index_template/*", "cluster:admin/component_template/*", "cluster:admin/ingest/pipeline/*", // cluster/
             ],
             [
                 new("*", [.. LookingAtIndices, "maintenance"], Restricted: true), // flush before a restart: little is to be replayed
                 new(OwnIndices, ["manage", "read", "write"]),
             ])),
         // Smoke test and status on production: changes nothing and reads no documents.
-        (ClusterUse.Smoke, new("quorum_smoke", Looking, [new("*", LookingAtIndices, Restricted: true)])),
+        (ClusterUse.Smoke, new("quorum_smoke", [.. Looking, .. ReadingDefinitions], [new("*", LookingAtIndices, Restricted: true)])),
         // Restore drill. Not the deploy user, because comparing an index with its original means reading people's documents.
         (ClusterUse.Drill, new(
             "quorum_drill",

@@ -24,6 +24,10 @@ internal sealed partial class Page
 
     public IReadOnlyList<string> Commands { get; }
 
+    /// <summary>The blocks of code that stand below a file's path.</summary>
+    public IReadOnlyDictionary<string, string> Files =>
+        NamedBlock().Matches(Text).ToDictionary(match => match.Groups["path"].Value, match => match.Groups["text"].Value);
+
     public IEnumerable<string> NotRun => Commands.Where(command => !_ran.Contains(command)).Select(command => $"{Name}: {command}");
 
     /// <summary>The arguments of a command of the page, for the embedded default: without its profile.</summary>
@@ -56,6 +60,9 @@ internal sealed partial class Page
 
     [GeneratedRegex(@"(?m)^(?:    |\t)+(?<block>\./build\.[^\n]*)$|(?<!`)`(?<inline>\./build\.[^`\n]*)`|(?m)^(?<block>\./build\.[^\n]*)$")]
     private static partial Regex Code();
+
+    [GeneratedRegex(@"(?m)^`(?<path>[^`\s]+)`\n\n```\w+\n(?<text>[^`]*)```")]
+    private static partial Regex NamedBlock();
 
     // A remark after the command, or a column of one.
     [GeneratedRegex(@"\s+#.*$|\s{2,}.*$")]

@@ -3,11 +3,9 @@ using Quorum.Foundation;
 
 namespace Quorum.Images.Config;
 
-/// <summary>Collects what is wrong in the image's folder, so that all of it is told at once.</summary>
-internal sealed partial class Findings
+/// <summary>Collects what is wrong in a folder, so that all of it is told at once.</summary>
+internal sealed partial class Findings(string folder = "images/elasticsearch")
 {
-    private const string Folder = "images/elasticsearch";
-
     private readonly List<string> _refusals = [], _warnings = [];
 
     public IReadOnlyList<string> Warnings => _warnings;
@@ -16,7 +14,7 @@ internal sealed partial class Findings
     public void Refuse(string file, int? line, string problem, string remedy) => _refusals.Add(Text(file, line, problem, remedy));
 
     /// <param name="finding">Has file, line, problem and remedy already.</param>
-    public void Refuse(string finding) => _refusals.Add($"{Folder}/{finding}");
+    public void Refuse(string finding) => _refusals.Add($"{folder}/{finding}");
 
     public void Warn(string file, int? line, string problem, string remedy) => _warnings.Add(Text(file, line, problem, remedy));
 
@@ -26,11 +24,13 @@ internal sealed partial class Findings
         if (_refusals.Count == 0) return;
         throw new StageException(
             string.Join(Environment.NewLine, _refusals.Concat(_warnings.Select(warning => $"warning: {warning}"))),
-            $"correct {Folder} and run again; nothing was built or stopped");
+            $"correct {folder} and run again; nothing was built or stopped");
     }
 
-    private static string Text(string file, int? line, string problem, string remedy) => Invisible().Replace(
-        $"{Folder}/{file}{(line is null ? "" : $" line {line}")}: {problem} → {remedy}", found => $"<U+{(int)found.Value[0]:X4}>");
+    public string Place(string file, int? line) => $"{folder}/{file}{(line is null ? "" : $" line {line}")}";
+
+    private string Text(string file, int? line, string problem, string remedy) => Invisible().Replace(
+        $"{Place(file, line)}: {problem} → {remedy}", found => $"<U+{(int)found.Value[0]:X4}>");
 
     [GeneratedRegex(@"[\p{C}\p{Z}-[ ]]")]
     private static partial Regex Invisible();

@@ -1,0 +1,123 @@
+using System.Text.Json.Nodes;
+using Quorum.Models.Elasticsearch;
+using static Quorum.LocalCloud.Elasticsearch.Definitions;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+/// <summary>Checks a definition, and rewrites it as Elasticsearch does: with defaults, and settings as nested text.</summary>
+internal static class DefinitionReader
+{
+    private const string Common = "version _meta deprecated";
+
+    private const string FieldTypes = "aggregate_metric_double alias binary boolean byte completion constant_keyword date date_nanos "
+        + "date_range dense_vector double double_range flattened float float_range geo_point geo_shape half_float histogram integer "
+        + "integer_range ip ip_range join keyword long long_range match_only_text nested object passthrough percolator point rank_feature "
+        + "rank_features scaled_float search_as_you_type semantic_text shape short sparse_vector text token_count unsigned_long version "
+        + "wildcard";
+
+    private const string FieldProcessors = "append attachment bytes circle convert csv date date_index_name dissect dot_expander enrich "
+        + "foreach geo_grid geoip grok gsub html_strip ip_location join json kv lowercase redact registered_domain rename set "
+        + "set_security_user sort split trim uppercase uri_parts urldecode user_agent";
+
+    private const string OtherProcessors =
+        "community_id drop fail fingerprint inference network_direction pipeline remove reroute script terminate";
+
+    public static JsonObject ComponentTemplate(RestCall call, ClusterState state) =>
+        Rewritten(call, Fields(call.Json(), "component_template", Common, required: "template"));
+
+    public static JsonObject IndexTemplate(RestCall call, ClusterState state)
+    {
+        const string optional = $"template composed_of priority data_stream allow_auto_create ignore_missing_component_templates {Common}";
+        var body = Rewritten(call, Fields(call.Json(), "index_template", optional, required: "index_patterns"));
+        var (name, priority) = (call["name"], Priority(body));
+        foreach (var list in (string[])["index_patterns", "composed_of"])
+            body[list] = new JsonArray([.. Names(body[list]).Select(each => (JsonNode)each)]);
+        if (body["data_stream"] is JsonObject stream)
+            foreach (var flag in (string[])["hidden", "allow_custom_routing"]) stream.TryAdd(flag, false);
+        if (Required(body).Except(Of(state, Component).Keys).FirstOrDefault() is { } missing)
+            throw InvalidTemplate(call, $"index template [{name}] specifies component templates [{missing}] that do not exist");
+        var rivals =
+            from other in Of(state, Template)
+            where other.Key != name && Priority(other.Value) == priority
+            from pattern in Names(body["index_patterns"])
+            where Names(other.Value["index_patterns"]).Any(theirs => Overlap(pattern, theirs))
+            select $"index template [{name}] has index patterns [{pattern}] matching patterns from existing templates [{other.Key}] "
+                + $"that have the same priority [{priority}], please use a different priority";
+        return rivals.FirstOrDefault() is { } rival ? throw RestError.Argument(rival) : body;
+    }
+
+    public static JsonObject Lifecycle(RestCall call, ClusterState state, string now)
+    {
+        var body = Fields(call.Json(), "put_lifecycle_request", "", required: "policy");
+        var policy = Fields(body["policy"], "lifecycle_policy", "_meta deprecated", required: "phases");
+        foreach (var (name, given) in Fields(policy["phases"], "phases", "hot warm cold frozen delete"))
+        {
+            var phase = Fields(given, "phase", "min_age", required: "actions");
+            RestCall.Time("min_age", $"{phase["min_age"] ??= "0ms"}");
+            var actions = Fields(phase["actions"], name, name switch
+            {
+                "hot" => "downsample forcemerge readonly rollover searchable_snapshot set_priority shrink unfollow",
+                "warm" => "allocate downsample forcemerge migrate readonly set_priority shrink unfollow",
+                "cold" => "allocate downsample freeze migrate readonly searchable_snapshot set_priority unfollow",
+                "frozen" => "searchable_snapshot unfollow",
+                _ => "delete wait_for_snapshot",
+            });
+            if (actions["rollover"] is JsonObject limits && !limits.Any(limit => limit.Key.StartsWith("max_", StringComparison.Ordinal)))
+                throw RestError.Argument("At least one max_* rollover condition must be set.");
+            (actions["delete"] as JsonObject)?.TryAdd("delete_searchable_snapshot", true);
+        }
+        body["version"] = ((int?)Of(state, Ilm).GetValueOrDefault(call["name"]!)?["version"] ?? 0) + 1;
+        body["modified_date"] = now;
+        return body;
+    }
+
+    public static JsonObject IngestPipeline(RestCall call)
+    {
+        var body = Fields(call.Json(), "pipeline", $"description on_failure {Common}", required: "processors");
+        var processors = body["processors"] as JsonArray ?? throw Unparsed("[processors] property isn't a list");
+        foreach (var (type, options) in processors.SelectMany(each => each as JsonObject ?? throw Unparsed("a processor isn't a map")))
+        {
+            if (IsIn(OtherProcessors, type)) continue;
+            if (!IsIn(FieldProcessors, type)) throw Unparsed($"No processor type exists with name [{type}]");
+            if ((options as JsonObject)?["field"] is null) throw Unparsed("[field] required property is missing");
+        }
+        return body;
+
+        static RestError Unparsed(string reason) => new(400, "parse_exception", reason);
+    }
+
+    private static JsonObject Rewritten(RestCall call, JsonObject body)
+    {
+        if (call["name"]!.Any(char.IsUpper)) throw InvalidTemplate(call, "name must be lower cased");
+        if (body["template"] is null) return body;
+        var template = Fields(body["template"], "template", "settings mappings aliases lifecycle");
+        if (template["settings"] is { } given) template["settings"] = call.Nest(Rest.NewIndexSettings(given));
+        foreach (var (path, type) in RestCall.Flatten(template["mappings"]))
+            if (path.Split('.') is [.., "properties" or "fields", var field, "type"] && !IsIn(FieldTypes, type))
+                throw new RestError(
+                    400,
+                    "illegal_argument_exception",
+                    $"composable template [{call["name"]}] template after composition is invalid",
+                    ("caused_by", new RestError(
+                        400, "mapper_parsing_exception", $"No handler for type [{type}] declared on field [{field}]").Inner(false)));
+        return body;
+    }
+
+    // Where both have a star, any text fits between their ends.
+    private static bool Overlap(string a, string b) => (a.Split('*'), b.Split('*')) is ([var a0, .., var a1], [var b0, .., var b1])
+        ? a0.Zip(b0).Concat(a1.Reverse().Zip(b1.Reverse())).All(pair => pair.First == pair.Second)
+        : Security.Privileges.Matches(a, b) || Security.Privileges.Matches(b, a);
+
+    private static JsonObject Fields(JsonNode? node, string what, string optional, string? required = null)
+    {
+        var map = node as JsonObject ?? throw RestError.Parse($"[{what}] Expected START_OBJECT");
+        if (map.FirstOrDefault(field => field.Key != required && !IsIn(optional, field.Key)).Key is { } unknown)
+            throw RestError.Parse($"[{what}] unknown field [{unknown}]");
+        return required is null || map[required] is not null ? map : throw RestError.Argument($"Required [{required}]");
+    }
+
+    private static bool IsIn(string names, string? name) => names.Split(' ').Contains(name);
+
+    private static RestError InvalidTemplate(RestCall call, string cause) =>
+        new(400, "invalid_index_template_exception", $"index_template [{call["name"]}] invalid, cause [{cause}]");
+}

@@ -1,0 +1,46 @@
+using System.Text.Json.Nodes;
+using Quorum.Models.Elasticsearch;
+using static Quorum.LocalCloud.Elasticsearch.Definitions;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+// Templates, lifecycle policies and ingest pipelines. They are checked and kept; only a template's settings take effect.
+public sealed partial class Rest
+{
+    private Route[] DefinitionRoutes =>
+    [
+        .. Api(Template, "indices:admin/index_template", DefinitionReader.IndexTemplate, all =>
+            new { index_templates = all.Select(each => new { name = each.Key, index_template = each.Value }) }),
+        .. Api(Component, "cluster:admin/component_template", DefinitionReader.ComponentTemplate, all =>
+            new { component_templates = all.Select(each => new { name = each.Key, component_template = each.Value }) }),
+        .. Api(Ilm, "cluster:admin/ilm", (call, state) => DefinitionReader.Lifecycle(call, state, Iso(model.Now)), all => all),
+        .. Api(Pipeline, "cluster:admin/ingest/pipeline", (call, _) => DefinitionReader.IngestPipeline(call), all =>
+            RestReply.Of(all, all.Count == 0 ? 404 : 200)),
+    ];
+
+    private Route[] Api(
+        string api, string action, Func<RestCall, ClusterState, JsonObject> read, Func<Dictionary<string, JsonNode>, object> show)
+    {
+        return
+        [
+            new("GET", $"{api}{{name?}}", $"{action}/get", FromState((call, state) => show(Named(call, state)))),
+            new("PUT", $"{api}{{name}}", $"{action}/put", Change((call, state) => Keep(call, read(call, state)))),
+            new("DELETE", $"{api}{{name}}", $"{action}/delete", Change(Delete)),
+        ];
+
+        UpdateOutcome Keep(RestCall call, JsonObject? body) => model.PutDefinition(call.Node, api + call["name"], body?.ToJsonString());
+
+        UpdateOutcome Delete(RestCall call, ClusterState state)
+        {
+            if (call["name"]!.Contains('*')) throw RestError.NotModelled(call, "a wildcard");
+            RequireUnused(state, api, Named(call, state).Keys.Single());
+            return Keep(call, null);
+        }
+
+        Dictionary<string, JsonNode> Named(RestCall call, ClusterState state)
+        {
+            var found = Of(state, api).Where(each => Matches([call["name"] ?? "*"], each.Key)).ToDictionary();
+            return found.Count > 0 || call["name"] is null ? found : throw RestError.Missing($"[{call["name"]}] not found");
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Secrets;
+
+namespace Quorum.Declarations;
+
+/// <summary>The entries of <c>users.yml</c>. Each is an <see cref="Account"/>, as a command would make it.</summary>
+internal sealed class DeclaredUsers(SecretStore store, SecretNames names, ElasticsearchClient superuser)
+{
+    private const int MinPassword = 16;
+
+    private readonly ClusterAccounts _accounts = new(store, names, superuser);
+
+    public static JsonObject Body(IEnumerable<string> roles, JsonNode? ownRole) => new()
+    {
+        ["roles"] = new JsonArray([.. roles.Distinct().Order(StringComparer.Ordinal).Select(role => (JsonNode)role)]),
+        ["own_role"] = ownRole?.DeepClone(),
+    };
+
+    /// <summary>Joins the two users of each account, so that a rotation is no change.</summary>
+    public static IEnumerable<Definition> Join(IEnumerable<Definition> users, IReadOnlyDictionary<Id, Definition> stored)
+    {
+        foreach (var account in users.GroupBy(user => user.Body["metadata"]?[ClusterAccounts.AccountKey]?.ToString()))
+        {
+            var roles = account.SelectMany(user => user.Uses).ToList();
+            var own = roles.Find(role => role.IsQuorums) is { } id ? stored.GetValueOrDefault(id) : null;
+            if (account.Key is not null) yield return new(new(Kind.User, account.Key), Body(roles.Select(role => role.Name), own?.Body));
+            else foreach (var user in account) yield return user with { Id = user.Id with { Kind = Kind.OtherUser } };
+        }
+    }
+
+    /// <exception cref="StageException">A password that is needed is missing or unfit.</exception>
+    public async Task RequirePasswordsAsync(ChangeSet set, CancellationToken cancellation)
+    {
+        foreach (var change in set.Changes) await InitialPasswordAsync(change, cancellation);
+    }
+
+    public async Task ApplyAsync(Change change, CancellationToken cancellation)
+    {
+        if (change.Wanted?.Account is not { } account)
+        {
+            await _accounts.RemoveAsync(change.Id.Name, cancellation);
+            return;
+        }
+        // A new account takes the password that it finds for its first user.
+        if (await InitialPasswordAsync(change, cancellation) is { } password)
+            await store.WriteSecretAsync(names.UserPassword($"{account.Name}-a"), password, overwrite: true, cancellation);
+        // Replaced whole: somebody may have added a kind of right that the account does not compare.
+        if (account.OwnRole is { } role) await superuser.DefineAsync(new Id(Kind.Role, role.Name).Path, role.ToJson(), cancellation);
+        await _accounts.EnsureAsync(account, cancellation);
+    }
+
+    private async Task<string?> InitialPasswordAsync(Change change, CancellationToken cancellation)
+    {
+        if (change is not { Verb: Verb.Create, Wanted.InitialPassword: { } reference }) return null;
+        var parameter = $"{names.Path}/{reference}";
+        return await store.ReadAsync(parameter, cancellation) is { Length: >= MinPassword } value && value.All(char.IsAsciiLetterOrDigit)
+            ? value
+            : throw new StageException(
+                $"{change.Wanted.Place}: the SSM parameter {parameter} is missing, or is not {MinPassword} or more letters and digits.",
+                "store it as a SecureString, or delete initial_password to have one made");
+    }
+}

@@ -1,0 +1,57 @@
+using System.Text.Json.Nodes;
+
+namespace Quorum.Declarations;
+
+/// <summary>A kind of thing that <c>cluster/</c> declares.</summary>
+/// <param name="Folder">Its folder, or its file without the extension.</param>
+/// <param name="Wrapper">The field that holds the definition in Elasticsearch's answer.</param>
+internal sealed record Kind(string Folder, string Noun, string Api, string? Wrapper = null)
+{
+    public static readonly Kind
+        Setting = new("settings", "setting", "/_cluster/settings"),
+        Ilm = new("ilm", "lifecycle policy", "/_ilm/policy", "policy"),
+        Pipeline = new("ingest", "ingest pipeline", "/_ingest/pipeline"),
+        Component = new("component-templates", "component template", "/_component_template", "component_template"),
+        Template = new("index-templates", "index template", "/_index_template", "index_template"),
+        Slm = new("slm", "snapshot policy", "/_slm/policy", "policy"),
+        Role = new("roles", "role", "/_security/role"),
+        User = new("users", "user", "/_security/user"),
+        OtherUser = User with { Noun = "native user" };
+
+    /// <summary>Each comes after those that it may refer to.</summary>
+    public static readonly Kind[] InOrder = [Setting, Ilm, Pipeline, Component, Template, Slm, Role, User];
+
+    private static readonly string[] SetByElasticsearch =
+        ["created_date", "created_date_millis", "modified_date", "modified_date_millis", "transient_metadata", "username"];
+
+    public bool IsOneFile => this == Setting || this == User;
+
+    /// <summary>
+    /// A lifecycle policy runs with the rights of its author, who must be allowed to delete indices. Whoever writes roles or users can
+    /// take every right. The deploy user gets neither.
+    /// </summary>
+    public bool NeedsSuperuser => this == Ilm || this == Role || this == User;
+
+    /// <summary>The definitions in an answer, each as it could be put again.</summary>
+    public IEnumerable<Definition> Read(JsonObject answer)
+    {
+        var entries = answer[$"{Wrapper}s"] is JsonArray list
+            ? list.Select(entry => KeyValuePair.Create($"{entry!["name"]}", (JsonNode?)entry))
+            : answer;
+        foreach (var (name, entry) in entries)
+        {
+            var body = (Wrapper is null ? entry : entry![Wrapper])!.DeepClone().AsObject();
+            foreach (var added in SetByElasticsearch) body.Remove(added);
+            yield return new(new(this, name), this == Ilm ? new JsonObject { ["policy"] = body } : body);
+        }
+    }
+}
+
+internal sealed record Id(Kind Kind, string Name)
+{
+    public string Path => $"{Kind.Api}/{Uri.EscapeDataString(Name)}";
+
+    public bool IsQuorums => Name.Split('-', '_')[0] == "quorum";
+
+    public override string ToString() => $"{Kind.Noun} {Name}";
+}

@@ -1,0 +1,33 @@
+using System.Net;
+using System.Text.Json.Nodes;
+
+namespace Quorum.Elasticsearch;
+
+// Templates, policies, pipelines and the like, in Elasticsearch's own JSON.
+public sealed partial class ElasticsearchClient
+{
+    /// <returns>Empty when there are none; null when this Elasticsearch has no such API.</returns>
+    internal async Task<JsonObject?> DefinitionsAsync(string path, CancellationToken cancellation)
+    {
+        try
+        {
+            return await GetAsync<JsonObject>(path, cancellation);
+        }
+        catch (ElasticsearchException e) when (e.Status == HttpStatusCode.NotFound)
+        {
+            return [];
+        }
+        // 7.x answers 500 while security is off.
+        catch (ElasticsearchException e) when ((int?)e.Status is 400 or 405 || e.Reason.Contains("xpack.security.enabled"))
+        {
+            return null;
+        }
+    }
+
+    internal async Task<JsonObject> PersistentSettingsAsync(CancellationToken cancellation) =>
+        (await GetAsync<JsonObject>("/_cluster/settings?flat_settings=true", cancellation))["persistent"]?.AsObject() ?? [];
+
+    /// <param name="body">Null deletes it.</param>
+    internal Task DefineAsync(string path, JsonObject? body, CancellationToken cancellation) =>
+        body is null ? DeleteAsync(path, cancellation) : ChangeAsync(HttpMethod.Put, path, body, cancellation);
+}
