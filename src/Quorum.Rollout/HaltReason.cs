@@ -34,7 +34,7 @@ public static class HaltReason
         "check the credentials' rights (ec2:DescribeInstances) and the network; run again");
 
     public static Finding Refused(string refusal) => new(
-        "call-refused", refusal, "./build.sh Verify says which right or quota is missing; then run again: the roll goes on from there");
+        "call-refused", refusal, "./build.sh Verify says which right or quota is missing; then run again: the roll continues from there");
 
     // ---- others -------------------------------------------------------------------------------------------------------------------------
 

@@ -38,7 +38,7 @@ public sealed class Planner
             Add("start", _view.Stopping,
                 "being stopped: the desired count is 0 and the task not STOPPED yet; then started with the target revision");
             Add("await", _view.Starting.Where(slot => _view.Ecs.Slots[slot].LiveTasks == 0),
-                "no task runs though the desired count is 1: ECS starts one, and the roll goes on when its node is back");
+                "no task runs though the desired count is 1: ECS starts one, and the roll continues when its node is back");
         }
         Add("replace", withoutInstance,
             "stopped: its instance is replaced, or the next one awaited, and the slot started on it, before anything else");

@@ -74,8 +74,8 @@ internal static partial class SlotFailure
             "(2) back, if the new version failed before it opened the data: configure the earlier version again, then "
                 + "./build.sh Rollback --allow-versions downgrade; Elasticsearch itself refuses data that is too new",
             onlyThere is not null
-                ? $"(3) wipe and replicate anew is NOT safe now: {onlyThere} has no started copy outside {name}"
-                : $"(3) wipe and replicate anew: every shard has a started copy outside {name}, so its volume may be emptied; "
+                ? $"(3) wipe and rebuild is NOT safe now: {onlyThere} has no started copy outside {name}"
+                : $"(3) wipe and rebuild: every shard has a started copy outside {name}, so its volume may be emptied; "
                     + "then the same with --skip-rules same-node",
             "(4) restore the snapshot taken before the roll into a cluster of the earlier version "
                 + "(GET /_snapshot/_all/_all?order=desc lists them)");

@@ -141,7 +141,7 @@ internal sealed class BuildSession : IDisposable
         catch (OperationCanceledException) when (_interrupted.IsCancellationRequested)
         {
             throw Failed(
-                new StageException("It was interrupted between two steps.", $"{StageException.SameCommand} goes on where this was"));
+                new StageException("It was interrupted between two steps.", $"{StageException.SameCommand} continues where it stopped"));
         }
         catch (Exception error)
         {
@@ -246,7 +246,7 @@ internal sealed class BuildSession : IDisposable
         if (_runsPulumi) Console.Error.WriteLine("Pulumi first finishes the resources that it has begun. That can take minutes.");
         var limit = _runsPulumi ? PulumiInterruptLimit : InterruptLimit;
         Thread.Sleep(limit);
-        Console.Error.WriteLine($"It did not stop within {limit.TotalSeconds:0} s and is ended; a rerun finds out where things stand.");
+        Console.Error.WriteLine($"It did not stop within {limit.TotalSeconds:0} s and was killed. Run the same command to continue.");
         Environment.Exit(code);
     }
 }

@@ -11,7 +11,7 @@ internal static class Words
         : $"{time.TotalHours:0.#} h";
 
     /// <summary>How to run the pipeline with a rule off.</summary>
-    public static string OrSkip(string rule) => $"or go on without this rule: {Finding.RunAgainWith} --skip-rules {rule}";
+    public static string OrSkip(string rule) => $"or continue without this rule: {Finding.RunAgainWith} --skip-rules {rule}";
 
     /// <summary>The call with which Elasticsearch says why a copy is not where it should be.</summary>
     public static string ExplainAllocation(ShardView shard, bool primary) =>

@@ -79,7 +79,7 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
                 throw new StageException(
                     $"{Durations.Count(left.Count, "task")} of {cluster} did not stop within {StopLimit.TotalMinutes:0} minutes: "
                         + string.Join(", ", left.Select(task => task.Group)),
-                    "look at their instances' agents, then run it again: it goes on where it was");
+                    "look at their instances' agents, then run it again: it continues where it stopped");
             await context.Clock.Delay(StopPause, cancellation);
         }
     }
@@ -107,7 +107,7 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
                 + $"{(plan.KeptNames.Count == 0 ? "nothing" : string.Join(", ", plan.KeptNames))}.");
         if (given is null && !Console.IsInputRedirected)
         {
-            Console.Write($"Type {context.Settings.ClusterName} to go on: ");
+            Console.Write($"Type {context.Settings.ClusterName} to confirm: ");
             given = Console.ReadLine();
         }
 

@@ -47,7 +47,7 @@ public static class LostConnection
             $"./build.sh Verify says which right or quota is missing; then {StageException.SameCommand}",
             error);
 
-    private static string WayOut(QuorumSettings settings) => $"{StageException.SameCommand} goes on where this was; "
+    private static string WayOut(QuorumSettings settings) => $"{StageException.SameCommand} continues where it stopped; "
         + (settings.Cloud == CloudKind.Local
             ? $"if it happens again: .nuke/temp/local/{settings.Profile}/log.txt"
             : "if it happens again, look at the network and at the credentials' lifetime");

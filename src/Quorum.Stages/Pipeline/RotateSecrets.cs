@@ -57,8 +57,8 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
         var certificates = state.Step switch
         {
             null => "make a new CA, roll to trust both, roll to new certificates",
-            RotationStep.Trust => "go on: finish the roll to trust both CAs, then roll to new certificates",
-            _ => "go on: finish the roll to new certificates",
+            RotationStep.Trust => "resume: finish the roll to trust both CAs, then roll to new certificates",
+            _ => "resume: finish the roll to new certificates",
         };
         var users = string.Join(", ", ClusterRoles.All.Select(each => each.Role.Name));
         return StageOutcome.Planned(

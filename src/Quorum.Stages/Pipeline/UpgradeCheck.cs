@@ -56,7 +56,7 @@ public sealed class UpgradeCheck(StageContext context)
         var skipped = context.Settings.SkipRules.Contains(SkippableRules.UpgradeAssistant);
         List<UpgradeObstacle> refused = [.. found.Indices, .. skipped ? [] : found.Critical];
         if (refused.Count == 0) return $"every index starts with {major}.x{(found.Unread is null ? "" : $"; {found.Unread}")}";
-        var skip = found.Indices.Count > 0 ? "" : $"; or go on without the Assistant: --skip-rules {SkippableRules.UpgradeAssistant}";
+        var skip = found.Indices.Count > 0 ? "" : $"; or continue without the Assistant: --skip-rules {SkippableRules.UpgradeAssistant}";
         throw new StageException(
             $"The data does not survive the upgrade to {Wanted}; nothing was stopped. "
                 + string.Join(Environment.NewLine, refused.Select(each => each.What)),

@@ -127,6 +127,7 @@ public static class HtmlReport
             Key(TimelineSvg.Class(activity), activity == SlotActivity.RollingBack ? "rolling back" : TimelineSvg.Class(activity));
         foreach (var status in roll.Health.Select(span => span.Status).Distinct().Order())
             Key(TimelineSvg.Class(status), $"health {status.ToString().ToLowerInvariant()}");
+        if (roll.Gaps.Count > 0) Key("gap", "gap: a test client got no answer");
         page.Add($"</div><details><summary>The timeline as text</summary>");
         page.Table(
             "Slots",

@@ -17,7 +17,7 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
     private const string Folder = "docs/runbooks/";
     private readonly Deployment _deployment = cluster.Deployment;
 
-    /// <summary>A slot that nobody reaches: it is seen, it holds a roll, and the roll goes on when it is back.</summary>
+    /// <summary>A slot that nobody reaches: it is seen, it holds a roll, and the roll continues when it is back.</summary>
     [Fact]
     public async Task ZoneLost_IsSeenAndHoldsARollUntilItIsBack()
     {
@@ -40,7 +40,7 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         Assert.Single(stopped.Lines, line => line.StartsWith("RollService failed: ", StringComparison.Ordinal));
         Assert.Contains("Not run: SmokeTestCluster, Deploy", stopped.Lines);
         Assert.Single(stopped.Error.Split('\n'), line => line.StartsWith("Interrupted", StringComparison.Ordinal));
-        Assert.Contains("goes on where this was", stopped.Output, StringComparison.Ordinal);
+        Assert.Contains("continues where it stopped", stopped.Output, StringComparison.Ordinal);
 
         await _deployment.StrikeAsync("es-c1", "heal");
         await _deployment.UntilAsync(status => status.Health == HealthStatus.Green && Deployment.Slot(status, "es-c1").InCluster);

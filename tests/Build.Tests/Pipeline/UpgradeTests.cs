@@ -59,7 +59,7 @@ public sealed class UpgradeTests
             var ended = await Assert.ThrowsAsync<RollEndedException>(() => deployment.DeployAsync(deployment.By(deploy)));
             Assert.Equal("halted", ended.Report.Outcome);
             Assert.Contains("8.17.2", ended.Message);
-            string[] ways = ["(1) forward", "(2) back, if", "(3) wipe and replicate anew", "(4) restore the snapshot"];
+            string[] ways = ["(1) forward", "(2) back, if", "(3) wipe and rebuild", "(4) restore the snapshot"];
             Assert.All(ways, way => Assert.Contains(way, ended.Report.WayOut));
             Assert.Equal(deploy, ended.Commands()[0]);
             return Assert.Single(ended.Report.Touched);
