@@ -161,7 +161,8 @@ public sealed partial class ClusterModel
         foreach (var index in state.Indices)
             foreach (var group in index.Shards)
                 foreach (var copy in group.Copies)
-                    if (copy.Node == node && (copy.State == CopyState.Relocating || BestNode(state, copy) is not null)) return "IN_PROGRESS";
+                    if (copy.Node == node && (copy.State == CopyState.Relocating || BestNode(state, copy) is not null))
+                        return "IN_PROGRESS";
         return "STALLED";
     }
 }
