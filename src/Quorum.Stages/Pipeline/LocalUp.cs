@@ -1,6 +1,8 @@
+using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Local;
 using Quorum.Provisioning;
+using Quorum.Roll;
 using Quorum.Settings;
 
 namespace Quorum.Pipeline;
@@ -16,7 +18,6 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
     /// </returns>
     public async Task<StageRun<QuorumSettings>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        LocalClusterName.Require(settings);
         await new LocalCloudProcess(settings, clock).EndOrphansAsync(cancellation);
         var here = await LocalCloudProcess.OnFreePortAsync(settings, clock, cancellation);
         progress.Report(new("embedded AWS", "looking", Detail: here.LocalEndpoint));
@@ -36,6 +37,7 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
                     + "or delete this cluster with all its data (./build.sh LocalDown --forget) and run with --local-runtime simulated");
         }
 
+        await RequireRoomAsync(here, cancellation);
         var found = here with
         {
             LocalRuntime = health.Runtime,
@@ -58,17 +60,22 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
     }
 
     /// <summary>Starts nothing. One that runs is asked for the settings, as in a real run.</summary>
-    public async Task<StageRun<QuorumSettings>> PreviewAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
-    {
-        LocalClusterName.Require(settings);
-        return await IsDownAsync(cancellation)
+    public async Task<StageRun<QuorumSettings>> PreviewAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        await IsDownAsync(cancellation)
             ? new(StageOutcome.Planned(nameof(LocalUp), $"would start on {settings.LocalEndpoint}"), settings)
             : await RunAsync(progress, cancellation);
-    }
 
     /// <summary>True when the embedded AWS is meant and would have to be started: none runs, or an outdated one.</summary>
     internal static async Task<bool> IsNeededAsync(StageContext context, CancellationToken cancellation) =>
         context.Settings.Cloud == CloudKind.Local && await new LocalUp(context.Settings, context.Clock).IsDownAsync(cancellation);
+
+    // Earlier versions let a second cluster be provisioned over the first. The first one has the data, and may take its place back.
+    private static async Task RequireRoomAsync(QuorumSettings here, CancellationToken cancellation)
+    {
+        if (LocalClusterName.Adopt(here).ClusterName == here.ClusterName) return;
+        using var aws = new AwsClients(here);
+        if (await new SsmRollStore(aws.Ssm, here.ParameterPath).ReadBootstrappedAsync(cancellation) is null) LocalClusterName.Require(here);
+    }
 
     private async Task<bool> IsDownAsync(CancellationToken cancellation)
     {

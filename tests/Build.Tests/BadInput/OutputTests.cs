@@ -77,6 +77,19 @@ public sealed class OutputTests(Ward ward)
     }
 
     [Fact]
+    public async Task Cluster_ThatAnEarlierVersionLetAnotherHide_CanBeProvisionedAgain()
+    {
+        var file = Path.Combine(ward.Copy.LocalFolder, "applied-graph.json");
+        var graph = JsonNode.Parse(await File.ReadAllTextAsync(file))!;
+        graph["outputs"]!["clusterName"] = "second";
+        await File.WriteAllTextAsync(file, graph.ToJsonString());
+
+        await OutputOfAsync("./build.sh ProvisionInfra");
+
+        Assert.DoesNotContain("\"second\"", await File.ReadAllTextAsync(file));
+    }
+
+    [Fact]
     public async Task Run_ThatMayNotOpenItsLock_SaysWhatToDo()
     {
         await using var copy = new RepositoryCopy();
