@@ -44,6 +44,7 @@ public sealed partial class PrintedCommandTests
     {
         "build.sh" => "Plan",
         "--profile" => "staging",
+        "--cluster-name" => "other",
         _ => "1",
     };
 
