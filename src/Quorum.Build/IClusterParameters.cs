@@ -69,6 +69,9 @@ public interface IClusterParameters : INukeBuild
     [ReadAs(ParameterKind.Switch)]
     sealed string? WriteProbe => TryGetValue(() => WriteProbe);
 
+    [Parameter("RotateSecrets, Deploy: the applications were restarted since the new CA was published, so the nodes may use it")]
+    sealed bool ClientsRestarted => TryGetValue<bool?>(() => ClientsRestarted) ?? false;
+
     [Parameter("Known problems of a version to accept, by name, joined by +; recorded in the outcome")]
     [ReadAs(ParameterKind.Names)]
     sealed string? AllowVersions => TryGetValue(() => AllowVersions);

@@ -12,10 +12,17 @@ internal static class Configs
     /// <summary>Everything switched on.</summary>
     public static readonly InfraConfig Full = Small with
     {
-        SlotsPerZone = 2, DedicatedMasters = true, InterfaceEndpoints = true, KmsKey = "own", BastionSshCidr = "203.0.113.0/24",
-        AlarmTopicArn = "arn:aws:sns:eu-west-1:000000000000:alarms", GitHubRepository = "octo-org@1234/octo-repo@5678",
-        ClientCidrs = ["10.7.0.0/16", "172.20.0.0/16"], EndpointPrincipals = ["arn:aws:iam::111111111111:root"],
-        MasterInstanceType = "t3.medium", StateBackend = "s3://quorum-state?region=eu-west-1",
+        SlotsPerZone = 2,
+        DedicatedMasters = true,
+        InterfaceEndpoints = true,
+        KmsKey = "own",
+        BastionSshCidr = "203.0.113.0/24",
+        AlarmTopicArn = "arn:aws:sns:eu-west-1:000000000000:alarms",
+        GitHubRepository = "octo-org@1234/octo-repo@5678",
+        ClientCidrs = ["10.7.0.0/16", "172.20.0.0/16"],
+        EndpointPrincipals = ["arn:aws:iam::111111111111:root"],
+        MasterInstanceType = "t3.medium",
+        StateBackend = "s3://quorum-state?region=eu-west-1",
         SecretsProvider = "awskms://alias/quorum-state?region=eu-west-1",
     };
 
@@ -29,8 +36,11 @@ internal static class Configs
     /// <summary>The longest names that the settings take, in a region with a long name.</summary>
     public static readonly InfraConfig LongestNames = Given with
     {
-        ClusterName = "abcdefghij-abcdefghij-ab", Region = "ap-southeast-1", RepositoryName = new('r', 256),
+        ClusterName = "abcdefghij-abcdefghij-ab",
+        Region = "ap-southeast-1",
+        RepositoryName = new('r', 256),
         AlarmTopicArn = "arn:aws:sns:ap-southeast-1:000000000000:alarms",
+        HttpsCertificate = "/aws/reference/secretsmanager/".PadRight(128, 's'),
     };
 
     private static readonly ConcurrentDictionary<InfraConfig, Lazy<Task<ResourceGraph>>> Graphs = new();
@@ -42,10 +52,25 @@ internal static class Configs
     /// <summary>The pipeline's settings for the embedded AWS.</summary>
     public static QuorumSettings Local(string root) => new()
     {
-        Root = root, Profile = "local", Cloud = CloudKind.Local, ClusterName = "quorum-local", Region = "us-east-1",
-        AccountId = "000000000000", LocalPort = 4599, LocalRuntime = "auto", ZoneCount = 3, SlotsPerZone = 2, InstanceType = "m6i.large",
-        VolumeSizeGiB = 100, VpcCidr = "10.42.0.0/16", RepositoryName = "quorum/elasticsearch", ElasticsearchVersion = "8.17.2",
-        BaseImage = "docker.elastic.co/elasticsearch/elasticsearch:8.17.2", Platform = "linux/amd64", Access = "direct", WriteProbe = true,
+        Root = root,
+        Profile = "local",
+        Cloud = CloudKind.Local,
+        ClusterName = "quorum-local",
+        Region = "us-east-1",
+        AccountId = "000000000000",
+        LocalPort = 4599,
+        LocalRuntime = "auto",
+        ZoneCount = 3,
+        SlotsPerZone = 2,
+        InstanceType = "m6i.large",
+        VolumeSizeGiB = 100,
+        VpcCidr = "10.42.0.0/16",
+        RepositoryName = "quorum/elasticsearch",
+        ElasticsearchVersion = "8.17.2",
+        BaseImage = "docker.elastic.co/elasticsearch/elasticsearch:8.17.2",
+        Platform = "linux/amd64",
+        Access = "direct",
+        WriteProbe = true,
     };
 
     public static string Data(string name)

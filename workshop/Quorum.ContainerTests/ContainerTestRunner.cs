@@ -18,7 +18,7 @@ public static class ContainerTestRunner
         RollTests.Upgrade7,
         BalancerTests.All,
         SlipTests.All,
-        [RollTests.Small],
+        [RollTests.Small, ApplicationTests.Samples],
     ];
 
     public static IEnumerable<string> Names => Sequences.SelectMany(sequence => sequence).Select(test => test.Name);

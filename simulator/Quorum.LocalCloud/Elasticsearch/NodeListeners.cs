@@ -83,7 +83,9 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
             kestrel.Listen(IPAddress.Parse(node.Address), node.Start.HttpPort, listen =>
             {
                 listen.Protocols = HttpProtocols.Http1;
-                if (securities.Find(node) is { } security) listen.UseHttps(security.Own);
+                if (securities.Find(node) is not { } security) return;
+                listen.UseHttps(security.Own, https => https.OnAuthenticate = (_, tls) =>
+                    tls.ServerCertificateContext = security.Https ?? tls.ServerCertificateContext);
             });
             kestrel.Limits.MaxRequestBodySize = MaxContentLength;
             kestrel.AddServerHeader = false;

@@ -112,7 +112,7 @@ public sealed partial class Rest
     private object Certificates(RestCall call)
     {
         if (securities.Find(call.Node) is not { } security) return Array.Empty<object>();
-        return security.Trusted.Select(ca => (ca, "ca.crt", false)).Append((security.Own, "node.crt", true)).Select(each =>
+        return security.Files.Select(each =>
         {
             var (certificate, file, hasKey) = each;
             return new

@@ -150,7 +150,8 @@ public sealed partial class Rest
             ? throw RestError.Invalid("metadata keys may not start with [_]")
             : body["metadata"];
 
-    private static string[] Texts(JsonNode? list) => list is JsonValue ? [$"{list}"] : [.. (list as JsonArray ?? []).Select(text => $"{text}")];
+    private static string[] Texts(JsonNode? list) =>
+        list is JsonValue ? [$"{list}"] : [.. (list as JsonArray ?? []).Select(text => $"{text}")];
 
     private static void CheckPassword(string password)
     {

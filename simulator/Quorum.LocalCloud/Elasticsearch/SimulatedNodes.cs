@@ -116,7 +116,8 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
     }
 
     /// <summary>Null without a certificate.</summary>
-    internal DateTimeOffset? CertificateEnds(ElasticsearchNode node) => _securities.Find(node)?.Own.NotAfter;
+    internal DateTimeOffset? CertificateEnds(ElasticsearchNode node) =>
+        _securities.Find(node)?.Files.Min(file => file.Certificate.NotAfter);
 
     /// <summary>Gives the file system the size of its volume.</summary>
     internal void GrowFileSystem(InventoryVolume made)

@@ -11,6 +11,9 @@ public interface IOperate : ISmokeTestCluster
     [Parameter("Connect: the port on 127.0.0.1; 9200 when not given")]
     sealed string? ConnectPort => TryGetValue(() => ConnectPort);
 
+    [Parameter("Connect: the application or person to act as; without it, a user who sees the cluster's state and no documents")]
+    sealed string? ConnectAs => TryGetValue(() => ConnectAs);
+
     [Parameter("Rollback: skips the Elasticsearch checks while the cluster does not answer; use it only if the cluster is down")]
     sealed bool EcsAlone => TryGetValue<bool?>(() => EcsAlone) ?? false;
 
@@ -37,13 +40,13 @@ public interface IOperate : ISmokeTestCluster
         });
 
     Target Connect => _ => _
-        .Description("A way to the private cluster: opens a port on 127.0.0.1 until Ctrl+C (ssm), or prints the curl line (direct)")
+        .Description("A way to the private cluster: opens a port on 127.0.0.1 until Ctrl+C; --connect-as NAME for documents")
         .Executes(() => RunStage(
             nameof(Connect),
             Looking((cluster, _, cancellation) =>
             {
                 Session.EndsByInterrupt();
-                return new Connect(Session.Context, cluster, ConnectPort, Console.WriteLine).RunAsync(cancellation);
+                return new Connect(Session.Context, cluster, ConnectPort, ConnectAs, Console.WriteLine).RunAsync(cancellation);
             })));
 
     Target RefreshInstances => _ => _

@@ -49,6 +49,7 @@ public sealed class Cluster : ComponentResource
             ["snapshotBucket"] = snapshots.Bucket.BucketName,
             ["kmsKeyArn"] = encryption.KeyArn,
             ["vpcId"] = network.Vpc.Id,
+            ["clientSecurityGroupId"] = firewall.Clients.Id,
             ["dataPath"] = UserData.DataPath,
             ["loadBalancerDnsName"] = discovery.Balancer?.DnsName,
             ["endpointServiceName"] = sharing?.Service.ServiceName,

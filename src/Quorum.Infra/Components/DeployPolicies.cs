@@ -41,7 +41,20 @@ internal static class DeployPolicies
             Allow("ParametersOfThisClusterOnly", "ssm:GetParameter GetParameters GetParametersByPath",
                 [config.Arn("ssm", $"parameter{config.ParameterPath}"), config.Arn("ssm", $"parameter{config.ParameterPath}/*")]),
             Allow("VerifyUsesTheRolesOwnRights", "sts:AssumeRole", [executionRole]),
+            .. HttpsCertificate(config),
         ]);
+    }
+
+    private static IEnumerable<Statement> HttpsCertificate(InfraConfig config)
+    {
+        const string reference = "/aws/reference/secretsmanager/";
+        var name = config.HttpsCertificate;
+        if (name.Length == 0 || name.StartsWith($"{config.ParameterPath}/", StringComparison.Ordinal)) yield break;
+        yield return Allow("TheTeamsCertificate", "ssm:GetParameter", [config.Arn("ssm", $"parameter{name}")]);
+        // A secret's ARN ends with six random characters.
+        if (name.StartsWith(reference, StringComparison.Ordinal))
+            yield return Allow("TheSecretBehindIt", "secretsmanager:GetSecretValue",
+                [config.Arn("secretsmanager", $"secret:{name[reference.Length..]}-??????")]);
     }
 
     // IAM takes 10240 characters of inline policies for a role and 6144 of each managed one, so what ProvisionInfra needs is cut in two.

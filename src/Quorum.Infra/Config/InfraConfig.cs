@@ -43,6 +43,7 @@ public sealed record InfraConfig
     [AllowedValues(1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653)]
     public int LogRetentionDays { get; init; } = 30;
     public string KmsKey { get; init; } = "aws";
+    public string HttpsCertificate { get; init; } = "";
     public string PermissionsBoundary { get; init; } = "own";
     [Range(1, 3650)] public int SnapshotVersionDays { get; init; } = 30;
     public string AlarmTopicArn { get; init; } = "";

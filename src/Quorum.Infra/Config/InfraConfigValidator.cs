@@ -56,6 +56,15 @@ internal static class InfraConfigValidator
             "an AMI id, e.g. ami-0123456789abcdef0, or nothing");
         yield return Declared<AllowedValuesAttribute>(config, "natGateways", _ => "zone (one in each zone) or one");
 
+        // Somebody may paste the certificate itself, with its key.
+        var https = config.HttpsCertificate;
+        yield return (https == "" || Is(https, @"^/[A-Za-z0-9_./-]{0,126}[A-Za-z0-9_.-]\z"), "httpsCertificate",
+            https.Contains("-----", StringComparison.Ordinal) ? "(secret)" : https,
+            $"the name of an SSM parameter of up to 128 characters, e.g. {config.ParameterPath}/https, "
+            + "or /aws/reference/secretsmanager/NAME for a secret");
+        yield return (!Is(https, "^/quorum/[^/]+/(keystore|logins|roll|tls|users)/"), "httpsCertificate", https,
+            $"a parameter outside the pipeline's own folders, e.g. {config.ParameterPath}/https");
+
         // AWS would find out in the middle of an apply that a thing is elsewhere.
         yield return (key is "aws" or "own" || Is(key, KeyArn), "kmsKey", key, "aws, own, or the ARN of a key");
         yield return (!Is(key, KeyArn) || Of(key, ArnRegion) == region, "kmsKey", key, $"a key of {region}, where the volumes are");

@@ -13,27 +13,49 @@ public sealed class Connect
     private readonly ProvisionedCluster _cluster;
     private readonly Action<string> _say;
     private readonly int _port;
+    private readonly string? _account;
 
     /// <param name="port">As given; null for 9200.</param>
+    /// <param name="account">The application or person to act as; null for the user who only looks.</param>
     /// <param name="say">Shown at once, not at the end.</param>
-    public Connect(StageContext context, ProvisionedCluster cluster, string? port, Action<string> say)
+    public Connect(StageContext context, ProvisionedCluster cluster, string? port, string? account, Action<string> say)
     {
-        (_context, _cluster, _say, _port) = (context, cluster, say, TaskDefinitionSpec.HttpPort);
-        if (port is null || (int.TryParse(port, out _port) && _port is >= Limits.MinPort and <= Limits.MaxPort)) return;
-        throw new InputException([new InputProblem("ConnectPort", port, $"a number from {Limits.MinPort} to {Limits.MaxPort}")]);
+        (_context, _cluster, _say, _account, _port) = (context, cluster, say, account, TaskDefinitionSpec.HttpPort);
+        var problems = new List<InputProblem>();
+        if (port is not null && !(int.TryParse(port, out _port) && _port is >= Limits.MinPort and <= Limits.MaxPort))
+            problems.Add(new("ConnectPort", port, $"a number from {Limits.MinPort} to {Limits.MaxPort}"));
+        if (account is not null && Account.NameProblem(account) is { } right) problems.Add(new("ConnectAs", account, right));
+        if (problems.Count > 0) throw new InputException(problems);
     }
+
+    /// <summary>A first request that this user may send.</summary>
+    private string Example => _account is null ? "_cluster/health?pretty" : "_search?pretty";
 
     public async Task<StageOutcome> RunAsync(CancellationToken cancellation)
     {
-        var login = await _cluster.LoginAsync(ClusterUse.Smoke, cancellation);
+        var login = _account is null
+            ? await _cluster.LoginAsync(ClusterUse.Smoke, cancellation)
+            : await LoginAsync(_account, cancellation);
         var nodes = await _cluster.NodesAsync(cancellation);
         if (nodes.Count == 0) throw new StageException("No slot has an instance yet.", "./build.sh Deploy");
-        if (!_cluster.ThroughSsm)
-            return StageOutcome.Unchanged(nameof(Connect), "the cluster is reached directly: no port is needed") with
-            {
-                Next = [Curl.Example],
-            };
-        return await ThroughPluginAsync(nodes[0], login, cancellation) ?? await ThroughProxyAsync(nodes, login, cancellation);
+        if (_cluster.ThroughSsm)
+            return await ThroughPluginAsync(nodes[0], login, cancellation) ?? await ThroughProxyAsync(nodes, login, cancellation);
+        if (_account is not null) return await ThroughProxyAsync(nodes, login, cancellation);
+        var address = await _cluster.Site.EndpointAsync(cancellation) ?? nodes[0];
+        return StageOutcome.Unchanged(nameof(Connect), $"the cluster is reached directly, at {address}") with
+        {
+            Next = [Curl.Example, $"to write and search documents: {Application.Example}"],
+        };
+    }
+
+    /// <returns>Null when the cluster has no security.</returns>
+    private async Task<ClusterLogin?> LoginAsync(string account, CancellationToken cancellation)
+    {
+        var (store, names) = (_cluster.Secrets, _cluster.SecretNames);
+        if (await store.ReadAsync(names.TrustedCas, cancellation) is not { } cas) return null;
+        var (user, password) = await new LoginReader(store, names).CredentialsAsync(account, cancellation)
+            ?? throw new StageException($"{account} has no login.", "./build.sh Application lists those that exist");
+        return new(user, names.UserPassword(user), names.TrustedCas, cas, password);
     }
 
     private async Task<StageOutcome> ThroughProxyAsync(IReadOnlyList<Uri> nodes, ClusterLogin? login, CancellationToken cancellation)
@@ -44,8 +66,9 @@ public sealed class Connect
         var file = await WriteTokenAsync(proxy.Token, cancellation);
         try
         {
-            _say($"Connected through the bastion as {login?.User ?? "nobody (the cluster has no security)"}. In another terminal:");
-            _say($"  curl -K {Path.GetRelativePath(_context.Settings.Root, file)} '{proxy.Address}_cluster/health?pretty'");
+            var way = _cluster.ThroughSsm ? "through the bastion" : "directly";
+            _say($"Connected {way} as {login?.User ?? "nobody (the cluster has no security)"}. In another terminal:");
+            _say($"  curl -K {Path.GetRelativePath(_context.Settings.Root, file)} '{proxy.Address}{Example}'");
             _say("Ctrl+C ends it.");
             await proxy.RunAsync(cancellation);
         }
@@ -66,10 +89,10 @@ public sealed class Connect
         if (why is null)
         {
             var settings = _context.Settings;
-            var health = new Uri(node, "_cluster/health?pretty");
+            var url = new Uri(node, Example);
             var line = login is null
-                ? $"curl --noproxy '*' --connect-to {node.Authority}:127.0.0.1:{_port} '{health}'"
-                : login.Curl(health, await _cluster.WriteCaAsync(login, cancellation), settings.Region, _port);
+                ? $"curl --noproxy '*' --connect-to {node.Authority}:127.0.0.1:{_port} '{url}'"
+                : login.Curl(url, await _cluster.WriteCaAsync(login, cancellation), settings.Region, _port);
             var bastion = await _cluster.Bastion.FindAsync(cancellation);
             var tunnel = new SessionTunnel(_context.Aws.Ssm, plugin, settings.Region, Redaction.Shared);
             why = await tunnel.RunAsync(bastion, node, _port, () => Opened(node, line), cancellation);

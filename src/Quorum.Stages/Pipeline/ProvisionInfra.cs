@@ -43,6 +43,7 @@ public sealed class ProvisionInfra(StageContext context)
         await guard.DeleteServicesAsync(cancellation);
         var cluster = new ProvisionedCluster(context, result.Outputs);
         var outcome = await SecureAsync(result.Outcome.With(account), cluster, progress, cancellation);
+        outcome = await ChooseHttpsAsync(outcome, cluster, cancellation);
         await guard.LiftExclusionAsync(cluster, cancellation);
         return new(outcome, new(cluster, result.Changes));
     }
@@ -53,6 +54,28 @@ public sealed class ProvisionInfra(StageContext context)
         var role = context.Settings.Infra.RoleName("deploy");
         var caller = await context.Aws.Sts.GetCallerIdentityAsync(new GetCallerIdentityRequest(), cancellation);
         return caller.Arn.Contains($":assumed-role/{role}/", StringComparison.Ordinal);
+    }
+
+    private async Task<StageOutcome> ChooseHttpsAsync(StageOutcome outcome, ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var source = context.Settings.Infra.HttpsCertificate;
+        if (await cluster.Material.StateAsync(cancellation) is null)
+            return source.Length == 0 ? outcome : outcome.With(StageOutcome.Warning, "httpsCertificate is ignored: the cluster has no TLS");
+        var choice = new HttpsChoice(cluster.Secrets, cluster.SecretNames, cluster.Infra, context.Clock);
+        return await choice.ApplyAsync(source, context.Settings.ClientsRestarted, cancellation) switch
+        {
+            HttpsChange.Switched => outcome with
+            {
+                Result = StageResult.Changed,
+                Summary = $"{outcome.Summary}; port 9200 gets the certificate {(source.Length == 0 ? "of the cluster" : $"in {source}")}",
+            },
+            HttpsChange.WaitsForClients => outcome.With(
+                StageOutcome.Warning, "port 9200 keeps its certificate: running applications may not know the next one's CA") with
+            {
+                Next = [.. outcome.Next, "restart the applications, then ./build.sh Deploy --clients-restarted"],
+            },
+            _ => outcome,
+        };
     }
 
     private async Task<StageOutcome> SecureAsync(

@@ -25,12 +25,15 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
         var rotated = string.Join(", ", await users.RotateAsync(cancellation));
         progress.Report(new("passwords", "rotated", Detail: rotated));
 
-        var rotation = new CertificateRotation(store, names, cluster.Infra, cluster.Material, RollAsync, clock);
+        var rotation = new CertificateRotation(store, names, cluster.Infra, cluster.Material, RollAsync, clock)
+        {
+            ClientsRestarted = context.Settings.ClientsRestarted,
+        };
         var until = await rotation.RunAsync(cancellation);
-        // Whoever read the former users' passwords had two rolls' time to finish.
+        // Whoever read the former users' passwords had at least a roll's time to finish.
         await users.RetireAsync(cancellation);
         cluster.ForgetLogins();
-        var outcome = StageOutcome.Changed(
+        var outcome = until is null ? WaitsForClients(rotated) : StageOutcome.Changed(
             nameof(RotateSecrets),
             $"new passwords of {rotated}; new certificates until {until:yyyy-MM-dd}",
             ("Passwords", rotated),
@@ -48,6 +51,15 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
             rolled = run.Value;
         }
     }
+
+    private static StageOutcome WaitsForClients(string rotated) => StageOutcome.Changed(
+        nameof(RotateSecrets),
+        $"new passwords of {rotated}; the new CA is published",
+        ("Passwords", rotated),
+        (StageOutcome.Warning, "the certificates are not renewed yet: running applications know only the old CA")) with
+    {
+        Next = ["restart the applications, then ./build.sh RotateSecrets --clients-restarted"],
+    };
 
     /// <summary>What <see cref="RunAsync"/> would do; changes nothing.</summary>
     public async Task<StageOutcome> PreviewAsync(CancellationToken cancellation)

@@ -44,6 +44,9 @@ public sealed record InfraOutputs
 
     public required string VpcId { get; init; }
 
+    /// <summary>Its members may reach the load balancer; null in a stack that is older than this output.</summary>
+    public string? ClientSecurityGroupId { get; init; }
+
     /// <summary>DNS name of the internal network load balancer in front of port 9200; null when it is switched off.</summary>
     public string? LoadBalancerDnsName { get; init; }
 
@@ -56,6 +59,8 @@ public sealed record InfraOutputs
     public IEnumerable<SlotOutputs> MasterEligible => Slots.Where(slot => slot.MasterEligible);
 
     public IEnumerable<string> Zones => Slots.Select(slot => slot.Zone).Distinct();
+
+    public string ParameterArn(string name) => $"arn:aws:ssm:{Region}:{AccountId}:parameter{name}";
 }
 
 /// <summary>One slot: one instance, one data volume, one ECS service of the same name.</summary>

@@ -29,7 +29,7 @@ public sealed class CertificateAuthority : IDisposable
 
     private const int SerialBytes = 16, ShownIdBytes = 4;
 
-    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1", ClientAuthentication = "1.3.6.1.5.5.7.3.2";
+    internal const string ServerAuthentication = "1.3.6.1.5.5.7.3.1", ClientAuthentication = "1.3.6.1.5.5.7.3.2";
 
     private readonly ECDsa _key;
     private readonly X509Certificate2 _certificate;

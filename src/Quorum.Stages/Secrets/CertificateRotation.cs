@@ -14,8 +14,11 @@ public sealed class CertificateRotation(
     SecretStore store, SecretNames names, InfraOutputs infra, ClusterMaterial material,
     Func<string, CancellationToken, Task> roll, IClock clock)
 {
-    /// <returns>When the new certificates expire.</returns>
-    public async Task<DateTimeOffset> RunAsync(CancellationToken cancellation)
+    /// <summary>False: where clients have logins, the rotation stops after roll 1. They read the CAs when they start.</summary>
+    public bool ClientsRestarted { get; init; }
+
+    /// <returns>When the new certificates expire; null when the rotation waits for the clients.</returns>
+    public async Task<DateTimeOffset?> RunAsync(CancellationToken cancellation)
     {
         var state = await material.StateAsync(cancellation)
             ?? throw new StageException("This cluster has no certificates to rotate.", "./build.sh Deploy forms it, with them");
@@ -23,6 +26,7 @@ public sealed class CertificateRotation(
         if (state.Step == RotationStep.Trust)
         {
             await roll("roll 1: every slot trusts the old and the new CA", cancellation);
+            if (!ClientsRestarted && state.Https is null && (await store.NamesAsync(names.Logins, cancellation)).Count > 0) return null;
             state = await IssueAsync(state, cancellation);
         }
         await roll("roll 2: every slot presents its new certificate", cancellation);
@@ -35,9 +39,9 @@ public sealed class CertificateRotation(
         using (var made = CertificateAuthority.Create(infra.ClusterName, clock.Now))
             await store.WriteSecretAsync(names.NextCa, made.ToPem(), overwrite: false, cancellation);
         using var next = await NextAsync(cancellation) ?? throw Gone();
-        var trusted = await store.ReadAsync(names.TrustedCas, cancellation) ?? "";
-        if (!trusted.Contains(next.CertificatePem.Trim(), StringComparison.Ordinal))
-            await store.WriteAsync(names.TrustedCas, trusted.TrimEnd() + "\n" + next.CertificatePem, overwrite: true, cancellation);
+        var trusted = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
+        if (trusted.WithCluster(next.CertificatePem) is var both && both != trusted)
+            await store.WriteAsync(names.TrustedCas, both.ToText(), overwrite: true, cancellation);
         return await SaveAsync(state with { Trust = state.Trust + 1, Step = RotationStep.Trust }, cancellation);
     }
 
@@ -56,14 +60,17 @@ public sealed class CertificateRotation(
         {
             if (next is not null)
             {
-                await store.WriteAsync(names.TrustedCas, next.CertificatePem, overwrite: true, cancellation);
+                var https = state.Https is null ? null : await store.ReadAsync(names.HttpsCa(state.Https), cancellation);
+                var trusted = new TrustBundle(next.CertificatePem, https ?? "");
+                await store.WriteAsync(names.TrustedCas, trusted.ToText(), overwrite: true, cancellation);
                 await store.WriteSecretAsync(names.CurrentCa, next.ToPem(), overwrite: true, cancellation);
                 await store.DeleteAsync(names.NextCa, cancellation);
             }
         }
-        var kept = $"{names.Tls}/{state.Certificates}/";
+        List<string> kept = [names.TlsState, $"{names.Tls}/{state.Certificates}/"];
+        if (state.Https is not null) kept.Add(names.Https(state.Https));
         foreach (var name in await store.NamesAsync(names.Tls, cancellation))
-            if (name != names.TlsState && !name.StartsWith(kept, StringComparison.Ordinal)) await store.DeleteAsync(name, cancellation);
+            if (!kept.Exists(start => name.StartsWith(start, StringComparison.Ordinal))) await store.DeleteAsync(name, cancellation);
         await SaveAsync(state with { Step = null }, cancellation);
     }
 

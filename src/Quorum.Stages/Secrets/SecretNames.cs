@@ -34,6 +34,15 @@ public sealed record SecretNames(string Path, string ClusterName)
     /// <summary>PKCS#8, PEM.</summary>
     public string Key(int generation, string slot) => $"{Tls}/{generation}/{slot}/key";
 
+    /// <summary>Folder of one of the team's own HTTPS certificates, as the nodes get it.</summary>
+    public string Https(string id) => $"{Tls}/https/{id}";
+
+    public string HttpsCertificate(string id) => $"{Https(id)}/certificate";
+
+    public string HttpsKey(string id) => $"{Https(id)}/key";
+
+    public string HttpsCa(string id) => $"{Https(id)}/ca";
+
     /// <summary>Name of the role's present user. Changing it switches user and password at once.</summary>
     /// <param name="role"><c>deploy</c>, <c>smoke</c>, <c>drill</c> or <c>metrics</c>.</param>
     public string ActiveUser(string role) => $"{Path}/users/{role}";

@@ -32,7 +32,10 @@ public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
         yield return new("QUORUM_TLS_CA", Arn(names.TrustedCas));
         yield return new(CertificateVariable, Arn(names.Certificate(Tls.Certificates, slot)));
         yield return new("QUORUM_TLS_KEY", Arn(names.Key(Tls.Certificates, slot)));
+        if (Tls.Https is not { } https) yield break;
+        yield return new("QUORUM_HTTPS_CERT", Arn(names.HttpsCertificate(https)));
+        yield return new("QUORUM_HTTPS_KEY", Arn(names.HttpsKey(https)));
     }
 
-    private string Arn(string parameter) => $"arn:aws:ssm:{Infra.Region}:{Infra.AccountId}:parameter{parameter}";
+    private string Arn(string parameter) => Infra.ParameterArn(parameter);
 }

@@ -24,7 +24,8 @@ public enum RotationStep
 /// <param name="Trust">Counts changes of the trusted CAs. Each gives every slot a new revision.</param>
 /// <param name="Certificates">Generation of the slots' certificates.</param>
 /// <param name="Step">Step of the rotation under way; null when there is none.</param>
-public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = null)
+/// <param name="Https">Id of the team's own certificate on port 9200; null when the slots' certificates serve there too.</param>
+public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = null, string? Https = null)
 {
     private static readonly JsonSerializerOptions Json =
         new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };

@@ -112,6 +112,10 @@ public sealed record QuorumSettings
     [Setting, Required]
     public bool WriteProbe { get; init; }
 
+    /// <summary>The applications have read the published CAs, so port 9200 may change to another one.</summary>
+    [Setting]
+    public bool ClientsRestarted { get; init; }
+
     /// <summary>The list of <see cref="KnownVersionsFile"/>, or the built-in one.</summary>
     public KnownVersions KnownVersions { get; init; } = KnownVersions.Default;
 

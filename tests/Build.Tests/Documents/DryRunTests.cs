@@ -12,13 +12,14 @@ public sealed class DryRunTests(Ward ward)
     private static readonly string[] LookingOnly =
     [
         "Curl", "Bench", "Connect", "Docs", "Logs", "Mutate", "Plan", "Rehearse", "Status", "Test", "TestContainers", "Verify",
+        "New", "Pack", "TestFormat",
     ];
 
     /// <summary>All others. One run plays them all: after one deployment only Rollback has nothing to tell.</summary>
     private static readonly string[] Telling =
     [
         "BuildImage", "Deploy", "Destroy", "Drill", "LocalDown", "LocalUp", "PinAmi", "ProvisionInfra", "PushToEcr", "RefreshInstances",
-        "RestoreDrill", "RollService", "RotateSecrets", "Smoke", "SmokeTestCluster", "Snapshot",
+        "RestoreDrill", "RollService", "RotateSecrets", "Smoke", "SmokeTestCluster", "Snapshot", "Application", "Reader",
     ];
 
     /// <summary>These ask the base image's registry.</summary>

@@ -46,6 +46,19 @@ public sealed class DeployRightsTests
     }
 
     [Fact]
+    public async Task HttpsCertificate_InSecretsManager_IsReadByTheDeployRoleAlone()
+    {
+        var config = Configs.Full with { HttpsCertificate = "/aws/reference/secretsmanager/search" };
+        var policies = await ReadAsync(config);
+        Assert.Equal(["deploy"], Who("ssm:GetParameter", $"parameter{config.HttpsCertificate}"));
+        Assert.Equal(["deploy"], Who("secretsmanager:GetSecretValue", "secret:search-a1B2c3"));
+        Assert.Empty(Who("secretsmanager:GetSecretValue", "secret:search-other-a1B2c3"));
+
+        IEnumerable<string> Who(string action, string resource) =>
+            Of.Keys.Where(role => policies.Allows(role, action, config.Arn(action.Split(':')[0], resource)));
+    }
+
+    [Fact]
     public async Task Boundary_ComparedWithTheRoles_IsTheirRightsAndNothingElse()
     {
         var policies = await Full;

@@ -53,7 +53,7 @@ public sealed class SecurityClaimsTests
         logRetentionDays=60 kmsKey=aws permissionsBoundary=off snapshotVersionDays=60 alarmTopicArn= repositoryName=other/elasticsearch
         gitHubRepository=octo-org@1234/other@9999 gitHubEnvironment=live gitHubBranch=release gitHubPlans=true createGitHubProvider=false
         clientCidrs=10.9.0.0/16 endpointPrincipals=arn:aws:iam::222222222222:root
-        stateBackend=s3://other secretsProvider=awskms://alias/other
+        stateBackend=s3://other secretsProvider=awskms://alias/other httpsCertificate=/team/https
         """;
 
     /// <summary>Everything else, a slot more above all, is deployed without a person.</summary>

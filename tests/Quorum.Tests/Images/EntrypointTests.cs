@@ -291,6 +291,24 @@ public sealed class EntrypointTests : IDisposable
     }
 
     [Fact]
+    public async Task Tls_WithTheTeamsCertificate_UsesItAndItsCaForHttpsOnly()
+    {
+        environment["QUORUM_TLS_CERT"] = environment["QUORUM_TLS_KEY"] = Pem;
+        environment["QUORUM_TLS_CA"] = new Quorum.Secrets.TrustBundle($"{Pem}ours\n", "theirs").ToText();
+        (environment["QUORUM_HTTPS_CERT"], environment["QUORUM_HTTPS_KEY"]) = ($"{Pem}chain", $"{Pem}key");
+
+        var answer = await Run("eswrapper");
+
+        Assert.DoesNotContain(answer.Output, line => line.StartsWith("QUORUM_HTTPS", StringComparison.Ordinal));
+        Assert.Equal([Pem, Pem, $"{Pem}ours\n"], Files("transport"));
+        Assert.Equal([$"{Pem}key", $"{Pem}chain", "theirs"], Files("http"));
+
+        IEnumerable<string> Files(string layer) => File.ReadLines(folder["home/config/elasticsearch.yml"])
+            .Where(line => line.StartsWith($"xpack.security.{layer}.", StringComparison.Ordinal) && line.Contains('/'))
+            .Select(line => File.ReadAllText(line.Split(": ")[1]));
+    }
+
+    [Fact]
     public async Task Tls_ListBelowAKeyThatIsReplaced_GoesWithItsKey()
     {
         environment["QUORUM_TLS_CA"] = environment["QUORUM_TLS_CERT"] = environment["QUORUM_TLS_KEY"] = Pem;

@@ -24,7 +24,7 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("discovery.type: single-node", 1, "discovery.type: single-node")]
     [InlineData("transport.host: localhost", 1, "unreachable")]
     [InlineData("transport.port: 9301", 1, "9300")]
-    [InlineData("xpack.security.http.ssl:\n  keystore.path: certs/http.p12", 2, "RotateSecrets")]
+    [InlineData("xpack.security.http.ssl:\n  keystore.path: certs/http.p12", 2, "Docs https-certificate")]
     [InlineData("xpack.security.http.ssl.client_authentication: required", 1, "lock out")]
     [InlineData("path.logs: /var/log/elasticsearch", 1, "cannot write")]
     public void Setting_ThatWouldHarm_IsRefusedWithItsLine(string text, int line, string says) => AssertRefused(text, line, says);
@@ -72,7 +72,7 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("path.data: /var/lib/elasticsearch", "--volume-size")]
     [InlineData("discovery.seed_hosts:\n  - a\n  - b", "master-eligible")]
     [InlineData("xpack.security.enabled: false", "--cluster-security")]
-    [InlineData("xpack.security.http.ssl.certificate_authorities:\n  - ca.crt", "RotateSecrets")]
+    [InlineData("xpack.security.http.ssl.certificate_authorities:\n  - ca.crt", "Docs https-certificate")]
     public void Setting_ThatThePipelineOverrides_IsAWarningAndLeftOut(string text, string says)
     {
         _folder.Write(Yml, $"node.attr.a: b\n{text}\n");

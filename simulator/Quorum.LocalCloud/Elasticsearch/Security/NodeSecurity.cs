@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Quorum.Models.Ecs;
@@ -20,6 +21,14 @@ public sealed class NodeSecurity
     public X509Certificate2 Own { get; }
 
     public X509Certificate2Collection Trusted { get; }
+
+    /// <summary>The team's own certificate with its chain; null when <see cref="Own"/> serves HTTPS too.</summary>
+    public SslStreamCertificateContext? Https { get; private init; }
+
+    /// <summary>What <c>_ssl/certificates</c> lists.</summary>
+    public IEnumerable<(X509Certificate2 Certificate, string File, bool HasKey)> Files =>
+        Trusted.Select(ca => (ca, "ca.crt", false)).Append((Own, "node.crt", true))
+            .Concat(Https is null ? [] : [(Https.TargetCertificate, "https.crt", true)]);
 
     /// <summary>Password of <c>elastic</c> until the cluster has one of its own.</summary>
     public string? BootstrapPassword { get; }
@@ -47,13 +56,14 @@ public sealed class NodeSecurity
         }
         try
         {
-            var trusted = new X509Certificate2Collection();
-            trusted.ImportFromPem(ca);
-            using var pair = X509Certificate2.CreateFromPem(certificate, key);
-            // Through PKCS#12: Windows' TLS does not use a key that lives in memory only.
-            return new(X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12), null), trusted, Value(Password));
+            return new(Pair(certificate, key), All(ca.Split("# HTTPS only")[0]), Value(Password))
+            {
+                Https = Value("QUORUM_HTTPS_CERT") is { } chain
+                    ? SslStreamCertificateContext.Create(Pair(chain, Value("QUORUM_HTTPS_KEY") ?? ""), All(chain), offline: true)
+                    : null,
+            };
         }
-        catch (CryptographicException e)
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
             error =
                 "failed to load SSL configuration [xpack.security.transport.ssl] - cannot read configured [PEM] certificate or key: "
@@ -74,12 +84,27 @@ public sealed class NodeSecurity
         };
         foreach (var layer in new[] { "transport", "http" })
         {
+            var (identity, trusted) = layer == "http" && Https is not null ? ("https", "https-ca") : ("node", "ca");
             all[$"xpack.security.{layer}.ssl.enabled"] = "true";
-            all[$"xpack.security.{layer}.ssl.key"] = $"{Folder}/node.key";
-            all[$"xpack.security.{layer}.ssl.certificate"] = $"{Folder}/node.crt";
-            all[$"xpack.security.{layer}.ssl.certificate_authorities"] = $"{Folder}/ca.crt";
+            all[$"xpack.security.{layer}.ssl.key"] = $"{Folder}/{identity}.key";
+            all[$"xpack.security.{layer}.ssl.certificate"] = $"{Folder}/{identity}.crt";
+            all[$"xpack.security.{layer}.ssl.certificate_authorities"] = $"{Folder}/{trusted}.crt";
         }
         return all;
+    }
+
+    private static X509Certificate2Collection All(string pem)
+    {
+        var all = new X509Certificate2Collection();
+        all.ImportFromPem(pem);
+        return all;
+    }
+
+    // Through PKCS#12: Windows' TLS does not use a key that lives in memory only.
+    private static X509Certificate2 Pair(string certificate, string key)
+    {
+        using var pair = X509Certificate2.CreateFromPem(certificate, key);
+        return X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12), null);
     }
 
     private static string Id(ReadOnlyMemory<byte>? key) => key is { } bytes ? Convert.ToHexString(bytes.Span) : "";

@@ -14,6 +14,7 @@ internal static partial class PipelineSettings
     private const string Address = "a node listens on its instance's address in --vpc-cidr";
     private const string Discovery = "nodes find each other through the master-eligible slots";
     private const string Tls = "the pipeline issues the certificates, and ./build.sh RotateSecrets renews them";
+    private const string Https = "the pipeline issues the certificates; for one of your own, see ./build.sh Docs https-certificate";
 
     private static readonly string[] KnownRoles =
     [
@@ -55,14 +56,16 @@ internal static partial class PipelineSettings
         ("xpack.security.transport.ssl.verification_mode", _) => Ignored(Tls),
         ("xpack.security.http.ssl.client_authentication", ["required"]) =>
             Refused("would lock out the health check and the pipeline", "they have no client certificate"),
-        var (name, _) => name.Split('.') is ["xpack", "security", "http" or "transport", "ssl", var part, ..] ? AgainstTls(part) : null,
+        var (name, _) => name.Split('.') is ["xpack", "security", ("http" or "transport") and var layer, "ssl", var part, ..]
+            ? AgainstTls(part, layer == "http" ? Https : Tls)
+            : null,
     };
 
-    private static Objection AgainstTls(string part) => part switch
+    private static Objection AgainstTls(string part, string instead) => part switch
     {
-        "enabled" or "key" or "certificate" or "certificate_authorities" => Ignored(Tls),
-        "keystore" or "truststore" => Refused("conflicts with the node's own certificate", Tls),
-        _ => Kept("changes the TLS that the pipeline sets up", Tls),
+        "enabled" or "key" or "certificate" or "certificate_authorities" => Ignored(instead),
+        "keystore" or "truststore" => Refused("conflicts with the node's own certificate", instead),
+        _ => Kept("changes the TLS that the pipeline sets up", instead),
     };
 
     // Only the master-eligible slots have no roles in their task definitions, and they hold data too.

@@ -11,6 +11,7 @@
 #   QUORUM_LOCK_WAIT                seconds to wait for the former container to let go of the data (default 120)
 #   QUORUM_PUBLISH_HOST             address or name that others reach this node by (default: network.host, else the instance's own)
 #   QUORUM_TLS_CA, QUORUM_TLS_CERT, QUORUM_TLS_KEY    PEM texts, all or none
+#   QUORUM_HTTPS_CERT, QUORUM_HTTPS_KEY               the team's own certificate for port 9200, both or none
 #   ELASTIC_PASSWORD                the bootstrap password, and
 #   QUORUM_KEYSTORE_<setting>       any other secure setting; both go into Elasticsearch's keystore, and no further
 #
@@ -207,6 +208,16 @@ write_secret() {
   unset "$1"
 }
 
+hand_over_https() {
+  local name
+  for name in QUORUM_HTTPS_CERT QUORUM_HTTPS_KEY; do
+    [[ "${!name:-}" == *-----BEGIN\ * ]] || die $E_ENVIRONMENT "$name is missing, or not PEM"
+  done
+  write_secret QUORUM_HTTPS_CERT https.crt
+  write_secret QUORUM_HTTPS_KEY https.key
+  QUORUM_HTTPS_CA="${QUORUM_TLS_CA#*$'# HTTPS only\n'}" write_secret QUORUM_HTTPS_CA https-ca.crt
+}
+
 hand_over_tls() {
   local missing=() given=0 name
   for name in QUORUM_TLS_CA QUORUM_TLS_CERT QUORUM_TLS_KEY; do
@@ -223,6 +234,13 @@ hand_over_tls() {
   for name in QUORUM_TLS_CA QUORUM_TLS_CERT QUORUM_TLS_KEY; do
     [[ "${!name}" == *-----BEGIN\ * ]] || die $E_ENVIRONMENT "$name is not PEM"
   done
+  local -A identity=([transport]=node [http]=node) trusted=([transport]=ca [http]=ca)
+  if [[ -n "${QUORUM_HTTPS_CERT:-}${QUORUM_HTTPS_KEY:-}" ]]; then
+    hand_over_https
+    identity[http]=https trusted[http]=https-ca
+  fi
+  # The team's CAs stand below this line. What they sign must not be able to join the cluster.
+  QUORUM_TLS_CA="${QUORUM_TLS_CA%%# HTTPS only*}"
   write_secret QUORUM_TLS_CA ca.crt
   write_secret QUORUM_TLS_CERT node.crt
   write_secret QUORUM_TLS_KEY node.key
@@ -230,9 +248,9 @@ hand_over_tls() {
   for layer in transport http; do
     tls+=(
       "xpack.security.$layer.ssl.enabled=true"
-      "xpack.security.$layer.ssl.key=$secrets/node.key"
-      "xpack.security.$layer.ssl.certificate=$secrets/node.crt"
-      "xpack.security.$layer.ssl.certificate_authorities=$secrets/ca.crt")
+      "xpack.security.$layer.ssl.key=$secrets/${identity[$layer]}.key"
+      "xpack.security.$layer.ssl.certificate=$secrets/${identity[$layer]}.crt"
+      "xpack.security.$layer.ssl.certificate_authorities=$secrets/${trusted[$layer]}.crt")
   done
   configure "${tls[@]}"
 }

@@ -34,7 +34,8 @@ internal static class HostChecks
                 + "this machine's clock",
             (seen, _) => seen.Stats.Judge(stats => ClockSkew(stats, seen.At))),
         new("tls-expiry",
-            "./build.sh RotateSecrets renews the certificates in two rolls with an overlapping trust",
+            "./build.sh RotateSecrets renews the certificates in two rolls with an overlapping trust; https.crt is your own: "
+                + "./build.sh Docs https-certificate",
             (seen, expected) => expected.Tls
                 ? seen.Certificates.Judge(certificates => Expiry(certificates, seen.At))
                 : Skip("the cluster is reached by plain HTTP")) { Settles = seen => seen.Certificates.Error is not null },

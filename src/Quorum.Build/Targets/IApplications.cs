@@ -1,0 +1,43 @@
+using Nuke.Common;
+using Quorum.Applications;
+using Quorum.Pipeline;
+using Quorum.Settings;
+
+namespace Quorum.Build;
+
+/// <summary>Logins for applications and people.</summary>
+public interface IApplications : ISmokeTestCluster
+{
+    [Parameter("Application: its name, e.g. shop; it may use the indices shop and shop-*")]
+    sealed string? ApplicationName => TryGetValue(() => ApplicationName);
+
+    [Parameter("Reader: the person's name, e.g. ann")]
+    sealed string? ReaderName => TryGetValue(() => ReaderName);
+
+    [Parameter("Reader: the indices that the person may read, as names or patterns joined by +, e.g. shop-*")]
+    [ReadAs(ParameterKind.Names)]
+    sealed string? ReaderIndices => TryGetValue(() => ReaderIndices);
+
+    [Parameter("Application, Reader: 'create' (default), 'rotate' (a new login beside the old), 'retire' (ends the old) or 'remove'")]
+    sealed string? LoginAction => TryGetValue(() => LoginAction);
+
+    Target Application => _ => _
+        .Description("Gives an application a login for its own indices, and prints what it needs; without a name, lists all logins")
+        .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
+        .Executes(() => Manage(nameof(Application), () => AccountRequest.Read(AccountKind.Application, ApplicationName, LoginAction)));
+
+    Target Reader => _ => _
+        .Description("Gives a person a login that may read some indices, for Connect")
+        .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
+        .Executes(() => Manage(nameof(Reader), () => AccountRequest.Read(AccountKind.Reader, ReaderName, LoginAction, ReaderIndices)));
+
+    private Task Manage(string stage, Func<AccountRequest> read) => RunStage(
+        stage,
+        async (progress, cancellation) =>
+        {
+            var request = read();
+            var cluster = await Session.ClusterToChangeAsync(progress, cancellation);
+            return await new Application(Session.Context, cluster, request, Console.WriteLine).RunAsync(cancellation);
+        },
+        (_, _) => Task.FromResult(Pipeline.Application.Preview(read())));
+}

@@ -1,0 +1,43 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Applications;
+
+/// <summary>Named as its target.</summary>
+public enum AccountKind { Application, Reader }
+
+public enum LoginAction { Create, Rotate, Retire, Remove }
+
+/// <summary>The checked parameters of the targets Application and Reader.</summary>
+/// <param name="Name">Null lists the accounts.</param>
+/// <param name="Indices">What a reader may read.</param>
+public sealed partial record AccountRequest(AccountKind Kind, string? Name, LoginAction Action, IReadOnlyList<string> Indices)
+{
+    /// <exception cref="InputException">With every wrong value.</exception>
+    public static AccountRequest Read(AccountKind kind, string? name, string? action, string? indices = null)
+    {
+        var problems = new List<InputProblem>();
+        var right = kind == AccountKind.Application ? Account.ApplicationNameProblem(name ?? "") : Account.NameProblem(name ?? "");
+        if ((name ?? action ?? indices) is not null && right is not null) problems.Add(new($"{kind}Name", name ?? "", right));
+
+        var chosen = LoginAction.Create;
+        if (action is not null && !(action.All(char.IsAsciiLetter) && Enum.TryParse(action, ignoreCase: true, out chosen)))
+            problems.Add(new(nameof(LoginAction), action, "create, rotate, retire or remove"));
+
+        string[] patterns = indices is null ? [] : [.. TypedText.Items(indices)];
+        problems.AddRange(patterns.Where(pattern => !IndexPattern().IsMatch(pattern))
+            .Select(pattern => new InputProblem("ReaderIndices", pattern, "an index's name or a pattern in lower case, e.g. shop-*")));
+        if (indices is not null && chosen != LoginAction.Create)
+            problems.Add(new("ReaderIndices", indices, $"leave it out with --login-action {action}"));
+        return problems.Count == 0 ? new(kind, name, chosen, patterns) : throw new InputException(problems);
+    }
+
+    /// <summary>The command that does something else with the same account.</summary>
+    public string Command(LoginAction action) => $"./build.sh {Kind} "
+        + $"--{Kind}-name {Name}{(action == LoginAction.Create ? "" : $" --login-action {action}")}".ToLowerInvariant();
+
+    [GeneratedRegex("""^(?![-_+])[^\p{Lu}\p{C}\s\\/"<>|,#:]{1,255}\z""")]
+    private static partial Regex IndexPattern();
+}

@@ -1,0 +1,92 @@
+using System.Text.Json;
+using Quorum.Provisioning;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Applications;
+
+/// <summary>What an application's developers need to reach the cluster. It names the secret, and never holds it.</summary>
+/// <param name="caPem">Null when the cluster has no security.</param>
+internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, string name, Uri address, string? caPem)
+{
+    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
+
+    private static readonly (string File, string Resource, string Program)[] Samples =
+        [("hello.cs", "hello.cs.txt", "dotnet run"), ("hello.py", "hello.py", "python3"), ("hello.mjs", "hello.mjs", "node")];
+
+    private readonly SecretNames _names = new(infra.ParameterPath, infra.ClusterName);
+    private readonly string _url = address.GetLeftPart(UriPartial.Authority), _folder = $"artifacts/applications/{name}";
+
+    public (string Name, string Value)[] Facts =>
+    [
+        ("Address", _url),
+        ("Indices", $"{name}, {name}-*"),
+        .. Secrets,
+        ("Security group", infra.ClientSecurityGroupId ?? $"{infra.ClusterName}-clients"),
+    ];
+
+    private (string Name, string Arn)[] Secrets =>
+        caPem is null ? [] : [("Login", infra.ParameterArn(_names.Login(name))), ("CA", infra.ParameterArn(_names.TrustedCas))];
+
+    public async Task WriteAsync(CancellationToken cancellation)
+    {
+        var folder = Directory.CreateDirectory(Path.Combine(settings.Root, _folder)).FullName;
+        foreach (var (file, text) in Files()) await File.WriteAllTextAsync(Path.Combine(folder, file), text, cancellation);
+    }
+
+    public IEnumerable<string> Lines()
+    {
+        foreach (var (file, resource, program) in Samples) yield return $"--- {program} {_folder}/{file}\n{Sample(resource)}";
+        foreach (var (fact, value) in Facts) yield return $"{fact,-16}{value}";
+        yield return $"{"For ECS",-16}{_folder}/container.json{(caPem is null ? "" : ", and policy.json for the task's execution role")}";
+        yield return $"{"For bash",-16}source {_folder}/env.sh\n";
+    }
+
+    private IEnumerable<(string File, string Text)> Files()
+    {
+        foreach (var (file, resource, _) in Samples) yield return (file, Sample(resource));
+        // Keeps the repository's build settings away from hello.cs.
+        yield return ("Directory.Build.props", "<Project />\n");
+        yield return ("Directory.Build.targets", "<Project />\n");
+        yield return ("env.sh", Shell());
+        yield return ("container.json", Json(new
+        {
+            environment = new[] { new { name = "ELASTICSEARCH_URL", value = _url } },
+            secrets = Secrets.Select(secret => new { name = $"ELASTICSEARCH_{secret.Name.ToUpperInvariant()}", valueFrom = secret.Arn }),
+        }));
+        if (caPem is null) yield break;
+        yield return ("ca.crt", caPem);
+        yield return ("policy.json", Json(new { Version = "2012-10-17", Statement = Rights() }));
+    }
+
+    private IEnumerable<object> Rights()
+    {
+        yield return new { Effect = "Allow", Action = "ssm:GetParameters", Resource = Secrets.Select(secret => secret.Arn) };
+        if (infra.KmsKeyArn is not { } key) yield break;
+        // The same key encrypts the volumes and the snapshots.
+        var only = new Dictionary<string, string> { ["kms:ViaService"] = $"ssm.{infra.Region}.amazonaws.com" };
+        yield return new { Effect = "Allow", Action = "kms:Decrypt", Resource = key, Condition = new { StringEquals = only } };
+    }
+
+    private string Shell()
+    {
+        var aws = settings.Cloud == CloudKind.Aws
+            ? "aws"
+            : $"NO_PROXY=127.0.0.1 AWS_SHARED_CREDENTIALS_FILE='{settings.LocalKeyFile.Replace("'", @"'\''")}' "
+                + $"aws --profile default --endpoint-url {settings.LocalEndpoint}";
+        var url = $"export ELASTICSEARCH_URL={_url}\n";
+        return caPem is null ? url : url + Export("CA", _names.TrustedCas) + Export("LOGIN", _names.Login(name));
+
+        string Export(string variable, string parameter) =>
+            $"export ELASTICSEARCH_{variable}=\"$({aws} --region {infra.Region} ssm get-parameter --with-decryption --name {parameter} "
+            + "--query Parameter.Value --output text)\"\n";
+    }
+
+    private string Sample(string resource)
+    {
+        using var reader = new StreamReader(typeof(Handout).Assembly.GetManifestResourceStream($"Quorum.{resource}")!);
+        return reader.ReadToEnd().Replace("/shop-", $"/{name}-", StringComparison.Ordinal);
+    }
+
+    private static string Json(object value) => JsonSerializer.Serialize(value, Indented) + "\n";
+}

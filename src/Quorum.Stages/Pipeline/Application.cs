@@ -1,0 +1,105 @@
+using Quorum.Applications;
+using Quorum.Foundation;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Lets an application or a reader into the cluster, changes its password, or shuts it out.</summary>
+/// <param name="say">Shown at once, not at the end.</param>
+public sealed class Application(StageContext context, ProvisionedCluster cluster, AccountRequest request, Action<string> say)
+{
+    public const string Example = "./build.sh Application --application-name shop";
+
+    private readonly string _stage = $"{request.Kind}";
+
+    public static StageOutcome Preview(AccountRequest request) => StageOutcome.Planned($"{request.Kind}", request switch
+    {
+        { Name: null } => "would list who has a login",
+        { Action: LoginAction.Create } => $"would create or update the role, user and login of {request.Name}",
+        { Action: LoginAction.Rotate } => $"would give {request.Name} a new login, and keep the former one working",
+        { Action: LoginAction.Retire } => $"would delete the former login of {request.Name}",
+        _ => $"would delete the role, users and login of {request.Name}, and no index",
+    });
+
+    public async Task<StageOutcome> RunAsync(CancellationToken cancellation)
+    {
+        if (!await cluster.HasFormedAsync(cancellation)) throw new StageException("The cluster has not formed yet.", "./build.sh Deploy");
+        var admin = await cluster.LoginAsync(ClusterUse.Admin, cancellation);
+        var outcome = admin is null
+            ? StageOutcome.Unchanged(_stage, "this cluster has no security: anybody may use any index, without a login")
+            : await ManageAsync(cancellation);
+        return request is { Kind: AccountKind.Application, Action: LoginAction.Create, Name: { } name }
+            ? await HandOutAsync(outcome, name, admin?.CaPem, cancellation)
+            : outcome;
+    }
+
+    private async Task<StageOutcome> ManageAsync(CancellationToken cancellation)
+    {
+        var accounts = new ClusterAccounts(cluster.Secrets, cluster.SecretNames, await cluster.ClientAsync(ClusterUse.Admin, cancellation));
+        if (request.Name is { } name) return await context.LockedAsync(() => ChangeAsync(accounts, name, cancellation), cancellation);
+        var all = await accounts.ListAsync(cancellation);
+        foreach (var account in all) say($"{account.Name,-20} {string.Join(", ", account.Roles)}{(account.Declared ? " (declared)" : "")}");
+        return Outcome(false, Durations.Count(all.Count, "login"), all.Count == 0 ? [Example] : []);
+    }
+
+    private async Task<StageOutcome> ChangeAsync(ClusterAccounts accounts, string name, CancellationToken cancellation)
+    {
+        var present = (await accounts.ListAsync(cancellation)).FirstOrDefault(account => account.Name == name);
+        if (present is { Declared: true } && (request.Action == LoginAction.Remove || request.Indices.Count > 0))
+            throw new StageException($"{name} is declared in cluster/users.yml.", "change it there, then ./build.sh Deploy");
+        var wanted = request.Kind == AccountKind.Application ? Account.Application(name) : Account.Reader(name, request.Indices);
+        if (present is not null && IsApplication(present) != IsApplication(wanted))
+            throw new StageException(
+                $"The name {name} belongs to {(IsApplication(present) ? "an application" : "a person")}.",
+                $"choose another name; ./build.sh {_stage} lists those in use");
+        if (request.Action == LoginAction.Create) return await CreateAsync(accounts, wanted, present, cancellation);
+        if (present is null) throw new StageException($"{name} has no login.", $"./build.sh {_stage} lists those that exist");
+
+        var retire = $"restart what uses {name}, then {request.Command(LoginAction.Retire)}";
+        switch (request.Action)
+        {
+            case LoginAction.Rotate:
+                return await accounts.RotateAsync(name, cancellation)
+                    ? Outcome(true, $"{name} has a new login; the former one still works", retire)
+                    : throw new StageException($"The last rotation of {name} is not finished: clients may use either login.", retire);
+            case LoginAction.Retire:
+                return Outcome(await accounts.RetireAsync(name, cancellation), $"only the present login of {name} works");
+            default:
+                await accounts.RemoveAsync(name, cancellation);
+                return Outcome(true, $"{name} can no longer log in; no index was deleted");
+        }
+    }
+
+    private async Task<StageOutcome> CreateAsync(ClusterAccounts accounts, Account wanted, Account? present, CancellationToken cancellation)
+    {
+        var indices = string.Join(", ", wanted.OwnRole!.Indices.Select(rights => rights.Pattern));
+        if (present is null && indices.Length == 0)
+            throw new InputException([new("ReaderIndices", "", $"what {wanted.Name} may read, e.g. --reader-indices \"shop-*\"")]);
+        var keepsRights = present is not null && (present.Declared || indices.Length == 0);
+        return Outcome(
+            await accounts.EnsureAsync(keepsRights ? present! : wanted, cancellation),
+            keepsRights ? $"{wanted.Name} has a login" : $"{wanted.Name} may {(IsApplication(wanted) ? "use" : "read")} {indices}",
+            $"./build.sh Connect --connect-as {wanted.Name}");
+    }
+
+    private async Task<StageOutcome> HandOutAsync(StageOutcome outcome, string name, string? caPem, CancellationToken cancellation)
+    {
+        var endpoint = await cluster.Site.EndpointAsync(cancellation);
+        var address = endpoint ?? (await cluster.NodesAsync(cancellation) is [var node, ..]
+            ? node
+            : throw new StageException("No slot has an instance.", "./build.sh Deploy"));
+        var handout = new Handout(context.Settings, cluster.Infra, name, address, caPem);
+        await handout.WriteAsync(cancellation);
+        foreach (var line in handout.Lines()) say(line);
+        outcome = outcome.With([.. handout.Facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))]);
+        return endpoint is not null || context.Settings.Cloud == CloudKind.Local ? outcome : outcome.With(
+            StageOutcome.Warning,
+            "this is one node's address, and the security group does not open it: set loadBalancer=true in InfraOptions");
+    }
+
+    private static bool IsApplication(Account account) => account.Roles.Intersect(Account.Application(account.Name).Roles).Any();
+
+    private StageOutcome Outcome(bool changed, string summary, params string[] next) =>
+        (changed ? StageOutcome.Changed(_stage, summary) : StageOutcome.Unchanged(_stage, summary)) with { Next = next };
+}

@@ -1,0 +1,25 @@
+using Quorum.Applications;
+using Quorum.Foundation;
+
+namespace Quorum.Tests.Applications;
+
+public sealed class AccountRequestTests
+{
+    [Theory]
+    [InlineData("quorum")]
+    [InlineData("shop-eu")]
+    [InlineData("sh*")]
+    [InlineData("../shop")]
+    [InlineData("Shop")]
+    [InlineData("shop\n")]
+    [InlineData(null)]
+    public void Application_NameThatGivesNoIndicesOfItsOwn_IsRefused(string? name) => Assert.Equal(
+        "ApplicationName",
+        Assert.Throws<InputException>(() => AccountRequest.Read(AccountKind.Application, name, "create")).Problems.Single().Parameter);
+
+    [Fact]
+    public void Reader_SeveralWrongValues_AreToldAtOnce() => Assert.Equal(
+        ["Ann", "3", "/.*/", "-secret"],
+        Assert.Throws<InputException>(() => AccountRequest.Read(AccountKind.Reader, "Ann", "3", "shop-*+/.*/+-secret"))
+            .Problems.Select(problem => problem.Value));
+}

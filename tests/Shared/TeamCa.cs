@@ -1,0 +1,53 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Quorum.Testing;
+
+/// <summary>A company's private CA: a root, and an intermediate CA that signs.</summary>
+internal sealed class TeamCa
+{
+    private readonly DateTimeOffset _from = DateTimeOffset.UtcNow.AddDays(-10);
+    private readonly X509Certificate2 _issuer;
+
+    public TeamCa()
+    {
+        using ECDsa rootKey = ECDsa.Create(ECCurve.NamedCurves.nistP256), key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var root = Authority("root", rootKey).CreateSelfSigned(_from, _from.AddYears(9));
+        var request = Authority("issuer", key);
+        request.CertificateExtensions.Add(SignedBy(root));
+        _issuer = request.Create(root, _from, _from.AddYears(5), [1]).CopyWithPrivateKey(key);
+        Root = root.ExportCertificatePem() + "\n";
+    }
+
+    public string Root { get; }
+
+    /// <returns>Root, intermediate CA, key and certificate: not the order in which a server sends them.</returns>
+    public string[] Issue(IEnumerable<string> hosts, int days = 90)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=search", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        foreach (var host in hosts)
+        {
+            if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
+            else names.AddDnsName(host);
+        }
+        request.CertificateExtensions.Add(names.Build());
+        request.CertificateExtensions.Add(SignedBy(_issuer));
+        using var own = request.Create(_issuer, _from, DateTimeOffset.UtcNow.AddDays(days), [2]);
+        return [Root, _issuer.ExportCertificatePem(), key.ExportECPrivateKeyPem(), own.ExportCertificatePem()];
+    }
+
+    private static X509AuthorityKeyIdentifierExtension SignedBy(X509Certificate2 ca) =>
+        X509AuthorityKeyIdentifierExtension.CreateFromCertificate(ca, includeKeyIdentifier: true, includeIssuerAndSerial: false);
+
+    private static CertificateRequest Authority(string name, ECDsa key)
+    {
+        var request = new CertificateRequest($"CN={name} {Guid.NewGuid():N}", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+        return request;
+    }
+}
