@@ -41,6 +41,8 @@ public static partial class NextCommand
 
     private static List<string> Missing(Match command, string profile, List<string> typed)
     {
+        // A command that names another profile means another cluster.
+        if (command.Groups["profile"] is { Success: true } own && own.Value != profile) return [];
         var named = command.Groups["named"].Captures.Select(option => option.Value).ToList();
         List<string> missing = profile == Default || named.Contains("--profile") ? [] : ["--profile", profile];
         var options = NeedNoShape.Contains(command.Groups["target"].Value) ? Address : [.. Address, .. Shape];
@@ -88,7 +90,7 @@ public static partial class NextCommand
     // Targets and the path of Curl; looks ahead for the command's own options. The documentation is the same for all clusters.
     [GeneratedRegex(
         @"\./build\.sh(?! Docs\b)(?: (?<target>[A-Z][A-Za-z]+))+(?: /[^\s,;]+)?"
-        + @"(?=(?: (?<named>--[a-z-]+)(?: (?:'[^']*'|[^\s,;'-][^\s,;']*))?)*)")]
+        + @"(?=(?: (?<named>--profile) (?<profile>[^\s,;)]+)| (?<named>--[a-z-]+)(?: (?:'[^']*'|[^\s,;'-][^\s,;']*))?)*)")]
     private static partial Regex Target();
 
     [GeneratedRegex(@"^\w+[=/]")]

@@ -28,7 +28,8 @@ public sealed partial class PrintedCommandTests
             var input = Given.Read(command.Arguments);
             Assert.Empty(input.Problems);
             Assert.NotEmpty(input.Targets);
-            Assert.Equal("other", input.Text("ClusterName"));
+            // Only a command that names another profile means another cluster.
+            Assert.Equal(input.Profile == profile, input.Text("ClusterName") == "other");
             if (profile != "local") Assert.Equal(profile, input.Profile);
         });
     }

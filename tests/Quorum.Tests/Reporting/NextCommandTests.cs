@@ -28,6 +28,7 @@ public sealed class NextCommandTests
     [InlineData("--infra-options a=1;b=2 c=3 Deploy", "Curl /_cat/nodes", "Curl /_cat/nodes --infra-options 'a=1;b=2' c=3")]
     [InlineData("Deploy --base-image a", "PinBaseImage --base-image b", "PinBaseImage --base-image b")]
     [InlineData("Deploy --cluster-name b", "Docs red", "Docs red")]
+    [InlineData("Deploy --local-port 4650", "Deploy --profile second", "Deploy --profile second")]
     [InlineData("Deploy --cluster-name", "Status", "Status")]
     [InlineData("Rollback --skip-rules capacity", "(again) --skip-rules same-node", "Rollback --skip-rules capacity+same-node")]
     [InlineData("Deploy --allow es-a2-data", "(again) --allow es-b2-data", "Deploy --allow es-a2-data+es-b2-data")]
