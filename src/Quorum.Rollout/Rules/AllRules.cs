@@ -5,21 +5,87 @@ namespace Quorum.Rollout.Rules;
 /// <summary>Every rule, in the order in which they are asked: what refuses for good comes before what only waits.</summary>
 public static class AllRules
 {
-    public static readonly ImmutableArray<RollRule> InOrder =
-        [.. ClusterRules.All.Concat(NodeRules.All).Concat(TopologyRules.All).Concat(CopyRules.All).OrderBy(rule => rule.Rank)];
+    private static readonly Func<Policy, TimeSpan>
+        NoWait = _ => TimeSpan.Zero,
+        ShortWait = policy => policy.ShortBudget,
+        Recovery = policy => policy.RecoveryBudget,
+        BackgroundWork = policy => policy.BackgroundWorkBudget;
 
     /// <summary>Whether what was restarted came back with its data.</summary>
-    internal static readonly RollRule SameNode = Named("same-node");
+    internal static readonly RollRule SameNode = new(
+        "same-node", "a slot that this roll restarted came back with another node id", NoWait, NodeRules.SameNode);
 
-    internal static readonly RollRule PlannedRoles = Named("planned-roles");
+    internal static readonly RollRule PlannedRoles = new(
+        "planned-roles",
+        "a slot that this roll restarted reports another master or data role than planned (not checked in a rollback)",
+        NoWait,
+        NodeRules.PlannedRoles);
 
     /// <summary>The only rule that concerns a slot that is down anyway.</summary>
-    internal static readonly RollRule UpgradePath = Named("upgrade-path");
+    internal static readonly RollRule UpgradePath = new(
+        "upgrade-path",
+        "a slot's version would go down, skip a major, or take another step that the list of known versions refuses",
+        NoWait,
+        NodeRules.UpgradePath);
 
-    internal static readonly RollRule GracefulStop = Named("graceful-stop");
+    internal static readonly RollRule GracefulStop = new(
+        "graceful-stop",
+        "a stop of this roll ended in exit code 137 or took longer than the stop timeout (not checked in a rollback)",
+        NoWait,
+        NodeRules.GracefulStop);
 
     /// <summary>Whether the cluster has recovered.</summary>
-    internal static readonly RollRule Green = Named("green");
+    internal static readonly RollRule Green = new(
+        "green",
+        "not green; in a version change yellow passes when only older nodes are left for each unassigned replica and nothing moves",
+        Recovery,
+        ClusterRules.Green);
+
+    public static readonly ImmutableArray<RollRule> InOrder =
+    [
+        new("same-cluster", "the nodes answer for another cluster than the one that was formed", NoWait, ClusterRules.SameCluster)
+        {
+            CanBeSwitchedOff = false,
+        },
+        SameNode,
+        PlannedRoles,
+        UpgradePath,
+        new("ha-cluster", "fewer than three master-eligible slots, or one zone", NoWait, TopologyRules.HighlyAvailable),
+        new(
+            "no-leftovers",
+            "someone else's settings, voting exclusions or shutdown records are in force",
+            NoWait,
+            ClusterRules.NoLeftovers),
+        GracefulStop,
+        new("capacity", "a slot of the set has no ACTIVE instance with a connected agent", ShortWait, NodeRules.Capacity),
+        Green,
+        new("pending-tasks", "the master lags behind", ShortWait, ClusterRules.PendingTasks),
+        new("one-zone", "something in another zone is down or in the set", Recovery, TopologyRules.OneZone),
+        new(
+            "voters-under-half",
+            "half of the voting configuration or more would be down, or it is not whole when a master-eligible slot is to be stopped",
+            ShortWait,
+            TopologyRules.VotersUnderHalf),
+        new(
+            CopyRules.ZeroReplicasName,
+            "an index without replicas, other than a mounted snapshot, has a shard in the set",
+            NoWait,
+            CopyRules.ZeroReplicas),
+        new(
+            "copy-outside-set",
+            "a shard has no started in-sync copy outside the set, **also when green**",
+            ShortWait,
+            CopyRules.CopyOutsideSet),
+        new("tier-keeps-a-member", "all of several nodes of a tier are in the set", ShortWait, TopologyRules.TierKeepsMember),
+        new(
+            "wait-for-active-shards",
+            "an index would keep fewer active copies than its writes demand",
+            NoWait,
+            CopyRules.WaitForActiveShards),
+        new("disk-low-watermark", "a data disk is above the low watermark", NoWait, NodeRules.DiskLowWatermark),
+        new("no-snapshot-running", "a snapshot is running", BackgroundWork, ClusterRules.NoSnapshot),
+        new("no-ilm-shrink", "ILM is shrinking or merging an index", BackgroundWork, ClusterRules.NoShrink),
+    ];
 
     /// <summary>The first rule that stands against taking <paramref name="set"/> down now; null when none does.</summary>
     public static Finding? Check(RollView view, SlotSet set)
@@ -30,6 +96,4 @@ public static class AllRules
         }
         return null;
     }
-
-    private static RollRule Named(string name) => InOrder.Single(rule => rule.Name == name);
 }

@@ -5,22 +5,6 @@ namespace Quorum.Rollout.Rules;
 /// <summary>The state of the cluster as a whole.</summary>
 internal static class ClusterRules
 {
-    public static readonly RollRule[] All =
-    [
-        new(10, "same-cluster", SameCluster, Waits.Never,
-            "the nodes answer for another cluster than the one that was formed") { CanBeSwitchedOff = false },
-        new(60, "no-leftovers", NoLeftovers, Waits.Never,
-            "someone else's settings, voting exclusions or shutdown records are in force"),
-        new(90, "green", Green, Waits.ForRecovery,
-            "not green; in a version change yellow passes when only older nodes are left for each unassigned replica and nothing moves"),
-        new(100, "pending-tasks", PendingTasks, Waits.Briefly,
-            "the master lags behind"),
-        new(180, "no-snapshot-running", NoSnapshot, Waits.ForBackgroundWork,
-            "a snapshot is running"),
-        new(190, "no-ilm-shrink", NoShrink, Waits.ForBackgroundWork,
-            "ILM is shrinking or merging an index"),
-    ];
-
     /// <summary>A node that formed a second cluster answers healthily for data that is not there.</summary>
     public static Obstacle? SameCluster(RollView view, SlotSet set)
     {

@@ -7,16 +7,6 @@ internal static class CopyRules
 {
     public const string ZeroReplicasName = "zero-replicas";
 
-    public static readonly RollRule[] All =
-    [
-        new(130, ZeroReplicasName, ZeroReplicas, Waits.Never,
-            "an index without replicas, other than a mounted snapshot, has a shard in the set"),
-        new(140, "copy-outside-set", CopyOutsideSet, Waits.Briefly,
-            "a shard has no started in-sync copy outside the set, **also when green**"),
-        new(160, "wait-for-active-shards", WaitForActiveShards, Waits.Never,
-            "an index would keep fewer active copies than its writes demand"),
-    ];
-
     /// <summary>
     /// A shard whose only started copies are in the set is gone while the set is down. Looks at the shard table itself, also when the
     /// cluster is green: settings only say where copies should be.

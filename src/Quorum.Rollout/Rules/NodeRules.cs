@@ -6,22 +6,6 @@ namespace Quorum.Rollout.Rules;
 /// <summary>Single slots: their data, their version, their last stop, their instance.</summary>
 internal static class NodeRules
 {
-    public static readonly RollRule[] All =
-    [
-        new(20, "same-node", SameNode, Waits.Never,
-            "a slot that this roll restarted came back with another node id"),
-        new(30, "planned-roles", PlannedRoles, Waits.Never,
-            "a slot that this roll restarted reports another master or data role than planned (not checked in a rollback)"),
-        new(40, "upgrade-path", UpgradePath, Waits.Never,
-            "a slot's version would go down, skip a major, or take another step that the list of known versions refuses"),
-        new(70, "graceful-stop", GracefulStop, Waits.Never,
-            "a stop of this roll ended in exit code 137 or took longer than the stop timeout (not checked in a rollback)"),
-        new(80, "capacity", Capacity, Waits.Briefly,
-            "a slot of the set has no ACTIVE instance with a connected agent"),
-        new(170, "disk-low-watermark", DiskLowWatermark, Waits.Never,
-            "a data disk is above the low watermark"),
-    ];
-
     /// <summary>
     /// A node's id lies on its data path. A slot that comes back with another one has left its data behind, and the next restart of it
     /// would lose what it was given since.

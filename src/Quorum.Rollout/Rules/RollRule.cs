@@ -1,7 +1,6 @@
 namespace Quorum.Rollout.Rules;
 
 /// <summary>A condition for taking a set of slots down.</summary>
-/// <param name="Rank">Rules with a lower rank are checked first, and only the first that blocks is reported.</param>
 /// <param name="Name">Stable name in kebab case; <c>--skip-rules</c> takes it.</param>
 /// <param name="BlocksWhen">What it stops a set for, as a clause for the documentation.</param>
 /// <param name="Patience">How long to wait until it holds. Zero: waiting cannot help, halt at once.</param>
@@ -10,7 +9,7 @@ namespace Quorum.Rollout.Rules;
 /// a rehearsal does so millions of times.
 /// </param>
 public sealed record RollRule(
-    int Rank, string Name, Func<RollView, SlotSet, Obstacle?> Find, Func<Policy, TimeSpan> Patience, string BlocksWhen)
+    string Name, string BlocksWhen, Func<Policy, TimeSpan> Patience, Func<RollView, SlotSet, Obstacle?> Find)
 {
     /// <summary>False for a rule without which nothing can be known at all.</summary>
     public bool CanBeSwitchedOff { get; init; } = true;

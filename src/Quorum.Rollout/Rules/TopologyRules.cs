@@ -13,18 +13,6 @@ internal static class TopologyRules
     private static readonly SlotRoles[] Tiers =
         [SlotRoles.Content, SlotRoles.Hot, SlotRoles.Warm, SlotRoles.Cold, SlotRoles.Frozen, SlotRoles.Data];
 
-    public static readonly RollRule[] All =
-    [
-        new(50, "ha-cluster", HighlyAvailable, Waits.Never,
-            "fewer than three master-eligible slots, or one zone"),
-        new(110, "one-zone", OneZone, Waits.ForRecovery,
-            "something in another zone is down or in the set"),
-        new(120, "voters-under-half", VotersUnderHalf, Waits.Briefly,
-            "half of the voting configuration or more would be down, or it is not whole when a master-eligible slot is to be stopped"),
-        new(150, "tier-keeps-a-member", TierKeepsMember, Waits.Briefly,
-            "all of several nodes of a tier are in the set"),
-    ];
-
     /// <summary>Copies are spread over zones: as long as only one zone is touched, each shard has a copy in another.</summary>
     public static Obstacle? OneZone(RollView view, SlotSet set)
     {

@@ -256,9 +256,6 @@ public sealed class RuleTests
     public void Rules_All_HaveANameOfTheirOwn() => Assert.Distinct(AllRules.InOrder.Select(rule => rule.Name));
 
     [Fact]
-    public void Rules_All_HaveDistinctRanks() => Assert.Distinct(AllRules.InOrder.Select(rule => rule.Rank));
-
-    [Fact]
     public void Rules_SwitchedOffByName_NoLongerBlock()
     {
         var observation = Make.Calm(Goal, cluster: c => c with { SnapshotsInFlight = 1 });
