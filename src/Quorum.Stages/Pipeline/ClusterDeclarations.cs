@@ -70,7 +70,16 @@ internal sealed class ClusterDeclarations(StageContext context)
     public async Task<StageOutcome> ApplyAsync(
         ProvisionedCluster cluster, StageOutcome outcome, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var set = await ChangesAsync(cluster, cancellation);
+        ChangeSet? set;
+        try
+        {
+            set = await ChangesAsync(cluster, cancellation);
+        }
+        catch (ElasticsearchException) when (!Directory.Exists(Path.Combine(context.Settings.Root, ClusterFolder.Name)))
+        {
+            // Without the folder there are at most leftovers, and the next run removes them.
+            return outcome;
+        }
         if (set is { Acts: true }) set = await context.LockedAsync(() => ChangeAsync(cluster, cancellation), cancellation);
         if (set is null) return outcome;
         var done = set.Changes.Where(change => change.Acts).ToList();

@@ -19,6 +19,7 @@ public sealed class ClusterFolderTests : IAsyncDisposable
     {
         await WrongFileStopsTheFirstStageAsync();
         await FirstDeploymentAppliesAllAsync();
+        await NodesRefuseWhatRealOnesDoAsync();
         await RefusedFileLeavesTheClusterAsItWasAsync();
         await ChangedTemplateRemovedPolicyAndHandMadeRoleAsync();
         await ChangesByHandAreNoticedAsync();
@@ -47,6 +48,23 @@ public sealed class ClusterFolderTests : IAsyncDisposable
         Assert.Equal(StageResult.Unchanged, (await DeployAsync()).Result);
         await PutAsync("/shop-events-1/_doc/1", "{}");
         Assert.Contains("\"number_of_shards\":\"2\"", await GetAsync("/shop-events-1/_settings"));
+    }
+
+    private async Task NodesRefuseWhatRealOnesDoAsync()
+    {
+        using var http = await _deployment.HttpAsync();
+        Assert.Equal(HttpStatusCode.BadRequest, (await http.DeleteAsync("/_ilm/policy/month")).StatusCode);
+        foreach (var (path, body, reason) in new[]
+        {
+            ("/_index_template/a", """{"index_patterns":"shop-*"}""", "have the same priority [0]"),
+            ("/_index_template/a", """{"index_patterns":"a","composed_of":["no"]}""", "component templates [no] that do not exist"),
+            ("/_component_template/a", """{"template":{"settings":{"foo":1}}}""", "unknown setting [index.foo]"),
+            ("/_ingest/pipeline/a", """{"processors":[{"no":{}}]}""", "No processor type exists with name [no]"),
+        })
+        {
+            using var answer = await http.PutAsync(path, new StringContent(body, null, "application/json"));
+            Assert.Contains(reason, await answer.Content.ReadAsStringAsync());
+        }
     }
 
     private async Task RefusedFileLeavesTheClusterAsItWasAsync()

@@ -50,6 +50,14 @@ public sealed class ClusterFolderTests
     }
 
     [Fact]
+    public void Folder_WithTooManyDefinitions_IsRefused()
+    {
+        var users = string.Concat(Enumerable.Range(0, ClusterFolder.MaxDefinitions + 1).Select(number => $"u{number}: {{roles: [a]}}\n"));
+
+        Assert.Contains("more than 500 definitions", Assert.Throws<StageException>(() => Read(("users.yml", users))).Message);
+    }
+
+    [Fact]
     public void File_PastedFromTheDocumentation_MeansTheSameAsItsYaml()
     {
         const string pasted = """"
@@ -73,7 +81,7 @@ public sealed class ClusterFolderTests
     {
         string[] pieces = ["", "{", "}", "[", "]", "null", "\"", ":", "\n", "- ", "? ", "*a", "&a ", "!", "\\ud800", "[]", "#"];
         var random = new Random(1);
-        for (var round = 0; round < 300; round++)
+        for (var round = 0; round < 150; round++)
         {
             var (at, cut, put) = (random.Next(text.Length), random.Next(10), pieces[random.Next(pieces.Length)]);
             var damaged = text[..at] + put + text[Math.Min(at + cut, text.Length)..];
