@@ -60,13 +60,16 @@ public sealed class SnapshotTests
         {
             ("""{"type":"fs","settings":{"location":"/etc"}}""", 500, "locations specified by path.repo: [/snapshots]"),
             ("""{"type":"s3","settings":{"bucket":"b"}}""", 500, "store location [s3://b] is not accessible"),
-            ("""{"type":"fs","settings":{"location":"/snapshots","readonly":true}}""", 400, "repository setting readonly"),
+            ("""{"type":"fs","settings":{"location":"/snapshots","io_buffer_size":"8kb"}}""", 400, "repository setting io_buffer_size"),
         })
         {
             var answer = await cluster.PutAsync("es-a1", "_snapshot/backup", body);
             Assert.Equal(status, answer.Status);
             Assert.Contains(reason, answer.Json!["error"]!["reason"]!.ToString(), StringComparison.Ordinal);
         }
+
+        await cluster.PutAsync("es-a1", "_snapshot/backup", """{"type":"fs","settings":{"location":"/snapshots","readonly":true}}""");
+        Assert.Contains("repository is readonly", (await cluster.PutAsync("es-a1", "_snapshot/backup/first", "{}")).Text);
     }
 
     [Fact]
