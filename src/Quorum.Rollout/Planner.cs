@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout;

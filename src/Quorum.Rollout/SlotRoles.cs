@@ -1,5 +1,3 @@
-using Quorum.Rollout.Rules;
-
 namespace Quorum.Rollout;
 
 /// <summary>Elasticsearch node roles that the order of a roll depends on.</summary>

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Reflection;
 using Quorum.Foundation;
-using Quorum.Settings;
 
 namespace Quorum.ContainerTests;
 

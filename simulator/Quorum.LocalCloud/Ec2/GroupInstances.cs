@@ -52,7 +52,11 @@ internal static class GroupInstances
         var version = inventory.Templates.Find(template => template.Id == group.TemplateId)!.Versions.Find(v => v.Number == group.Version)!;
         var next = ended with
         {
-            Id = inventory.NewId("i"), LaunchedAt = world.UtcNow, State = InventoryInstance.Running, SubnetId = subnet, Zone = zone,
+            Id = inventory.NewId("i"),
+            LaunchedAt = world.UtcNow,
+            State = InventoryInstance.Running,
+            SubnetId = subnet,
+            Zone = zone,
         };
         next = next.From(group.TemplateId, version);
         inventory.Instances.Add(next);

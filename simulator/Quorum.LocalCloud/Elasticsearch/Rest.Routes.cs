@@ -1,5 +1,3 @@
-using Quorum.Models.Elasticsearch;
-
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // Every call that simulated nodes answer; any other is refused by its name. The first that fits is taken.

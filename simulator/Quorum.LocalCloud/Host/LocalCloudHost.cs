@@ -3,10 +3,8 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Quorum.LocalCloud.Foundation;
-using Quorum.LocalCloud.Iam;
 using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.Host;

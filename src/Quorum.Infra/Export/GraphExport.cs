@@ -15,7 +15,9 @@ public static class GraphExport
 {
     private static readonly JsonSerializerOptions Format = new()
     {
-        WriteIndented = true, NewLine = "\n", PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+        WriteIndented = true,
+        NewLine = "\n",
+        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
@@ -78,8 +80,11 @@ public static class GraphExport
         return JsonSerializer.Serialize(
             new
             {
-                Project = InfraProgram.Project, stack, Config = Sorted(config.ToKeys().ToDictionary()),
-                Resources = nodes.OrderBy(node => node.Urn, StringComparer.Ordinal), Outputs = Sorted(outputs),
+                Project = InfraProgram.Project,
+                stack,
+                Config = Sorted(config.ToKeys().ToDictionary()),
+                Resources = nodes.OrderBy(node => node.Urn, StringComparer.Ordinal),
+                Outputs = Sorted(outputs),
             },
             Format) + "\n";
 

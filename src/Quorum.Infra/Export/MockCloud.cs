@@ -40,7 +40,7 @@ internal sealed class MockCloud(InfraConfig config) : IMocks
         "aws:ec2/getVpc:getVpc" when config.VpcId.Equals(args.Args.GetValueOrDefault("id")) =>
             State(("enableDnsHostnames", true), ("enableDnsSupport", true)),
         "aws:ec2/getSubnet:getSubnet" when config.SubnetIds.Index().FirstOrDefault(each => each.Item == (string)args.Args["id"]) is
-            { Item: not null, Index: var index } =>
+        { Item: not null, Index: var index } =>
             State(("availabilityZone", config.Zones[index]), ("vpcId", config.VpcId), ("mapPublicIpOnLaunch", false)),
         "aws:ec2/getVpc:getVpc" or "aws:ec2/getSubnet:getSubnet" when config.VpcId.Length > 0 =>
             throw new NotSupportedException($"{args.Token} has no answer in a plan: only the cluster's own network is known"),

@@ -1,5 +1,4 @@
 using System.Net;
-using Quorum.Rollout;
 
 namespace Quorum.Elasticsearch;
 

@@ -1,5 +1,4 @@
 using Quorum.Foundation;
-using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Secrets;
 

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Quorum.Foundation;
 using Quorum.Infra.Components;
-using Quorum.Rollout;
 
 namespace Quorum.Provisioning;
 

@@ -1,8 +1,6 @@
-using Amazon.ECS.Model;
 using Quorum.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
-using Quorum.Infra.Components;
 using Quorum.Provisioning;
 using Quorum.Registry;
 using Quorum.Rollout;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
-using Quorum.Rollout;
 
 namespace Quorum.Snapshots;
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Quorum.Infra;
 using Quorum.Smoke;
 using static Quorum.Smoke.Finding;

@@ -84,8 +84,11 @@ internal sealed partial class AwsAccount : IAsyncDisposable
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         using var form = new FormUrlEncodedContent(new Dictionary<string, string>
         {
-            ["Action"] = "AssumeRoleWithWebIdentity", ["Version"] = "2011-06-15", ["RoleArn"] = $"arn:aws:iam::{Id}:role/{role}",
-            ["RoleSessionName"] = "GitHubActions", ["DurationSeconds"] = $"{seconds}",
+            ["Action"] = "AssumeRoleWithWebIdentity",
+            ["Version"] = "2011-06-15",
+            ["RoleArn"] = $"arn:aws:iam::{Id}:role/{role}",
+            ["RoleSessionName"] = "GitHubActions",
+            ["DurationSeconds"] = $"{seconds}",
             ["WebIdentityToken"] = _tokens.Sign(GitHubTokens.Claims(environment)),
         });
         using var answer = await http.PostAsync($"{Endpoint}/", form);
@@ -130,9 +133,14 @@ internal sealed partial class AwsAccount : IAsyncDisposable
 
     private Dictionary<string, string?> Variables(string key, string secret, string? token) => new()
     {
-        ["AWS_ENDPOINT_URL"] = Endpoint, ["AWS_REGION"] = Region, ["AWS_ACCESS_KEY_ID"] = key, ["AWS_SECRET_ACCESS_KEY"] = secret,
+        ["AWS_ENDPOINT_URL"] = Endpoint,
+        ["AWS_REGION"] = Region,
+        ["AWS_ACCESS_KEY_ID"] = key,
+        ["AWS_SECRET_ACCESS_KEY"] = secret,
         ["AWS_SESSION_TOKEN"] = token,
-        ["LOCAL_RUNTIME"] = "simulated", ["NO_PROXY"] = "127.0.0.1", ["HOME"] = _folder.Path,
+        ["LOCAL_RUNTIME"] = "simulated",
+        ["NO_PROXY"] = "127.0.0.1",
+        ["HOME"] = _folder.Path,
         ["PATH"] = $"{_folder.At("bin")}{Path.PathSeparator}{Environment.GetEnvironmentVariable("PATH")}",
     };
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
@@ -110,7 +109,8 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
         IReadOnlyDictionary<string, string?>? environment, IReadOnlyList<string> arguments, params (string Words, Func<int, Task> Then)[] marks)
     {
         var all = new Dictionary<string, string?>(
-            environment ?? new Dictionary<string, string?>()) { ["NUKE_ROOT"] = Root, ["NO_COLOR"] = "1" };
+            environment ?? new Dictionary<string, string?>())
+        { ["NUKE_ROOT"] = Root, ["NO_COLOR"] = "1" };
         // What the stages did in detail, unless a test asks how much a person gets to see.
         all.TryAdd("QUORUM_PROGRESS", "all");
         var program = Path.Combine(ProcessRun.Repository, "build", "bin", "Debug", "_build.dll");

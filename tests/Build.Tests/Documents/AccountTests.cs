@@ -1,8 +1,5 @@
-using System.Net.Http.Headers;
 using System.Text.Json;
 using Build.Tests.BadInput;
-using Quorum.Snapshots;
-using Quorum.Verification;
 
 namespace Build.Tests.Documents;
 

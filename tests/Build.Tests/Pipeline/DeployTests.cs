@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Amazon.SimpleSystemsManagement.Model;
 using Build.Tests;
 using Build.Tests.Documents;

@@ -1,4 +1,3 @@
-using Amazon.EC2.Model;
 using Amazon.ECS.Model;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;

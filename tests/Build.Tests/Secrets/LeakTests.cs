@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Build.Tests.BadInput;
 using Quorum.Foundation;
-using Quorum.Verification;
 
 namespace Build.Tests.Secrets;
 

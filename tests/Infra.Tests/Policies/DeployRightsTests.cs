@@ -1,6 +1,5 @@
 using System.IO.Enumeration;
 using System.Text.Json;
-using Quorum.Infra;
 using Quorum.Infra.Components;
 using static Infra.Tests.Policies.RolePolicies;
 

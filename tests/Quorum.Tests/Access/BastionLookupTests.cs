@@ -5,7 +5,6 @@ using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Access;
 using Quorum.Foundation;
 using Quorum.Tests.Smoke;
-using Quorum.Verification;
 using Tag = Amazon.EC2.Model.Tag;
 
 namespace Quorum.Tests.Access;

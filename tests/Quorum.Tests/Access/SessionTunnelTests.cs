@@ -4,7 +4,6 @@ using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Access;
 using Quorum.ApiModels;
 using Quorum.Foundation;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Access;
 

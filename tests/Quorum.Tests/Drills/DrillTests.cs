@@ -1,8 +1,6 @@
 using Quorum.Drills;
-using Quorum.Elasticsearch;
 using Quorum.Rollout;
 using Quorum.Tests.Rollout;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Drills;
 

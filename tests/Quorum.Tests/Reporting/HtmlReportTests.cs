@@ -6,7 +6,6 @@ using Quorum.Reporting;
 using Quorum.Rollout;
 using Quorum.Smoke;
 using Quorum.Tests.Smoke;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Reporting;
 

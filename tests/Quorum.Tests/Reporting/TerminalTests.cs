@@ -3,7 +3,6 @@ using Quorum.Foundation;
 using Quorum.Reporting;
 using Quorum.Smoke;
 using Quorum.Tests.Smoke;
-using Quorum.Verification;
 using Spectre.Console;
 
 namespace Quorum.Tests.Reporting;

@@ -1,14 +1,12 @@
 using Amazon.ECS;
 using Amazon.ECS.Model;
 using Quorum.Elasticsearch;
-using Quorum.Infra.Components;
 using Quorum.Provisioning;
 using Quorum.Registry;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Settings;
-using Quorum.Verification;
 using EcsTask = Amazon.ECS.Model.Task;
 
 namespace Quorum.Tests.Rollout;

@@ -1,7 +1,6 @@
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Tests.Smoke;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Rollout;
 

@@ -7,7 +7,6 @@ using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Settings;
 using Quorum.Tests.Rollout;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Stages;
 
