@@ -39,6 +39,10 @@ public interface IClusterParameters : INukeBuild
     [Parameter("Size of each slot's data volume in GiB")]
     sealed string? VolumeSize => TryGetValue(() => VolumeSize);
 
+    [Parameter("Groups of slots with their own roles, number, instance type and volume, as JSON (./build.sh Docs node-groups)")]
+    [ReadAs(ParameterKind.Json)]
+    sealed string? NodeGroups => TryGetValue(() => NodeGroups);
+
     [Parameter("Private IPv4 block of the VPC, /16 to /20")]
     sealed string? VpcCidr => TryGetValue(() => VpcCidr);
 

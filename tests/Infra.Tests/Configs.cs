@@ -26,6 +26,21 @@ internal static class Configs
         SecretsProvider = "awskms://alias/quorum-state?region=eu-west-1",
     };
 
+    /// <summary>Every kind of group, on both kinds of processors.</summary>
+    public static readonly InfraConfig Tiered = Full with
+    {
+        NodeGroups = """
+            {
+              "master": { "Roles": "master", "PerZone": 1, "InstanceType": "m7g.large", "VolumeSize": 20 },
+              "hot": { "Roles": "data_hot data_content ingest", "PerZone": 2, "InstanceType": "r7g.xlarge", "VolumeSize": 500,
+                       "VolumeIops": 6000, "VolumeThroughput": 500, "Heap": "12g", "Attributes": { "storage": "fast" } },
+              "warm": { "Roles": ["data_warm"], "Count": 2, "LoadBalancer": false },
+              "front": { "Roles": [], "Count": 1 },
+              "ingest-with-longname": { "Roles": "ingest", "Count": 1 }
+            }
+            """,
+    };
+
     /// <summary>In somebody else's network.</summary>
     public static readonly InfraConfig Given = Full with
     {

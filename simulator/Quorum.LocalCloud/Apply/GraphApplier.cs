@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorum.LocalCloud.Balancer;
 using Quorum.LocalCloud.CloudWatch;
+using Quorum.LocalCloud.Containers;
 using Quorum.LocalCloud.Ec2;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Iam;
@@ -14,7 +15,7 @@ namespace Quorum.LocalCloud.Apply;
 
 /// <summary>
 /// Applies a resource graph: slots become instances with volumes, the cluster becomes an ECS cluster, and so on. Idempotent. Resources that
-/// mean nothing here, as routes, are counted and reported. A slot that leaves the graph loses its instance, never its volume.
+/// mean nothing here, as routes, are counted and reported. A volume is deleted only when the graph asks for that.
 /// </summary>
 internal sealed partial class GraphApplier(World world, Inventory inventory, Graph graph)
 {
@@ -89,6 +90,8 @@ internal sealed partial class GraphApplier(World world, Inventory inventory, Gra
             foreach (var zone in zones.OfType<string>().Where(zone => !zone.StartsWith(region, StringComparison.Ordinal)))
                 problems.Add($"{who}: zone {zone} is not in region {region}");
         }
+        if (!inventory.HasAddressesFor(_groups.Select(group => group.Slot).Where(slot => slot.Length > 0)))
+            problems.Add("no addresses are left, because removed slots keep theirs; use the names of earlier groups, or another profile");
         foreach (var twice in _groups.GroupBy(GroupOf).Where(group => group.Count() > 1))
             problems.Add($"slot {twice.Key}: {twice.Count()} auto scaling groups have it");
         foreach (var volume in graph.OfType(VolumeType))
@@ -154,7 +157,8 @@ internal sealed partial class GraphApplier(World world, Inventory inventory, Gra
     private void PutParameter(GraphResource resource)
     {
         var store = world.Get<ParameterStore>();
-        if (resource.Text("value") is not { Length: > 0 } value || store.Value(resource.AwsName) == value) return;
+        var value = resource.Text("value") ?? resource.Text("insecureValue");
+        if (string.IsNullOrEmpty(value) || store.Value(resource.AwsName) == value) return;
         store.Put(new()
         {
             Name = resource.AwsName,
@@ -208,6 +212,7 @@ internal sealed partial class GraphApplier(World world, Inventory inventory, Gra
             : group.Tags().GetValueOrDefault(GraphResource.ClusterTag, "default");
         inventory.Groups[key] = new(template.Id, template.Latest.Number)
         {
+            Name = group.AwsName,
             Subnets = new(SubnetsOf(group).ToDictionary(
                 subnet => inventory.IdFor("subnet", subnet!.Id), subnet => subnet!.Text("availabilityZone")!)),
         };
@@ -255,7 +260,7 @@ internal sealed partial class GraphApplier(World world, Inventory inventory, Gra
             inventory.Volumes.Remove(volume);
             if (graph.DeletesVolumes && volume.InGraph)
             {
-                Directory.Delete(inventory.VolumeFolder(volume.Slot), recursive: true);
+                SlotVolume.Delete(inventory.VolumeFolder(volume.Slot));
                 continue;
             }
             inventory.Volumes.Add(volume with { InGraph = false });

@@ -31,7 +31,7 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
     private void Report(InventoryInstance instance)
     {
         var store = world.Get<AlarmStore>();
-        var group = $"{instance.Cluster}-{instance.Slot}";
+        var group = world.Get<Inventory>().Groups.GetValueOrDefault(instance.Group)?.Name ?? $"{instance.Cluster}-{instance.Slot}";
         store.Put(Alarm.MetricKey("AWS/AutoScaling", "GroupInServiceInstances", [("AutoScalingGroupName", group)]), 1);
         if (instance.Type.StartsWith('t'))
         {

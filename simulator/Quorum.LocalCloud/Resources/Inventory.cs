@@ -23,6 +23,9 @@ public sealed record InventoryTemplate(
 /// <summary>What an Auto Scaling group of one instance starts next.</summary>
 public sealed record GroupTemplate(string TemplateId, long Version)
 {
+    /// <summary>Of the Auto Scaling group; null in a state that is older than this property.</summary>
+    public string? Name { get; init; }
+
     /// <summary>Subnet → zone: where it may start.</summary>
     public SortedDictionary<string, string> Subnets { get; init; } = [];
 }
@@ -86,7 +89,7 @@ public sealed record InventoryBalancer(
 /// <summary>The EC2 resources of the applied graph. Also records the inputs that each resource was applied with.</summary>
 public sealed class Inventory(World world) : IStatePart
 {
-    private const int BalancerHost = 10, FirstHost = 11, HashBytes = 8;
+    private const int BalancerHost = 10, FirstHost = 11, LastHost = 254, HashBytes = 8;
     private Contents _all = new();
 
     public string Name => "inventory";
@@ -139,6 +142,9 @@ public sealed class Inventory(World world) : IStatePart
         if (!_all.SlotIndexes.TryGetValue(slot, out var index)) _all.SlotIndexes.Add(slot, index = _all.SlotIndexes.Count);
         return Address(FirstHost + index);
     }
+
+    /// <summary>Whether these slots and all earlier ones fit into the network.</summary>
+    public bool HasAddressesFor(IEnumerable<string> slots) => _all.SlotIndexes.Keys.Union(slots).Count() <= LastHost - FirstHost + 1;
 
     private string Address(int host) => $"{Relocation.NetworkOf(world.Folder)}{host}";
 

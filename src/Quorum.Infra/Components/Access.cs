@@ -58,19 +58,26 @@ public sealed class Access : Part
     private Output<string> AddBoundary(IEnumerable<Output<Statement[]>> rights) =>
         new Pulumi.Aws.Iam.Policy("policy-boundary", new()
         {
-            Name = Config.RoleName("boundary"), Description = "At most what the cluster's roles do together",
+            Name = Config.RoleName("boundary"),
+            Description = "At most what the cluster's roles do together",
             Tags = Tags("policy-boundary"),
             // A statement that several roles have is in it once: IAM takes 6144 characters.
             PolicyDocument = Output.All(rights)
-                .Apply(all => Document(all.SelectMany(each => each).DistinctBy(statement => Document(statement)))),
+                .Apply(all => Document(all.SelectMany(each => each).Select(Shortened).DistinctBy(statement => Document(statement)))),
         }, Child).Arn;
+
+    /// <summary>The role's own policy has every reason. The boundary repeats only those that explain a wildcard.</summary>
+    private static Statement Shortened(Statement statement) =>
+        statement.Actions.Concat(statement.Resources).Any(item => item.Contains('*')) ? statement : statement with { Because = null };
 
     private Role AddRole(string name, string service, string description, Output<Statement[]> rights, params Statement[] alsoTrusted)
     {
         var trust = Allow(null, "sts:AssumeRole", []) with { Principal = ("Service", $"{service}.amazonaws.com") };
         var args = new RoleArgs
         {
-            Name = Config.RoleName(name), Description = description, AssumeRolePolicy = Document([trust, .. alsoTrusted]),
+            Name = Config.RoleName(name),
+            Description = description,
+            AssumeRolePolicy = Document([trust, .. alsoTrusted]),
             Tags = Tags($"role-{name}"),
         };
         if (boundary is not null) args.PermissionsBoundary = boundary;
@@ -81,7 +88,9 @@ public sealed class Access : Part
 
     private InstanceProfile AddProfile(string name, Role role) => new($"profile-{name}", new()
     {
-        Name = Config.RoleName(name), Role = role.Name, Tags = Tags($"profile-{name}"),
+        Name = Config.RoleName(name),
+        Role = role.Name,
+        Tags = Tags($"profile-{name}"),
     }, Child);
 
     private Statement[] InstanceRights(string zoneArn, string bucketArn, string keyArn) =>
@@ -119,7 +128,9 @@ public sealed class Access : Part
             [Config.Arn("ecr", $"repository/{Config.RepositoryName}")]),
         Allow("StreamsAreNamedByTask", "logs:CreateLogStream PutLogEvents", [$"{logsArn}:*"]),
         Allow("SecretsOfThisClustersTasks", "ssm:GetParameters",
-            Parameters("bootstrapped", "ca-certificate", "elastic-password", "keystore/*", "tls/*")),
+            Parameters(
+                "bootstrapped", "ca-certificate", "elastic-password", "keystore/*", "tls/*",
+                Discovery.InitialMasters, Discovery.SeedHosts)),
         .. When(keyArn.Length > 0, Allow("ParametersAreEncrypted", "kms:Decrypt", [keyArn])),
     ];
 

@@ -28,8 +28,9 @@ public sealed class Cluster : ComponentResource
             Settings = new ClusterSettingArgs { Name = "containerInsights", Value = config.ContainerInsights ? "enabled" : "disabled" },
             Tags = new Dictionary<string, string> { ["Name"] = config.ClusterName, ["quorum:cluster"] = config.ClusterName },
         }, new() { Parent = this, Protect = true });
-        var context = new SlotContext(network, firewall, encryption, discovery, access, type => amis[InstanceTypes.Find(type)!.Arm]);
-        var slots = config.Slots.Select(spec => new Slot(config, spec, context, this)).ToList();
+        var context = new SlotContext(network, firewall, encryption, discovery, access, type => amis[IsArm(type)]);
+        var all = config.Kept.With(config.Slots).Select(spec => new Slot(config, spec, context, this)).ToList();
+        var slots = all.FindAll(slot => slot.Spec.State != SlotState.Removed);
         slots.ForEach(observability.Watch);
         if (config.Bastion) _ = new Bastion(config, context, this);
         var made = Output.Tuple(network.Vpc.Id, discovery.Zone.Arn, encryption.KeyArn ?? Output.Create(""))
@@ -56,6 +57,9 @@ public sealed class Cluster : ComponentResource
             ["deployRoleArn"] = trust?.DeployRole.Arn,
             ["nightlyRoleArn"] = trust?.NightlyRole.Arn,
             ["slots"] = Output.All(slots.Select(Describe)),
+            ["keptVolumes"] = Output.All(all.Except(slots).Select(Describe)),
+            ["unsettled"] = config.Kept is not { Seeds: [], Targets: [] },
+            ["mastersInParameters"] = true,
         };
         RegisterOutputs();
     }
@@ -81,14 +85,18 @@ public sealed class Cluster : ComponentResource
                 $"{string.Join(", ", missing)} is not available to this account; there are {string.Join(", ", available)}")];
         if (problems.Count > 0) throw new RunException(new InfraConfigException(problems).Message);
 
-        var types = config.Slots.Select(slot => slot.InstanceType).Concat(config.Bastion ? [config.BastionInstanceType] : []);
+        var types = config.Slots.Concat(config.Kept.Leaving).Select(slot => slot.InstanceType)
+            .Concat(config.Bastion ? [config.BastionInstanceType] : []);
         var amis = new Dictionary<bool, string>();
-        foreach (var arm in types.Select(type => InstanceTypes.Find(type)!.Arm).Distinct())
-            amis[arm] = config.AmiId.Length > 0 && arm == InstanceTypes.Find(config.InstanceType)!.Arm
+        foreach (var arm in types.GroupBy(IsArm))
+            amis[arm.Key] = config.PinsAmiOf(arm.First())
                 ? config.AmiId
-                : (await GetParameter.InvokeAsync(new() { Name = EcsAmi.Parameter(arm) })).Value;
+                : (await GetParameter.InvokeAsync(new() { Name = EcsAmi.Parameter(arm.Key) })).Value;
         return new Cluster(config, amis, options ?? new());
     }
+
+    // A leaving slot may have a type that can no longer be declared.
+    private static bool IsArm(string type) => InstanceTypes.Find(type) is { Arm: true };
 
     private Output<Dictionary<string, object?>> Describe(Slot slot) => slot.Volume.Id.Apply(volume => new Dictionary<string, object?>
     {
@@ -100,5 +108,14 @@ public sealed class Cluster : ComponentResource
         ["volumeId"] = volume,
         ["autoScalingGroup"] = slot.GroupName,
         ["hostName"] = $"{slot.Spec.Name}.{Config.DnsZone}",
+        ["group"] = slot.Spec.Group,
+        ["leaving"] = slot.Spec.State != SlotState.Declared,
+        ["seed"] = slot.Spec.Seed,
+        ["balanced"] = slot.Spec.Balanced,
+        ["volumeSize"] = slot.Spec.VolumeSize,
+        ["volumeIops"] = slot.Spec.VolumeIops,
+        ["volumeThroughput"] = slot.Spec.VolumeThroughput,
+        ["heapMiB"] = slot.Spec.HeapMiB,
+        ["attributes"] = slot.Spec.Attributes.ToDictionary(),
     });
 }

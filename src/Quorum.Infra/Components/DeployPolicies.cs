@@ -9,7 +9,7 @@ internal static class DeployPolicies
     public static string Deploy(InfraConfig config, StateRights state, string executionRole, string taskRole)
     {
         string[] definitions =
-            [.. SlotSpec.NamePatterns.Select(slot => config.Arn("ecs", $"task-definition/{config.ClusterName}-{slot}:*"))];
+            [.. SlotSpec.AwsNamePatterns(config.ClusterName).Select(family => config.Arn("ecs", $"task-definition/{family}:*"))];
         var pull = config.Arn("ecs", $"task-definition/{config.ClusterName}-{SlotSpec.ImagePull}:*");
         return Document(
         [

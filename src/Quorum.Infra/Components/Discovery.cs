@@ -12,6 +12,9 @@ namespace Quorum.Infra.Components;
 /// </summary>
 public sealed class Discovery : Part
 {
+    /// <summary>Parameters below the cluster's path.</summary>
+    internal const string SeedHosts = "seed-hosts", InitialMasters = "initial-masters";
+
     private const int DeregistrationSeconds = 30, HealthSeconds = 10, HealthCount = 2, DrainingSeconds = 300;
 
     public Discovery(InfraConfig config, Network network, Firewall firewall, Resource parent)
@@ -27,17 +30,11 @@ public sealed class Discovery : Part
             Tags = Tags("dns-zone"),
         }, Kept);
         if (config.LoadBalancer) AddBalancer(network, firewall);
-        // Where a person on the bastion, or a client's start-up script, looks up how to reach the cluster. Grows with the masters only.
-        _ = new Parameter("parameter-seed-hosts", new()
-        {
-            Name = $"{config.ParameterPath}/seed-hosts",
-            Type = "StringList",
-            // Value would be treated as a secret; names are none.
-            InsecureValue = string.Join(',', config.Slots.Where(slot => slot.MasterEligible)
-                .Select(slot => $"{slot.Name}.{config.DnsZone}")),
-            Description = "Master-eligible slots, for discovery.seed_hosts",
-            Tags = Tags("parameter-seed-hosts"),
-        }, Child);
+        // A task reads these when it starts. In its definition, a change of masters would restart every slot.
+        AddList(SeedHosts, "Master-eligible slots, for discovery.seed_hosts",
+            config.Kept.With(config.Slots).Where(slot => slot.Seed).Select(slot => $"{slot.Name}.{config.DnsZone}"));
+        AddList(InitialMasters, "The voters at the first start of the cluster",
+            config.Slots.Where(slot => slot.MasterEligible).Select(slot => slot.Name));
         RegisterOutputs();
     }
 
@@ -49,6 +46,16 @@ public sealed class Discovery : Part
 
     /// <summary>Name of the load balancer in the private zone; the nodes' certificates have it too.</summary>
     public static string ClientName(string zone) => $"elasticsearch.{zone}";
+
+    private void AddList(string name, string description, IEnumerable<string> items) => _ = new Parameter($"parameter-{name}", new()
+    {
+        Name = $"{Config.ParameterPath}/{name}",
+        Type = "StringList",
+        // Value would be treated as a secret; names are none.
+        InsecureValue = string.Join(',', items),
+        Description = description,
+        Tags = Tags($"parameter-{name}"),
+    }, Child);
 
     private void AddBalancer(Network network, Firewall firewall)
     {
@@ -78,13 +85,17 @@ public sealed class Discovery : Part
             {
                 // Elasticsearch closes this port a while before a roll stops the node: by then the balancer sends it no more connections.
                 // Without a master it is closed on all nodes, and then the balancer sends connections to all of them again.
-                Protocol = "TCP", Port = $"{Firewall.ReadinessPort}", Interval = HealthSeconds, HealthyThreshold = HealthCount,
+                Protocol = "TCP",
+                Port = $"{Firewall.ReadinessPort}",
+                Interval = HealthSeconds,
+                HealthyThreshold = HealthCount,
                 UnhealthyThreshold = HealthCount,
             },
             // Who is connected stays so until the node itself closes the connection.
             TargetHealthStates = new TargetGroupTargetHealthStateArgs
             {
-                EnableUnhealthyConnectionTermination = false, UnhealthyDrainingInterval = DrainingSeconds,
+                EnableUnhealthyConnectionTermination = false,
+                UnhealthyDrainingInterval = DrainingSeconds,
             },
             Tags = Tags("balancer-targets"),
         }, Child);

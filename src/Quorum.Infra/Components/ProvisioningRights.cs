@@ -93,7 +93,7 @@ public static partial class ProvisioningRights
     /// <summary>Everything that has a name of this cluster.</summary>
     internal static IEnumerable<Statement> Named(InfraConfig config, MadeArns made)
     {
-        var groups = SlotSpec.NamePatterns.Select(slot => $"{config.ClusterName}-{slot}").Append(Bastion.GroupName(config));
+        var groups = SlotSpec.AwsNamePatterns(config.ClusterName).Append(Bastion.GroupName(config));
         return
         [
             Allow("GroupsOfSlotsAndBastion",

@@ -13,14 +13,14 @@ public sealed class Slot : Part
     {
         Spec = spec;
         Volume = AddVolume(context.Encryption);
-        AddGroup(context, AddTemplate(context));
+        if (spec.State != SlotState.Removed) AddGroup(context, AddTemplate(context));
         RegisterOutputs();
     }
 
     public SlotSpec Spec { get; }
 
     /// <summary>Name of the Auto Scaling group.</summary>
-    public string GroupName => $"{Config.ClusterName}-{Spec.Name}";
+    public string GroupName => SlotSpec.AwsName(Config.ClusterName, Spec.Name);
 
     public Volume Volume { get; }
 
@@ -28,9 +28,8 @@ public sealed class Slot : Part
 
     private Volume AddVolume(Encryption encryption)
     {
-        // The configured speed was checked for the data slots' size. A dedicated master's volume may be too small for it.
-        var iops = Math.Min(Config.VolumeIops, Spec.VolumeSize * InfraConfigValidator.IopsPerGiB);
-        var throughput = Math.Min(Config.VolumeThroughput, iops / InfraConfigValidator.IopsPerThroughput);
+        var iops = Spec.VolumeIops > 0 ? Spec.VolumeIops : Config.IopsFor(Spec.VolumeSize);
+        var throughput = Spec.VolumeThroughput > 0 ? Spec.VolumeThroughput : Config.ThroughputFor(iops);
         var args = new VolumeArgs
         {
             AvailabilityZone = Spec.Zone,
@@ -61,7 +60,7 @@ public sealed class Slot : Part
         machine.Tags = SlotTags($"{Spec.Name}-template");
         var options = Child;
         // Otherwise every new AMI that AWS recommends would replace the instances of all slots at once.
-        if (Config.AmiId.Length == 0) options.IgnoreChanges.Add("imageId");
+        if (!Config.PinsAmiOf(Spec.InstanceType) && !Spec.HasNewProcessor) options.IgnoreChanges.Add("imageId");
         return new($"{Spec.Name}-template", machine, options);
     }
 
@@ -70,7 +69,7 @@ public sealed class Slot : Part
         var subnet = context.Network.PrivateSubnets[Spec.ZoneIndex].Id;
         var args = OneInstance(GroupName, template, subnet, SlotTags(Spec.Name));
         args.EnabledMetrics = Metric.GroupInServiceInstances;
-        if (Spec.HoldsData && context.Discovery.Targets is { } targets) args.TargetGroupArns = targets.Arn;
+        if (Spec.Balanced && context.Discovery.Targets is { } targets) args.TargetGroupArns = targets.Arn;
         _ = new Group($"{Spec.Name}-group", args, After(Volume));
     }
 }

@@ -40,7 +40,7 @@ public static class SmokeDocument
                 ["do"] = OneOf("ask, or read the next piece of an answer", "ask", "piece"),
                 ["id"] = Text("Of the request, chosen by the sender", "^[0-9a-f]{32}$"),
                 ["user"] = OneOf("Which of the two smoke users", [.. Users]),
-                ["node"] = Text("Slot of the node that is asked", "^es-[a-z][0-9]{1,2}$"),
+                ["node"] = Text("Slot of the node that is asked", "^es-([a-z0-9-]{1,20}-)?[a-z][0-9]{1,2}$"),
                 ["method"] = Text("HTTP method", "^[A-Z]{3,7}$", "GET"),
                 ["path"] = Text("Path and query", "^/[-A-Za-z0-9_.~!$()*+,;=:@%/?&]*$", "/"),
                 ["type"] = Text("Content type of the body; empty: there is no body", "^[-A-Za-z0-9/+;= ]*$", ""),

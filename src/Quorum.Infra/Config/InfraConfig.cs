@@ -26,6 +26,12 @@ public sealed record InfraConfig
     [Range(MinVolume, MaxVolume)] public int MasterVolumeSize { get; init; } = 20;
     public string AmiId { get; init; } = "";
 
+    /// <summary>JSON, see docs/node-groups.md. Empty means the short form: the keys above alone.</summary>
+    public string NodeGroups { get; init; } = "";
+
+    /// <summary>Written by the pipeline: what the stack keeps beyond the declared slots.</summary>
+    public string KeptSlots { get; init; } = "";
+
     public string VpcCidr { get; init; } = "10.42.0.0/16";
     [AllowedValues("zone", "one")] public string NatGateways { get; init; } = "zone";
     public string VpcId { get; init; } = "";
@@ -59,7 +65,18 @@ public sealed record InfraConfig
 
     public IReadOnlyList<string> Zones => [.. ZoneLetters.Select(letter => Region + letter)];
 
-    public IReadOnlyList<SlotSpec> Slots => SlotSpec.Of(this);
+    /// <summary>The declared slots.</summary>
+    public IReadOnlyList<SlotSpec> Slots => NodeGroup.SlotsOf(Groups, this);
+
+    internal IReadOnlyList<NodeGroup> Groups => NodeGroups != "" ? new NodeGroupReader(NodeGroups).Groups
+        : DedicatedMasters ? [new(NodeGroup.Master), new(NodeGroup.Data)]
+        : [new(NodeGroup.Data)];
+
+    internal KeptSlots Kept => Infra.KeptSlots.Read(KeptSlots) ?? throw new InfraConfigException(Validate());
+
+    /// <summary><see cref="AmiId"/> is for slots with the processor architecture of this type.</summary>
+    internal string AmiInstanceType => Slots.FirstOrDefault(slot => NodeRole.IsInTier(slot.Roles, NodeRole.Content))?.InstanceType
+        ?? InstanceType;
 
     public string DnsZone => $"{ClusterName}.internal";
 
@@ -103,6 +120,14 @@ public sealed record InfraConfig
     }
 
     public IReadOnlyList<ConfigProblem> Validate() => [.. InfraConfigValidator.Validate(this)];
+
+    /// <summary>As much of <see cref="VolumeIops"/> as a volume of this size can have.</summary>
+    internal int IopsFor(int size) => (int)Math.Min(VolumeIops, (long)size * IopsPerGiB);
+
+    internal int ThroughputFor(int iops) => Math.Min(VolumeThroughput, iops / IopsPerThroughput);
+
+    internal bool PinsAmiOf(string instanceType) =>
+        AmiId.Length > 0 && InstanceTypes.Find(instanceType)?.Arm == InstanceTypes.Find(AmiInstanceType)?.Arm;
 
     internal static string Text(int value) => value.ToString(CultureInfo.InvariantCulture);
 }

@@ -32,7 +32,17 @@ internal static class InfraConfigValidator
 
     public static IEnumerable<ConfigProblem> Validate(InfraConfig config) =>
         Texts(config).Concat(Numbers(config)).Concat(Instances(config)).Concat(Addresses(config))
-            .Where(rule => !rule.Holds).Select(rule => new ConfigProblem(rule.Key, rule.Value, rule.Right));
+            .Where(rule => !rule.Holds).Select(rule => new ConfigProblem(rule.Key, rule.Value, rule.Right))
+            .Concat(NodeGroupRules.Problems(config));
+
+    /// <returns>What to write instead; null when Elasticsearch can run on the type.</returns>
+    public static string? WhyNoNodeType(string type) => InstanceTypes.Find(type) switch
+    {
+        null => InstanceTypes.Instead(type),
+        { MemoryMiB: < MinMemoryMiB } shape => $"a type with at least {MinMemoryMiB} MiB of memory (it has {shape.MemoryMiB}): "
+            + "half is Elasticsearch's heap, the rest its file cache, e.g. t3.medium",
+        _ => null,
+    };
 
     private static IEnumerable<(bool Holds, string Key, string Value, string Right)> Texts(InfraConfig config)
     {
@@ -54,6 +64,7 @@ internal static class InfraConfigValidator
             + "parts separated by /, e.g. quorum/elasticsearch");
         yield return (config.AmiId == "" || EcsAmi.IsId(config.AmiId), "amiId", config.AmiId,
             "an AMI id, e.g. ami-0123456789abcdef0, or nothing");
+        yield return (KeptSlots.Read(config.KeptSlots) is not null, "keptSlots", "(unreadable)", "what ./build.sh ProvisionInfra writes");
         yield return Declared<AllowedValuesAttribute>(config, "natGateways", _ => "zone (one in each zone) or one");
 
         // Somebody may paste the certificate itself, with its key.
@@ -96,7 +107,7 @@ internal static class InfraConfigValidator
         yield return Range("volumeThroughput");
         yield return (throughput is < MinThroughput or > MaxThroughput || throughput * IopsPerThroughput <= iops, "volumeThroughput",
             $"{throughput}", $"at most a quarter of volumeIops: {iops / IopsPerThroughput}");
-        if (config.DedicatedMasters) yield return Range("masterVolumeSize");
+        if (HasMasterGroup(config)) yield return Range("masterVolumeSize");
         yield return Declared<AllowedValuesAttribute>(config, "logRetentionDays", days => $"one of {string.Join(", ", days.Values)}");
         yield return Range("snapshotVersionDays");
 
@@ -107,21 +118,19 @@ internal static class InfraConfigValidator
     private static IEnumerable<(bool Holds, string Key, string Value, string Right)> Instances(InfraConfig config)
     {
         var (data, master) = (InstanceTypes.Find(config.InstanceType), InstanceTypes.Find(config.MasterInstanceType));
-        yield return Node("instanceType", config.InstanceType, data);
-        if (config.DedicatedMasters)
-        {
-            yield return Node("masterInstanceType", config.MasterInstanceType, master);
+        yield return Node("instanceType", config.InstanceType);
+        if (HasMasterGroup(config)) yield return Node("masterInstanceType", config.MasterInstanceType);
+        if (config is { DedicatedMasters: true, NodeGroups: "" })
             yield return (data is null || master is null || data.Arm == master.Arm, "masterInstanceType", config.MasterInstanceType,
-                $"a type with the processor architecture of {config.InstanceType}: all slots run one image");
-        }
+                $"a type with the processor architecture of {config.InstanceType}; only NodeGroups can mix them");
         yield return (!config.Bastion || InstanceTypes.Find(config.BastionInstanceType) is not null, "bastionInstanceType",
             config.BastionInstanceType, InstanceTypes.Instead(config.BastionInstanceType));
 
-        static (bool, string, string, string) Node(string key, string type, InstanceShape? shape) => (
-            shape?.MemoryMiB >= MinMemoryMiB, key, type, shape is null ? InstanceTypes.Instead(type)
-                : $"a type with at least {MinMemoryMiB} MiB of memory (it has {shape.MemoryMiB}): "
-                    + "half is Elasticsearch's heap, the rest its file cache, e.g. t3.medium");
+        static (bool, string, string, string) Node(string key, string type) =>
+            WhyNoNodeType(type) is { } right ? (false, key, type, right) : (true, key, type, "");
     }
+
+    private static bool HasMasterGroup(InfraConfig config) => config.Groups.Any(group => group.Name == NodeGroup.Master);
 
     private static IEnumerable<(bool Holds, string Key, string Value, string Right)> Addresses(InfraConfig config)
     {

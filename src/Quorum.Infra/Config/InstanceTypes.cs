@@ -3,7 +3,11 @@ namespace Quorum.Infra;
 /// <summary>
 /// What a plan must know of an instance type. Sizes as published by AWS; memory in MiB before the operating system takes its part.
 /// </summary>
-public sealed record InstanceShape(int VirtualCpus, int MemoryMiB, bool Arm, bool Burstable);
+public sealed record InstanceShape(int VirtualCpus, int MemoryMiB, bool Arm, bool Burstable)
+{
+    /// <summary>Elasticsearch needs the other half for its buffers and the file cache.</summary>
+    internal int MaxHeapMiB => MemoryMiB / 2;
+}
 
 /// <summary>Only types on Nitro: there the data volume has the device name that the slots' user data waits for.</summary>
 public static class InstanceTypes

@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Infra;
 using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
 
@@ -12,7 +13,8 @@ public static class GivenSettings
     {
         try
         {
-            return SettingsReader.Read(input.Root, input.Profile, Text, UnknownNames);
+            return SettingsReader.Read(
+                input.Root, input.Profile, Text, settings => [.. UnknownNames(settings), .. WithoutEffect(settings, input)]);
         }
         catch (InputException refusal)
         {
@@ -52,6 +54,22 @@ public static class GivenSettings
             var more = ((error as InputException)?.Problems ?? []).Where(problem => problem.Place is not null && problem.Value.Length > 0);
             return [.. input.Problems, .. more.Where(problem => input.Problems.All(told => told.Parameter != problem.Parameter))];
         }
+    }
+
+    /// <summary>The short form gives the defaults of the groups. Whoever types it expects a change, so one group must take it.</summary>
+    private static IEnumerable<InputProblem> WithoutEffect(QuorumSettings settings, BuildInput input)
+    {
+        (string Parameter, string Key, Func<NodeGroup, bool> Takes)[] defaults =
+        [
+            ("SlotsPerZone", nameof(NodeGroup.PerZone), each => each is { PerZone: null, Count: null, Name: not NodeGroup.Master }),
+            ("SlotInstanceType", nameof(NodeGroup.InstanceType), each => each.InstanceType is null),
+            ("VolumeSize", nameof(NodeGroup.VolumeSize), each => each is { VolumeSize: null, Name: not NodeGroup.Master }),
+        ];
+        var groups = settings.Infra.Groups;
+        return from each in defaults
+               from given in input.Of(each.Parameter)
+               where given.Place == InputPlace.CommandLine && groups.Count > 0 && !groups.Any(each.Takes)
+               select new InputProblem(each.Parameter, given.Text, $"has no effect on any group; change {each.Key} in NodeGroups instead");
     }
 
     private static IEnumerable<InputProblem> UnknownNames(QuorumSettings settings)

@@ -1,5 +1,7 @@
+using System.Collections.ObjectModel;
 using System.Text.Json;
 using Quorum.Foundation;
+using Quorum.Infra;
 using Quorum.Infra.Components;
 
 namespace Quorum.Provisioning;
@@ -18,8 +20,17 @@ public sealed record InfraOutputs
     /// <summary>12 digits.</summary>
     public required string AccountId { get; init; }
 
-    /// <summary>Every slot, ordered by zone, then by number.</summary>
+    /// <summary>The declared and the leaving slots, ordered by zone, group and number.</summary>
     public required IReadOnlyList<SlotOutputs> Slots { get; init; }
+
+    /// <summary>Removed slots whose volume is still in the stack.</summary>
+    public IReadOnlyList<SlotOutputs> KeptVolumes { get; init; } = [];
+
+    /// <summary>A declared slot is a seed host or behind the load balancer only because it was before.</summary>
+    public bool Unsettled { get; init; }
+
+    /// <summary>Tasks may read the seed hosts and the first voters from SSM; false in a stack that is older than this output.</summary>
+    public bool MastersInParameters { get; init; }
 
     /// <summary>CloudWatch log group of the Elasticsearch containers, e.g. <c>/quorum/quorum-local/elasticsearch</c>.</summary>
     public required string LogGroup { get; init; }
@@ -65,7 +76,10 @@ public sealed record InfraOutputs
 /// <summary>One slot: one instance, one data volume, one ECS service of the same name.</summary>
 public sealed record SlotOutputs
 {
-    /// <summary><c>es-&lt;zone letter&gt;&lt;n&gt;</c>, e.g. <c>es-a1</c>; n is 0 for a dedicated master.</summary>
+    // An older stack has only the short form, and does not say what follows from it.
+    private readonly bool? _seed, _balanced;
+
+    /// <summary>E.g. <c>es-a1</c> or <c>es-hot-a1</c>.</summary>
     public required string Name { get; init; }
 
     /// <summary>Availability zone, e.g. <c>us-east-1a</c>.</summary>
@@ -88,6 +102,32 @@ public sealed record SlotOutputs
 
     /// <summary>Private IPv4 address where it is known beforehand (embedded AWS); null on AWS.</summary>
     public string? Address { get; init; }
+
+    public string Group { get => field ?? (HoldsData ? NodeGroup.Data : NodeGroup.Master); init; }
+
+    /// <summary>No longer declared.</summary>
+    public bool Leaving { get; init; }
+
+    /// <inheritdoc cref="SlotSpec.Seed"/>
+    public bool Seed { get => _seed ?? MasterEligible; init => _seed = value; }
+
+    /// <inheritdoc cref="SlotSpec.Balanced"/>
+    public bool Balanced { get => _balanced ?? HoldsData; init => _balanced = value; }
+
+    /// <summary>In GiB. Like IOPS and throughput, it is 0 in a stack that is older than this output.</summary>
+    public int VolumeSize { get; init; }
+
+    public int VolumeIops { get; init; }
+
+    public int VolumeThroughput { get; init; }
+
+    /// <inheritdoc cref="SlotSpec.HeapMiB"/>
+    public int? HeapMiB { get; init; }
+
+    /// <inheritdoc cref="SlotSpec.Attributes"/>
+    public IReadOnlyDictionary<string, string> Attributes { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    public bool HoldsData => NodeRole.HoldsData(Roles);
 }
 
 /// <summary>Turns the outputs of the Pulumi program into a typed record, for a graph and for a stack alike.</summary>

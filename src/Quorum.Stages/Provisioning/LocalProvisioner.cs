@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Pulumi.Automation;
 using Quorum.Foundation;
 using Quorum.Infra;
@@ -40,7 +41,7 @@ internal sealed class LocalProvisioner(
         await GuardAsync(diff, check, allowed ?? [], cancellation);
         var count = graph.Resources.Count(resource => resource.Custom);
         progress.Report(new("graph", "applying", Detail: $"{count} resources"));
-        var report = await ApplyAsync(json, cancellation);
+        var report = await ApplyAsync(DriftGuard.SlotsLosingData(Steps(diff)).Count > 0 ? DeletingVolumes(json) : json, cancellation);
         var unchanged = applied?.Json == json && report.ChangedNothing;
         await AppliedGraph.SaveAsync(settings, new(json, identity), cancellation);
 
@@ -76,6 +77,14 @@ internal sealed class LocalProvisioner(
     {
         if (check is not null) await check(Steps(diff), cancellation);
         DriftGuard.Require(Steps(diff), allowed);
+    }
+
+    // Only for a plan that the guards have let pass: a person has named each of its volumes.
+    private static string DeletingVolumes(string json)
+    {
+        var graph = JsonNode.Parse(json)!;
+        graph["deletesVolumes"] = true;
+        return graph.ToJsonString();
     }
 
     private static List<PlannedStep> Steps(GraphDiff diff) =>

@@ -57,6 +57,16 @@ public sealed class ProvisionStage(IClock? clock = null, HttpMessageHandler? han
             : outputs;
     }
 
+    /// <summary>What was last applied, without the slots' addresses. The embedded AWS need not run.</summary>
+    /// <returns>Null when nothing is provisioned.</returns>
+    public async Task<InfraOutputs?> FindOutputsAsync(QuorumSettings settings, CancellationToken cancellation)
+    {
+        if (settings.Cloud == CloudKind.Aws)
+            return await new PulumiProvisioner(settings, clock ?? SystemClock.Instance).FindOutputsAsync(cancellation);
+        var applied = await AppliedGraph.ReadAsync(settings, cancellation);
+        return applied is null ? null : OutputsReader.Read(ResourceGraph.Parse(applied.Json).Outputs);
+    }
+
     private HttpClient Client(QuorumSettings settings)
     {
         var http = handler is null ? new LocalAccessKey(settings.LocalKeyFile).Client() : new HttpClient(handler, disposeHandler: false);

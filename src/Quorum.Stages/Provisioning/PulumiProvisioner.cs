@@ -124,9 +124,23 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, IClock clock, P
     public async Task<InfraOutputs> ReadOutputsAsync(CancellationToken cancellation)
     {
         using var stack = await session.OpenAsync(create: false, cancellation);
+        return OutputsReader.Read(await ExplainedOutputsAsync(stack, cancellation));
+    }
+
+    /// <returns>Null when there is no stack, or no update of it has finished.</returns>
+    public async Task<InfraOutputs?> FindOutputsAsync(CancellationToken cancellation)
+    {
+        using var stack = await OpenOrNullAsync(cancellation);
+        if (stack is null) return null;
+        var outputs = await ExplainedOutputsAsync(stack, cancellation);
+        return outputs.TryGetProperty("slots", out _) ? OutputsReader.Read(outputs) : null;
+    }
+
+    private async Task<JsonElement> ExplainedOutputsAsync(WorkspaceStack stack, CancellationToken cancellation)
+    {
         try
         {
-            return OutputsReader.Read(await OutputsAsync(stack, cancellation));
+            return await OutputsAsync(stack, cancellation);
         }
         catch (CommandException failed)
         {

@@ -17,7 +17,7 @@ public static partial class NextCommand
     private static readonly string[] Shape =
     [
         "--local-runtime", "--zone-count", "--slots-per-zone", "--slot-instance-type", "--volume-size", "--vpc-cidr", "--repository-name",
-        "--elasticsearch-version", "--base-image", "--image-platform", "--cluster-security",
+        "--elasticsearch-version", "--base-image", "--image-platform", "--cluster-security", "--node-groups",
     ];
 
     private static readonly string[] NeedNoShape = ["Status", "Logs", "Curl", "Snapshot", "Rollback", "LocalDown"];

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.IO.Compression;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Quorum.Rollout;
@@ -7,6 +9,7 @@ namespace Quorum.Roll;
 
 /// <summary>
 /// The roll record as JSON, short enough for a standard SSM parameter (4 KB) with 90 slots: revisions are stored by number.
+/// A record that is still too long, as with long group names, is stored as Base64 of its gzip.
 /// </summary>
 public static class RollRecordText
 {
@@ -55,7 +58,8 @@ public static class RollRecordText
                 arn.StartsWith(Family(prefix, goal, goal.Slots[slot].Name), StringComparison.Ordinal)
                 && arn.Split(':')[^1] is var number && number.All(char.IsAsciiDigit) ? number : arn;
         }
-        return JsonSerializer.Serialize(wire, RollJson.Default.Wire);
+        var json = JsonSerializer.Serialize(wire, RollJson.Default.Wire);
+        return json.Length <= MaxLength ? json : Pack(json);
     }
 
     /// <summary>Null when it cannot be read: the roll then starts again from the cluster's present state.</summary>
@@ -64,9 +68,9 @@ public static class RollRecordText
         Wire? wire;
         try
         {
-            wire = JsonSerializer.Deserialize(text, RollJson.Default.Wire);
+            wire = JsonSerializer.Deserialize(text.Contains('{') ? text : Unpack(text), RollJson.Default.Wire);
         }
-        catch (JsonException)
+        catch (Exception unread) when (unread is JsonException or FormatException or InvalidDataException)
         {
             return null;
         }
@@ -109,6 +113,19 @@ public static class RollRecordText
         if (text is null) return [];
         var bySlot = text.Split(' ').Select(pair => pair.Split('=', 2)).ToDictionary(pair => pair[0], pair => pair[^1]);
         return [.. goal.Slots.Select(slot => bySlot.GetValueOrDefault(slot.Name))];
+    }
+
+    private static string Pack(string json)
+    {
+        using var packed = new MemoryStream();
+        using (var gzip = new GZipStream(packed, CompressionLevel.SmallestSize)) gzip.Write(Encoding.UTF8.GetBytes(json));
+        return Convert.ToBase64String(packed.ToArray());
+    }
+
+    private static string Unpack(string text)
+    {
+        using var reader = new StreamReader(new GZipStream(new MemoryStream(Convert.FromBase64String(text)), CompressionMode.Decompress));
+        return reader.ReadToEnd();
     }
 
     private static string Family(string prefix, Goal goal, string slot) => $"{prefix}{TaskDefinitionSpec.Family(goal.ClusterName, slot)}:";

@@ -65,7 +65,7 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
     public static ContainerDefinition? ContainerOf(TaskDefinition? revision) =>
         revision?.ContainerDefinitions?.Find(container => container.Name == ContainerName);
 
-    public static string Family(string clusterName, string slot) => $"{clusterName}-{slot}";
+    public static string Family(string clusterName, string slot) => SlotSpec.AwsName(clusterName, slot);
 
     /// <summary>The instance's address where it is known beforehand. On an account the entry point finds it out.</summary>
     public RegisterTaskDefinitionRequest For(SlotOutputs slot, string? address) => new()
@@ -172,29 +172,33 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
 
     private Dictionary<string, string> Environment(SlotOutputs slot, string? address)
     {
-        var masters = infra.MasterEligible.ToList();
         var environment = new Dictionary<string, string>
         {
             ["node.name"] = slot.Name,
             ["cluster.name"] = infra.ClusterName,
             ["node.attr.zone"] = slot.Zone,
             ["http.port"] = $"{HttpPort}",
-            ["discovery.seed_hosts"] = string.Join(',', masters.Select(master => master.HostName)),
             ["cluster.routing.allocation.awareness.attributes"] = "zone",
             ["cluster.routing.allocation.awareness.force.zone.values"] = string.Join(',', infra.Zones.Order(StringComparer.Ordinal)),
             ["QUORUM_SLOT"] = slot.Name,
             // Whatever elasticsearch.yml says: data beside the slot's volume would be gone at the next restart.
             ["path.data"] = ContainerDataPath,
             ["QUORUM_DATA_MOUNT"] = ContainerDataPath,
-            ["QUORUM_INITIAL_MASTER_NODES"] = string.Join(',', masters.Select(master => master.Name)),
         };
+        foreach (var (name, value) in slot.Attributes) environment[$"node.attr.{name}"] = value;
+        if (!infra.MastersInParameters)
+        {
+            environment[TaskSecrets.SeedHostsVariable] = string.Join(',', infra.MasterEligible.Select(master => master.HostName));
+            environment[TaskSecrets.InitialMastersVariable] = string.Join(',', infra.MasterEligible.Select(master => master.Name));
+        }
         // Lets clients finish before the node stops; Elasticsearch's default cuts them off. An older version does not start with an unknown
         // setting.
         if (ElasticsearchVersion.Parse(settings.ElasticsearchVersion) >= GracePeriodFrom) environment["http.shutdown_grace_period"] = "10s";
         // The load balancer's health check asks this port.
         if (infra.LoadBalancerDnsName is not null && ElasticsearchVersion.Parse(settings.ElasticsearchVersion) >= ReadinessFrom)
             environment["readiness.port"] = $"{Firewall.ReadinessPort}";
-        if (slot.Roles.Count > 0) environment["node.roles"] = string.Join(',', slot.Roles);
+        if (slot.Roles.Count > 0)
+            environment["node.roles"] = slot.Roles is [SlotSpec.CoordinatingOnly] ? "[]" : string.Join(',', slot.Roles);
         if (settings.Cloud == CloudKind.Local) environment["path.repo"] = ContainerSnapshotPath;
         if (address is not null) environment["network.host"] = address;
         // The parameter with the trusted CAs keeps its name. This value changes with its content, which gives the slot a new revision and
@@ -203,10 +207,14 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
         if (secrets.Keystore.Fingerprint is { Length: > 0 } keystore) environment["QUORUM_SECURE_SETTINGS"] = keystore;
         // Only the embedded AWS may run without certificates. The entry point refuses it on any network but loopback.
         if (!secrets.HasTls && settings.Cloud == CloudKind.Local) environment["xpack.security.enabled"] = "false";
-        if (settings is { Cloud: CloudKind.Local, LocalRuntime: "containers" })
-            environment["ES_JAVA_OPTS"] = $"-Xms{LocalHeapMiB}m -Xmx{LocalHeapMiB}m";
+        if (HeapMiB(slot) is { } heap) environment["ES_JAVA_OPTS"] = $"-Xms{heap}m -Xmx{heap}m";
         return environment;
     }
+
+    // The slot may still run on a smaller instance than the one that its heap was declared for.
+    private int? HeapMiB(SlotOutputs slot) => settings is { Cloud: CloudKind.Local, LocalRuntime: "containers" } ? LocalHeapMiB
+        : slot.HeapMiB is { } declared ? Math.Min(declared, InstanceTypes.Find(slot.InstanceType)!.MaxHeapMiB)
+        : null;
 
     /// <summary>Of Elasticsearch's container on an instance of this type.</summary>
     /// <exception cref="StageException">The type is not known.</exception>

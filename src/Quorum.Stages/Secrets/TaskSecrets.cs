@@ -1,3 +1,4 @@
+using Quorum.Infra.Components;
 using Quorum.Provisioning;
 
 namespace Quorum.Secrets;
@@ -12,6 +13,7 @@ public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
     public const string NotBootstrapped = "none";
 
     public const string CertificateVariable = "QUORUM_TLS_CERT";
+    public const string SeedHostsVariable = "discovery.seed_hosts", InitialMastersVariable = "QUORUM_INITIAL_MASTER_NODES";
 
     /// <summary>The entry point puts these into the keystore.</summary>
     private const string KeystorePrefix = "QUORUM_KEYSTORE_";
@@ -25,6 +27,11 @@ public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
     public IEnumerable<KeyValuePair<string, string>> For(string slot)
     {
         yield return new("QUORUM_BOOTSTRAPPED", Arn(BootstrappedParameter(Infra.ParameterPath)));
+        if (Infra.MastersInParameters)
+        {
+            yield return new(SeedHostsVariable, Arn($"{Infra.ParameterPath}/{Discovery.SeedHosts}"));
+            yield return new(InitialMastersVariable, Arn($"{Infra.ParameterPath}/{Discovery.InitialMasters}"));
+        }
         var names = new SecretNames(Infra.ParameterPath, Infra.ClusterName);
         foreach (var setting in Keystore.Versions.Keys) yield return new(KeystorePrefix + setting, Arn($"{names.Keystore}/{setting}"));
         if (Tls is null) yield break;

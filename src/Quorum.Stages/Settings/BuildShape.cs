@@ -74,6 +74,9 @@ public enum ParameterKind
 
     /// <summary><c>key=value</c> pairs. Every source adds its own; a parameters file may have them as an object.</summary>
     Pairs,
+
+    /// <summary>One JSON object as text; a parameters file may have the object itself.</summary>
+    Json,
 }
 
 /// <summary>How a parameter is read, where its type does not say so.</summary>

@@ -90,7 +90,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     private bool Takes(BuildParameter parameter, string word, bool first) => parameter.Kind switch
     {
         ParameterKind.Switch => first && (TypedText.Truth(word) is not null || (!IsTarget(word) && Awaited is null)),
-        ParameterKind.Text => first,
+        ParameterKind.Text or ParameterKind.Json => first,
         _ when first || parameter.Name is BuildShape.Target or BuildShape.Skip => true,
         // Only a target as --help spells it ends a list: "Bench --bench-points roll deploy" must not deploy.
         _ => !IsExactTarget(word) && (IsTarget(word) || build.FindParameter(word)?.Kind != ParameterKind.Switch),

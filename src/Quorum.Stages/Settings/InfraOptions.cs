@@ -9,8 +9,12 @@ public static partial class InfraOptions
 {
     public const string Parameter = "InfraOptions";
 
+    private const string OfThePipeline = "keptSlots";
+
     internal static IEnumerable<string> Keys =>
-        [.. InfraConfigKeys.All.Select(key => key.Name).Where(key => Setting.OfKey(key) is null), "allow", "refresh"];
+    [
+        .. InfraConfigKeys.All.Select(key => key.Name).Where(key => Setting.OfKey(key) is null && key != OfThePipeline), "allow", "refresh",
+    ];
 
     /// <summary>For settings that are made in code. It reads the pairs; only <see cref="SettingsReader"/> checks the rules.</summary>
     /// <exception cref="InputException">A pair is malformed, unknown or given twice.</exception>
@@ -38,7 +42,7 @@ public static partial class InfraOptions
             else if (key == "refresh" && TypedText.Truth(value) is { } refresh) options = options with { Refresh = refresh };
             else if (key == "refresh") Refuse(pair, "refresh=true or refresh=false");
             else if (Setting.OfKey(key) is { } setting) Refuse(key, $"is given by the parameter {setting.Parameter}");
-            else if (InfraConfigKeys.Find(key) is not { } known) Refuse(key, $"one of {string.Join(", ", Keys)}");
+            else if (key == OfThePipeline || InfraConfigKeys.Find(key) is not { } known) Refuse(key, $"one of {string.Join(", ", Keys)}");
             else if (known.Set(infra, Normalized(key, value)) is { } changed) infra = changed;
             else Refuse(pair, known.Right);
         }

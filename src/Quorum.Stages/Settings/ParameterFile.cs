@@ -70,6 +70,7 @@ public sealed record ParameterFile(string Name, string Text)
     {
         JsonValueKind.Null => [],
         JsonValueKind.Object when parameter.Kind == ParameterKind.Pairs => [.. value.EnumerateObject().Select(Pair)],
+        not JsonValueKind.String when parameter.Kind == ParameterKind.Json => [JsonSerializer.Serialize(value)],
         _ => Words(value),
     };
 

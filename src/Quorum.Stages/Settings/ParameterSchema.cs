@@ -71,6 +71,7 @@ public static partial class ParameterSchema
             { Name: BuildShape.Target or BuildShape.Skip } => Names([.. build.Targets.Order(StringComparer.Ordinal)]),
             { Name: nameof(QuorumSettings.SkipRules) } => Names(rules),
             { Name: InfraOptions.Parameter } => Options(),
+            { Name: nameof(QuorumSettings.NodeGroups) } => Groups(),
             { Kind: ParameterKind.Names } => Names(form.Choices),
             { Kind: ParameterKind.Array } =>
                 new() { ["items"] = Value(parameter.Name, form), ["type"] = Array("array", "string", "number", "null") },
@@ -85,6 +86,28 @@ public static partial class ParameterSchema
         var keys = new JsonObject();
         foreach (var key in InfraOptions.Keys) keys[key] = Value(key, InfraOptions.FormOf(key)!);
         return new() { ["type"] = Array("object", "array", "string", "null"), ["additionalProperties"] = false, ["properties"] = keys };
+    }
+
+    private static JsonObject Groups()
+    {
+        var keys = new JsonObject();
+        foreach (var key in NodeGroup.Keys)
+            keys[key.Name] = key.Name switch
+            {
+                nameof(NodeGroup.Roles) => Names([.. NodeRole.All, SlotSpec.CoordinatingOnly]),
+                nameof(NodeGroup.Heap) => new() { ["type"] = Array("string", "null"), ["pattern"] = Whole(NodeGroup.HeapPattern) },
+                nameof(NodeGroup.Attributes) => new() { ["type"] = Array("object", "null") },
+                nameof(NodeGroup.LoadBalancer) =>
+                    new() { ["type"] = Array("boolean", "string", "null"), ["pattern"] = AnyCase("true|false") },
+                _ => Value(key.Name, ValueForm.Of(key)),
+            };
+        var group = new JsonObject { ["type"] = "object", ["additionalProperties"] = false, ["properties"] = keys };
+        return new()
+        {
+            ["type"] = Array("object", "string", "null"),
+            ["additionalProperties"] = false,
+            ["patternProperties"] = new JsonObject { [$"^{NodeGroup.NamePattern}$"] = group },
+        };
     }
 
     // Completion in bash takes the first list below "Skip" for the targets.

@@ -63,6 +63,10 @@ public sealed record QuorumSettings
     [Setting("VolumeSize")]
     public required int VolumeSizeGiB { get => Infra.VolumeSize; init => Infra = Infra with { VolumeSize = value }; }
 
+    /// <inheritdoc cref="InfraConfig.NodeGroups"/>
+    [Setting]
+    public string NodeGroups { get => Infra.NodeGroups; init => Infra = Infra with { NodeGroups = value }; }
+
     [Setting]
     public required string VpcCidr { get => Infra.VpcCidr; init => Infra = Infra with { VpcCidr = value }; }
 
@@ -95,6 +99,8 @@ public sealed record QuorumSettings
 
     /// <summary><see cref="Platform"/>, one by one, in a fixed order.</summary>
     public IReadOnlyList<string> Platforms => Platform.Split('+');
+
+    internal static string PlatformOf(string type) => InstanceTypes.Find(type) is { Arm: true } ? "linux/arm64" : "linux/amd64";
 
     /// <summary>How REST calls reach the cluster: <c>direct</c> or <c>ssm</c>.</summary>
     [Setting("ClusterAccess"), AllowedValues("direct", "ssm")]

@@ -32,9 +32,10 @@ public static class SettingsReader
         }
 
         settings = InfraOptions.Apply(settings, value(InfraOptions.Parameter), problems);
-        // A value is reported once: an unreadable one not again as out of range. InfraOptions holds many values.
+        // A value is reported once: an unreadable one not again as out of range. InfraOptions and NodeGroups hold many values.
         foreach (var problem in SettingsValidator.Problems(settings))
-            if (problem.Parameter == InfraOptions.Parameter || problems.All(told => told.Parameter != problem.Parameter))
+            if (problem.Parameter is InfraOptions.Parameter or nameof(settings.NodeGroups)
+                || problems.All(told => told.Parameter != problem.Parameter))
                 problems.Add(problem);
         problems.AddRange(check?.Invoke(settings) ?? []);
         return problems.Count == 0 ? settings : throw new InputException(problems);

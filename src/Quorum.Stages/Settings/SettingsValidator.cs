@@ -19,7 +19,7 @@ internal static class SettingsValidator
     public static IEnumerable<InputProblem> Problems(QuorumSettings settings) => new[] { Repository(settings), Zones(settings) }
         .Concat(settings.Infra.Validate().Select(problem => ByParameter(problem, settings)))
         .Concat(Setting.All.Where(setting => setting.Key is null).Select(setting => Declared(setting, settings)))
-        .Concat([Region(settings), Account(settings), Security(settings), .. Image(settings), Architecture(settings)])
+        .Concat([Region(settings), Account(settings), Security(settings), .. Image(settings), Architecture(settings), .. Roles(settings)])
         .OfType<InputProblem>();
 
     private static InputProblem ByParameter(ConfigProblem problem, QuorumSettings settings) => Setting.OfKey(problem.Key) is { } setting
@@ -92,6 +92,7 @@ internal static class SettingsValidator
     // A Graviton instance cannot run an amd64 image: ECS would place the task and the container would die with "exec format error".
     private static InputProblem? Architecture(QuorumSettings settings)
     {
+        if (settings.NodeGroups != "") return ArchitectureOfGroups(settings);
         if (InstanceTypes.Find(settings.InstanceType) is not { } type) return null;
         var (needed, processors) = type.Arm ? ("linux/arm64", "Graviton (arm64)") : ("linux/amd64", "x86-64");
         return settings.Platforms.Contains(needed) ? null : new(
@@ -99,4 +100,23 @@ internal static class SettingsValidator
             settings.Platform,
             $"{needed}, alone or in linux/amd64+linux/arm64, because SlotInstanceType {settings.InstanceType} has {processors} processors");
     }
+
+    // On the embedded AWS every slot runs on this machine's processor, whatever its type.
+    private static InputProblem? ArchitectureOfGroups(QuorumSettings settings)
+    {
+        var needed = settings.Infra.Slots.ToLookup(slot => QuorumSettings.PlatformOf(slot.InstanceType));
+        var missing = needed.FirstOrDefault(slots => !settings.Platforms.Contains(slots.Key))?.First();
+        if (missing is null || settings.Cloud == CloudKind.Local) return null;
+        var all = string.Join('+', needed.Select(slots => slots.Key).Order(StringComparer.Ordinal));
+        return new("ImagePlatform", settings.Platform, $"{all}, because the group {missing.Group} runs on {missing.InstanceType}");
+    }
+
+    private static IEnumerable<InputProblem> Roles(QuorumSettings settings) =>
+        from each in settings.Infra.Groups
+        from role in each.Roles ?? []
+        where System.Version.TryParse(settings.ElasticsearchVersion, out var version) && version < NodeRole.Since(role)
+        select new InputProblem(
+            nameof(settings.NodeGroups),
+            $"{each.Name}.Roles={role}",
+            $"a role that Elasticsearch {settings.ElasticsearchVersion} knows; this one needs {NodeRole.Since(role)}");
 }

@@ -10,7 +10,7 @@ public sealed record ValueForm(Type Type, IReadOnlyList<string>? Choices = null,
     internal bool IsList => Type == typeof(IReadOnlyList<string>);
 
     internal static ValueForm Of(PropertyInfo property) => new(
-        property.PropertyType,
+        Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType,
         property.PropertyType.IsEnum
             ? [.. Enum.GetNames(property.PropertyType).Select(name => name.ToLowerInvariant())]
             : property.GetCustomAttribute<AllowedValuesAttribute>()?.Values.Select(value => $"{value}").ToList(),

@@ -28,7 +28,7 @@ public static class VerifyChecks
             facts => facts.RoleSession.Judge(arn => Pass($"assumed as {arn}"))),
         new("image", Role,
             "./build.sh BuildImage PushToEcr; for another processor set ImagePlatform (both in one: linux/amd64+linux/arm64)",
-            facts => facts.Image.Judge(image => image.Platforms.Contains(facts.Platform)
+            facts => facts.Image.Judge(image => facts.Platform.Split('+').All(image.Platforms.Contains)
                 ? Pass($"{image.Reference} exists for {facts.Platform}")
                 : Fail($"{image.Reference} is for {string.Join(", ", image.Platforms)}, the slots run {facts.Platform}"))),
         new("secrets", Role,

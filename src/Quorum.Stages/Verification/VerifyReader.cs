@@ -82,8 +82,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
     {
         // The embedded AWS runs what this machine builds, whatever the instance type.
         var platform = settings.Cloud == CloudKind.Local ? settings.Platform.Split('+')[0]
-            : Infra.InstanceTypes.Find(infra.Slots[0].InstanceType) is { Arm: true } ? "linux/arm64"
-            : "linux/amd64";
+            : string.Join('+', infra.Slots.Select(slot => QuorumSettings.PlatformOf(slot.InstanceType)).Distinct());
         var facts = new VerifyFacts { AccountId = settings.AccountId, Platform = platform, KmsKeyArn = infra.KmsKeyArn };
         ExecutionRole? role = null;
         facts = facts with

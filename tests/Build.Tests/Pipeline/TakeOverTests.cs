@@ -1,10 +1,15 @@
 using System.Diagnostics;
 using System.Formats.Tar;
 using System.IO.Compression;
+using System.Text.RegularExpressions;
 using Build.Tests;
+using Quorum.Aws;
 using Quorum.Foundation;
+using Quorum.Infra;
 using Quorum.Local;
+using Quorum.Provisioning;
 using Quorum.Rollout;
+using Quorum.Settings;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -28,8 +33,12 @@ public sealed class TakeOverTests
         // The process id in it is of another machine, and the clean-up must not kill whoever has it here.
         File.Delete(Path.Combine(deployment.Copy.LocalFolder, "pid"));
 
-        await deployment.DeployAsync(UpgradeTests.To(deployment, "8.19.26"));
+        var settings = UpgradeTests.To(deployment, "8.19.26");
+        var released = Applied(deployment);
 
+        await deployment.DeployAsync(settings);
+
+        await AssertOnlyNeededChangesAsync(released, Applied(deployment), settings);
         Assert.Equal(HealthStatus.Green, (await deployment.StatusAsync()).Health);
         Assert.Equal(20, await CountAsync(deployment));
         Assert.Contains("Book 7", (await (await deployment.ClientAsync()).GetDocumentAsync(Index, "7", default)).Text);
@@ -121,6 +130,30 @@ public sealed class TakeOverTests
         File.WriteAllBytes(Path.Combine(folder, module.Name), bytes);
         var process = new LocalCloudProcess(deployment.Settings, SystemClock.Instance);
         return (await process.EnsureStartedAsync(Path.Combine(folder, "Quorum.LocalCloud.dll"), default)).Health;
+    }
+
+    private static ResourceGraph Applied(Deployment deployment) =>
+        ResourceGraph.Parse(File.ReadAllText(Path.Combine(deployment.Copy.LocalFolder, "applied-graph.json")));
+
+    private static async Task AssertOnlyNeededChangesAsync(ResourceGraph released, ResourceGraph now, QuorumSettings settings)
+    {
+        var changes = GraphDiff.Between(released, now).Changes.Where(change => !change.Name.StartsWith("alarm-"))
+            .Select(change => Regex.Replace($"{change.Change} {change.Name} {change.Detail}".Trim(), "es-[abc][12]", "SLOT"));
+        // Besides alarms: no volume, no Auto Scaling group, no network. A template's change waits for the slot's next instance.
+        Assert.Equal(
+            [
+                "create parameter-initial-masters", "update SLOT-template userData", "update dashboard dashboardBody",
+                "update policy-boundary policy", "update policy-execution policy", "update smoke-document content",
+            ],
+            changes.Distinct().Order(StringComparer.Ordinal));
+
+        // Had the first deployment declared other groups, the released slots would have stayed as they are. Their outputs have no sizes.
+        using var aws = new AwsClients(settings);
+        var other = settings.Infra with { VolumeSize = 10, NodeGroups = """{ "next": { "Roles": "master data", "PerZone": 1 } }""" };
+        var kept = await SlotKeeping.KeepAsync(other, OutputsReader.Read(released.Outputs), aws.Ec2, new(), default);
+        Assert.All(
+            GraphDiff.Between(now, ResourceGraph.Parse(await GraphExport.ExportAsync(kept, settings.Profile))).Changes,
+            change => Assert.Matches("^(create (alarm-)?es-next|update parameter)-", $"{change.Change} {change.Name}"));
     }
 
     private static void CopyFiles(string from, string to)

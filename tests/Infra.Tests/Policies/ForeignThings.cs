@@ -40,6 +40,8 @@ internal static class ForeignThings
         (string Service, string Name)[] regional =
         [
             ("autoscaling", $"autoScalingGroup:1:autoScalingGroupName/{name}-es-a1"),
+            ("autoscaling", $"autoScalingGroup:1:autoScalingGroupName/{SlotSpec.AwsName(name, "es-hot-a1")}"),
+            ("ecs", $"task-definition/{SlotSpec.AwsName(name, "es-hot-a1")}:1"),
             ("cloudwatch", $"alarm:{name}/es-a1/down"), ("cloudwatch", $"alarm:{name}-alarm"),
             ("ecr", $"repository/{name}/elasticsearch"),
             ("ecs", $"cluster/{name}"), ("ecs", $"service/{name}/es-a1"), ("ecs", $"task/{name}/1"),

@@ -54,6 +54,8 @@ public sealed class SecurityClaimsTests
         gitHubRepository=octo-org@1234/other@9999 gitHubEnvironment=live gitHubBranch=release gitHubPlans=true createGitHubProvider=false
         clientCidrs=10.9.0.0/16 endpointPrincipals=arn:aws:iam::222222222222:root
         stateBackend=s3://other secretsProvider=awskms://alias/other httpsCertificate=/team/https
+        nodeGroups={"master":{},"hot":{"Roles":"data","InstanceType":"r7g.large"}}
+        keptSlots={"leaving":[],"volumes":[],"seeds":["es-a1"],"targets":[],"newProcessor":[]}
         """;
 
     /// <summary>Everything else, a slot more above all, is deployed without a person.</summary>

@@ -43,6 +43,7 @@ public sealed class SlotCountTests : IAsyncDisposable
 
         var again = await ProvisionAsync(1, allow);
         Assert.Equal(before, Inventory());
+        Assert.Equal(before.Keys, Directory.GetDirectories(Path.Combine(_cloud!.World.Folder, "volumes")).Select(Path.GetFileName).Order());
         Assert.Equal(one.Outputs.Slots.Select(Identity), again.Outputs.Slots.Select(Identity));
     }
 

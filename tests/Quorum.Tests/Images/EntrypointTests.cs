@@ -138,6 +138,19 @@ public sealed class EntrypointTests : IDisposable
         Assert.Equal(folder["home/data"], (await Run("eswrapper"))["path.data"]);
     }
 
+    [Fact]
+    public async Task Roles_None_GoIntoTheFileInThePlaceOfItsOwn()
+    {
+        environment["node.roles"] = "[]";
+        folder.Write("home/config/elasticsearch.yml", "node.roles:\n- master\n- data\n");
+
+        var run = await Run("eswrapper");
+
+        Assert.NotNull(run["node.name"]);
+        Assert.Null(run["node.roles"]);
+        Assert.Equal("node.roles: []", File.ReadLines(folder["home/config/elasticsearch.yml"]).First());
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("none")]

@@ -230,10 +230,13 @@ public sealed class EcsReadingTests
 
 public sealed class RollRecordTextTests
 {
-    [Fact]
-    public void Record_NinetySlots_FitsAParameterAndComesBackTheSame()
+    [Theory]
+    [InlineData(30, "es-")]
+    [InlineData(42, "es-a-name-of-20-letters-")]
+    public void Record_OfTheMostSlots_FitsAParameterAndComesBackTheSame(int perZone, string prefix)
     {
-        var goal = Make.Goal(3, 30, version: "8.18.0");
+        var slots = Make.Goal(3, perZone, version: "8.18.0").Slots;
+        var goal = new Goal("q", slots.Select(slot => slot with { Name = slot.Name.Replace("es-", prefix) }));
         var record = new RollRecord
         {
             RollId = "20261124-080000-abcd",

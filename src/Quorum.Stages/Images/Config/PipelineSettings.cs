@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Infra;
 
 namespace Quorum.Images.Config;
 
@@ -10,17 +11,11 @@ internal sealed record Objection(Treatment Treatment, string Why, string Remedy)
 /// <summary>The settings that the task definition and the entry point decide, and what it means when the file has them too.</summary>
 internal static partial class PipelineSettings
 {
-    private const string Roles = "roles follow from --slots-per-zone and --infra-options dedicatedMasters=true";
+    private const string Roles = "roles follow from NodeGroups, or from --slots-per-zone and --infra-options dedicatedMasters=true";
     private const string Address = "a node listens on its instance's address in --vpc-cidr";
     private const string Discovery = "nodes find each other through the master-eligible slots";
     private const string Tls = "the pipeline issues the certificates, and ./build.sh RotateSecrets renews them";
     private const string Https = "the pipeline issues the certificates; for one of your own, see ./build.sh Docs https-certificate";
-
-    private static readonly string[] KnownRoles =
-    [
-        "master", "voting_only", "data", "data_content", "data_hot", "data_warm", "data_cold", "data_frozen", "ingest", "ml",
-        "remote_cluster_client", "transform",
-    ];
 
     /// <returns>Null when the setting is the team's to choose, or says the same as the pipeline.</returns>
     public static Objection? Against(Setting setting, PlannedNodes nodes) => (setting.Name, setting.Items) switch
@@ -71,7 +66,7 @@ internal static partial class PipelineSettings
     // Only the master-eligible slots have no roles in their task definitions, and they hold data too.
     private static Objection AgainstRoles(IReadOnlyList<string> roles)
     {
-        if (roles.Except(KnownRoles).FirstOrDefault() is { } unknown) return Refused($"has the unknown role {unknown}", Roles);
+        if (roles.Except(NodeRole.All).FirstOrDefault() is { } unknown) return Refused($"has the unknown role {unknown}", Roles);
         if (!roles.Contains("master") || roles.Contains("voting_only")) return Refused("would leave the cluster without a master", Roles);
         return roles.Contains("data") || (roles.Contains("data_hot") && roles.Contains("data_content"))
             ? Kept("applies to the master-eligible slots only", Roles)

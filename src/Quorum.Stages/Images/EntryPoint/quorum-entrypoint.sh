@@ -161,10 +161,16 @@ choose_bootstrap() {
   fi
 }
 
-# A 7.x server knows the roles ml and transform from x-pack only, and does not start with a role that it does not know.
 choose_roles() {
   local roles
   roles="$(setting node.roles)" || return 0
+  # Elasticsearch reads an empty list only from its file.
+  if [[ "$roles" == '[]' ]]; then
+    configure 'node.roles=[]'
+    dropped+=(--unset=node.roles)
+    return 0
+  fi
+  # A 7.x server knows the roles ml and transform from x-pack only, and does not start with a role that it does not know.
   [[ ! -d "$home/modules/x-pack-core" ]] && compgen -G "$home/lib/elasticsearch-7.*.jar" >/dev/null || return 0
   roles="$(printf '%s' "$roles" | tr ',' '\n' | grep -vxE 'ml|transform' | paste -sd,)"
   say "no x-pack in this 7.x: the roles are $roles"

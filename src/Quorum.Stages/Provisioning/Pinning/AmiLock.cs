@@ -16,7 +16,7 @@ public static class AmiLock
     public static string? AmiFor(QuorumSettings settings)
     {
         var pin = Read(settings.Root).GetValueOrDefault(settings.Profile);
-        return pin?.Region == settings.Region && pin.Architecture == ArchitectureOf(settings.InstanceType) ? pin.Ami : null;
+        return pin?.Region == settings.Region && pin.Architecture == ArchitectureOf(settings.Infra.AmiInstanceType) ? pin.Ami : null;
     }
 
     /// <summary>The infrastructure with the pinned AMI, unless it names one. Read late: PinAmi may be part of the same run.</summary>
@@ -27,7 +27,7 @@ public static class AmiLock
     public static string? WhyUnused(QuorumSettings settings) =>
         Read(settings.Root).GetValueOrDefault(settings.Profile) is { } pin && AmiFor(settings) is null
             ? $"{FileName} is not used: it pins {settings.Profile} for {pin.Region} and {pin.Architecture}, not for {settings.Region} and "
-                + $"{ArchitectureOf(settings.InstanceType)}; ./build.sh {AmiPinner.Stage} pins it again"
+                + $"{ArchitectureOf(settings.Infra.AmiInstanceType)}; ./build.sh {AmiPinner.Stage} pins it again"
             : null;
 
     /// <summary>Replaces the profile's entry and leaves the others as they are.</summary>

@@ -27,7 +27,7 @@ public sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock)
         ArgumentNullException.ThrowIfNull(settings);
         var started = clock.Now;
         // Bad input is reported before AWS is asked.
-        var architecture = AmiLock.ArchitectureOf(settings.InstanceType)
+        var architecture = AmiLock.ArchitectureOf(settings.Infra.AmiInstanceType)
             ?? throw new InputException([new("SlotInstanceType", settings.InstanceType, InstanceTypes.Instead(settings.InstanceType))]);
         var chosen = settings.Infra.AmiId;
         var before = AmiLock.AmiFor(settings);

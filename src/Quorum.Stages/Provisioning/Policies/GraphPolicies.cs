@@ -188,8 +188,17 @@ public static class GraphPolicies
             yield return (group, "is not bound to exactly one subnet, while its volume is bound to one zone");
         var perZone = slots.SelectMany(group => group.Texts(Subnets)).CountBy(subnet => zones.GetValueOrDefault(subnet) ?? "").ToArray();
         if (perZone.Length is > 0 and < 3) yield return (slots[0], $"and all others are in {perZone.Length} zones only");
-        else if (perZone.DistinctBy(zone => zone.Value).Count() > 1)
-            yield return (slots[0], "and the others are not spread evenly over the zones");
+        else if (slots.GroupBy(NodeGroupOf).FirstOrDefault(IsUneven) is { } uneven)
+            yield return (uneven.First(), "and the others are not spread evenly over the zones");
+
+        static string NodeGroupOf(GraphResource slot) => string.Join('-', slot.Tag(Slot)!.Split('-')[..^1]);
+
+        // A group's Count may leave a remainder.
+        bool IsUneven(IEnumerable<GraphResource> members)
+        {
+            var own = members.SelectMany(member => member.Texts(Subnets)).ToLookup(subnet => zones.GetValueOrDefault(subnet) ?? "");
+            return perZone.Any(one => perZone.Any(other => own[one.Key].Count() > own[other.Key].Count() + 1));
+        }
     }
 
     private static bool Overlap(GraphResource one, GraphResource other)

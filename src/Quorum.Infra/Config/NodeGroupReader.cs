@@ -1,0 +1,143 @@
+using System.ComponentModel.DataAnnotations;
+using System.Globalization;
+using System.Reflection;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
+namespace Quorum.Infra;
+
+/// <summary>Reads the JSON of <see cref="InfraConfig.NodeGroups"/>. A wrong value is noted and left out, and reading goes on.</summary>
+internal sealed class NodeGroupReader
+{
+    public const string Key = "nodeGroups";
+    private const int MaxLength = 16 * 1024, ShownLength = 60;
+    private const string Example = """{ "Roles": "data_hot data_content", "PerZone": 2 }""";
+
+    private static readonly JsonDocumentOptions Lenient = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
+
+    public NodeGroupReader(string text)
+    {
+        if (text.Length > MaxLength)
+        {
+            Refuse($"({text.Length} characters)", $"at most {MaxLength} characters");
+            return;
+        }
+
+        try
+        {
+            using var json = JsonDocument.Parse(text, Lenient);
+            foreach (var group in Members(json.RootElement, "")) ReadGroup(group.Name, group.Value);
+            IsReadable = true;
+        }
+        // The others are thrown for JSON that is no object, and for half a character.
+        catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
+        {
+            Refuse(text, $$"""a JSON object of groups, e.g. { "master": { "Roles": "master" }, "hot": {{Example}} }""");
+        }
+    }
+
+    public List<NodeGroup> Groups { get; } = [];
+
+    public List<ConfigProblem> Problems { get; } = [];
+
+    public bool IsReadable { get; }
+
+    private void ReadGroup(string name, JsonElement json)
+    {
+        if (!Is(name, NodeGroup.NamePattern))
+            Refuse(name, "a group name of up to 20 lower-case letters, digits and single hyphens, beginning with a letter, e.g. hot");
+        if (json.ValueKind != JsonValueKind.Object)
+        {
+            Refuse($"{name}={json}", $"an object, e.g. {Example}");
+            return;
+        }
+
+        var group = new NodeGroup(name);
+        foreach (var member in Members(json, $"{name}."))
+        {
+            var path = $"{name}.{member.Name}";
+            if (NodeGroup.Keys.FirstOrDefault(key => key.Name == member.Name) is not { } known)
+                Refuse(path, $"one of the keys {string.Join(", ", NodeGroup.Keys.Select(key => key.Name))}");
+            else if (member.Value.ValueKind != JsonValueKind.Null) known.SetValue(group, Value(known, path, member.Value));
+        }
+
+        if (group is { PerZone: not null, Count: not null }) Refuse(name, "PerZone or Count, not both");
+        if (group is { Roles: null, Name: not (NodeGroup.Data or NodeGroup.Master) })
+            Refuse($"{name}.Roles", "must be set, e.g. \"data_hot data_content\", or [] for nodes that only coordinate");
+        Groups.Add(group);
+    }
+
+    private object? Value(PropertyInfo key, string path, JsonElement json)
+    {
+        var text = $"{json}".Trim();
+        var given = $"{path}={text}";
+        return key.Name switch
+        {
+            nameof(NodeGroup.Roles) => Roles(path, json),
+            nameof(NodeGroup.Attributes) when json.ValueKind == JsonValueKind.Object => Attributes(path, json),
+            nameof(NodeGroup.Attributes) => Refuse(given, """an object, e.g. { "storage": "fast" }"""),
+            nameof(NodeGroup.InstanceType) => InfraConfigValidator.WhyNoNodeType(text) is { } right ? Refuse(given, right) : text,
+            nameof(NodeGroup.LoadBalancer) => bool.TryParse(text, out var flag) ? flag : Refuse(given, "true or false"),
+            nameof(NodeGroup.Heap) => Is(text, NodeGroup.HeapPattern)
+                ? int.Parse(text[..^1], CultureInfo.InvariantCulture) * (text[^1] is 'g' or 'G' ? 1024 : 1)
+                : Refuse(given, "a size like 4g or 1536m"),
+            _ => Number(key.GetCustomAttribute<RangeAttribute>()!),
+        };
+
+        // In JSON, 300.0 is 300.
+        object? Number(RangeAttribute range) =>
+            int.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) && range.IsValid(number)
+                ? number
+                : Refuse(given, $"a whole number from {range.Minimum} to {range.Maximum}");
+    }
+
+    /// <returns>In a fixed order: writing them in another one must not restart the nodes.</returns>
+    private string[] Roles(string path, JsonElement json)
+    {
+        var text = json.ValueKind == JsonValueKind.Array ? string.Join(' ', json.EnumerateArray()) : $"{json}";
+        var roles = Regex.Split(text, @"[\s,+]").Where(role => role.Length > 0).ToList();
+        if (roles is [] or [SlotSpec.CoordinatingOnly]) return [SlotSpec.CoordinatingOnly];
+        foreach (var unknown in roles.Except(NodeRole.All))
+            Refuse($"{path}={unknown}", $"a role that Elasticsearch knows: {string.Join(", ", NodeRole.All)}");
+        if (roles.Contains(NodeRole.VotingOnly) && !roles.Contains(NodeRole.Master))
+            Refuse($"{path}={text}", "voting_only needs the role master too");
+        return [.. NodeRole.All.Intersect(roles).DefaultIfEmpty(SlotSpec.CoordinatingOnly)];
+    }
+
+    private Dictionary<string, string> Attributes(string path, JsonElement json)
+    {
+        var attributes = new Dictionary<string, string>();
+        foreach (var member in Members(json, $"{path}."))
+        {
+            var name = member.Name;
+            var value = member.Value.ValueKind == JsonValueKind.String ? member.Value.GetString()! : member.Value.GetRawText();
+            // Elasticsearch takes only such names from the environment.
+            if (!Is(name, "[a-z][a-z0-9_]{0,63}")) Refuse($"{path}.{name}", "a name of up to 64 lower-case letters, digits and _");
+            else if (name == "zone") Refuse($"{path}.{name}", "another name: zone is always the slot's availability zone");
+            else if (member.Value.ValueKind == JsonValueKind.Null || !Is(value, "[A-Za-z0-9_.:/-]{1,128}"))
+                Refuse($"{path}.{name}={value}", "1 to 128 letters, digits and _ . : / -");
+            else attributes[name] = value;
+        }
+
+        return attributes;
+    }
+
+    private IEnumerable<JsonProperty> Members(JsonElement json, string prefix)
+    {
+        foreach (var same in json.EnumerateObject().GroupBy(member => member.Name))
+        {
+            if (same.Count() > 1) Refuse(prefix + same.Key, "is given twice; keep one of them");
+            yield return same.First();
+        }
+    }
+
+    /// <returns>Null, in the place of the value.</returns>
+    private object? Refuse(string given, string right)
+    {
+        var line = given.ReplaceLineEndings(" ");
+        Problems.Add(new(Key, line.Length > ShownLength ? $"{line[..ShownLength]}…" : line, right));
+        return null;
+    }
+
+    private static bool Is(string text, string pattern) => Regex.IsMatch(text, $@"^{pattern}\z");
+}
