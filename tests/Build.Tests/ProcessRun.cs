@@ -23,7 +23,7 @@ internal static class ProcessRun
     private static readonly string[] Inherited =
         [
             "PATH", "HOME", "TMPDIR", "TEMP", "TMP", "USERPROFILE", "SystemRoot", "DOTNET_ROOT", "NUGET_PACKAGES", "SSL_CERT_FILE",
-            "SSL_CERT_DIR",
+            "SSL_CERT_DIR", "DOTNET_TieredPGO",
         ];
 
     public static ProcessStartInfo Start(

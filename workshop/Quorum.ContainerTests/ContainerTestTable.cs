@@ -24,9 +24,12 @@ public static class ContainerTestTable
 
     public static void Write(IAnsiConsole console, IReadOnlyList<ContainerTestRow> rows)
     {
-        WriteTable(Columns, rows.Select(row => Cells(row, withSteps: false)));
+        foreach (var left in rows.Where(row => row.Verdict == Verdict.NotRun).GroupBy(row => row.Saw, row => row.Name))
+            console.Write(new Text($"not run ({left.Key}): {string.Join(", ", left)}\n"));
+        var ran = rows.Where(row => row.Verdict != Verdict.NotRun).ToList();
+        WriteTable(Columns, ran.Select(row => Cells(row, withSteps: false)));
         // What was seen takes sentences: below the table, where they have the whole width.
-        foreach (var row in rows) console.Write(new Text($"{row.Name}: {row.Saw.ReplaceLineEndings(" ").Trim()}\n"));
+        foreach (var row in ran) console.Write(new Text($"{row.Name}: {row.Saw.ReplaceLineEndings(" ").Trim()}\n"));
         if (Compared(rows) is { Count: > 0 } compared) WriteTable(WayColumns, compared);
 
         void WriteTable(IEnumerable<string> columns, IEnumerable<IEnumerable<string>> lines)

@@ -31,6 +31,8 @@ internal static class DotNet
         };
         foreach (var name in NotInherited) start.Environment.Remove(name);
         start.Environment["NO_COLOR"] = "1";
+        // The SDK's tools end before profiling their own code pays.
+        start.Environment["DOTNET_TieredPGO"] = "0";
         using var process = Process.Start(start) ?? throw new StageException("dotnet could not be started.", "Is the .NET SDK on PATH?");
         process.StandardInput.Close();
         var output = new StringBuilder();

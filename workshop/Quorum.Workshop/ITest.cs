@@ -20,7 +20,8 @@ public interface ITest : IStage
         {
             var counts = await TestRun.RunAsync(RootDirectory, TestProject, line => Log.Information("{Line}", line));
             Session.SayLast($"{counts.Passed} passed, {counts.Failed} failed, {counts.Skipped} skipped");
-            if (counts.Failed > 0) throw new StageException($"{counts.Failed} tests failed.", "their output is in artifacts/tests");
+            if (counts.Failed > 0)
+                throw new StageException($"{Durations.Count(counts.Failed, "test")} failed.", "their output is in artifacts/tests");
         }));
 
     Target TestFormat => _ => _

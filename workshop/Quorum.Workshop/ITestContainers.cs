@@ -3,7 +3,6 @@ using Quorum.Build;
 using Quorum.ContainerTests;
 using Quorum.Foundation;
 using Quorum.Settings;
-using Serilog;
 
 namespace Quorum.Workshop;
 
@@ -22,8 +21,6 @@ public interface ITestContainers : IStage
             Keep(rows);
             ContainerTestTable.Write(console, rows);
             int Count(Verdict verdict) => rows.Count(row => row.Verdict == verdict);
-            foreach (var row in rows.Where(row => row.Verdict == Verdict.NotRun))
-                Log.Information("{Test}: not run: {Why}", row.Name, row.Saw);
             Session.SayLast($"containers: {Count(Verdict.Held)} held, {Count(Verdict.Broken)} broken, {Count(Verdict.NotRun)} not run");
             if (Count(Verdict.Broken) > 0)
                 throw new StageException(

@@ -10,22 +10,24 @@ internal sealed record TestCounts(int Passed, int Failed, int Skipped)
 }
 
 /// <summary>
-/// Builds the solution and runs every test program, two at a time. Output and times of each test go to files; what failed is shown.
+/// Builds the solution and runs every test program, three at a time. Output and times of each test go to files; what failed is shown.
 /// </summary>
 internal static class TestRun
 {
-    private const int AtOnce = 2, FailureLines = 400, LastLines = 20;
+    private const int AtOnce = 3, FailureLines = 400, LastLines = 20;
 
     /// <summary>A test that has run this long is named in the output, so that one that never ends has a name.</summary>
     private const string LongRunningSeconds = "120";
 
+    /// <summary>These begin first. They wait a lot, so the others can use the processor meanwhile.</summary>
+    private static readonly string[] Longest = ["Build.Tests", "Team.Tests"];
+
     /// <exception cref="StageException">The solution does not compile, no test program was found.</exception>
     public static async Task<TestCounts> RunAsync(string root, string? only, Action<string> say)
     {
-        // By name, which starts the longest first.
         var names = Directory.GetDirectories(Path.Combine(root, "tests")).Select(folder => Path.GetFileName(folder))
             .Where(name => File.Exists(Project(name)) && (only ?? name).Equals(name, StringComparison.OrdinalIgnoreCase))
-            .Order(StringComparer.Ordinal).ToList();
+            .OrderByDescending(name => Longest.Contains(name)).ThenBy(name => name, StringComparer.Ordinal).ToList();
         if (names.Count == 0) throw new StageException($"No test project {only ?? ""} below tests.", "./build.sh Test runs all of them");
 
         say($"compiling {only ?? "the solution"}");

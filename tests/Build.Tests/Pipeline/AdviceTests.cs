@@ -131,7 +131,7 @@ public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<Deploye
     public async Task Curl_ForbiddenPath_PrintsOneThatAnswers()
     {
         var refused = await RefusedAsync(
-            "403", () => _shared.OnClusterAsync((_, there) => new Curl(there).RunAsync("/_security/user/elastic", default)));
+            "403", () => _shared.OnClusterAsync((_, there) => new Curl(there).RunAsync("/books/_search", default)));
         Assert.Contains("es-a1", (await _shared.FollowAsync(refused)).Output, StringComparison.Ordinal);
     }
 
