@@ -1,17 +1,18 @@
 using System.IO.Enumeration;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
 /// <summary><c>filter_path</c>: dotted patterns with <c>*</c> within a name and <c>**</c> for any depth.</summary>
-public static class FilterPath
+public static partial class FilterPath
 {
     public static JsonNode Apply(JsonNode node, string patterns)
     {
         var keep = patterns.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         if (Array.Find(keep, pattern => pattern[0] == '-') is { } other)
             throw RestError.Argument($"not modelled by the embedded Elasticsearch: filter_path={other}");
-        return Keep(node, [.. keep.Select(pattern => pattern.Split('.'))]) ?? (node is JsonArray ? new JsonArray() : new JsonObject());
+        return Keep(node, [.. keep.Select(pattern => Dot.Split(pattern))]) ?? (node is JsonArray ? new JsonArray() : new JsonObject());
     }
 
     private static JsonNode? Keep(JsonNode? node, string[][] patterns)
@@ -26,17 +27,19 @@ public static class FilterPath
         if (node is not JsonObject map || patterns.Length == 0) return null;
         var fields =
             from field in map
-            // A name may itself hold dots: flat settings.
-            let value = Keep(field.Value, [.. patterns.SelectMany(pattern => Below(pattern, field.Key.Split('.')))])
+            let value = Keep(field.Value, [.. patterns.SelectMany(pattern => Below(pattern, field.Key))])
             where value is not null
             select KeyValuePair.Create(field.Key, (JsonNode?)value);
         return fields.ToArray() is { Length: > 0 } kept ? new JsonObject(kept) : null;
     }
 
-    /// <summary>What is left of a pattern below this name; nothing when the name does not fit.</summary>
-    private static IEnumerable<string[]> Below(string[] pattern, string[] name) =>
-        name.Length == 0 || pattern.Length == 0 ? [pattern]
-        : pattern[0] == "**" ? [.. Below(pattern, name[1..]), .. Below(pattern[1..], name)]
-        : FileSystemName.MatchesSimpleExpression(pattern[0], name[0], ignoreCase: false) ? Below(pattern[1..], name[1..])
+    /// <summary>What is left of a pattern below this name; nothing when it does not fit. A name with dots is still one name.</summary>
+    private static IEnumerable<string[]> Below(string[] pattern, string name) =>
+        pattern.Length == 0 ? [pattern]
+        : pattern[0] == "**" ? [pattern, .. Below(pattern[1..], name)]
+        : FileSystemName.MatchesSimpleExpression(pattern[0], name, ignoreCase: false) ? [pattern[1..]]
         : [];
+
+    [GeneratedRegex(@"(?<!\\)\.")]
+    private static partial Regex Dot { get; }
 }

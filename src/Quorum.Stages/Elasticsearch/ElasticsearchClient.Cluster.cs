@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.Rollout;
 
 namespace Quorum.Elasticsearch;
 
@@ -74,19 +75,6 @@ public sealed partial class ElasticsearchClient
         }
     }
 
-    /// <summary>Voting configuration and exclusions.</summary>
-    public async Task<Coordination> CoordinationAsync(CancellationToken cancellation)
-    {
-        const string fields = "cluster_uuid,metadata.cluster_uuid,metadata.cluster_coordination";
-        var wire = await GetAsync<JsonObject>($"/_cluster/state/metadata?filter_path={fields}", cancellation);
-        var metadata = wire["metadata"];
-        var voting = metadata?["cluster_coordination"];
-        return new(
-            (string?)(metadata?["cluster_uuid"] ?? wire["cluster_uuid"]) ?? "",
-            [.. (voting?["last_committed_config"] as JsonArray ?? []).Select(id => (string)id!)],
-            [.. (voting?["voting_config_exclusions"] as JsonArray ?? []).Select(node => (string)node!["node_name"]!)]);
-    }
-
     /// <summary>With default values, e.g. of the disk watermarks.</summary>
     public async Task<ClusterSettings> SettingsAsync(CancellationToken cancellation)
     {
@@ -133,9 +121,10 @@ public sealed partial class ElasticsearchClient
     /// <returns>Managed indices with their present step; null when there is no index lifecycle management.</returns>
     public async Task<IReadOnlyList<IlmStep>?> IlmStepsAsync(CancellationToken cancellation)
     {
+        const string fields = "indices.*.index,indices.*.action,indices.*.step";
         var wire = await GetIfKnownAsync<Dictionary<string, Dictionary<string, IlmStep>>>(
-            "/*/_ilm/explain?only_managed=true&expand_wildcards=all", cancellation);
-        return wire is null ? null : [.. wire["indices"].Values];
+            $"/*/_ilm/explain?only_managed=true&expand_wildcards=all&filter_path={fields}", cancellation);
+        return wire is null ? null : [.. (wire.GetValueOrDefault("indices") ?? []).Values];
     }
 
     /// <summary>Asks every node at once whether it knows an elected master, and waits for none of them for long.</summary>
@@ -174,11 +163,24 @@ public sealed partial class ElasticsearchClient
 
     public async Task<LocalView> LocalViewAsync(CancellationToken cancellation)
     {
-        const string copies = "routing_table.indices.*.shards.*";
         const string fields =
-            $"master_node,nodes.*.name,{copies}.state,{copies}.primary,{copies}.recovery_source.type,{copies}.unassigned_info";
+            $"master_node,nodes.*.name,{EachCopy}.state,{EachCopy}.primary,{EachCopy}.recovery_source.type,{EachCopy}.unassigned_info";
         var wire = await GetAsync<WireView>(
             $"/_cluster/state/master_node,nodes,routing_table?local=true&filter_path={fields}", cancellation);
+        return View(wire);
+    }
+
+    /// <summary>Like <see cref="LocalViewAsync"/>, but it reads the routing table only when the node calls the cluster red.</summary>
+    public async Task<LocalView> BriefLocalViewAsync(CancellationToken cancellation)
+    {
+        const string members = "/_cluster/state/master_node,nodes?local=true&filter_path=master_node,nodes.*.name";
+        return (await GetAsync<ClusterHealth>("/_cluster/health?local=true", cancellation)).Status == HealthStatus.Red
+            ? await LocalViewAsync(cancellation)
+            : View(await GetAsync<WireView>(members, cancellation));
+    }
+
+    private static LocalView View(WireView wire)
+    {
         var red = from index in wire.RoutingTable?.Indices ?? []
                   from shard in index.Value.Shards
                   where !shard.Value.Any(copy => copy.Primary && (copy.Serves || copy.IsBeingCreated))

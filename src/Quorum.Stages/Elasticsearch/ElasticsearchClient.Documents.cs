@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using System.Text;
 using System.Text.Json;
@@ -24,21 +23,6 @@ public sealed partial class ElasticsearchClient
                 .ThenBy(copy => copy.Shard)
                 .ThenByDescending(copy => copy.Primary)
                 .ThenBy(copy => copy.NodeName, StringComparer.Ordinal),
-        ];
-    }
-
-    public async Task<IReadOnlyList<InSyncShard>> InSyncAsync(CancellationToken cancellation)
-    {
-        const string fields = "metadata.indices.*.in_sync_allocations,routing_table.indices.*.shards";
-        var wire = await GetAsync<WireState>($"/_cluster/state/metadata,routing_table?filter_path={fields}", cancellation);
-        return
-        [
-            .. from index in wire.Metadata?.Indices ?? []
-               from shard in index.Value.InSyncAllocations ?? []
-               let copies = wire.RoutingTable?.Indices?.GetValueOrDefault(index.Key)?.Shards.GetValueOrDefault(shard.Key) ?? []
-               let inSync = copies.Where(copy => copy.AllocationId is { } allocation && shard.Value.Contains(allocation.Id))
-               select new InSyncShard(
-                   index.Key, int.Parse(shard.Key, CultureInfo.InvariantCulture), [.. inSync.Select(copy => copy.Node).OfType<string>()]),
         ];
     }
 
@@ -185,12 +169,6 @@ public sealed partial class ElasticsearchClient
     private sealed record WireShard(
         string Index, int Shard, string Prirep, ShardState State, string? Node = null, string? Id = null,
         [property: JsonPropertyName("unassigned.reason")] string? Reason = null);
-
-    private sealed record WireState(WireMetadata? Metadata = null, WireRouting? RoutingTable = null);
-
-    private sealed record WireMetadata(Dictionary<string, WireIndex>? Indices = null);
-
-    private sealed record WireIndex(Dictionary<string, List<string>>? InSyncAllocations = null);
 
     private sealed record WirePage(
         WireHits? Hits = null, long Count = 0, [property: JsonPropertyName("_scroll_id")] string? ScrollId = null,

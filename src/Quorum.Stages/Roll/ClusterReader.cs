@@ -5,7 +5,8 @@ namespace Quorum.Roll;
 
 /// <summary>Reads everything from Elasticsearch that one decision needs. Optional parts that cannot be read are noted as missing.</summary>
 /// <param name="slotOfId">Node ids seen so far, because an absent node is named only by its id.</param>
-internal sealed class ClusterReader(ElasticsearchClient client, Goal goal, Dictionary<string, int> slotOfId, DateTimeOffset at)
+internal sealed class ClusterReader(
+    ElasticsearchClient client, Goal goal, Dictionary<string, int> slotOfId, ShardTable table, DateTimeOffset at)
 {
     /// <summary>Settings that restrict where copies may go. When one is set, somebody has not finished something.</summary>
     private static readonly string[] Stuck =
@@ -26,21 +27,15 @@ internal sealed class ClusterReader(ElasticsearchClient client, Goal goal, Dicti
         // All at once, so that the answers describe nearly the same moment.
         var healthRead = client.HealthAsync(cancellation);
         var nodesRead = client.NodesAsync(cancellation);
-        var shards = client.ShardsAsync(cancellation);
-        var votingRead = client.CoordinationAsync(cancellation);
-        var masterRead = client.MasterAsync(cancellation);
+        var tableRead = table.ReadAsync(client, goal, cancellation);
         var settingsRead = client.SettingsAsync(cancellation);
-        var inSync = Optional("in-sync copies", client.InSyncAsync(cancellation)!);
         var statsRead = Optional("disk", client.StatsAsync(cancellation)!);
         var shutdownsRead = Optional("node shutdown", client.ShutdownsAsync(cancellation));
-        var indices = Optional("index settings", client.IndexSettingsAsync(cancellation)!);
         var snapshots = client.SnapshotsUnderWayAsync(cancellation);
         var lifecycle = Optional("index lifecycle", client.IlmStepsAsync(cancellation));
-        await Task.WhenAll(
-            healthRead, nodesRead, shards, votingRead, masterRead, settingsRead, inSync, statsRead, shutdownsRead, indices, snapshots,
-            lifecycle);
-        var (health, nodes, voting, settings) = (await healthRead, await nodesRead, await votingRead, await settingsRead);
-        var (master, stats, shutdowns) = (await masterRead, await statsRead, await shutdownsRead);
+        await Task.WhenAll(healthRead, nodesRead, tableRead, settingsRead, statsRead, shutdownsRead, snapshots, lifecycle);
+        var (health, nodes, (layout, shards), settings) = (await healthRead, await nodesRead, await tableRead, await settingsRead);
+        var (voting, stats, shutdowns) = (layout.Voting, await statsRead, await shutdownsRead);
 
         var views = Views(nodes, stats, DiskWatermark.Low(settings));
         var (voters, foreign, absent) = Voters(voting.LastCommitted, views);
@@ -59,8 +54,8 @@ internal sealed class ClusterReader(ElasticsearchClient client, Goal goal, Dicti
             PendingTasks = health.NumberOfPendingTasks,
             Nodes = [.. views],
             Joined = SlotSet.Of([.. Enumerable.Range(0, views.Length).Where(slot => views[slot] is not null)]),
-            Shards = ShardTable.Of(goal, await shards, await inSync, await indices),
-            ElectedMaster = ShardTable.SlotOf(goal, master),
+            Shards = shards,
+            ElectedMaster = ShardTable.SlotOf(goal, layout.Master),
             Voters = voters,
             ForeignVoters = foreign,
             AbsentVoters = absent,

@@ -18,6 +18,7 @@ public sealed class ElasticsearchAdapter(
     private const string AllocationEnableName = "cluster.routing.allocation.enable";
 
     private readonly Dictionary<string, int> _slotOfId = new(StringComparer.Ordinal);
+    private readonly ShardTable _table = new();
     private IReadOnlyList<Uri> _nodes = [];
     private ElasticsearchClient? _client;
 
@@ -46,7 +47,7 @@ public sealed class ElasticsearchAdapter(
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         try
         {
-            var reading = new ClusterReader(client, goal, _slotOfId, at).ReadAsync(stop.Token);
+            var reading = new ClusterReader(client, goal, _slotOfId, _table, at).ReadAsync(stop.Token);
             await Task.WhenAny(reading, clock.Delay(client.ShortTime, stop.Token));
             return reading.IsCompletedSuccessfully || await client.WhyAwayAsync(cancellation) is not { } why
                 ? await reading

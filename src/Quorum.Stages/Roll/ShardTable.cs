@@ -6,19 +6,33 @@ using Quorum.Rollout;
 namespace Quorum.Roll;
 
 /// <summary>Builds the shard table: every copy of every shard, with its node and whether it is in sync.</summary>
-public static class ShardTable
+public sealed class ShardTable
 {
-    public static ImmutableArray<ShardView> Of(
-        Goal goal, IReadOnlyList<ShardCopy> copies, IReadOnlyList<InSyncShard>? inSync, IReadOnlyList<IndexSettings>? indices)
+    private Built? _last;
+
+    /// <summary>Reads and builds the table again only when the cluster state or the goal has changed.</summary>
+    internal async Task<(ClusterLayout Layout, ImmutableArray<ShardView> Shards)> ReadAsync(
+        ElasticsearchClient client, Goal goal, CancellationToken cancellation)
     {
-        var sets = inSync?.ToDictionary(shard => (shard.Index, shard.Shard), shard => shard.NodeIds) ?? [];
-        var byName = indices?.ToDictionary(index => index.Name) ?? [];
+        var built = _last;
+        var layout = await client.LayoutAsync(built?.Layout, cancellation);
+        if (built is null || built.Layout != layout || built.Goal != goal)
+            _last = built = new(layout, goal, Of(goal, layout.Copies, layout.InSync, layout.Indices));
+        return (layout, built.Shards);
+    }
+
+    public static ImmutableArray<ShardView> Of(
+        Goal goal, IReadOnlyList<ShardCopy> copies, IReadOnlyList<InSyncShard> inSync, IReadOnlyList<IndexSettings> indices)
+    {
+        var sets = inSync.ToDictionary(shard => (shard.Index, shard.Shard), shard => shard.NodeIds);
+        var byName = indices.ToDictionary(index => index.Name);
+        var slots = copies.Select(copy => copy.NodeName).Distinct().ToDictionary(node => node ?? "", node => SlotOf(goal, node));
         return
         [
             .. from copy in copies
                group copy by (copy.Index, copy.Shard) into shard
                let set = sets.GetValueOrDefault(shard.Key)
-               let views = shard.Select(copy => View(goal, copy, set)).ToImmutableArray()
+               let views = shard.Select(copy => View(slots[copy.NodeName ?? ""], copy, set)).ToImmutableArray()
                let index = byName.GetValueOrDefault(shard.Key.Index)
                let wait = Wait(index?["index.write.wait_for_active_shards"], views.Length)
                select index is { IsMounted: true }
@@ -34,7 +48,7 @@ public static class ShardTable
         : goal.IndexOf(node) is >= 0 and var found ? found
         : ClusterSnapshot.Foreign;
 
-    private static CopyView View(Goal goal, ShardCopy copy, IReadOnlyList<string>? inSync)
+    private static CopyView View(int slot, ShardCopy copy, IReadOnlyList<string>? inSync)
     {
         var state = copy.State switch
         {
@@ -43,8 +57,8 @@ public static class ShardTable
             ShardState.Relocating => CopyState.Relocating,
             _ => CopyState.Unassigned,
         };
-        // The cluster state tells exactly which copies are in sync. When it cannot be read, assume it of every started copy.
-        return new CopyView(SlotOf(goal, copy.NodeName), copy.Primary, state, inSync?.Contains(copy.NodeId) ?? copy.Serves);
+        // The cluster state tells exactly which copies are in sync. Where it does not, assume it of every started copy.
+        return new CopyView(slot, copy.Primary, state, inSync?.Contains(copy.NodeId) ?? copy.Serves);
     }
 
     private static int Wait(string? text, int copies) => text switch
@@ -53,4 +67,6 @@ public static class ShardTable
         "all" => copies,
         _ => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 1,
     };
+
+    private sealed record Built(ClusterLayout Layout, Goal Goal, ImmutableArray<ShardView> Shards);
 }

@@ -14,11 +14,15 @@ internal sealed class ProofWatcher(
 {
     private const int MaxMoments = 100;
 
+    /// <summary>Up to this many copies, one call with the whole routing table is cheaper than two small ones.</summary>
+    private const int FewCopies = 200;
+
     /// <summary>Time between two questions to one node. Each node is asked separately.</summary>
     private static readonly TimeSpan ViewPause = TimeSpan.FromMilliseconds(250);
 
     private readonly List<HealthSpan> _health = [];
     private readonly Lock _lock = new();
+    private volatile bool _hasFewCopies;
 
     /// <summary>Number of answers from single nodes.</summary>
     internal int Views { get; private set; }
@@ -64,7 +68,9 @@ internal sealed class ProofWatcher(
         HealthStatus status;
         try
         {
-            status = (await client.HealthAsync(stop)).Status;
+            var health = await client.HealthAsync(stop);
+            status = health.Status;
+            _hasFewCopies = health.ActiveShards + health.InitializingShards + health.UnassignedShards <= FewCopies;
         }
         catch (ElasticsearchException)
         {
@@ -80,7 +86,7 @@ internal sealed class ProofWatcher(
 
     private async Task LookAsync(ElasticsearchClient node, CancellationToken stop)
     {
-        var view = await node.LocalViewAsync(stop);
+        var view = await (_hasFewCopies ? node.LocalViewAsync(stop) : node.BriefLocalViewAsync(stop));
         lock (_lock)
         {
             Views++;

@@ -11,7 +11,8 @@ public sealed class RestTests
     [InlineData("a.*.d", """{"a":{"c":{"d":2}}}""")]
     [InlineData("**.d", """{"a":{"c":{"d":2}},"list":[{"d":3}]}""")]
     [InlineData("list.e", """{"list":[{"e":4}]}""")]
-    [InlineData("flat.x.*", """{"flat":{"x.y.z":5}}""")]
+    [InlineData("flat.x.*", "{}")]
+    [InlineData(@"flat.x\.y\.z", """{"flat":{"x.y.z":5}}""")]
     [InlineData("flat.x*", """{"flat":{"x.y.z":5}}""")]
     [InlineData("nothing", "{}")]
     public void FilterPath_OfAPattern_KeepsWhatItNames(string pattern, string expected)

@@ -13,9 +13,11 @@ namespace Quorum.Tests.Elasticsearch;
 public sealed class ClusterReadingTests : IDisposable
 {
     private const string Watermark = "cluster.routing.allocation.disk.watermark.", Nodes = "/_nodes/settings,process,jvm";
+    private const string Layout = "/_cluster/state/version,master_node,nodes,metadata,routing_table", Latest = "/_cluster/state/version";
     private static readonly Goal Goal = Make.Goal(3, 1);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly ShardTable _table = new();
     private readonly ScriptedNode _node;
     private readonly ElasticsearchClient _client;
     private readonly Dictionary<string, object> _answers = new()
@@ -27,6 +29,8 @@ public sealed class ClusterReadingTests : IDisposable
         ["/_cat/shards"] = new[] { new { index = "logs", shard = 0, prirep = "p", state = "STARTED", node = "es-a1", id = "n0" } },
         ["/_snapshot/_status"] = new { snapshots = Array.Empty<object>() },
         [Nodes] = NodeWith("data"),
+        [Layout] = State(1),
+        [Latest] = State(1),
     };
 
     public ClusterReadingTests()
@@ -78,6 +82,7 @@ public sealed class ClusterReadingTests : IDisposable
     public async Task Index_WithoutReplicas_PassesOnlyWhenKnownToBeMountedFromASnapshot(string? store, bool passes)
     {
         if (store is not null) _answers["/_settings"] = new { logs = new { settings = new JsonObject { ["index.store.type"] = store } } };
+        _answers[Layout] = State(1, store: store);
 
         Assert.Equal(
             (passes, passes, passes),
@@ -112,9 +117,72 @@ public sealed class ClusterReadingTests : IDisposable
         Assert.Equal(SlotRoles.None, (await ReadAsync()).Nodes[0]!.Roles);
     }
 
+    [Fact]
+    public async Task Shards_StateUnchanged_AreReadOnce()
+    {
+        var (first, second) = (await ReadAsync(), await ReadAsync());
+
+        Assert.Equal(SlotSet.Of(0), Assert.Single(second.Shards).Started);
+        Assert.Same(first.Shards[0], second.Shards[0]);
+        Assert.Equal("master", LayoutReads());
+        Assert.DoesNotContain(_node.Requests, request => request.Path.StartsWith("/_cat/shards", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(3, "n0", "ours", "master node")]
+    [InlineData(4, "n0", "ours", "master node")]
+    [InlineData(2, "n0", "ours", "master node master")]
+    [InlineData(3, null, "ours", "master node master")]
+    [InlineData(3, "n0", "another", "master node master")]
+    public async Task Shards_StateChanged_ComeFromTheMasterOnlyWhenTheNodeLags(int version, string? master, string cluster, string reads)
+    {
+        await ReadAsync();
+        (_answers[Latest], _answers[Layout]) = (State(3), State(version, master, cluster, inSync: "gone"));
+
+        Assert.True(Assert.Single((await ReadAsync()).Shards).Started.IsEmpty);
+        Assert.Equal(reads, LayoutReads());
+    }
+
+    [Theory]
+    [InlineData("yellow", 0)]
+    [InlineData("red", 1)]
+    public async Task BriefLocalView_AnyHealth_ReadsTheRoutingTableOnlyWhenRed(string status, int red)
+    {
+        _answers["/_cluster/health"] = new { status };
+        _answers["/_cluster/state/master_node,nodes"] = NodeWith();
+        _answers["/_cluster/state/master_node,nodes,routing_table"] = State(1, state: "UNASSIGNED");
+
+        var view = await _client.BriefLocalViewAsync(default);
+
+        Assert.Equal(("es-a1", red), (Assert.Single(view.Nodes), view.RedShards.Count));
+    }
+
+    private string LayoutReads() => string.Join(' ', _node.Requests
+        .Where(request => request.Path.StartsWith(Layout, StringComparison.Ordinal))
+        .Select(request => request.Path.Contains("local=true") ? "node" : "master"));
+
+    private static object State(
+        int version, string? master = "n0", string cluster = "ours", string inSync = "a0", string? store = null, string state = "STARTED")
+    {
+        var shards = FirstShard(new { state, primary = true, node = "n0", allocation_id = new { id = "a0" } });
+        var logs = new { in_sync_allocations = FirstShard(inSync), settings = new { index = new { store = new { type = store } } } };
+        return new
+        {
+            cluster_uuid = cluster,
+            version,
+            state_uuid = $"state{version}",
+            master_node = master,
+            nodes = new { n0 = new { name = "es-a1" } },
+            metadata = new { indices = new { logs } },
+            routing_table = new { indices = new { logs = new { shards } } },
+        };
+
+        static Dictionary<int, object[]> FirstShard(object only) => new() { [0] = [only] };
+    }
+
     private static object NodeWith(params string[] roles) => new { nodes = new { n0 = new { name = "es-a1", version = "8.17.2", roles } } };
 
-    private Task<ClusterSnapshot> ReadAsync() => new ClusterReader(_client, Goal, [], Make.Now).ReadAsync(default);
+    private Task<ClusterSnapshot> ReadAsync() => new ClusterReader(_client, Goal, [], _table, Make.Now).ReadAsync(default);
 
     private async Task<bool> RollPassesAsync(string rule) =>
         Make.Rule(rule).Check(new(Make.Calm(Goal) with { Cluster = await ReadAsync() }, Goal, Policy.Default), SlotSet.Of(0)) is null;

@@ -66,7 +66,7 @@ public sealed class ElasticsearchClientTests : IDisposable
 
     [Fact]
     public async Task InSync_AssignedCopies_AreMatchedByAllocation() =>
-        Assert.Equal(["idA"], Assert.Single(await Client(200, Answers.InSync).InSyncAsync(default)).NodeIds);
+        Assert.Equal(["idA"], Assert.Single((await Client(200, Answers.InSync).LayoutAsync(null, default)).InSync).NodeIds);
 
     [Theory]
     [InlineData("cluster.routing.allocation.enable", "primaries")]
