@@ -11,19 +11,24 @@ public enum ContextKind { File, Link, Folder }
 /// <param name="Path">Relative to the context, forward slashes, no leading slash; unique.</param>
 /// <param name="Executable">The owner's execute bit. The other bits depend on the umask of whoever cloned the repository.</param>
 /// <param name="Target">Target of a symbolic link as written, else empty.</param>
-/// <param name="Bytes">A file's bytes as they are sent: text with LF.</param>
-public sealed record ContextEntry(string Path, ContextKind Kind, bool Executable, string Target, byte[] Bytes)
+/// <param name="Content">A file's bytes as they are sent: text with LF.</param>
+public sealed record ContextEntry(string Path, ContextKind Kind, bool Executable, string Target, FileContent Content)
 {
+    public ContextEntry(string path, ContextKind kind, bool executable, string target, byte[] bytes)
+        : this(path, kind, executable, target, new FileContent(bytes))
+    {
+    }
+
     /// <summary>Mode inside the image.</summary>
     public UnixFileMode Mode => (UnixFileMode)(Kind == ContextKind.Folder || Executable ? 0b111_101_101 : 0b110_100_100);
 
     /// <summary>Empty for folders and links.</summary>
-    public byte[] Sha256 => Kind == ContextKind.File ? SHA256.HashData(Bytes) : [];
+    public byte[] Sha256 => Kind == ContextKind.File ? Content.Sha256 : [];
 }
 
 /// <summary>
-/// The files that an image is built from, without those that .dockerignore excludes, sorted by path. They are read once: tag and upload
-/// come from the same values.
+/// The files that an image is built from, without those that .dockerignore excludes, sorted by path. Small files are read once.
+/// The others stay on disk, and the upload is refused if they no longer match the tag.
 /// </summary>
 /// <param name="Dockerfile">With LF line endings.</param>
 /// <param name="Entries">What COPY and ADD can reach.</param>
@@ -35,13 +40,15 @@ public sealed record BuildContext(
 {
     public const string DockerfileName = "Dockerfile";
 
-    /// <summary>A larger context is a mistake, such as a forgotten data folder or package cache. It is held in memory.</summary>
+    /// <summary>A larger context is a mistake, such as a forgotten data folder or package cache.</summary>
     public const long MaxBytes = 256 << 20;
 
     public const int MaxEntries = 100_000;
 
-    /// <summary>A NUL byte within this many bytes makes a file binary; the same window as git's.</summary>
-    private const int BinaryWindow = 8000;
+    /// <summary>Of all files together.</summary>
+    internal const int MaxBytesInMemory = 4 << 20;
+
+    private const int HeaderBytes = 512;
 
     /// <summary>The earliest time that every archive format supports.</summary>
     private static readonly DateTimeOffset Time = new(1980, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -55,13 +62,13 @@ public sealed record BuildContext(
         {
             var ignore = DockerIgnore.Read(folder);
             var found = new List<ContextEntry>();
-            long bytes = 0;
+            long bytes = 0, held = 0;
             Walk(new DirectoryInfo(folder), "");
             var control = new[] { DockerfileName, DockerIgnore.FileName }
                 .Where(ignore.Ignores)
-                .Select(name => Entry(new FileInfo(Path.Combine(folder, name)), name));
+                .Select(name => Entry(new FileInfo(Path.Combine(folder, name)), name, hold: true));
             found.Sort((one, other) => string.CompareOrdinal(one.Path, other.Path));
-            return new(folder, WithLf(File.ReadAllBytes(dockerfile)), found, [.. control]);
+            return new(folder, WithLf(dockerfile).Head(int.MaxValue), found, [.. control]);
 
             void Walk(DirectoryInfo parent, string prefix)
             {
@@ -72,12 +79,15 @@ public sealed record BuildContext(
                     if (!ignored)
                     {
                         // Checked before reading: a forgotten disk image is refused at once.
-                        bytes += item is FileInfo { LinkTarget: null } file ? file.Length : 0;
+                        var size = item is FileInfo { LinkTarget: null } file ? file.Length : 0;
+                        bytes += size;
                         if (bytes > MaxBytes || found.Count == MaxEntries)
                             throw new StageException(
                                 $"The build context is larger than {MaxBytes >> 20} MiB or {MaxEntries} entries (at {path}).",
                                 "Name what the image does not need in .dockerignore.");
-                        found.Add(Entry(item, path));
+                        var hold = held + size <= MaxBytesInMemory;
+                        if (hold) held += size;
+                        found.Add(Entry(item, path, hold));
                     }
 
                     // Only a pattern with "!" can keep something in an ignored folder. Without one, skip the whole folder, e.g. .git.
@@ -107,56 +117,83 @@ public sealed record BuildContext(
     /// The archive for the engine. The same context gives the same bytes on every machine: sorted, owner 0:0, two modes, one time stamp. It
     /// has the GNU format, because .NET writes its process id into PAX headers.
     /// </summary>
-    public byte[] ToTar()
+    /// <exception cref="StageException">A file has changed since its hash was taken, or the temporary folder is full.</exception>
+    public Stream OpenTar()
     {
-        using var archive = new MemoryStream();
-        using (var writer = new TarWriter(archive, TarEntryFormat.Gnu, leaveOpen: true))
+        ContextEntry[] all = [.. ControlFiles, .. Entries];
+        return Spool(all.Sum(entry => HeaderBytes + entry.Content.Length), archive =>
         {
-            foreach (var entry in ControlFiles.Concat(Entries))
-            {
-                var (type, name) = entry.Kind switch
-                {
-                    ContextKind.Folder => (TarEntryType.Directory, entry.Path + "/"),
-                    ContextKind.Link => (TarEntryType.SymbolicLink, entry.Path),
-                    _ => (TarEntryType.RegularFile, entry.Path),
-                };
-                var record = new GnuTarEntry(type, name)
-                {
-                    Mode = entry.Mode,
-                    ModificationTime = Time,
-                    AccessTime = Time,
-                    ChangeTime = Time,
-                };
-                if (entry.Kind == ContextKind.Link) record.LinkName = entry.Target;
-                if (entry.Kind == ContextKind.File) record.DataStream = new MemoryStream(entry.Bytes);
-                writer.WriteEntry(record);
-            }
-        }
-
-        return archive.ToArray();
+            using var writer = new TarWriter(archive, TarEntryFormat.Gnu, leaveOpen: true);
+            foreach (var entry in all) Write(writer, entry);
+        });
     }
 
-    private static ContextEntry Entry(FileSystemInfo item, string path)
+    private void Write(TarWriter writer, ContextEntry entry)
+    {
+        var (type, name) = entry.Kind switch
+        {
+            ContextKind.Folder => (TarEntryType.Directory, entry.Path + "/"),
+            ContextKind.Link => (TarEntryType.SymbolicLink, entry.Path),
+            _ => (TarEntryType.RegularFile, entry.Path),
+        };
+        var record = new GnuTarEntry(type, name) { Mode = entry.Mode, ModificationTime = Time, AccessTime = Time, ChangeTime = Time };
+        using var content = entry.Content.Open();
+        var start = content.Position;
+        if (entry.Kind == ContextKind.Link) record.LinkName = entry.Target;
+        if (entry.Kind == ContextKind.File) record.DataStream = content;
+        writer.WriteEntry(record);
+        content.Position = start;
+        if (!SHA256.HashData(content).SequenceEqual(entry.Content.Sha256))
+            throw new StageException(
+                $"{Path.Combine(Folder, entry.Path)} changed during the build, so the image would not match its tag.",
+                "Run the command again.");
+    }
+
+    private static ContextEntry Entry(FileSystemInfo item, string path, bool hold)
     {
         if (item.LinkTarget is { } target) return new(path, ContextKind.Link, false, target.Replace('\\', '/'), []);
         if (item is DirectoryInfo) return new(path, ContextKind.Folder, false, "", []);
-        var bytes = WithLf(File.ReadAllBytes(item.FullName));
+        var content = WithLf(item.FullName);
         // Windows has no execute bit. There a file counts as executable when it begins with "#!", as every script here does.
-        var executable = OperatingSystem.IsWindows()
-            ? bytes.AsSpan().StartsWith("#!"u8)
-            : item.UnixFileMode.HasFlag(UnixFileMode.UserExecute);
-        return new(path, ContextKind.File, executable, "", bytes);
+        var executable = OperatingSystem.IsWindows() ? content.StartsWith("#!"u8) : item.UnixFileMode.HasFlag(UnixFileMode.UserExecute);
+        return new(path, ContextKind.File, executable, "", hold ? new FileContent(content.Head(int.MaxValue)) : content);
     }
 
-    /// <summary>
-    /// A clone on Windows or with core.autocrlf may have CRLF, and a shell script with CRLF does not even start. Text is what git takes for
-    /// text: no NUL at its beginning, and every CR is followed by an LF.
-    /// </summary>
-    private static byte[] WithLf(byte[] bytes)
+    private static FileContent WithLf(string path)
     {
-        if (!bytes.Contains((byte)'\r') || bytes.AsSpan(0, Math.Min(bytes.Length, BinaryWindow)).Contains((byte)0)) return bytes;
-        // Latin-1 has a character for every byte.
-        var text = Encoding.Latin1.GetString(bytes).Replace("\r\n", "\n", StringComparison.Ordinal);
-        return text.Contains('\r') ? bytes : Encoding.Latin1.GetBytes(text);
+        using var file = File.OpenRead(path);
+        if (!LineEndings.IsTextWithCrLf(file)) return new(() => Reopen(path));
+        return new(() =>
+        {
+            using var text = Reopen(path);
+            return Spool(text.Length, converted => LineEndings.CopyWithoutCr(text, converted));
+        });
+    }
+
+    private static FileStream Reopen(string path)
+    {
+        try
+        {
+            return File.OpenRead(path);
+        }
+        catch (Exception error) when (error is UnauthorizedAccessException or IOException)
+        {
+            throw new StageException($"{path} can no longer be read: {error.Message}", "Run the command again.", error);
+        }
+    }
+
+    private static Stream Spool(long expectedBytes, Action<Stream> write)
+    {
+        try
+        {
+            return FileContent.Spool(expectedBytes, write);
+        }
+        catch (Exception error) when (error is UnauthorizedAccessException or IOException)
+        {
+            throw new StageException(
+                $"The build context cannot be packed in {Path.GetTempPath()}: {error.Message}",
+                $"Free {(expectedBytes >> 20) + 1} MiB there, or set TMPDIR (on Windows, TMP) to another folder.",
+                error);
+        }
     }
 }

@@ -41,7 +41,8 @@ internal sealed class BuildKit(string dockerCommand)
             "-",
         ];
         string? error = null;
-        var (exitCode, _) = await RunAsync(arguments, cancellation, context.ToTar(), line =>
+        await using var archive = context.OpenTar();
+        var (exitCode, _) = await RunAsync(arguments, cancellation, archive, line =>
         {
             if (line.StartsWith("ERROR: ", StringComparison.Ordinal)) error = line;
             else sink.Report(new() { Stream = $"{line}\n" });
@@ -62,7 +63,7 @@ internal sealed class BuildKit(string dockerCommand)
     }
 
     private async Task<(int ExitCode, string Output)> RunAsync(
-        string[] arguments, CancellationToken cancellation, byte[]? archive = null, Action<string>? log = null)
+        string[] arguments, CancellationToken cancellation, Stream? archive = null, Action<string>? log = null)
     {
         using var process = new Process();
         process.StartInfo = new(dockerCommand, arguments)
@@ -97,12 +98,12 @@ internal sealed class BuildKit(string dockerCommand)
     }
 
     // Compressed, because buildx takes some plain archives for a Dockerfile.
-    private static async Task SendAsync(byte[] archive, Stream input, CancellationToken cancellation)
+    private static async Task SendAsync(Stream archive, Stream input, CancellationToken cancellation)
     {
         try
         {
             await using var compressed = new GZipStream(input, CompressionLevel.Fastest);
-            await compressed.WriteAsync(archive, cancellation);
+            await archive.CopyToAsync(compressed, cancellation);
         }
         catch (IOException)
         {

@@ -49,7 +49,7 @@ public sealed record ImagePart(string Platform, string Repository, string Tag)
 /// read its labels and its <c>config/elasticsearch.yml</c>.
 /// </summary>
 /// <param name="Layer">An uncompressed tar archive, the same one that a Docker engine receives.</param>
-public sealed record PackedContext(byte[] Layer, IReadOnlyDictionary<string, string> Labels)
+public sealed record PackedContext(FileContent Layer, IReadOnlyDictionary<string, string> Labels)
 {
     /// <summary>
     /// Marks the image, so that the embedded AWS looks for the configuration where it is in the context, not where it is in a built image.

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Unicode;
 using Quorum.Images.Config;
 
 namespace Quorum.Images;
@@ -20,7 +19,7 @@ internal sealed class ConfigFolder(SettingsReview review, PlannedNodes nodes, Fi
 
         ContextEntry Prepared(ContextEntry entry) =>
             entry.Path.StartsWith("config/", StringComparison.Ordinal) && Followed(entry, context) is { Kind: ContextKind.File } file
-                ? file with { Bytes = Final(file) }
+                ? file with { Content = Final(file) }
                 : entry;
     }
 
@@ -37,18 +36,18 @@ internal sealed class ConfigFolder(SettingsReview review, PlannedNodes nodes, Fi
         return entry;
     }
 
-    private byte[] Final(ContextEntry entry)
+    private FileContent Final(ContextEntry entry)
     {
-        var (path, bytes) = (entry.Path, entry.Bytes);
+        var (path, content) = (entry.Path, entry.Content);
         if (path == SettingsFile.Path) return Rewrite(entry, FinalSettings);
         if (JvmOptions.IsRead(path)) return Rewrite(entry, _options.Read);
         if (JvmOptions.LooksLikeOptions(path))
             findings.Warn(path, null, "Elasticsearch does not read options from this file", "name it config/jvm.options.d/NAME.options");
         else if (path is "config/elasticsearch.yaml" or "config/elasticsearch.json")
             findings.Refuse(path, null, "Elasticsearch does not take settings from this file", $"move them to {SettingsFile.Path}");
-        else if (MustBeUtf8(entry) && TextFile.WrongEncoding(bytes) is var (line, problem))
+        else if (MustBeUtf8(entry) && content.CheckUtf8().Problem is var (line, problem))
             findings.Refuse(path, line, problem, "save the file as UTF-8");
-        return Utf8.IsValid(bytes) ? TextFile.WithoutMark(bytes) : bytes;
+        return content.HasMark && content.CheckUtf8().Invalid is null ? content.WithoutMark() : content;
     }
 
     private string FinalSettings(TextFile file)
@@ -57,14 +56,16 @@ internal sealed class ConfigFolder(SettingsReview review, PlannedNodes nodes, Fi
         return SettingsFile.Write(file, Settings);
     }
 
-    private byte[] Rewrite(ContextEntry entry, Func<TextFile, string> final) =>
-        TextFile.Read(entry.Path, entry.Bytes, findings) is { } file ? Encoding.UTF8.GetBytes(final(file)) : entry.Bytes;
+    private FileContent Rewrite(ContextEntry entry, Func<TextFile, string> final) =>
+        TextFile.Read(entry.Path, entry.Content.Head(TextFile.MaxBytes + 1), findings) is { } file
+            ? new(Encoding.UTF8.GetBytes(final(file)))
+            : entry.Content;
 
     // Java reads properties as Latin-1, so only UTF-16 hurts there.
     private static bool MustBeUtf8(ContextEntry entry) => Path.GetExtension(entry.Path) switch
     {
         ".txt" or ".yml" => true,
-        ".properties" or ".pem" => entry.Bytes.Contains((byte)0),
+        ".properties" or ".pem" => entry.Content.CheckUtf8().ZeroLine is not null,
         _ => false,
     };
 }

@@ -35,7 +35,7 @@ public static class EntryPointFiles
             }
 
             if (copy is not null) findings.Warn(name, null, "this copy is no longer used, because Quorum brings its own", "delete it");
-            entries[name] = new(name, ContextKind.File, Executable: name == Script, "", Read(name));
+            entries[name] = new(name, ContextKind.File, executable: name == Script, "", Read(name));
         }
 
         return context with { Entries = [.. entries.Values.OrderBy(entry => entry.Path, StringComparer.Ordinal)] };

@@ -10,8 +10,6 @@ public sealed class ImageBuilder(DockerEngine engine, BuildContext context, stri
     /// <summary>Installing packages is silent for a few minutes at most.</summary>
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(20);
 
-    private readonly byte[] _archive = context.ToTar();
-
     /// <param name="arguments">Build arguments.</param>
     /// <exception cref="StageException">The build failed; the message names the step and shows its last lines.</exception>
     /// <exception cref="OperationCanceledException">The caller cancelled; the engine stops the step and removes its container.</exception>
@@ -55,10 +53,14 @@ public sealed class ImageBuilder(DockerEngine engine, BuildContext context, stri
             async (sink, limit) =>
             {
                 if (await BuildKit.IsNeededAsync(engine, parameters.Platform!, limit))
+                {
                     await new BuildKit(dockerCommand).BuildAsync(parameters, context, sink, limit);
-                else
-                    await engine.Client.Images.BuildImageFromDockerfileAsync(
-                        parameters, new MemoryStream(_archive), [], new Dictionary<string, string>(), sink, limit);
+                    return;
+                }
+
+                await using var archive = context.OpenTar();
+                await engine.Client.Images.BuildImageFromDockerfileAsync(
+                    parameters, archive, [], new Dictionary<string, string>(), sink, limit);
             },
             cancellation);
         messages.Finish(engine.Name, failure);

@@ -64,7 +64,7 @@ public sealed partial record ImageSource(BuildContext Context, IReadOnlyList<str
 
     // A zip file or a commit from Windows loses a script's execute bit.
     private static ContextEntry Runnable(ContextEntry entry) =>
-        TextFile.WithoutMark(entry.Bytes) is [(byte)'#', (byte)'!', ..] script ? entry with { Executable = true, Bytes = script } : entry;
+        entry.Content.WithoutMark() is var script && script.StartsWith("#!"u8) ? entry with { Executable = true, Content = script } : entry;
 
     // With another version in FROM, an upgrade would be rolled as a change of configuration, and even be rolled back.
     private static void CheckBase(int line, string from, QuorumSettings settings, Findings findings)

@@ -53,7 +53,7 @@ public sealed class BuildImage(StageContext context)
             var said = $"packed {files}; simulated nodes need no Docker build";
             return Ended(
                 StageOutcome.Changed(nameof(BuildImage), said, [.. facts, ("why not built", whyNone)]),
-                image with { Packed = new(image.Context.ToTar(), labels) });
+                image with { Packed = new(new(image.Context.OpenTar), labels) });
         }
 
         using var engine = found ?? await new EngineFinder().DockerAsync(cancellation);

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Headers;
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Polly;
@@ -53,16 +52,16 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
 
     /// <summary>Uploads a blob unless it is there.</summary>
     /// <returns>True when it was uploaded, false when the registry already had it.</returns>
-    public async Task<bool> PutBlobAsync(byte[] bytes, CancellationToken cancellation)
+    public async Task<bool> PutBlobAsync(FileContent blob, CancellationToken cancellation)
     {
-        var digest = Digest(bytes);
+        var digest = blob.Digest;
         using var there = await SendAsync(HttpMethod.Head, $"blobs/{digest}", null, "", cancellation);
         if (there.IsSuccessStatusCode) return false;
         using var start = await SendAsync(HttpMethod.Post, "blobs/uploads/", null, "", cancellation);
         await RequireAsync(start, "start an upload", cancellation);
         var location = new Uri(_http.BaseAddress!, start.Headers.Location!).AbsoluteUri;
         var target = $"{location}{(location.Contains('?') ? '&' : '?')}digest={Uri.EscapeDataString(digest)}";
-        using var put = await SendAsync(HttpMethod.Put, target, bytes, "application/octet-stream", cancellation);
+        using var put = await SendAsync(HttpMethod.Put, target, blob, "application/octet-stream", cancellation);
         await RequireAsync(put, "upload a blob", cancellation);
         return true;
     }
@@ -71,7 +70,7 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
     /// <returns>No digest when another run has pushed the tag meanwhile: tags are immutable.</returns>
     public async Task<PushResult> PushAsync(PackedContext packed, ImagePart part, CancellationToken cancellation)
     {
-        var configuration = Bytes(packed.Configuration(part.Architecture, Digest(packed.Layer)));
+        var configuration = Bytes(packed.Configuration(part.Architecture, packed.Layer.Digest));
         var manifest = new JsonObject
         {
             ["schemaVersion"] = 2,
@@ -80,7 +79,7 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
             ["layers"] = new JsonArray(Descriptor(MediaTypes.Layer, packed.Layer)),
         };
         var uploaded = await PutBlobAsync(packed.Layer, cancellation) ? 1 : 0;
-        await PutBlobAsync(configuration, cancellation);
+        await PutBlobAsync(new(configuration), cancellation);
         try
         {
             return new(await PutManifestAsync(part.Tag, manifest, cancellation), uploaded, 1 - uploaded);
@@ -96,17 +95,19 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
     public async Task<string> PutManifestAsync(string tag, JsonObject manifest, CancellationToken cancellation)
     {
         var bytes = Bytes(manifest);
-        using var answer = await SendAsync(HttpMethod.Put, $"manifests/{tag}", bytes, $"{manifest["mediaType"]}", cancellation);
+        using var answer = await SendAsync(HttpMethod.Put, $"manifests/{tag}", new(bytes), $"{manifest["mediaType"]}", cancellation);
         await RequireAsync(answer, $"write {tag}", cancellation);
         return Digest(bytes);
     }
 
     public static byte[] Bytes(JsonObject document) => Encoding.UTF8.GetBytes(document.ToJsonString());
 
-    public static string Digest(byte[] bytes) => "sha256:" + Convert.ToHexStringLower(SHA256.HashData(bytes));
+    public static string Digest(byte[] bytes) => new FileContent(bytes).Digest;
 
-    public static JsonObject Descriptor(string mediaType, byte[] content) =>
-        new() { ["mediaType"] = mediaType, ["digest"] = Digest(content), ["size"] = content.Length };
+    public static JsonObject Descriptor(string mediaType, byte[] content) => Descriptor(mediaType, new FileContent(content));
+
+    private static JsonObject Descriptor(string mediaType, FileContent content) =>
+        new() { ["mediaType"] = mediaType, ["digest"] = content.Digest, ["size"] = content.Length };
 
     public void Dispose() => _http.Dispose();
 
@@ -118,7 +119,7 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
     }
 
     private async Task<HttpResponseMessage> SendAsync(
-        HttpMethod method, string address, byte[]? body, string mediaType, CancellationToken cancellation) =>
+        HttpMethod method, string address, FileContent? body, string mediaType, CancellationToken cancellation) =>
         await _pipeline.ExecuteAsync(
             async token =>
             {
@@ -127,7 +128,7 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
                 foreach (var type in MediaTypes.Manifests) request.Headers.Accept.ParseAdd(type);
                 request.Headers.Authorization = new AuthenticationHeaderValue(
                     "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{credentials.User}:{credentials.Password}")));
-                if (body is not null) request.Content = new ByteArrayContent(body) { Headers = { ContentType = new(mediaType) } };
+                if (body is not null) request.Content = new StreamContent(body.Open()) { Headers = { ContentType = new(mediaType) } };
                 return await _http.SendAsync(request, token);
             },
             cancellation);

@@ -31,7 +31,7 @@ public static class Sbom
         var elasticsearch = Component("application", "elasticsearch", "elasticsearch", settings.ElasticsearchVersion, null);
         elasticsearch["purl"] = $"pkg:generic/elasticsearch@{settings.ElasticsearchVersion}";
         var files = image.Context.Entries.Where(entry => entry.Kind == ContextKind.File)
-            .Select(entry => Component("file", $"file:{entry.Path}", entry.Path, null, OciRegistry.Digest(entry.Bytes)));
+            .Select(entry => Component("file", $"file:{entry.Path}", entry.Path, null, entry.Content.Digest));
         var document = new JsonObject
         {
             ["bomFormat"] = "CycloneDX",
@@ -71,8 +71,8 @@ public static class Sbom
         };
         var there = await registry.DescribeAsync(Tag(digest), cancellation);
         if ($"{there?["digest"]}" == OciRegistry.Digest(OciRegistry.Bytes(manifest))) return false;
-        await registry.PutBlobAsync(empty, cancellation);
-        await registry.PutBlobAsync(document, cancellation);
+        await registry.PutBlobAsync(new(empty), cancellation);
+        await registry.PutBlobAsync(new(document), cancellation);
         await registry.PutManifestAsync(Tag(digest), manifest, cancellation);
         return true;
     }

@@ -21,6 +21,8 @@ public sealed class ContentTagTests
         .Array[0, 12]
         .Select(made => made.DistinctBy(file => file.Path).ToArray());
 
+    private static string Archive(TempFolder folder) => new FileContent(BuildContext.Read(folder.Path).OpenTar).Digest;
+
     private static string Tag(TempFolder folder) => ContentTag.Compute(BuildContext.Read(folder.Path), Arguments, null, "linux/amd64");
 
     private static TempFolder Build(IEnumerable<Made> files) =>
@@ -42,7 +44,7 @@ public sealed class ContentTagTests
                 }
 
                 Assert.Equal(Tag(one), Tag(two));
-                Assert.Equal(BuildContext.Read(one.Path).ToTar(), BuildContext.Read(two.Path).ToTar());
+                Assert.Equal(Archive(one), Archive(two));
             },
             iter: 60);
 
@@ -129,7 +131,7 @@ public sealed class ContentTagTests
     }
 
     [Fact]
-    public void ToTar_EveryKind_ReadsBackWithNormalModesAndOwner()
+    public void OpenTar_EveryKind_ReadsBackWithNormalModesAndOwner()
     {
         using var folder = TempFolder.Context().Write(".dockerignore", "*\n!kept\n").Write("left", "l")
             .Write("kept/run", "#!/bin/sh\n", executable: true).Write("kept/plain", "p");
@@ -137,7 +139,7 @@ public sealed class ContentTagTests
         if (!OperatingSystem.IsWindows()) Directory.CreateSymbolicLink(folder["kept/loop"], ".");
 
         var found = new Dictionary<string, TarEntry>();
-        using var reader = new TarReader(new MemoryStream(BuildContext.Read(folder.Path).ToTar()));
+        using var reader = new TarReader(BuildContext.Read(folder.Path).OpenTar());
         while (reader.GetNextEntry(copyData: true) is { } entry) found.Add(entry.Name, entry);
 
         // The engine needs the first two, also when they are ignored.

@@ -42,7 +42,7 @@ internal sealed class TeamFolder : IDisposable
     /// <summary>A file as the engine receives it; null when it is not sent.</summary>
     public string? Sent(string file)
     {
-        using var archive = new TarReader(new MemoryStream(Read().Context.ToTar()));
+        using var archive = new TarReader(Read().Context.OpenTar());
         while (archive.GetNextEntry() is { } entry)
         {
             if (entry.Name != file) continue;

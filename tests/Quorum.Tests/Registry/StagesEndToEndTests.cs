@@ -139,7 +139,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
     {
         await StartAsync(docker: true);
         var built = await BuildAsync(StageResult.Changed);
-        var (_, theirs) = await PushAsync(built with { Packed = new(built.Context.ToTar(), new Dictionary<string, string>()) });
+        var (_, theirs) = await PushAsync(built with { Packed = new(new(built.Context.OpenTar), new Dictionary<string, string>()) });
         using var engine = await new EngineFinder().DockerAsync(Cancellation);
         var pusher = new ImagePusher(engine, new(context!.Aws.Ecr, SystemClock.Instance), SystemClock.Instance);
 

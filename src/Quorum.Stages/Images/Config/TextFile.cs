@@ -1,6 +1,4 @@
-using System.Buffers;
 using System.Text;
-using System.Text.Unicode;
 
 namespace Quorum.Images.Config;
 
@@ -27,13 +25,5 @@ internal sealed record TextFile(string Path, string Text)
         bytes.AsSpan().StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes;
 
     /// <summary>The first line that is not UTF-8; null when there is none.</summary>
-    public static (int Line, string Problem)? WrongEncoding(byte[] bytes)
-    {
-        // Windows PowerShell's >> appends UTF-16 to a file in UTF-8.
-        if (Array.IndexOf(bytes, (byte)0) is >= 0 and var zero) return (LineOf(zero), "the text is UTF-16 or binary");
-        var status = Utf8.ToUtf16(bytes, new char[bytes.Length], out var read, out _, replaceInvalidSequences: false);
-        return status == OperationStatus.Done ? null : (LineOf(read), $"byte 0x{bytes[read]:X2} is not UTF-8");
-
-        int LineOf(int offset) => bytes.AsSpan(0, offset).Count((byte)'\n') + 1;
-    }
+    public static (int Line, string Problem)? WrongEncoding(byte[] bytes) => Utf8Check.Of(new MemoryStream(bytes)).Problem;
 }
