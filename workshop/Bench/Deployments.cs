@@ -5,31 +5,34 @@ namespace Quorum.Bench;
 /// <summary>A deployment from nothing, and one that finds nothing to do, beside what a team without a tool writes.</summary>
 internal static partial class Deployments
 {
+    public const string Point = "6 simulated nodes";
+
+    private const int AimSeconds = 1;
+
     public static async Task RunAsync(Measurements bench)
     {
         await using var sandbox = new Sandbox(bench.Root, "simulated");
-        List<double> clean = [];
-        for (var run = 0; run < bench.Runs; run++)
-        {
-            await sandbox.BuildAsync("LocalDown", "--forget");
-            clean.Add(await DeployAsync(bench, sandbox, "Where a clean Deploy's time goes"));
-        }
-        bench.Add(new("Clean Deploy", "6 nodes from nothing, embedded AWS started, smoke-tested", "s", clean));
+        var first = await DeployAsync(bench, sandbox, "Where a first Deploy's time goes");
+        bench.Add(new(Point, "first `Deploy`, compiled before", "s", [first]));
 
-        const string point = "Unchanged Deploy", what = "with drift check and smoke test";
-        var (script, whyNot) = await DeployScript.FindAsync(sandbox, bench.Root);
-        List<double> ours = [], alone = [], updating = [];
+        const string what = "unchanged `Deploy`, all checks included";
+        var (script, whyNot) = await DeployScript.FindAsync(sandbox);
+        List<double> ours = [], alone = [];
         if (script is not null) await script.RunAsync(update: false);
         for (var run = 0; run < bench.Runs; run++)
         {
             ours.Add(await DeployAsync(bench, sandbox, "Where an unchanged Deploy's time goes"));
-            if (script is null) continue;
-            alone.Add(await Measurements.SecondsAsync(() => script.RunAsync(update: false)));
-            updating.Add(await Measurements.SecondsAsync(() => script.RunAsync(update: true)));
+            if (script is not null) alone.Add(await Measurements.SecondsAsync(() => script.RunAsync(update: false)));
         }
-        bench.Add(new(point, what, "s", ours, "docker build + docker push + aws ecs wait services-stable", alone) { Skipped = whyNot });
-        bench.Add(new(point, what, "s", ours, "the same with aws ecs update-service for each service", updating) { Skipped = whyNot });
-        if (script is not null) await script.RemoveImageAsync();
+        bench.Add(new(Point, what, "s", ours, "`docker build`, `docker push`, `aws ecs wait services-stable`", alone)
+        {
+            Aim = AimSeconds,
+            Skipped = whyNot,
+        });
+        if (script is null) return;
+        var updating = await Measurements.SecondsAsync(() => script.RunAsync(update: true));
+        bench.Add(new(Point, what, "s", ours, "the same with `aws ecs update-service` for each service", [updating]));
+        await script.RemoveImageAsync();
     }
 
     private static async Task<double> DeployAsync(Measurements bench, Sandbox sandbox, string title)
@@ -45,28 +48,21 @@ internal static partial class Deployments
 }
 
 /// <summary>docker build, docker push, aws ecs wait, against the same embedded AWS.</summary>
-internal sealed class DeployScript(Sandbox sandbox, string baseImage, string cluster, IReadOnlyList<string> services)
+internal sealed class DeployScript(Sandbox sandbox, string baseImage, string context, string cluster, IReadOnlyList<string> services)
 {
-    private const string Repository = "bench/script", Context = "script-context";
+    private const string Repository = "bench/script";
 
     private string Image => $"127.0.0.1:{sandbox.Port}/{Repository}:latest";
 
     /// <summary>Looks for the programs and a base image, makes the repository and logs in once: that is not measured.</summary>
     /// <returns>No script, and why, when it cannot run here.</returns>
-    public static async Task<(DeployScript? Script, string WhyNot)> FindAsync(Sandbox sandbox, string repository)
+    public static async Task<(DeployScript? Script, string WhyNot)> FindAsync(Sandbox sandbox)
     {
         var shell = sandbox.Shell;
-        var missing = await shell.WhyNotAsync("aws", "--version")
-            ?? await shell.WhyNotAsync("docker", "version", "--format", "{{.Server.Version}}");
-        if (missing is not null) return (null, missing);
-        var images = await shell.RunAsync(
-            "docker", "images", "--filter", "reference=*/*/elasticsearch", "--filter", "reference=quorum.test/elasticsearch",
-            "--format", "{{.Repository}}:{{.Tag}}");
-        var image = images.Split('\n').FirstOrDefault(name => name.Length > 0 && !name.Contains("<none>", StringComparison.Ordinal));
-        if (image is null) return (null, "the Docker engine has no Elasticsearch image to build on");
-        // The Dockerfile copies the entry point, which the pipeline adds by itself.
-        await shell.RunAsync("cp", "-R", "images/elasticsearch", Context);
-        await shell.RunAsync("cp", "-R", $"{repository}/src/Quorum.Stages/Images/EntryPoint/.", Context);
+        if (await shell.WhyNotAsync("aws", "--version") is { } missing) return (null, missing);
+        var (image, whyNot) = await BaseImage.FindAsync(shell);
+        if (image is null) return (null, whyNot);
+        var context = await sandbox.CopyContextAsync();
         await shell.RunAsync("aws", "ecr", "create-repository", "--repository-name", Repository);
         // The token goes from one program to the other and is never an argument.
         await shell.RunAsync(
@@ -74,7 +70,7 @@ internal sealed class DeployScript(Sandbox sandbox, string baseImage, string clu
         var cluster = (await shell.RunAsync("aws", "ecs", "list-clusters", "--output", "text", "--query", "clusterArns[0]")).Trim();
         var services = await shell.RunAsync(
             "aws", "ecs", "list-services", "--cluster", cluster, "--output", "text", "--query", "serviceArns");
-        return (new(sandbox, image.Trim(), cluster, services.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)), "");
+        return (new(sandbox, image.Name, context, cluster, services.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)), "");
     }
 
     /// <param name="update">Also what it takes to bring a change out; ECS finds that nothing is another than it was.</param>
@@ -82,8 +78,7 @@ internal sealed class DeployScript(Sandbox sandbox, string baseImage, string clu
     {
         var shell = sandbox.Shell;
         await shell.RunAsync(
-            "docker", "build", "-q", "--force-rm", "--network", "none", "-t", Image, "--build-arg", $"BASE_IMAGE={baseImage}",
-            Context);
+            "docker", "build", "-q", "--force-rm", "--network", "none", "-t", Image, "--build-arg", $"BASE_IMAGE={baseImage}", context);
         await shell.RunAsync("docker", "push", "-q", Image);
         foreach (var service in update ? services : [])
             await shell.RunAsync("aws", "ecs", "update-service", "--cluster", cluster, "--service", service);

@@ -12,7 +12,7 @@ internal static class EmbeddedAws
     private const string Definition =
         """{"family":"bench","networkMode":"host","containerDefinitions":[{"name":"e","image":"r/e:1","memory":512,"cpu":256}]}""";
 
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(0.5), Length = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(0.25), Length = TimeSpan.FromSeconds(0.75);
 
     /// <summary>A cluster with one service of no task, as both servers can have it.</summary>
     private static readonly (string Target, string Body)[] Preparation =
@@ -31,23 +31,11 @@ internal static class EmbeddedAws
 
     public static async Task RunAsync(Measurements bench)
     {
-        var folder = Directory.CreateTempSubdirectory("quorum-bench-").FullName;
-        try
-        {
-            await CompareAsync(bench, folder);
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
-    }
-
-    private static async Task CompareAsync(Measurements bench, string folder)
-    {
+        using var folder = new TempFolder();
         var program = Path.Combine(bench.Root, "simulator", "Quorum.LocalCloud", "bin", "Debug", "net10.0", "Quorum.LocalCloud.dll");
         Task<Server> StartAsync(string name) => Server.StartAsync(
             bench.Shell, "dotnet",
-            port => [program, "serve", "--folder", Path.Combine(folder, name), "--port", $"{port}", "--runtime", "simulated"],
+            port => [program, "serve", "--folder", folder[name], "--port", $"{port}", "--runtime", "simulated"],
             "/_quorum/health");
 
         var noMoto = await bench.Shell.WhyNotAsync("moto_server", "--help") ?? "";
@@ -61,7 +49,7 @@ internal static class EmbeddedAws
             if (run > 0) starts.Add(server.StartSeconds);
         }
         await using var ours = await StartAsync("calls");
-        var key = new LocalAccessKey(Path.Combine(folder, "calls", "credentials"));
+        var key = new LocalAccessKey(folder["calls/credentials"]);
         Add("process start to first answer", "s", starts, moto is null ? [] : [moto.StartSeconds]);
         await Task.Delay(Length);
         if (OperatingSystem.IsLinux()) Add("memory of its own, idle", "MB", [ours.OwnMegabytes], moto is null ? [] : [moto.OwnMegabytes]);

@@ -7,9 +7,15 @@ const int defaultRuns = 3, mostRuns = 100, badInput = 2, notMeasured = 3;
 
 Dictionary<string, Func<Measurements, Task>> points = new()
 {
-    ["warm-start"] = WarmStart.RunAsync,
+    ["first-cluster"] = FirstCluster.RunAsync,
     ["deploy"] = Deployments.RunAsync,
     ["roll"] = Rolls.RunAsync,
+    ["tests"] = Suite.RunAsync,
+    ["push"] = Pushes.RunAsync,
+    ["rehearsal"] = Rehearsals.RunAsync,
+    ["context"] = ContextMemory.RunAsync,
+    ["large-cluster"] = LargeCluster.RunAsync,
+    ["warm-start"] = WarmStart.RunAsync,
     ["embedded-aws"] = EmbeddedAws.RunAsync,
 };
 
@@ -42,10 +48,11 @@ using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Interr
 
 var measured = new Measurements(Path.GetFullPath(args[0]), runs);
 var failed = 0;
+Console.WriteLine(Row.Header);
 foreach (var (name, run) in points)
 {
     if (interrupted || (chosen.Count > 0 && !chosen.Contains(name))) continue;
-    Console.WriteLine(name);
+    Console.Error.WriteLine($"{DateTime.Now:HH:mm:ss} measuring {name} …");
     try
     {
         await run(measured);
@@ -55,7 +62,9 @@ foreach (var (name, run) in points)
         // What could not be measured fails the run at its end; the other points are still told.
         failed++;
         Console.Error.WriteLine($"{name} was not measured: {(error is StageException ? error.Message : error)}");
+        measured.Add(new("Failed", name, "", []) { Skipped = "see the output of this run" });
     }
+    measured.Save(publish: false);
 }
-measured.Save(publish && failed == 0 && !interrupted);
+measured.Save(publish && !interrupted);
 return failed > 0 || interrupted ? notMeasured : 0;

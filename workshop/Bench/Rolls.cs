@@ -1,34 +1,35 @@
-using Quorum.Foundation;
-
 namespace Quorum.Bench;
 
-/// <summary>The roll of 6 nodes after a changed configuration. For other ways, see docs/reference/roll-comparison.md.</summary>
+/// <summary>A Deploy of 6 nodes after one changed line. For other ways to roll, see docs/reference/roll-comparison.md.</summary>
 internal static class Rolls
 {
-    private const string Point = "Roll of 6 nodes after a changed configuration";
+    private const string Real = "6 real nodes in containers", Changed = "one changed line of configuration, rolled and tested";
+    private const int AimSeconds = 8;
 
     public static async Task RunAsync(Measurements bench)
     {
-        await RunAsync(bench, "simulated", "simulated nodes over HTTP");
-        var noEngine = await bench.Shell.WhyNotAsync("docker", "version", "--format", "{{.Server.Version}}");
-        if (noEngine is null) await RunAsync(bench, "containers", "real nodes in containers");
-        else bench.Add(new(Point, "real nodes in containers", "s", []) { Skipped = noEngine });
+        await using (var simulated = new Sandbox(bench.Root, "simulated"))
+        {
+            await simulated.BuildAsync("Deploy");
+            bench.Add(new(Deployments.Point, Changed, "s", [await ChangeAsync(simulated)]) { Aim = AimSeconds });
+        }
+
+        var (image, whyNot) = await BaseImage.FindAsync(bench.Shell);
+        if (image is null)
+        {
+            bench.Add(new(Real, Changed, "s", []) { Skipped = whyNot });
+            return;
+        }
+        var compose = await bench.ComposeAsync();
+        await using var real = new Sandbox(bench.Root, "containers", image.Options);
+        var first = await Measurements.SecondsAsync(() => real.BuildAsync("Deploy"));
+        bench.Add(new(Real, "first `Deploy`, compiled before", "s", [first], Compose.Peer, compose.Values) { Skipped = compose.WhyNot });
+        bench.Add(new(Real, Changed, "s", [await ChangeAsync(real)]));
     }
 
-    private static async Task RunAsync(Measurements bench, string runtime, string what)
+    private static Task<double> ChangeAsync(Sandbox sandbox)
     {
-        await using var sandbox = new Sandbox(bench.Root, runtime);
-        try
-        {
-            await sandbox.BuildAsync("Deploy");
-            File.AppendAllText(Path.Combine(sandbox.Root, "images", "elasticsearch", "config", "elasticsearch.yml"), "\n# changed\n");
-            await sandbox.BuildAsync("Deploy");
-            bench.Add(new(Point, what, "s", [sandbox.Seconds("RollService")]));
-        }
-        catch (StageException failed) when (runtime == "containers")
-        {
-            // Without a base image, for one, an engine is of no use; what the build said is the reason.
-            bench.Add(new(Point, what, "s", []) { Skipped = failed.Message.ReplaceLineEndings(" ") });
-        }
+        File.AppendAllText(Path.Combine(sandbox.ConfigFolder, "elasticsearch.yml"), "\nindices.recovery.max_bytes_per_sec: 70mb\n");
+        return Measurements.SecondsAsync(() => sandbox.BuildAsync("Deploy"));
     }
 }

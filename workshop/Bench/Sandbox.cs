@@ -1,4 +1,7 @@
 using System.Text.Json.Nodes;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Settings;
 
 namespace Quorum.Bench;
 
@@ -10,12 +13,12 @@ internal sealed class Sandbox : IAsyncDisposable
     private readonly string _repository;
     private readonly string[] _options;
 
-    public Sandbox(string repository, string runtime)
+    public Sandbox(string repository, string runtime, params string[] options)
     {
         _repository = repository;
         Root = Directory.CreateTempSubdirectory("quorum-bench-").FullName;
         Port = Server.FreePort();
-        _options = ["--local-port", $"{Port}", "--local-runtime", runtime];
+        _options = ["--local-port", $"{Port}", "--local-runtime", runtime, .. options];
         var images = Directory.EnumerateFiles(Path.Combine(repository, "images"), "*", SearchOption.AllDirectories);
         foreach (var file in images.Append(Path.Combine(repository, ".nuke", "parameters.json")))
         {
@@ -41,7 +44,30 @@ internal sealed class Sandbox : IAsyncDisposable
 
     public Shell Shell { get; }
 
-    public Task<string> BuildAsync(params string[] words) => Shell.RunAsync(Path.Combine(_repository, "build.sh"), [.. words, .. _options]);
+    public string ConfigFolder => Path.Combine(Root, "images", "elasticsearch", "config");
+
+    private string Script => Path.Combine(_repository, "build.sh");
+
+    public Task<string> BuildAsync(params string[] words) => Shell.RunAsync(Script, [.. words, .. _options]);
+
+    public Task<double> PeakMegabytesAsync(params string[] words) => Shell.PeakMegabytesAsync(Script, [.. words, .. _options]);
+
+    /// <summary>For calls from this process, with the settings that the build gets.</summary>
+    public StageContext Context()
+    {
+        var file = JsonNode.Parse(File.ReadAllText(Path.Combine(Root, ".nuke", "parameters.json")))!;
+        var given = _options.Chunk(2).ToDictionary(pair => pair[0].Replace("-", ""), pair => pair[1], StringComparer.OrdinalIgnoreCase);
+        return new(SettingsReader.Read(Root, "local", name => given.GetValueOrDefault(name) ?? (string?)file[name]), SystemClock.Instance);
+    }
+
+    /// <returns>A folder for <c>docker build</c>: the image's files, and the entry point that the pipeline adds by itself.</returns>
+    public async Task<string> CopyContextAsync()
+    {
+        const string folder = "script-context";
+        await Shell.RunAsync("cp", "-R", "images/elasticsearch", folder);
+        await Shell.RunAsync("cp", "-R", $"{_repository}/src/Quorum.Stages/Images/EntryPoint/.", folder);
+        return folder;
+    }
 
     /// <summary>How long a stage of the last run took.</summary>
     public double Seconds(string stage)

@@ -16,18 +16,53 @@ internal sealed record Shell(string Folder, IReadOnlyDictionary<string, string> 
         "DOTNET_HOST_PATH",
     ];
 
+    /// <summary>A program that hangs must not cost the other rows.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan MemoryLook = TimeSpan.FromMilliseconds(10);
+
+    public Shell With(string name, string value) =>
+        this with { Environment = new Dictionary<string, string>(Environment) { [name] = value } };
+
     /// <exception cref="StageException">It could not be started, or its exit code is not 0.</exception>
     public async Task<string> RunAsync(string file, params string[] arguments)
     {
         using var process = Start(file, arguments);
+        return await OutputAsync(process);
+    }
+
+    /// <summary>Runs a program and returns its largest resident set, without that of its children.</summary>
+    public async Task<double> PeakMegabytesAsync(string file, params string[] arguments)
+    {
+        using var process = Start(file, arguments);
+        var (ended, peak) = (OutputAsync(process), 0L);
+        try
+        {
+            for (; !ended.IsCompleted; await Task.Delay(MemoryLook))
+            {
+                process.Refresh();
+                peak = Math.Max(peak, Math.Max(process.PeakWorkingSet64, process.WorkingSet64));
+            }
+        }
+        catch (InvalidOperationException)
+        {
+            // It ended between two looks.
+        }
+        await ended;
+        return peak / 1e6;
+    }
+
+    private static async Task<string> OutputAsync(Process process)
+    {
+        using var limit = new Timer(_ => process.Kill(entireProcessTree: true), null, Limit, Timeout.InfiniteTimeSpan);
         process.StandardInput.Close();
         var error = process.StandardError.ReadToEndAsync();
         var output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
         if (process.ExitCode == 0) return output;
         var last = string.Join('\n', (output + await error).TrimEnd().Split('\n').TakeLast(LastLines));
-        throw new StageException(
-            $"{file} {string.Join(' ', arguments.Take(3))} … ended with exit code {process.ExitCode}:\n{last}", "run it by hand");
+        var command = $"{process.StartInfo.FileName} {string.Join(' ', process.StartInfo.ArgumentList.Take(3))}";
+        throw new StageException($"{command} … ended with exit code {process.ExitCode}:\n{last}", "run it by hand");
     }
 
     /// <summary>Null when the program answers; else why it cannot be used.</summary>
@@ -63,7 +98,7 @@ internal sealed record Shell(string Folder, IReadOnlyDictionary<string, string> 
         }
         catch (Win32Exception missing)
         {
-            throw new StageException($"{file} could not be started: {missing.Message}", "");
+            throw new StageException($"{file} could not be started: {new Win32Exception(missing.NativeErrorCode).Message}", "");
         }
     }
 }

@@ -1,0 +1,21 @@
+namespace Quorum.Bench;
+
+/// <summary>An Elasticsearch image that the Docker engine has already. No row includes a download.</summary>
+internal sealed record BaseImage(string Name, Version Version)
+{
+    /// <summary>For the build.</summary>
+    public string[] Options => ["--base-image", Name, "--elasticsearch-version", $"{Version}"];
+
+    /// <returns>The newest one, or why there is none.</returns>
+    public static async Task<(BaseImage? Image, string WhyNot)> FindAsync(Shell shell)
+    {
+        if (await shell.WhyNotAsync("docker", "version") is not null) return (null, "no Docker engine answers");
+        var names = await shell.RunAsync(
+            "docker", "images", "--filter", "reference=*/*/elasticsearch", "--filter", "reference=quorum.test/elasticsearch",
+            "--format", "{{.Repository}}:{{.Tag}}");
+        var newest = names.Split('\n', StringSplitOptions.TrimEntries)
+            .Select(name => Version.TryParse(name.Split(':')[^1], out var version) ? new BaseImage(name, version) : null)
+            .MaxBy(image => image?.Version);
+        return (newest, newest is null ? "the Docker engine has no Elasticsearch image" : "");
+    }
+}

@@ -1,0 +1,46 @@
+namespace Quorum.Bench;
+
+/// <summary>The peak memory of the client that sends a large build context. The engine's own is counted for neither.</summary>
+internal static class ContextMemory
+{
+    private const string Point = "Peak memory for a build context of 200 MB", Built = "`BuildImage` on a Docker engine";
+    private const int Megabytes = 200, AimMegabytes = 200;
+
+    public static async Task RunAsync(Measurements bench)
+    {
+        await using (var simulated = new Sandbox(bench.Root, "simulated"))
+        {
+            var packed = await PeakAsync(simulated, "BuildImage", "PushToEcr");
+            bench.Add(new(Point, "packed and pushed without an engine", "MB", [packed]) { Aim = AimMegabytes });
+        }
+
+        var (image, whyNot) = await BaseImage.FindAsync(bench.Shell);
+        if (image is null)
+        {
+            bench.Add(new(Point, Built, "MB", []) { Aim = AimMegabytes, Skipped = whyNot });
+            return;
+        }
+        var repository = $"quorum-bench/context-{Environment.ProcessId}";
+        await using var sandbox = new Sandbox(bench.Root, "containers", [.. image.Options, "--repository-name", repository]);
+        try
+        {
+            var ours = await PeakAsync(sandbox, "BuildImage");
+            var context = await sandbox.CopyContextAsync();
+            var docker = await Attempt.OfAsync(() => sandbox.Shell.PeakMegabytesAsync(
+                "docker", "build", "-q", "-t", repository, "--build-arg", $"BASE_IMAGE={image.Name}",
+                "--build-arg", $"ELASTICSEARCH_VERSION={image.Version}", context));
+            bench.Add(new(Point, Built, "MB", [ours], "`docker build`", docker.Values) { Aim = AimMegabytes, Skipped = docker.WhyNot });
+        }
+        finally
+        {
+            var images = await bench.Shell.RunAsync("docker", "images", "--format", "{{.Repository}}:{{.Tag}}", repository);
+            await bench.Shell.WhyNotAsync("docker", ["rmi", .. images.Split('\n', StringSplitOptions.RemoveEmptyEntries)]);
+        }
+    }
+
+    private static Task<double> PeakAsync(Sandbox sandbox, params string[] targets)
+    {
+        Filler.Write(Path.Combine(sandbox.ConfigFolder, "model.bin"), Megabytes);
+        return sandbox.PeakMegabytesAsync(targets);
+    }
+}

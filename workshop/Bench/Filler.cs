@@ -1,0 +1,18 @@
+namespace Quorum.Bench;
+
+/// <summary>Files that no cache knows. Like a layer of jars and libraries, they compress to a little over half.</summary>
+internal static class Filler
+{
+    private const int Megabyte = 1_000_000, Piece = 1000;
+
+    public static void Write(string path, int megabytes)
+    {
+        using var file = File.Create(path);
+        var block = new byte[Megabyte];
+        for (var written = 0; written < megabytes; written++)
+        {
+            for (var start = 0; start < Megabyte; start += 2 * Piece) Random.Shared.NextBytes(block.AsSpan(start, Piece));
+            file.Write(block);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+using System.Diagnostics;
+using Quorum.Access;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Secrets;
+
+namespace Quorum.Bench;
+
+/// <summary>What one look and one decision of a roll cost in a large cluster.</summary>
+internal static class LargeCluster
+{
+    private const string Point = "10,000 shards (5,000 primaries and their replicas) on 30 simulated nodes";
+    private const int SlotsPerZone = 10, Indices = 50, ShardsPerIndex = 100, AimMilliseconds = 50;
+    private static readonly TimeSpan GreenLimit = TimeSpan.FromMinutes(3);
+
+    public static async Task RunAsync(Measurements bench)
+    {
+        await using var sandbox = new Sandbox(bench.Root, "simulated", "--slots-per-zone", $"{SlotsPerZone}");
+        await sandbox.BuildAsync("Deploy");
+        using var context = sandbox.Context();
+        var cluster = await context.ReadClusterAsync(default);
+        var login = await cluster.LoginAsync(ClusterUse.Deploy, default);
+        var meter = new Meter(DirectAccess.Create(login?.CaPem, login?.Credentials, Redaction.Shared));
+        using var http = new HttpClient(meter) { Timeout = Timeout.InfiniteTimeSpan };
+        var client = new ElasticsearchClient(http, await cluster.NodesAsync(default), new() { AttemptTimeout = GreenLimit });
+        await FillAsync(client);
+
+        var seen = await cluster.ObserveAsync(default);
+        if (seen.Cluster.Shards.Length < Indices * ShardsPerIndex)
+            throw new StageException($"Only {seen.Cluster.Shards.Length} shards were read. {seen.Cluster.Unread}", "");
+        var whole = await meter.KilobytesAsync(() => http.GetByteArrayAsync(new Uri(client.Nodes[0], "/_cluster/state")));
+        var reader = new ElasticsearchAdapter(cluster.NodesAsync, _ => client, context.Clock);
+        foreach (var what in (string[])["answers of one look, new cluster state", "answers of one look, same cluster state"])
+        {
+            var read = await meter.KilobytesAsync(async () =>
+            {
+                if ((await reader.ReadAsync(cluster.PresentGoal, seen.Ecs, default)).Unread is { } why) throw new StageException(why, "");
+            });
+            bench.Add(new(Point, what, "kB", [read], "`GET /_cluster/state`", [whole]));
+        }
+
+        var goal = new Goal(
+            cluster.PresentGoal.ClusterName,
+            cluster.PresentGoal.Slots.Select((slot, index) => slot with { Target = "next", Version = seen.Ecs.Slots[index].Version }));
+        var afterCanary = seen with { Record = RollRecords.For(null, goal, seen.Ecs, seen.Cluster, seen.At, 0) with { SetsDone = 1 } };
+        // Not counted: a roll has compiled this code by the time its canary is back.
+        Decider.Decide(afterCanary, goal, Policy.Default);
+        AddDecision("decision: a whole zone may go", SlotsPerZone);
+        AddDecision("decision: search for the largest set within a zone", SlotsPerZone - 1);
+
+        void AddDecision(string what, int setSize) =>
+            bench.Add(new(Point, what, "ms", [.. Enumerable.Range(0, bench.Runs).Select(_ => Decide(afterCanary, goal, setSize))])
+            {
+                Aim = AimMilliseconds,
+            });
+    }
+
+    private static async Task FillAsync(ElasticsearchClient client)
+    {
+        var unthrottled = new Dictionary<string, string?>
+        {
+            ["cluster.routing.allocation.node_concurrent_recoveries"] = "1000",
+            ["cluster.routing.allocation.node_initial_primaries_recoveries"] = "1000",
+        };
+        await client.PutSettingsAsync(unthrottled, default);
+        await Task.WhenAll(
+            Enumerable.Range(0, Indices).Select(index => client.CreateIndexAsync($"logs-{index}", ShardsPerIndex, replicas: 1, default)));
+        if ((await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", GreenLimit, default)).TimedOut)
+            throw new StageException($"The cluster was not green after {GreenLimit.TotalMinutes} minutes.", "");
+    }
+
+    private static double Decide(Observation seen, Goal goal, int setSize)
+    {
+        var (policy, watch) = (Policy.Default with { MaxSetSize = setSize }, Stopwatch.StartNew());
+        var decision = Decider.Decide(seen, goal, policy);
+        // Any other decision was made without asking every rule.
+        return decision.Kind == DecisionKind.OpenSet && decision.Slots.Count == setSize
+            ? watch.Elapsed.TotalMilliseconds
+            : throw new StageException($"No set of {setSize} was chosen: {decision.Explain(seen, goal, policy)}", "");
+    }
+
+    private sealed class Meter(HttpMessageHandler inner) : DelegatingHandler(inner)
+    {
+        private long _bytes;
+
+        public async Task<double> KilobytesAsync(Func<Task> read)
+        {
+            _bytes = 0;
+            await read();
+            return _bytes / 1e3;
+        }
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var answer = await base.SendAsync(request, cancellationToken);
+            Interlocked.Add(ref _bytes, (await answer.Content.ReadAsByteArrayAsync(cancellationToken)).Length);
+            return answer;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Registry;
+
+namespace Quorum.Bench;
+
+/// <summary>
+/// One image from one engine, pushed by each tool to an empty registry of its own; then the same with one more small layer.
+/// </summary>
+/// <param name="host">The engine's address.</param>
+internal sealed class Pushes(Measurements bench, string host)
+{
+    private const string Point = "Push of 500 MB in 5 layers", SecondEngine = "QUORUM_CONTAINERD_HOST";
+    private const int Layers = 5, LayerMegabytes = 100;
+
+    private static readonly string Local = $"quorum-bench/push-{Environment.ProcessId}";
+    private static readonly (string Tag, string What)[] Images = [("first", "first push"), ("next", "next push, one small layer more")];
+
+    private readonly Shell _shell = bench.Shell.With("DOCKER_HOST", host);
+    private readonly List<string> _names = [.. Images.Select(image => $"{Local}:{image.Tag}")];
+
+    public static async Task RunAsync(Measurements bench)
+    {
+        if (await bench.Shell.WhyNotAsync("docker", "version") is not null)
+        {
+            bench.Add(new(Point, Images[0].What, "s", []) { Skipped = "no Docker engine answers" });
+            return;
+        }
+        var first = await bench.Shell.RunAsync("docker", "context", "inspect", "--format", "{{.Endpoints.docker.Host}}");
+        foreach (var host in new[] { first.Trim(), Environment.GetEnvironmentVariable(SecondEngine) ?? "" }.Except([""]))
+            await new Pushes(bench, host).CompareAsync();
+    }
+
+    private async Task CompareAsync()
+    {
+        var driver = await _shell.RunAsync("docker", "info", "--format", "{{.DriverStatus}}");
+        var point = $"{Point}, {(driver.Contains("io.containerd.snapshotter") ? "containerd" : "classic")} image store";
+        try
+        {
+            await BuildAsync();
+            var ours = await MeasureAsync(OursAsync);
+            if (ours.Find(push => push.Values.Count == 0) is { } failed) throw new StageException(failed.WhyNot, "");
+            (string, List<Attempt>)[] peers =
+                [("`docker push`", await MeasureAsync(DockerAsync)), ("`skopeo copy`", await MeasureAsync(SkopeoAsync))];
+            foreach (var (push, (_, what)) in Images.Index())
+            {
+                foreach (var (peer, theirs) in peers)
+                    bench.Add(new(point, what, "s", ours[push].Values, peer, theirs[push].Values)
+                    {
+                        // The first push should be no slower than either peer.
+                        Aim = push == 0 && theirs[push].Values is [var seconds] ? seconds : null,
+                        Skipped = theirs[push].WhyNot,
+                    });
+            }
+        }
+        finally
+        {
+            await _shell.WhyNotAsync("docker", ["rmi", .. _names]);
+        }
+    }
+
+    private async Task BuildAsync()
+    {
+        await BuildAsync(Images[0].Tag, "scratch", Layers, LayerMegabytes);
+        await BuildAsync(Images[1].Tag, $"{Local}:{Images[0].Tag}", layers: 1, megabytes: 0);
+    }
+
+    private async Task BuildAsync(string tag, string from, int layers, int megabytes)
+    {
+        using var folder = new TempFolder();
+        var files = Enumerable.Range(0, layers).Select(layer => $"{tag}{layer}").ToList();
+        foreach (var file in files) Filler.Write(folder[file], megabytes);
+        File.WriteAllLines(folder["Dockerfile"], [$"FROM {from}", .. files.Select(file => $"COPY {file} /")]);
+        // The classic builder, as in BuildImage.
+        await _shell.With("DOCKER_BUILDKIT", "0").RunAsync("docker", "build", "-q", "-t", $"{Local}:{tag}", folder.Root);
+    }
+
+    private async Task<List<Attempt>> MeasureAsync(Func<Destination, string, Task> push)
+    {
+        await using var sandbox = new Sandbox(bench.Root, "simulated");
+        await sandbox.BuildAsync("LocalUp");
+        using var context = sandbox.Context();
+        var (repository, _) = await new EcrRepository(context.Aws.Ecr, context.Settings).EnsureAsync(default);
+        var to = new Destination(repository, new(context.Aws.Ecr, context.Clock), sandbox.Root);
+        await to.LogInAsync();
+        List<Attempt> pushes = [];
+        foreach (var (tag, _) in Images)
+        {
+            _names.Add($"{repository}:{tag}");
+            await _shell.RunAsync("docker", "tag", $"{Local}:{tag}", _names[^1]);
+            // No tool should wait for the disk because of what was written before it.
+            await _shell.RunAsync("sync");
+            pushes.Add(await Attempt.OfAsync(() => Measurements.SecondsAsync(() => push(to, tag))));
+        }
+        return pushes;
+    }
+
+    private async Task OursAsync(Destination to, string tag)
+    {
+        using var engine = await new EngineFinder(host).DockerAsync(default);
+        await new ImagePusher(engine, to.Login, SystemClock.Instance)
+            .PushAsync($"{Local}:{tag}", to.Repository, tag, new SynchronousProgress<StageProgress>(_ => { }), default);
+    }
+
+    private Task DockerAsync(Destination to, string tag) =>
+        _shell.RunAsync("docker", "--config", to.Folder, "push", "-q", $"{to.Repository}:{tag}");
+
+    private Task SkopeoAsync(Destination to, string tag) => _shell.RunAsync(
+        "skopeo", "--insecure-policy", "copy", "-q", "--src-daemon-host", host, "--dest-tls-verify=false", "--authfile", to.LoginFile,
+        $"docker-daemon:{Local}:{tag}", $"docker://{to.Repository}:{tag}");
+
+    private sealed record Destination(string Repository, RegistryLogin Login, string Folder)
+    {
+        public string LoginFile => Path.Combine(Folder, "config.json");
+
+        public async Task LogInAsync()
+        {
+            var (user, password, _) = await Login.GetAsync(default);
+            var entry = new JsonObject { ["auth"] = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}")) };
+            File.WriteAllText(LoginFile, $"{new JsonObject { ["auths"] = new JsonObject { [Repository.Split('/')[0]] = entry } }}");
+        }
+    }
+}

@@ -1,0 +1,21 @@
+namespace Quorum.Bench;
+
+/// <summary>The whole command, with the start of its process.</summary>
+internal static class Rehearsals
+{
+    private const int AimPerSecond = 2000;
+
+    public static async Task RunAsync(Measurements bench)
+    {
+        foreach (var seeds in (int[])[1000, 10_000])
+        {
+            var seconds = await Measurements.SecondsAsync(
+                () => bench.Shell.RunAsync(Path.Combine(bench.Root, "build.sh"), "Rehearse", "--seeds", $"{seeds}"));
+            bench.Add(new("Rehearsal", $"rollouts with faults, {seeds:N0} seeds", "1/s", [seeds / seconds])
+            {
+                Aim = AimPerSecond,
+                MoreIsBetter = true,
+            });
+        }
+    }
+}

@@ -1,0 +1,42 @@
+namespace Quorum.Bench;
+
+/// <summary>One line of the table: ours and the peer, measured in one run.</summary>
+/// <param name="Unit">E.g. <c>s</c>, <c>1/s</c>, <c>MB</c>.</param>
+internal sealed record Row(
+    string Point, string What, string Unit, IReadOnlyList<double> Ours, string Peer = "", IReadOnlyList<double>? Theirs = null)
+{
+    public const string Header = "| what | ours | aim | peer | times better |\n|---|---:|---:|---:|---:|";
+
+    /// <summary>Why the peer, or ours, was not measured.</summary>
+    public string Skipped { get; init; } = "";
+
+    public bool MoreIsBetter { get; init; }
+
+    /// <summary>What our median should reach.</summary>
+    public double? Aim { get; init; }
+
+    public bool? MeetsAim => Aim is null || Ours.Count == 0 ? null : MoreIsBetter ? Median(Ours) >= Aim : Median(Ours) <= Aim;
+
+    /// <summary>How many times better than the peer, median to median; null without a peer.</summary>
+    public double? Times => Ours.Count == 0 || Theirs is not { Count: > 0 } ? null
+        : MoreIsBetter ? Median(Ours) / Median(Theirs)
+        : Median(Theirs) / Median(Ours);
+
+    public string ToMarkdown()
+    {
+        var missing = $"not measured: {Skipped.ReplaceLineEndings(" ").Replace('|', '/')}";
+        var verdict = MeetsAim switch { true => ", met", false => ", **missed**", null => "" };
+        var aim = Aim is null ? "" : $"{Aim:#,0.##} {Unit}{verdict}";
+        var peer = Theirs is { Count: > 0 } ? $"{Cell(Theirs)}, {Peer}" : Ours.Count > 0 && Skipped.Length > 0 ? $"{Peer}: {missing}" : "";
+        var ratio = Times is { } times ? $"{Number(times)}×" : "";
+        return $"| {What} | {(Ours.Count == 0 ? missing : Cell(Ours))} | {aim} | {peer} | {ratio} |";
+    }
+
+    private string Cell(IReadOnlyList<double> values) => values.Count == 1
+        ? $"{Number(values[0])} {Unit}"
+        : $"{Number(values.Min())} / **{Number(Median(values))}** / {Number(values.Max())} {Unit}";
+
+    private static double Median(IReadOnlyList<double> values) => values.Order().ElementAt(values.Count / 2);
+
+    private static string Number(double value) => value.ToString(value >= 1000 ? "N0" : value >= 100 ? "0" : value >= 10 ? "0.0" : "0.00");
+}

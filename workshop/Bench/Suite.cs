@@ -1,0 +1,33 @@
+using System.Text.Json;
+
+namespace Quorum.Bench;
+
+/// <summary>The times that the last <c>.ci/run</c> recorded. It takes too long to be run from here.</summary>
+internal static class Suite
+{
+    private const string TimesFile = "artifacts/ci-times.json";
+    private const int TestAimMinutes = 4, CiAimMinutes = 8, ShortCommit = 7;
+
+    private static readonly JsonSerializerOptions Format =
+        new(JsonSerializerDefaults.Web) { RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true };
+
+    public static async Task RunAsync(Measurements bench)
+    {
+        var file = Path.Combine(bench.Root, TimesFile);
+        var times = File.Exists(file) ? JsonSerializer.Deserialize<Times>(await File.ReadAllTextAsync(file), Format) : null;
+        var point = times is null
+            ? "Tests"
+            : $"Tests, from a separate run of `.ci/run` on {times.Date} at commit {string.Concat(times.Commit.Take(ShortCommit))}: "
+                + $"{times.Passed:N0} passed, {times.Failed:N0} failed";
+        Add("`./build.sh Test`", times?.Test, TestAimMinutes);
+        Add("`.ci/run`", times?.Ci, CiAimMinutes);
+
+        void Add(string what, double? seconds, int aim) => bench.Add(new(point, what, "min", seconds is { } took ? [took / 60] : [])
+        {
+            Aim = aim,
+            Skipped = seconds is null ? $"run `.ci/run` in a clean clone and copy its `{TimesFile}` here" : "",
+        });
+    }
+
+    private sealed record Times(string Commit, string Date, double Test, double Ci, int Passed, int Failed);
+}
