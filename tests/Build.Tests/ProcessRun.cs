@@ -42,6 +42,7 @@ internal static class ProcessRun
         start.Environment["TERM"] = "dumb";
         start.Environment["LANG"] = "C.UTF-8";
         start.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
+        start.Environment["POWERSHELL_TELEMETRY_OPTOUT"] = "1";
         foreach (var (name, value) in environment ?? new Dictionary<string, string?>())
         {
             if (value == null) start.Environment.Remove(name);
