@@ -154,12 +154,14 @@ public sealed partial class Rest
         new("priority p", task => task),
         new("source s", task => task));
 
-    private object CatAttributes(RestCall call, ClusterState state) => CatTable.Make(call, state.Nodes.Where(n => n.Zone.Length > 0),
-        new("node", n => n.Name),
-        new("host h", n => n.Address),
-        new("ip i", n => n.Address),
-        new("attr", _ => "zone"),
-        new("value", n => n.Zone));
+    private object CatAttributes(RestCall call, ClusterState state) => CatTable.Make(
+        call,
+        state.Nodes.SelectMany(node => node.Attributes, (node, attribute) => (Node: node, attribute.Key, attribute.Value)),
+        new("node", a => a.Node.Name),
+        new("host h", a => a.Node.Address),
+        new("ip i", a => a.Node.Address),
+        new("attr", a => a.Key),
+        new("value", a => a.Value));
 
     // "EmptyStore" is "empty_store" or "EMPTY_STORE" on the wire.
     private static string Lower<T>(T name) where T : struct, Enum => JsonNamingPolicy.SnakeCaseLower.ConvertName($"{name}");

@@ -140,8 +140,8 @@ public sealed partial class Rest
     {
         nodes =
             from record in state.Shutdowns.Values
-            where call["node"] is null || record.NodeId == call["node"]
-            let status = model.ShutdownStatus(state, record)
+            where call["node"] is null || call["node"]!.Split(',').Contains(record.NodeId)
+            let moves = model.Migration(state, record)
             let restarts = record.Type == ShutdownType.Restart
             select new
             {
@@ -150,8 +150,13 @@ public sealed partial class Rest
                 reason = record.Reason,
                 allocation_delay = restarts ? TimeValue.Format(record.AllocationDelay ?? model.Options.RestartDelay) : null,
                 shutdown_startedmillis = Millis(record.StartedAt),
-                status,
-                shard_migration = new { status, shard_migrations_remaining = restarts ? 0 : state.NodeById(record.NodeId)?.Copies ?? 0 },
+                status = moves.Status,
+                shard_migration = new
+                {
+                    status = moves.Status,
+                    shard_migrations_remaining = moves.Remaining,
+                    explanation = moves.Explanation,
+                },
                 persistent_tasks = new { status = "COMPLETE" },
                 plugins = new { status = "COMPLETE" },
             },

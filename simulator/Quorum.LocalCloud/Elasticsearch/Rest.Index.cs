@@ -13,9 +13,12 @@ public sealed partial class Rest
         "index.unassigned.node_left.delayed_timeout",
         "index.write.wait_for_active_shards",
         "index.refresh_interval",
-        "index.routing.allocation.exclude._name",
+        "index.routing.allocation.exclude.*",
         "index.routing.allocation.enable",
-        "index.routing.allocation.include._tier_preference",
+        "index.routing.allocation.include.*",
+        "index.routing.allocation.require.*",
+        IndexState.MostPerNodeSetting,
+        ReplicaRange.Setting,
         "index.blocks.write",
         "index.blocks.read_only_allow_delete",
         "index.hidden",
@@ -79,6 +82,7 @@ public sealed partial class Rest
     {
         var settings = IndexChanges(given).Where(each => each.Value is not null).ToDictionary(each => each.Key, each => each.Value!);
         foreach (var key in settings.Keys) CheckIndexSetting(key);
+        foreach (var (key, value) in settings) CheckPlacement(key, value);
         TakeCounts(new(settings));
         if (settings.GetValueOrDefault("index.refresh_interval") is { } time and not "-1") RestCall.Time("index.refresh_interval", time);
         return settings;
@@ -125,6 +129,20 @@ public sealed partial class Rest
             throw RestError.Argument($"Can't update non dynamic settings [[{key}]] for open indices [[{open.Name}/{open.Uuid}]]");
     }
 
+    private static void CheckPlacement(string key, string? value)
+    {
+        var valid = value is null || key switch
+        {
+            // The frozen tier takes partially mounted indices only.
+            IndexState.TierSetting => value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                .All(tier => tier is "data_content" or "data_hot" or "data_warm" or "data_cold"),
+            IndexState.MostPerNodeSetting => int.TryParse(value, CultureInfo.InvariantCulture, out var most) && most >= -1,
+            ReplicaRange.Setting => value == "false" || ReplicaRange.Parse(value) is not null,
+            _ => true,
+        };
+        if (!valid) throw RestError.Argument($"Failed to parse value [{value}] for setting [{key}]");
+    }
+
     private UpdateOutcome DeleteIndex(RestCall call, ClusterState state)
     {
         var names = call["index"]!;
@@ -151,6 +169,7 @@ public sealed partial class Rest
     {
         var json = call.Json();
         var changes = IndexChanges(json["settings"] ?? json);
+        foreach (var (key, value) in changes) CheckPlacement(key, value);
         return UpdateAsync(call, state =>
         {
             var indices = Find(state, call["index"]).ToArray();

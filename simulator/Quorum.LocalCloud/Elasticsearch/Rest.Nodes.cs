@@ -14,9 +14,6 @@ public sealed partial class Rest
 
     private static string Transport(ElasticsearchNode node) => $"{node.Address}:9300";
 
-    private static Dictionary<string, string> Attributes(ElasticsearchNode node) =>
-        node.Zone.Length == 0 ? [] : new() { ["zone"] = node.Zone };
-
     // Half of the node's memory, as Elasticsearch sizes its heap.
     private static long Heap(ElasticsearchNode node) => (long)node.Start.MemoryMiB << 19;
 
@@ -34,7 +31,7 @@ public sealed partial class Rest
             ip = node.Address,
             version = $"{node.Version}",
             roles = node.Roles.Names(),
-            attributes = Attributes(node),
+            attributes = node.Attributes,
             settings = wants("settings") ? call.Nest(node.Start.Settings) : null,
             process = wants("process") ? new { id = 1, mlockall = node.Start.MemoryLocked } : null,
             jvm = wants("jvm") ? new { start_time_in_millis = Millis(node.StartedAt), mem = new { heap_max_in_bytes = Heap(node) } } : null,
@@ -53,7 +50,7 @@ public sealed partial class Rest
             host = node.Address,
             ip = Transport(node),
             roles = node.Roles.Names(),
-            attributes = Attributes(node),
+            attributes = node.Attributes,
             jvm = wants("jvm")
                 ? new
                 {

@@ -16,6 +16,7 @@ public sealed partial class Rest
             cluster_name = state.Name,
             cluster_uuid = state.Uuid,
             version = wants("version") ? state.Version : (long?)null,
+            state_uuid = wants("version") ? Identifiers.Base64Url((ulong)world.Epoch.UtcTicks, (ulong)model.Revision) : null,
             master_node = wants("master_node") && model.HasMaster(call.Node) ? state.Master!.Id : null,
             nodes = wants("nodes")
                 ? state.Nodes.ToDictionary(node => node.Id, node => new
@@ -23,7 +24,7 @@ public sealed partial class Rest
                     name = node.Name,
                     ephemeral_id = node.EphemeralId,
                     transport_address = Transport(node),
-                    attributes = Attributes(node),
+                    attributes = node.Attributes,
                     roles = node.Roles.Names(),
                     version = $"{node.Version}",
                 })
@@ -122,24 +123,27 @@ public sealed partial class Rest
                 + "expect this shard to be allocated, find this node in the node-by-node explanation, and address the reasons which "
                 + "prevent Elasticsearch from allocating this shard there."),
         };
+        var remains = copy.State != CopyState.Started ? null : ClusterModel.CanRemain(state, copy) ? "yes" : "no";
         return new
         {
             index = copy.Group.Index.Name,
             shard = copy.Group.Number,
             primary = copy.Primary,
             current_state = Lower(copy.State),
-            current_node = copy.Node is { } at ? new { id = at.Id, name = at.Name, attributes = Attributes(at) } : null,
+            current_node = copy.Node is { } at ? new { id = at.Id, name = at.Name, attributes = at.Attributes } : null,
             unassigned_info = copy.Node is null ? Unassigned(copy) : null,
             can_allocate = copy.Node is null ? can : null,
             allocate_explanation = copy.Node is null ? why : null,
+            can_remain_on_current_node = remains,
+            can_move_to_other_node = remains == "no" ? can : null,
             node_allocation_decisions = decisions.Select(each => new
             {
                 node_id = each.Node.Id,
                 node_name = each.Node.Name,
-                node_attributes = Attributes(each.Node),
+                node_attributes = each.Node.Attributes,
                 node_decision = each.Answer.Verdict switch
                 {
-                    AllocationVerdict.Yes => copy.Node is null ? "yes" : "worse_balance",
+                    AllocationVerdict.Yes => copy.Node is null || remains == "no" ? "yes" : "worse_balance",
                     AllocationVerdict.Throttle => "throttled",
                     _ => "no",
                 },

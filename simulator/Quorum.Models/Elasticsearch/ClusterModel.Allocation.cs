@@ -13,7 +13,6 @@ public sealed partial class ClusterModel
     /// <summary>What the master does after each change: primaries first, then replicas, then moves and balance.</summary>
     private void Reroute(ClusterState state)
     {
-        state.Zones = 0;
         state.DelayTimer?.Dispose();
         state.DelayTimer = null;
         if (state.Master is null) return;
@@ -23,6 +22,7 @@ public sealed partial class ClusterModel
             state.DelayTimer = _queue.After(NextTry, () => Reroute(state));
             return;
         }
+        if (state.MayBeMisplaced && ExpandReplicas(state)) Commit(state, metadata: true);
         var changed = false;
         var nextDelay = TimeSpan.MaxValue;
         foreach (var index in state.Indices)
@@ -65,14 +65,25 @@ public sealed partial class ClusterModel
             return true;
         }
         // Only a copy that holds every acknowledged write may lead; a stale one stays where it is and the shard stays red.
+        ElasticsearchNode? unfit = null;
+        var waits = false;
         foreach (var node in state.Nodes)
         {
             if (node.Volume.Find(group.Index.Uuid, group.Number) is not { } stored || !group.InSync.Contains(stored.AllocationId)) continue;
-            if (!Reach(state.Master!, node) || Decide(state, copy, node, null) != AllocationVerdict.Yes) continue;
+            if (!Reach(state.Master!, node)) continue;
+            var (at, verdict) = (new Placement(state, copy, node), Decide(state, copy, node, null));
+            if (verdict == AllocationVerdict.Yes) return StartOn(node);
+            waits |= verdict == AllocationVerdict.Throttle;
+            if (IsEnabled(at) && !IsBusy(at)) unfit ??= node;
+        }
+        // Better on a node that it has to leave than nowhere.
+        return !waits && unfit is not null && StartOn(unfit);
+
+        bool StartOn(ElasticsearchNode node)
+        {
             Begin(state, copy, node, RecoveryKind.ExistingStore, null);
             return true;
         }
-        return false;
     }
 
     private bool AllocateReplica(ClusterState state, ShardCopy copy)
@@ -148,19 +159,17 @@ public sealed partial class ClusterModel
                     relocating++;
                     changed = true;
                 }
-        state.AwarenessChanged = misplaced;
+        state.MayBeMisplaced = misplaced;
         if (!settled || !state.Allocation.RebalanceEnabled) return changed;
         while (relocating < Options.ClusterConcurrentRebalance && BalanceOnce(state)) { relocating++; changed = true; }
         return changed;
     }
 
     // Looking at every copy after every change is most of a large cluster's cost, and as a rule nothing asks any copy to leave.
-    private bool MayHaveToMove(ClusterState state)
+    private static bool MayHaveToMove(ClusterState state)
     {
-        if (state.Allocation.Filters.Count > 0 || state.AwarenessChanged) return true;
-        foreach (var record in state.Shutdowns.Values) if (record.Type != ShutdownType.Restart) return true;
-        foreach (var index in state.Indices) if (index.ExcludedNames is not null) return true;
-        foreach (var node in state.Nodes) if (node.Volume.OtherBytes > 0) return true;
+        if (state.MayBeMisplaced) return true;
+        foreach (var node in state.Nodes) if (IsOverfull(state, node)) return true;
         return false;
     }
 

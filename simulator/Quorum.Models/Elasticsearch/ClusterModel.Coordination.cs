@@ -42,8 +42,7 @@ public sealed partial class ClusterModel
         {
             if (state.Master is not { } master || !Reach(node, master) || master.Start.ClusterName != node.Start.ClusterName) continue;
             if (node.Volume.ClusterUuid is { } uuid && uuid != state.Uuid) continue; // join validation: another cluster UUID
-            if (node.Cluster == state || Knows(node, master)) return master;
-            foreach (var peer in state.Nodes) if (peer.Joined && Reach(node, peer) && Knows(node, peer)) return master;
+            if (Finds(node, master)) return master;
         }
         return null;
     }
@@ -57,6 +56,7 @@ public sealed partial class ClusterModel
         if (state.Nodes.Count > 0 && state.Nodes.TrueForAll(member => member.Version > node.Version)) return false;
         if (!state.Indices.TrueForAll(index => index.IsCompatibleWith(node.Version))) return false;
         AddMember(state, node);
+        DeleteLeftovers(state, [node]);
         Commit(state, metadata: true);
         QueueReconfigure(state);
         Reroute(state);
@@ -73,7 +73,10 @@ public sealed partial class ClusterModel
             DropNodes(state, [predecessor]);
         }
         if (!state.Nodes.Contains(node)) state.Nodes.Add(node);
-        state.AwarenessChanged = true;
+        state.Reconsider();
+        ResolveExclusion(state, node);
+        if (state.Shutdowns.GetValueOrDefault(node.Id) is { NodeUnseen: true } record)
+            state.Shutdowns[node.Id] = record with { NodeUnseen = false };
         node.Cluster = state;
         node.Joined = true;
         node.LeaveNoticed = false;
@@ -117,7 +120,7 @@ public sealed partial class ClusterModel
             if (!voter.Alive || voter.Joined && HasMaster(voter) || !voter.Roles.IsMasterEligible() || !Reach(node, voter)) continue;
             if (!Contains(configuration, voter.Id) || Compare(voter.Volume, node.Volume) > 0) continue;
             if (voter.Volume.ClusterUuid is { } uuid && uuid != node.Volume.ClusterUuid) continue;
-            if (voter == node || Acquainted(node, voter)) votes++;
+            if (voter == node || Finds(node, voter)) votes++;
         }
         return votes * 2 > configuration.Count;
     }
@@ -146,11 +149,12 @@ public sealed partial class ClusterModel
         {
             if (node == master || !node.Alive || !Reach(master, node) || node.Start.ClusterName != state.Name) continue;
             if (node.Volume.ClusterUuid is { } other ? other != state.Uuid : node.Joined) continue;
-            if (state.Nodes.Contains(node) || Acquainted(master, node)) AddMember(state, node);
+            if (state.Nodes.Contains(node) || Finds(node, master)) AddMember(state, node);
         }
         if (fresh && Options.FreshMasterRecoversAll) RecoverAll(state);
         if (Options.DelayStartsAnewOnMasterChange) RestartDelays(state);
         DropNodes(state, missing);
+        DeleteLeftovers(state, state.Nodes);
         Commit(state, metadata: true);
         QueueReconfigure(state);
         Reroute(state);
@@ -202,7 +206,7 @@ public sealed partial class ClusterModel
                 (n.Name == name || n.Address == name)
                 && n.Alive
                 && n.Roles.IsMasterEligible()
-                && (n == node || Reach(node, n) && Acquainted(node, n)));
+                && (n == node || Reach(node, n) && Finds(node, n)));
             if (peer is not null) known++;
             found.Add(peer?.Id ?? Placeholder + name);
         }
@@ -213,33 +217,6 @@ public sealed partial class ClusterModel
 
     private static bool Unconfigured(ElasticsearchNode node) =>
         node.Start.SeedHosts.Count == 0 && node.Start.InitialMasterNodes.Count == 0 && !node.Start.SingleNode;
-
-    private bool Acquainted(ElasticsearchNode a, ElasticsearchNode b)
-    {
-        if (Knows(a, b) || Knows(b, a)) return true;
-        foreach (var between in _nodes)
-            if (
-                between != a
-                && between != b
-                && Reach(a, between)
-                && Reach(between, b)
-                && (Knows(a, between) || Knows(between, a))
-                && (Knows(between, b) || Knows(b, between)))
-                return true;
-        return false;
-    }
-
-    private static bool Knows(ElasticsearchNode from, ElasticsearchNode to)
-    {
-        if (from.Cluster is { } cluster && to.Cluster == cluster) return true;
-        foreach (var seed in from.Start.SeedHosts) if (Matches(seed, to)) return true;
-        return false;
-    }
-
-    private static bool Matches(string seed, ElasticsearchNode node) =>
-        seed == node.Address || seed == node.Name ||
-        seed.Length > node.Address.Length && seed[node.Address.Length] == ':' && seed.StartsWith(node.Address, StringComparison.Ordinal) ||
-        seed.Length > node.Name.Length && (seed[node.Name.Length] is '.' or ':') && seed.StartsWith(node.Name, StringComparison.Ordinal);
 
     private static int Compare(Volume left, Volume right) =>
         left.AcceptedTerm != right.AcceptedTerm

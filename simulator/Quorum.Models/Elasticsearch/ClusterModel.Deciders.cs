@@ -1,5 +1,3 @@
-using System.IO.Enumeration;
-
 namespace Quorum.Models.Elasticsearch;
 
 public enum AllocationVerdict { Yes, Throttle, No }
@@ -9,10 +7,13 @@ public sealed record DeciderWord(string Decider, AllocationVerdict Verdict, stri
 
 public sealed partial class ClusterModel
 {
+    private static readonly ElasticsearchVersion FirstToSkipLeavingTiers = new(8, 11, 0);
+
     private readonly record struct Placement(ClusterState State, ShardCopy Copy, ElasticsearchNode Node)
     {
         public AllocationSettings Settings => State.Allocation;
-        public AllocationEnable Enable => Copy.Group.Index.Enable ?? Settings.Enable;
+        public IndexState Index => Copy.Group.Index;
+        public AllocationEnable Enable => Index.Enable ?? Settings.Enable;
 
         /// <summary>A primary that is allocated for the first time.</summary>
         public bool IsFresh => Copy.Primary && Copy.Group.InSync.Count == 0;
@@ -25,15 +26,19 @@ public sealed partial class ClusterModel
         ("awareness", at => !FitsZone(at, joins: true), at =>
             $"there may be at most [{MostPerZone(at)}] of the [{at.Copy.Group.Copies.Count}] copies of this shard on nodes with "
                 + $"[node.attr.zone: {at.Node.Zone}]"),
-        ("filter", at => !PassesFilters(at), _ => "the node does not match the filters of [routing.allocation.include, exclude, require]"),
-        ("data_tier", at => !IsOnTier(at), at =>
+        ("filter", at => !PassesFilters(at.State, at.Index, at.Node), _ =>
+            "the node does not match the filters of [routing.allocation.include, exclude, require]"),
+        ("data_tier", at => !IsOnTier(at.State, at.Index, at.Node), at =>
             $"the index has a preference for tiers [{string.Join(",", at.Copy.Group.Index.Tiers.SelectMany(tier => tier.Names()))}]"),
-        ("node_shutdown", IsRemoved, at => $"node [{at.Node.Id}] is preparing to be removed from the cluster"),
+        ("node_shutdown", at => IsRemoved(at.State, at.Node), at => $"node [{at.Node.Id}] is preparing to be removed from the cluster"),
+        ("shards_limit", at => at.Index.MostPerNode is { } most && CopiesOfIndex(at) >= most, at =>
+            $"the node has the [{at.Index.MostPerNode}] copies of this index that [{IndexState.MostPerNodeSetting}] allows"),
         ("node_version", IsTooOld, at => $"the node's version [{at.Node.Version}] is older than that of the copy it would recover from"),
         ("replica_after_primary_active", at => at.Copy is { Primary: false, Group.Primary.Active: false }, _ =>
             "primary shard for this replica is not yet active"),
         ("disk_threshold", at => !FitsDisk(at), at =>
-            $"the node is above the {(at.IsFresh ? "high" : "low")} watermark, having {1 - Used(at.Node):0.##%} free"),
+            $"the node {(IsAboveLow(at) ? "is above the low" : "would be above the high")} watermark, "
+                + $"having {1 - Used(at.Node):0.##%} free"),
     ];
 
     /// <summary>
@@ -58,12 +63,21 @@ public sealed partial class ClusterModel
     }
 
     /// <summary>Whether a started copy may stay where it is.</summary>
-    private static bool CanRemain(ClusterState state, ShardCopy copy)
+    public static bool CanRemain(ClusterState state, ShardCopy copy)
     {
-        var (at, settings) = (new Placement(state, copy, copy.Node!), state.Allocation);
-        var full = settings.DiskThreshold && copy.Node!.Volume.OtherBytes > 0 && Watermark.High.IsExceeded(state, copy.Node.Volume);
-        return !IsRemoved(at) && PassesFilters(at) && IsOnTier(at) && !full && FitsZone(at, joins: false);
+        var at = new Placement(state, copy, copy.Node!);
+        return MayHold(state, at.Index, at.Node)
+            && !IsOverfull(state, at.Node)
+            && FitsZone(at, joins: false)
+            && !(at.Index.MostPerNode is { } most && CopiesOfIndex(at) > most);
     }
+
+    /// <summary>What holds for all copies of an index alike.</summary>
+    private static bool MayHold(ClusterState state, IndexState index, ElasticsearchNode node) =>
+        node.Roles.HoldsData() && IsOnTier(state, index, node) && !IsRemoved(state, node) && PassesFilters(state, index, node);
+
+    private static int CopiesOfIndex(Placement at) =>
+        at.Index.Shards.Sum(group => group.Copies.Count(copy => (copy.Target ?? copy.Node) == at.Node));
 
     private static bool IsEnabled(Placement at) => at.Enable switch
     {
@@ -73,10 +87,8 @@ public sealed partial class ClusterModel
         _ => false,
     };
 
-    private static bool IsRemoved(Placement at) =>
-        at.State.Shutdowns.Count > 0
-        && at.State.Shutdowns.TryGetValue(at.Node.Id, out var record)
-        && record.Type != ShutdownType.Restart;
+    private static bool IsRemoved(ClusterState state, ElasticsearchNode node) =>
+        state.Shutdowns.Count > 0 && state.Shutdowns.TryGetValue(node.Id, out var record) && record.Type != ShutdownType.Restart;
 
     // A replica recovers from its primary, and a moving primary from where it was.
     private static bool IsTooOld(Placement at) => at.Copy.Primary
@@ -87,6 +99,7 @@ public sealed partial class ClusterModel
     private static bool FitsZone(Placement at, bool joins)
     {
         if (!(at.Settings.AwareOfZones ?? at.State.Master!.Start.AwareOfZones)) return true;
+        if (at.Index.AutoExpand?.Most == ReplicaRange.All) return true;
         if (at.Node.Zone.Length == 0) return false;
         var here = joins ? 1 : 0;
         foreach (var other in at.Copy.Group.Copies)
@@ -105,45 +118,42 @@ public sealed partial class ClusterModel
         return (at.Copy.Group.Copies.Count + at.State.Zones - 1) / at.State.Zones;
     }
 
-    private static bool PassesFilters(Placement at)
+    private static bool PassesFilters(ClusterState state, IndexState index, ElasticsearchNode node) =>
+        state.Allocation.Filters.Admit(node) && index.Filters.Admit(node);
+
+    // The first preferred tier that has a node counts. If none has one, the index has no place at all.
+    private static bool IsOnTier(ClusterState state, IndexState index, ElasticsearchNode node)
     {
-        foreach (var (kind, attribute, values) in at.Settings.Filters)
-        {
-            var value = attribute switch
-            {
-                "_name" => at.Node.Name,
-                "_id" => at.Node.Id,
-                "_ip" or "_host" or "_publish_ip" => at.Node.Address,
-                "zone" => at.Node.Zone,
-                _ => "",
-            };
-            if (MatchesAny(values, value) == (kind == "exclude")) return false;
-        }
-        return at.Copy.Group.Index.ExcludedNames is not { } names || !MatchesAny(names, at.Node.Name);
+        var present = state.Tiers ??= PresentTiers(state);
+        foreach (var tier in index.Tiers)
+            if ((present & (tier | NodeRoles.Data)) != 0) return node.Serves(tier | NodeRoles.Data);
+        return index.Tiers.Length == 0;
     }
 
-    // The first preferred tier that has any node counts.
-    private static bool IsOnTier(Placement at)
+    private static NodeRoles PresentTiers(ClusterState state)
     {
-        foreach (var tier in at.Copy.Group.Index.Tiers)
-            foreach (var node in at.State.Nodes)
-                if (node.Serves(tier | NodeRoles.Data)) return at.Node.Serves(tier | NodeRoles.Data);
-        return true;
-    }
-
-    private static bool MatchesAny(string patterns, string value)
-    {
-        foreach (var pattern in patterns.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
-            if (FileSystemName.MatchesSimpleExpression(pattern, value, ignoreCase: false)) return true;
-        return false;
+        var roles = NodeRoles.None;
+        foreach (var node in state.Nodes)
+            if (!IsRemoved(state, node) || state.Master!.Version < FirstToSkipLeavingTiers) roles |= node.Roles;
+        return roles;
     }
 
     private static bool FitsDisk(Placement at)
     {
         if (!at.Settings.DiskThreshold || at.Copy is { Primary: true, Active: false } && !at.IsFresh) return true;
         var (group, volume) = (at.Copy.Group, at.Node.Volume);
-        var more = volume.Find(group.Index.Uuid, group.Number) is null ? group.Bytes : 0;
-        return volume.UsedBytes + more < (at.IsFresh ? Watermark.High : Watermark.Low).MostBytes(at.State, volume);
+        var more = group.Bytes - (volume.Find(group.Index.Uuid, group.Number)?.Bytes ?? 0);
+        return !IsAboveLow(at) && volume.UsedBytes + more <= Watermark.High.MostBytes(at.State, volume);
+    }
+
+    private static bool IsAboveLow(Placement at) => !at.IsFresh && Watermark.Low.IsExceeded(at.State, at.Node.Volume);
+
+    /// <summary>Above the high watermark, even without the copies that are leaving.</summary>
+    private static bool IsOverfull(ClusterState state, ElasticsearchNode node)
+    {
+        var used = node.Volume.UsedBytes;
+        foreach (var copy in node.Leaving) used -= copy.Stored!.Bytes;
+        return state.Allocation.DiskThreshold && used > Watermark.High.MostBytes(state, node.Volume);
     }
 
     private static double Used(ElasticsearchNode node) => (double)node.Volume.UsedBytes / node.Volume.TotalBytes;

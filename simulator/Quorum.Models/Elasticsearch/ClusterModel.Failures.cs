@@ -9,7 +9,7 @@ public sealed partial class ClusterModel
     {
         if (nodes.Count == 0) return;
         foreach (var node in nodes) { state.Nodes.Remove(node); node.LeaveNoticed = true; }
-        state.AwarenessChanged = true;
+        state.Reconsider();
         foreach (var index in state.Indices)
             foreach (var group in index.Shards)
             {
@@ -26,6 +26,7 @@ public sealed partial class ClusterModel
                 }
                 if (primaryLost) ReplacePrimary(group);
             }
+        DeleteLeftovers(state, state.Nodes);
         foreach (var node in nodes) (node.Copies, node.IncomingRecoveries, node.OutgoingRecoveries, node.InitialPrimaries) = (0, 0, 0, 0);
     }
 
@@ -76,7 +77,9 @@ public sealed partial class ClusterModel
         copy.RecoveryEvent = null;
         EndRecoverySlots(copy);
         copy.Target!.Copies--;
-        copy.Target.Volume.Remove(copy.Group.Index.Uuid, copy.Group.Number);
+        copy.Node!.Leaving.Remove(copy);
+        // What has arrived is of no use, but takes room until it is deleted.
+        copy.TargetStored!.AllocationId = 0;
         copy.Target = null;
         copy.TargetStored = null;
         copy.State = CopyState.Started;
@@ -97,16 +100,16 @@ public sealed partial class ClusterModel
     private void RecoverAll(ClusterState state)
     {
         foreach (var index in state.Indices)
-        foreach (var group in index.Shards)
-        {
-            var recovered = false;
-            foreach (var copy in group.Copies)
+            foreach (var group in index.Shards)
             {
-                recovered |= copy.Primary && copy.State != CopyState.Unassigned;
-                Unassign(copy, UnassignedReason.ClusterRecovered, null);
+                var recovered = false;
+                foreach (var copy in group.Copies)
+                {
+                    recovered |= copy.Primary && copy.State != CopyState.Unassigned;
+                    Unassign(copy, UnassignedReason.ClusterRecovered, null);
+                }
+                if (recovered) group.PrimaryTerm++;
             }
-            if (recovered) group.PrimaryTerm++;
-        }
         foreach (var node in _nodes)
             if (node.Cluster == state)
                 (node.Copies, node.IncomingRecoveries, node.OutgoingRecoveries, node.InitialPrimaries) = (0, 0, 0, 0);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.IO.Enumeration;
 
 namespace Quorum.Models.Elasticsearch;
 
@@ -19,12 +20,13 @@ public sealed partial class ClusterModel
         if (!HasMaster(via) || !CanCommit(via.Cluster!) || via.Cluster!.Index(name) is not null) return null;
         var state = via.Cluster;
         var index = new IndexState(name, NewId(), shards, replicas, Now);
-        index.Settings["index.routing.allocation.include._tier_preference"] = "data_content";
+        index.Settings[IndexState.TierSetting] = "data_content";
         var oldest = state.Nodes.Min(node => node.Version);
         index.Settings[IndexState.CreatedSetting] = oldest.IndexVersion.ToString(CultureInfo.InvariantCulture);
         foreach (var (key, value) in settings ?? new Dictionary<string, string>())
             index.Settings[key.StartsWith("index.", StringComparison.Ordinal) ? key : "index." + key] = value;
         Parse(index);
+        index.Replicas = WantedReplicas(state, index);
         foreach (var group in index.Shards)
         {
             group.Bytes = bytesPerShard;
@@ -62,18 +64,40 @@ public sealed partial class ClusterModel
 
     /// <summary>Sets or (null) resets dynamic index settings; a changed number of replicas adds or drops copies.</summary>
     public UpdateOutcome PutIndexSettings(ElasticsearchNode via, IndexState index, IReadOnlyDictionary<string, string?> changes) =>
-        Update(via, reroute: true, change: _ =>
+        Update(via, reroute: true, change: state =>
         {
             foreach (var (key, value) in changes)
             {
-                if (key == "index.number_of_replicas") SetReplicas(index, int.Parse(value ?? "1", CultureInfo.InvariantCulture));
+                if (key == "index.number_of_replicas") SetReplicas(state, index, int.Parse(value ?? "1", CultureInfo.InvariantCulture));
                 else if (value is null) index.Settings.Remove(key);
                 else index.Settings[key] = value;
             }
             Parse(index);
+            state.Reconsider();
         });
 
-    private void SetReplicas(IndexState index, int replicas)
+    private bool ExpandReplicas(ClusterState state)
+    {
+        var changed = false;
+        foreach (var index in state.Indices)
+        {
+            var wanted = WantedReplicas(state, index);
+            if (wanted == index.Replicas) continue;
+            SetReplicas(state, index, wanted);
+            changed = true;
+        }
+        return changed;
+    }
+
+    private static int WantedReplicas(ClusterState state, IndexState index)
+    {
+        if (index.AutoExpand is not { } range) return index.Replicas;
+        var nodes = 0;
+        foreach (var node in state.Nodes) if (MayHold(state, index, node)) nodes++;
+        return Math.Clamp(nodes - 1, range.Least, range.Most);
+    }
+
+    private void SetReplicas(ClusterState state, IndexState index, int replicas)
     {
         index.Replicas = replicas;
         foreach (var group in index.Shards)
@@ -82,14 +106,10 @@ public sealed partial class ClusterModel
             while (group.Copies.Count > replicas + 1)
             {
                 var drop = group.Copies.Find(c => !c.Primary && c.State == CopyState.Unassigned) ?? group.Copies.FindLast(c => !c.Primary)!;
-                if (drop.Stored is { } stored)
-                {
-                    var volume = stored.Volume;
-                    Unassign(drop, UnassignedReason.ManualAllocation, null);
-                    volume.Remove(index.Uuid, group.Number);
-                }
+                Unassign(drop, UnassignedReason.ManualAllocation, null);
                 group.Copies.Remove(drop);
             }
+            DeleteLeftovers(group, state.Nodes);
         }
     }
 
@@ -98,11 +118,12 @@ public sealed partial class ClusterModel
         index.DelayedTimeout = TimeValue.Parse(index.Settings.GetValueOrDefault("index.unassigned.node_left.delayed_timeout"));
         var wait = index.Settings.GetValueOrDefault("index.write.wait_for_active_shards") ?? "1";
         index.WaitForActiveShards = wait == "all" ? IndexState.AllShards : int.Parse(wait, CultureInfo.InvariantCulture);
-        index.ExcludedNames = index.Settings.GetValueOrDefault("index.routing.allocation.exclude._name") is { Length: > 0 } names
-            ? names
-            : null;
+        index.Filters = new NodeFilters("index.routing.allocation.", index.Settings);
+        index.AutoExpand = ReplicaRange.Parse(index.Settings.GetValueOrDefault(ReplicaRange.Setting));
+        var limit = index.Settings.GetValueOrDefault(IndexState.MostPerNodeSetting);
+        index.MostPerNode = int.TryParse(limit, CultureInfo.InvariantCulture, out var most) && most > 0 ? most : null;
         index.Enable = AllocationSettings.ParseEnable(index.Settings.GetValueOrDefault("index.routing.allocation.enable"));
-        var tiers = index.Settings.GetValueOrDefault("index.routing.allocation.include._tier_preference");
+        var tiers = index.Settings.GetValueOrDefault(IndexState.TierSetting);
         index.Tiers = string.IsNullOrEmpty(tiers)
             ? []
             : tiers.Split(',').Select(t => NodeRolesText.Parse(t, out _) ?? NodeRoles.None).Where(t => t != NodeRoles.None).ToArray();
@@ -119,7 +140,7 @@ public sealed partial class ClusterModel
             Apply(state.Persistent, persistent);
             Apply(state.Transient, transient);
             state.Allocation = AllocationSettings.From(state);
-            state.AwarenessChanged = true;
+            state.Reconsider();
             QueueReconfigure(state);
         });
 
@@ -129,7 +150,9 @@ public sealed partial class ClusterModel
             {
                 if (value is not null) map[key] = value;
                 // "a.*" resets all below a.
-                else foreach (var name in map.Keys.Where(name => MatchesAny(key, name)).ToArray()) map.Remove(name);
+                else
+                    foreach (var name in map.Keys.ToArray())
+                        if (FileSystemName.MatchesSimpleExpression(key, name, ignoreCase: false)) map.Remove(name);
             }
         }
     }
@@ -140,29 +163,4 @@ public sealed partial class ClusterModel
         if (json is null) state.Definitions.Remove(path);
         else state.Definitions[path] = json;
     });
-
-    /// <summary>Adds or replaces a node shutdown record; the id is not validated, as in life.</summary>
-    public UpdateOutcome PutShutdown(
-        ElasticsearchNode via, string nodeId, ShutdownType type, string reason, TimeSpan? allocationDelay = null) =>
-        Update(via, reroute: true, change: state =>
-            state.Shutdowns[nodeId] = new ShutdownRecord(nodeId, type, reason, allocationDelay, Now));
-
-    public UpdateOutcome DeleteShutdown(ElasticsearchNode via, string nodeId) =>
-        via.Cluster?.Shutdowns.ContainsKey(nodeId) is not true
-            ? UpdateOutcome.Refused
-            : Update(via, reroute: true, change: state => state.Shutdowns.Remove(nodeId));
-
-    /// <summary>
-    /// COMPLETE, IN_PROGRESS or STALLED. A restart needs no move and so is COMPLETE at once: no sign that stopping is safe.
-    /// </summary>
-    public string ShutdownStatus(ClusterState state, ShutdownRecord record)
-    {
-        if (record.Type is ShutdownType.Restart || state.NodeById(record.NodeId) is not { Copies: > 0 } node) return "COMPLETE";
-        foreach (var index in state.Indices)
-            foreach (var group in index.Shards)
-                foreach (var copy in group.Copies)
-                    if (copy.Node == node && (copy.State == CopyState.Relocating || BestNode(state, copy) is not null))
-                        return "IN_PROGRESS";
-        return "STALLED";
-    }
 }

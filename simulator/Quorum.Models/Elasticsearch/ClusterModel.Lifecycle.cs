@@ -72,7 +72,7 @@ public sealed partial class ClusterModel
             );
             return;
         }
-        if (RefusedData(volume, node.Version) is { } refused) { End(node, ExitStartError, refused); return; }
+        if ((RefusedRoles(node) ?? RefusedData(volume, node.Version)) is { } refused) { End(node, ExitStartError, refused); return; }
         volume.LockedBy = node;
         volume.NodeId ??= NewId();
         volume.LastVersion = node.Version;
@@ -82,6 +82,18 @@ public sealed partial class ClusterModel
         if (Unconfigured(node)) _queue.After(Options.UnconfiguredBootstrap, ScheduleDiscovery);
         _queue.After(Options.InitialStateTimeout, () => OpenHttp(node));
         Touch();
+    }
+
+    // An index's metadata lies beside its shards and goes with the last of them. What a master keeps is not in the way.
+    private static string? RefusedRoles(ElasticsearchNode node)
+    {
+        if (node.Serves(NodeRoles.VotingOnly) && !node.Roles.IsMasterEligible()) return "voting-only node must be master-eligible";
+        if (node.Roles.HoldsData() || node.Volume.Copies.FirstOrDefault() is not { } copy) return null;
+        var folder = $"/usr/share/elasticsearch/data/indices/{copy.IndexUuid}";
+        var what = node.Roles.IsMasterEligible()
+            ? $"data role but has shard data: [{folder}/{copy.Shard}]"
+            : $"data and master roles but has index metadata: [{folder}/_state]";
+        return $"node does not have the {what}. Use 'elasticsearch-node repurpose' tool to clean up";
     }
 
     /// <summary>Why a server of this version does not start on this data, in Elasticsearch's words; the data stays as it was.</summary>

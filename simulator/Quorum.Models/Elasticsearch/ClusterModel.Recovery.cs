@@ -20,6 +20,8 @@ public sealed partial class ClusterModel
         else node.InitialPrimaries++;
         var primary = kind == RecoveryKind.Peer ? group.Primary.Stored! : null;
         copy.FileRecovery = kind == RecoveryKind.Peer && (stored.AllocationId == 0 || Now - stored.LastActive > Options.RetentionLease);
+        // The disk watermarks count a copy from the start of its recovery.
+        if (kind != RecoveryKind.ExistingStore) stored.Bytes = group.Bytes;
         // A primary that comes back keeps its identity; every other assignment is a new copy.
         if (kind != RecoveryKind.ExistingStore) stored.AllocationId = ++_allocationIds;
         Run(state, copy, Duration(copy.FileRecovery, primary, stored), () => Started(state, copy));
@@ -33,6 +35,8 @@ public sealed partial class ClusterModel
         copy.TargetStored = target.Volume.Store(group.Index.Uuid, group.Number);
         copy.FileRecovery = copy.TargetStored.AllocationId == 0 || Now - copy.TargetStored.LastActive > Options.RetentionLease;
         copy.TargetStored.AllocationId = ++_allocationIds;
+        copy.TargetStored.Bytes = group.Bytes;
+        copy.Node!.Leaving.Add(copy);
         copy.Recovery = RecoveryKind.Peer;
         copy.RecoverySource = group.Primary.Node;
         target.Copies++;
@@ -83,6 +87,14 @@ public sealed partial class ClusterModel
         copy.Details = null;
         if (!group.InSync.Contains(copy.Stored.AllocationId)) group.InSync.Add(copy.Stored.AllocationId);
         TrimInSync(group);
+        Arrived(state, copy);
+    }
+
+    private void Arrived(ClusterState state, ShardCopy copy)
+    {
+        DeleteLeftovers(copy.Group, state.Nodes);
+        // The rules may have changed on its way.
+        state.MayBeMisplaced |= !CanRemain(state, copy);
         Commit(state, metadata: true);
         QueueReroute(state);
     }
@@ -107,7 +119,7 @@ public sealed partial class ClusterModel
         var (from, old) = (copy.Node!, copy.Stored!);
         copy.TargetStored!.CopyFrom(group.Primary.Stored!, Now, DocumentStored);
         from.Copies--;
-        from.Volume.Remove(group.Index.Uuid, group.Number);
+        from.Leaving.Remove(copy);
         (copy.Node, copy.Stored, copy.Target, copy.TargetStored) = (copy.Target!, copy.TargetStored, null, null);
         copy.State = CopyState.Started;
         copy.Stored.LastActive = Now;
@@ -115,8 +127,7 @@ public sealed partial class ClusterModel
         group.InSync.Remove(old.AllocationId);
         group.InSync.Add(copy.Stored.AllocationId);
         if (copy.Primary) RecoverFromNewPlace(state, group, from);
-        Commit(state, metadata: true);
-        QueueReroute(state);
+        Arrived(state, copy);
     }
 
     /// <summary>

@@ -20,7 +20,7 @@ public sealed partial class ClusterModel
 
     /// <summary>
     /// Chooses the voting configuration as the master does: live nodes first, the master before others, current voters before new ones; an
-    /// odd number of them; with auto-shrink never below three once there were three; unchanged when the new one would have no live quorum.
+    /// odd number of them; with auto-shrink below three only by exclusions; unchanged when the new one would have no live quorum.
     /// </summary>
     private void Reconfigure(ClusterState state)
     {
@@ -42,7 +42,7 @@ public sealed partial class ClusterModel
 
         int keep = 0, alive = 0;
         foreach (var candidate in candidates) { if (candidate.Current) keep++; if (candidate.Live) alive++; }
-        var enforced = state.Allocation.AutoShrink ? current.Count < 3 ? 1 : 3 : keep;
+        var enforced = state.Allocation.AutoShrink ? keep < 3 ? 1 : 3 : keep;
         var size = Math.Max(alive % 2 == 0 ? alive - 1 : alive, enforced);
         var chosen = new List<string>(Math.Min(size, candidates.Count));
         for (var i = 0; i < candidates.Count && i < size; i++) chosen.Add(candidates[i].Id);
@@ -99,6 +99,13 @@ public sealed partial class ClusterModel
         Commit(state, metadata: true);
         QueueReconfigure(state);
         return UpdateOutcome.Done;
+    }
+
+    /// <summary>An exclusion of a name that no member had applies to the node that joins under it.</summary>
+    private static void ResolveExclusion(ClusterState state, ElasticsearchNode node)
+    {
+        if (node.Roles.IsMasterEligible() && state.VotingExclusions.Remove(new("_absent_", node.Name)) && !Excluded(state, node.Id))
+            state.VotingExclusions.Add(new(node.Id, node.Name));
     }
 
     /// <summary>Whether no excluded node votes any more.</summary>

@@ -96,9 +96,11 @@ public sealed partial class ClusterModel
     {
         state.Version++;
         var master = state.Master!;
+        state.MasterAddresses ??= [.. state.Nodes.Where(node => node.Roles.IsMasterEligible()).Select(node => node.Address)];
         foreach (var node in state.Nodes)
         {
             if (!Reach(master, node)) continue;
+            node.KnownMasters = state.MasterAddresses;
             node.Volume.AcceptedTerm = state.Term;
             node.Volume.AcceptedVersion = state.Version;
             node.Volume.VotingConfiguration = state.VotingConfiguration;

@@ -68,8 +68,17 @@ public sealed class ClusterState
     /// <summary>Number of zone values for awareness; 0 when it must be counted again.</summary>
     internal int Zones { get; set; }
 
-    /// <summary>Nodes or settings changed since copies were last checked against awareness.</summary>
-    internal bool AwarenessChanged { get; set; } = true;
+    /// <summary>The roles of the nodes that make a tier count as present; null when they must be collected again.</summary>
+    internal NodeRoles? Tiers { get; set; }
+
+    /// <summary>Addresses of the master-eligible members; null when they must be collected again.</summary>
+    internal string[]? MasterAddresses { get; set; }
+
+    /// <summary>Some copy may be where it must not remain.</summary>
+    internal bool MayBeMisplaced { get; set; } = true;
+
+    /// <summary>Members, settings or shutdown records have changed: what was derived from them is void.</summary>
+    internal void Reconsider() => (Zones, Tiers, MasterAddresses, MayBeMisplaced) = (0, null, null, true);
 }
 
 /// <summary>A node kept out of the voting configuration; <c>_absent_</c> for an id that no node had when it was added.</summary>
@@ -78,4 +87,8 @@ public sealed record VotingExclusion(string NodeId, string NodeName);
 public enum ShutdownType { Restart, Remove }
 
 /// <summary>A record of the node shutdown API. It is never removed by itself.</summary>
-public sealed record ShutdownRecord(string NodeId, ShutdownType Type, string Reason, TimeSpan? AllocationDelay, TimeSpan StartedAt);
+public sealed record ShutdownRecord(string NodeId, ShutdownType Type, string Reason, TimeSpan? AllocationDelay, TimeSpan StartedAt)
+{
+    /// <summary>The node has not been a member since the record was made.</summary>
+    public bool NodeUnseen { get; init; }
+}

@@ -21,6 +21,9 @@ public sealed class ElasticsearchNode
     public NodeRoles Roles => Start.Roles;
     public ElasticsearchVersion Version => Start.Version;
 
+    /// <summary><c>node.attr.*</c>, the zone among them.</summary>
+    public IReadOnlyDictionary<string, string> Attributes => field ??= Start.Attributes();
+
     /// <summary>Persistent id; empty until the node has opened its volume.</summary>
     public string Id => Volume.NodeId ?? "";
 
@@ -54,6 +57,12 @@ public sealed class ElasticsearchNode
 
     /// <summary>Those of the index whose copy is being placed.</summary>
     internal int CopiesOfIndex { get; set; }
+
+    /// <summary>Addresses of the master-eligible nodes in the last state that it accepted. They are not kept on disk.</summary>
+    internal string[] KnownMasters { get; set; } = [];
+
+    /// <summary>Its copies that are moving to other nodes.</summary>
+    internal List<ShardCopy> Leaving { get; } = [];
 
     internal int IncomingRecoveries, OutgoingRecoveries, InitialPrimaries;
     internal bool LeaveNoticed;

@@ -55,11 +55,16 @@ public sealed class IndexState
     public const int AllShards = -1;
 
     /// <summary>
-    /// Tier the copies must be on, from <c>_tier_preference</c>: the first with nodes; <see cref="NodeRoles.None"/>: any data node.
+    /// Tier the copies must be on, from <c>_tier_preference</c>: the first with nodes; empty: any data node.
     /// </summary>
     public NodeRoles[] Tiers { get; internal set; } = [];
 
-    internal string? ExcludedNames { get; set; }
+    public const string TierSetting = "index.routing.allocation.include._tier_preference";
+    public const string MostPerNodeSetting = "index.routing.allocation.total_shards_per_node";
+
+    internal NodeFilters Filters { get; set; } = NodeFilters.None;
+    internal ReplicaRange? AutoExpand { get; set; }
+    internal int? MostPerNode { get; set; }
     internal AllocationEnable? Enable { get; set; }
 }
 

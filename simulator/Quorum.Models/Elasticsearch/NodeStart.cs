@@ -39,6 +39,16 @@ public sealed record NodeStart(string Name, string Address, ElasticsearchVersion
 
     /// <summary>All settings as given, for <c>_nodes/settings</c>.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
+
+    internal Dictionary<string, string> Attributes()
+    {
+        const string Prefix = "node.attr.";
+        var attributes = Settings
+            .Where(setting => setting.Key.StartsWith(Prefix, StringComparison.Ordinal))
+            .ToDictionary(setting => setting.Key[Prefix.Length..], setting => setting.Value);
+        if (Zone.Length > 0) attributes["zone"] = Zone;
+        return attributes;
+    }
 }
 
 /// <summary>Keys on the transport layer.</summary>

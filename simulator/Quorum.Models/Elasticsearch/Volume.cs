@@ -36,15 +36,10 @@ public sealed class Volume(string id)
     /// <summary>Bytes used by something other than shards.</summary>
     public long OtherBytes { get; set; }
 
-    public long UsedBytes
-    {
-        get
-        {
-            var used = OtherBytes;
-            foreach (var copy in _copies.Values) used += copy.Bytes;
-            return Math.Min(used, TotalBytes);
-        }
-    }
+    /// <summary>The sum over all copies, which they keep up to date.</summary>
+    internal long ShardBytes { get; set; }
+
+    public long UsedBytes => Math.Min(OtherBytes + ShardBytes, TotalBytes);
 
     public long FreeBytes => TotalBytes - UsedBytes;
 
@@ -63,7 +58,10 @@ public sealed class Volume(string id)
         return copy;
     }
 
-    public void Remove(string indexUuid, int shard) => _copies.Remove((indexUuid, shard));
+    public void Remove(string indexUuid, int shard)
+    {
+        if (_copies.Remove((indexUuid, shard), out var copy)) copy.Bytes = 0;
+    }
 
     /// <summary>Every node is asked for every copy that has no place: to hash whole ids was most of a large cluster's roll.</summary>
     private sealed class ByPlace : IEqualityComparer<(string IndexUuid, int Shard)>
@@ -94,7 +92,15 @@ public sealed class StoredCopy(Volume volume, string indexUuid, int shard)
     /// <summary>Operations it holds: all with a sequence number below this.</summary>
     public long Operations { get; set; }
 
-    public long Bytes { get; set; }
+    public long Bytes
+    {
+        get;
+        set
+        {
+            Volume.ShardBytes += value - field;
+            field = value;
+        }
+    }
 
     /// <summary>When it was last part of the replication group, for the retention lease.</summary>
     public TimeSpan LastActive { get; set; }

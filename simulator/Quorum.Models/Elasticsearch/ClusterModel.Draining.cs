@@ -1,0 +1,79 @@
+namespace Quorum.Models.Elasticsearch;
+
+/// <summary>How far a node with a shutdown record is from having no copies, as the server tells it.</summary>
+/// <param name="Status">NOT_STARTED, IN_PROGRESS, STALLED or COMPLETE.</param>
+public sealed record ShardMigration(string Status, int Remaining, string? Explanation = null);
+
+// Shutdown records, and the files that copies leave behind.
+public sealed partial class ClusterModel
+{
+    /// <summary>Adds or replaces a node shutdown record; the id is not validated, as in life.</summary>
+    public UpdateOutcome PutShutdown(
+        ElasticsearchNode via, string nodeId, ShutdownType type, string reason, TimeSpan? allocationDelay = null) =>
+        Update(via, reroute: true, change: state =>
+        {
+            if (type == ShutdownType.Remove || state.Shutdowns.ContainsKey(nodeId)) state.Reconsider();
+            state.Shutdowns[nodeId] = new(nodeId, type, reason, allocationDelay, Now) { NodeUnseen = state.NodeById(nodeId) is null };
+        });
+
+    public UpdateOutcome DeleteShutdown(ElasticsearchNode via, string nodeId) =>
+        via.Cluster?.Shutdowns.GetValueOrDefault(nodeId) is not { } record
+            ? UpdateOutcome.Refused
+            : Update(via, reroute: true, change: state =>
+            {
+                if (record.Type == ShutdownType.Remove) state.Reconsider();
+                state.Shutdowns.Remove(nodeId);
+            });
+
+    public string ShutdownStatus(ClusterState state, ShutdownRecord record) => Migration(state, record).Status;
+
+    /// <summary>
+    /// COMPLETE is no sign that stopping is safe. A restart is complete at once, and a removal as soon as the copies that are left cannot
+    /// move and each of their shards has one other copy.
+    /// </summary>
+    public ShardMigration Migration(ClusterState state, ShutdownRecord record)
+    {
+        if (record.Type is ShutdownType.Restart) return new("COMPLETE", 0);
+        if (record.NodeUnseen) return new("NOT_STARTED", 0, "the node is not a member of the cluster");
+        var own = state.Indices
+            .SelectMany(index => index.Shards)
+            .SelectMany(group => group.Copies)
+            .Where(copy => (copy.Node?.Id ?? copy.LastNodeId) == record.NodeId)
+            .ToList();
+        if (own.FindAll(copy => copy.Node is null && IsLast(copy)) is [var first, ..] lost)
+            return new("STALLED", lost.Count, $"{Name(first)} is unassigned");
+        own.RemoveAll(copy => copy.Node is null);
+        if (own.Count == 0) return new("COMPLETE", 0);
+        if (own.Exists(copy => copy.State == CopyState.Relocating)) return new("IN_PROGRESS", own.Count);
+        var stuck = own.FindAll(copy =>
+            copy.Active && state.Nodes.TrueForAll(node => Decide(state, copy, node, null) == AllocationVerdict.No));
+        return stuck.Find(IsLast) is { } last ? new("STALLED", own.Count, $"{Name(last)} cannot move")
+            : stuck.Count < own.Count ? new("IN_PROGRESS", own.Count)
+            : new("COMPLETE", 0, $"[{stuck.Count}] shards cannot move, but each has a copy on another node");
+
+        bool IsLast(ShardCopy copy) =>
+            !copy.Group.Copies.Exists(other => other.State == CopyState.Started && !state.Shutdowns.ContainsKey(other.Node!.Id));
+
+        static string Name(ShardCopy copy) =>
+            $"shard [{copy.Group.Number}] [{(copy.Primary ? "primary" : "replica")}] of index [{copy.Group.Index.Name}]";
+    }
+
+    /// <summary>Its volume has a copy that is not assigned to it.</summary>
+    private static bool HasLeftovers(ElasticsearchNode node) => node.Volume.Copies.Count > node.Copies;
+
+    private static void DeleteLeftovers(ClusterState state, List<ElasticsearchNode> nodes)
+    {
+        if (nodes.FindAll(HasLeftovers) is not { Count: > 0 } untidy) return;
+        foreach (var index in state.Indices)
+            foreach (var group in index.Shards)
+                DeleteLeftovers(group, untidy);
+    }
+
+    /// <summary>A node keeps its files of a shard until all copies have started on other nodes and none is moving.</summary>
+    private static void DeleteLeftovers(ShardGroup group, List<ElasticsearchNode> nodes)
+    {
+        foreach (var copy in group.Copies) if (copy is not { State: CopyState.Started, Node.Alive: true }) return;
+        foreach (var node in nodes)
+            if (HasLeftovers(node) && node.Alive && !HasCopy(group, node)) node.Volume.Remove(group.Index.Uuid, group.Number);
+    }
+}

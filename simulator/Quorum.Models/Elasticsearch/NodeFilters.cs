@@ -1,0 +1,47 @@
+using System.IO.Enumeration;
+
+namespace Quorum.Models.Elasticsearch;
+
+/// <summary>The allocation filters of a cluster or an index: <c>require</c>, <c>include</c> and <c>exclude</c>.</summary>
+public sealed class NodeFilters
+{
+    private readonly (string Kind, string Attribute, string[] Values)[] _filters;
+
+    /// <param name="prefix">What stands before the kind in a setting's name.</param>
+    internal NodeFilters(string prefix, IEnumerable<KeyValuePair<string, string>> settings) => _filters =
+    [
+        .. from setting in settings
+           where setting.Key.StartsWith(prefix, StringComparison.Ordinal) && setting.Key != IndexState.TierSetting
+           let name = setting.Key[prefix.Length..].Split('.', 2)
+           let values = setting.Value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+           where name is ["require" or "include" or "exclude", _] && values.Length > 0
+           select (name[0], name[1], values),
+    ];
+
+    internal static NodeFilters None { get; } = new("", []);
+
+    /// <summary>The node has all required values, one of the included ones, and none of the excluded ones.</summary>
+    internal bool Admit(ElasticsearchNode node)
+    {
+        bool? included = null;
+        foreach (var (kind, attribute, values) in _filters)
+        {
+            var matches = Matches(node, attribute, values);
+            if (kind == "include") included = included == true || matches > 0;
+            else if (kind == "exclude" ? matches > 0 : matches < values.Length) return false;
+        }
+        return included ?? true;
+    }
+
+    private static int Matches(ElasticsearchNode node, string attribute, string[] patterns)
+    {
+        var value = attribute switch
+        {
+            "_name" => node.Name,
+            "_id" => node.Id,
+            "_ip" or "_host" or "_host_ip" or "_publish_ip" => node.Address,
+            _ => node.Attributes.GetValueOrDefault(attribute),
+        };
+        return value is null ? 0 : patterns.Count(pattern => FileSystemName.MatchesSimpleExpression(pattern, value, ignoreCase: false));
+    }
+}
