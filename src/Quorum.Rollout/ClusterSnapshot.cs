@@ -133,6 +133,15 @@ public sealed record ShardView
     /// <summary>Of a searchable snapshot: its data is in the repository, so it needs no replica.</summary>
     public bool IsMounted { get; init; }
 
+    /// <summary>Size of its largest copy.</summary>
+    public long Bytes { get; init; }
+
+    /// <summary>The index's <c>_tier_preference</c>, in order; empty when any data node will do.</summary>
+    public ImmutableArray<SlotRoles> Tiers { get; init; } = [];
+
+    /// <summary>The fewest copies that <c>auto_expand_replicas</c> allows; null when their number is fixed.</summary>
+    public int? LeastCopies { get; init; }
+
     /// <summary>Its only copy is all there is of its data.</summary>
     public bool LacksReplica => Copies.Length == 1 && !IsMounted;
 

@@ -29,6 +29,9 @@ public sealed record SlotService
     /// <summary>Elasticsearch version noted in that task definition; unknown when it carries none.</summary>
     public ElasticsearchVersion Version { get; init; }
 
+    /// <summary>The roles that the task definition gives its node; null when they are not known.</summary>
+    public SlotRoles? Roles { get; init; }
+
     public int Desired { get; init; }
 
     /// <summary>Id of the PRIMARY deployment.</summary>

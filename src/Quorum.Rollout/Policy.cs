@@ -146,6 +146,15 @@ public sealed record PollPolicy
 
     /// <summary>Each pause is shortened or lengthened by up to this share, so that two runners do not stay in step.</summary>
     public double Jitter { get; init; } = 0.2;
+
+    /// <param name="chance">From 0 to 1.</param>
+    internal TimeSpan After(TimeSpan waited, double chance)
+    {
+        var delay = waited * Share;
+        if (delay < Shortest) delay = Shortest;
+        if (delay > Longest) delay = Longest;
+        return delay * (1 + Jitter * (2 * chance - 1));
+    }
 }
 
 public sealed record LockPolicy

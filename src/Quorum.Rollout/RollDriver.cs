@@ -34,17 +34,24 @@ public sealed class RollDriver(RollWorld world, Policy policy)
 
     private readonly RollActions _actions = new(world, policy);
     private readonly RollLock _lock = new(world.Store, world.Owner, world.Clock, policy, world.Events);
+    private readonly bool _isLockLent;
     private Observation _last = null!;
     private Decision? _lastTold;
     private int _errorsInARow;
     private bool _isReady;
+
+    /// <summary>For a roll that is one step of something larger, which holds the lock and frees it.</summary>
+    internal RollDriver(RollWorld world, Policy policy, RollLock held) : this(world, policy) => (_lock, _isLockLent) = (held, true);
+
+    /// <summary>One more condition, asked right before slots are stopped. The roll halts with what it finds.</summary>
+    internal Func<Observation, SlotSet, Finding?>? AgainstStop { get; init; }
 
     public async ValueTask<RollResult> RunAsync(Goal goal, CancellationToken cancellation)
     {
         var begun = world.Clock.Now;
         try
         {
-            await _lock.TakeAsync(goal.ClusterName, cancellation);
+            if (!_isLockLent) await _lock.TakeAsync(goal.ClusterName, cancellation);
             await _actions.LoadAsync(goal, cancellation);
             var end = await RollAsync(cancellation);
             var took = world.Clock.Now - begun;
@@ -58,7 +65,7 @@ public sealed class RollDriver(RollWorld world, Policy policy)
         }
         finally
         {
-            await _lock.ReleaseAsync();
+            if (!_isLockLent) await _lock.ReleaseAsync();
         }
     }
 
@@ -72,6 +79,8 @@ public sealed class RollDriver(RollWorld world, Policy policy)
             {
                 _last = await _actions.ObserveAsync(reads, cancellation);
                 var decision = Decider.Decide(_last, _actions.Goal, policy);
+                if (decision.Kind == DecisionKind.Stop && AgainstStop?.Invoke(_last, decision.Slots) is { } against)
+                    decision = Decider.Halt(against, decision.Slots);
                 if (await FindLockLostAsync(decision) is { } lost) decision = lost;
                 if (!_isReady && TouchesRunningNodes(decision) && world.BeforeFirstSet is { } getReady)
                 {
@@ -178,12 +187,5 @@ public sealed class RollDriver(RollWorld world, Policy policy)
         return world.Clock.Delay(left < poll.Watching ? left : poll.Watching, cancellation);
     }
 
-    private TimeSpan GrowingDelay(TimeSpan waited)
-    {
-        var poll = policy.Poll;
-        var delay = waited * poll.Share;
-        if (delay < poll.Shortest) delay = poll.Shortest;
-        if (delay > poll.Longest) delay = poll.Longest;
-        return delay * (1 + poll.Jitter * (2 * world.Chance() - 1));
-    }
+    private TimeSpan GrowingDelay(TimeSpan waited) => policy.Poll.After(waited, world.Chance());
 }

@@ -58,6 +58,11 @@ public readonly record struct SlotSet(UInt128 Bits)
 
     public bool All(Func<int, bool> holds) => Where(holds) == this;
 
+    public IEnumerable<int> AsEnumerable()
+    {
+        foreach (var slot in this) yield return slot;
+    }
+
     public Enumerator GetEnumerator() => new(this);
 
     /// <summary>Indexes, ascending.</summary>

@@ -10,6 +10,13 @@ internal static class Words
         : time < TimeSpan.FromHours(2) ? $"{time.TotalMinutes:0} min"
         : $"{time.TotalHours:0.#} h";
 
+    public static string Size(double bytes) => bytes switch
+    {
+        < 1 << 20 => $"{bytes / (1 << 10):0} KiB",
+        < 1 << 30 => $"{bytes / (1 << 20):0} MiB",
+        _ => $"{bytes / (1 << 30):0.#} GiB",
+    };
+
     /// <summary>How to run the pipeline with a rule off.</summary>
     public static string OrSkip(string rule) => $"or continue without this rule: {Finding.RunAgainWith} --skip-rules {rule}";
 

@@ -1,0 +1,86 @@
+using System.Collections.Immutable;
+using System.IO.Enumeration;
+
+namespace Quorum.Rollout.Reshaping;
+
+/// <summary>
+/// What a reshaping sets in the cluster: remove records, names in the allocation filter, voting exclusions. Each says that it is ours,
+/// so any later run can take it back without a stored record. Filters and exclusions have no field for a reason, so there each of our
+/// names is written together with a signed twin that matches no node.
+/// </summary>
+internal sealed class Marks
+{
+    private const string ReasonPrefix = "quorum-reshape:", Signature = ".by-quorum", Filter = "cluster.routing.allocation.exclude._name=";
+
+    private readonly ClusterSnapshot _cluster;
+    private readonly Goal _goal;
+    private readonly ImmutableArray<string> _filter;
+
+    public Marks(ClusterSnapshot cluster, Goal goal)
+    {
+        (_cluster, _goal) = (cluster, goal);
+        _filter = cluster.StuckSettings.FirstOrDefault(IsFilter) is { } setting
+            ? [.. setting[Filter.Length..].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)]
+            : [];
+        Filtered = SlotsOf(Ours(_filter));
+        Recorded = SlotsOf(cluster.ShutdownRecords.Where(IsOurs).Select(NameIn));
+        Excluded = SlotsOf(Ours(cluster.VotingExclusions));
+    }
+
+    public SlotSet Filtered { get; }
+
+    public SlotSet Recorded { get; }
+
+    /// <summary>From voting.</summary>
+    public SlotSet Excluded { get; }
+
+    public SlotSet All => Filtered | Recorded | Excluded;
+
+    public SlotSet FilteredByOthers => _filter.IsEmpty ? SlotSet.Empty : _goal.All.Where(slot =>
+        Theirs(_filter).Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, _goal.Slots[slot].Name, ignoreCase: false)));
+
+    public ImmutableArray<string> ExcludedByOthers => Theirs(_cluster.VotingExclusions);
+
+    public static string Reason(string slot) => ReasonPrefix + slot;
+
+    public static string[] Signed(string slot) => [slot, slot + Signature];
+
+    public static bool IsOurs(ShutdownRecord record) => record.Reason.StartsWith(ReasonPrefix, StringComparison.Ordinal);
+
+    /// <summary>The filter with other people's names as they are, and exactly these slots as ours.</summary>
+    public IReadOnlyList<string> FilterOf(SlotSet slots) => [.. Theirs(_filter), .. _goal.NamesOf(slots).SelectMany(Signed)];
+
+    // "Beyond" includes the marks of slots that no longer exist.
+    public IEnumerable<ShutdownRecord> RecordsBeyond(SlotSet slots) =>
+        _cluster.ShutdownRecords.Where(record => IsOurs(record) && IsBeyond(slots, NameIn(record)));
+
+    public bool FiltersBeyond(SlotSet slots) => Ours(_filter).Any(name => IsBeyond(slots, name));
+
+    public bool ExcludesBeyond(SlotSet slots) => Ours(_cluster.VotingExclusions).Any(name => IsBeyond(slots, name));
+
+    /// <summary>The cluster as a roll shall see it: neither our marks nor anybody's filter on a leaving slot are leftovers.</summary>
+    public ClusterSnapshot Hidden(IReadOnlyList<string> leaving)
+    {
+        var (settings, filter) = (_cluster.StuckSettings.RemoveAll(IsFilter), Theirs(_filter).RemoveAll(leaving.Contains));
+        return _cluster with
+        {
+            ShutdownRecords = _cluster.ShutdownRecords.RemoveAll(IsOurs),
+            VotingExclusions = ExcludedByOthers,
+            StuckSettings = filter.IsEmpty ? settings : settings.Add(Filter + string.Join(',', filter)),
+        };
+    }
+
+    private static bool IsFilter(string setting) => setting.StartsWith(Filter, StringComparison.Ordinal);
+
+    private static string NameIn(ShutdownRecord record) => record.Reason[ReasonPrefix.Length..];
+
+    private static IEnumerable<string> Ours(ImmutableArray<string> names) =>
+        names.Where(name => name.EndsWith(Signature, StringComparison.Ordinal)).Select(name => name[..^Signature.Length]);
+
+    private static ImmutableArray<string> Theirs(ImmutableArray<string> names) =>
+        names.IsEmpty ? names : [.. names.Except(Ours(names).SelectMany(Signed))];
+
+    private bool IsBeyond(SlotSet slots, string name) => !slots.Contains(_goal.IndexOf(name));
+
+    private SlotSet SlotsOf(IEnumerable<string> names) => SlotSet.Of(names.Select(_goal.IndexOf).Where(slot => slot >= 0));
+}

@@ -1,0 +1,43 @@
+namespace Quorum.Rollout.Reshaping;
+
+/// <summary>The decision of a reshaping. Like <see cref="Decider"/>, it is a pure function of what was observed.</summary>
+internal static class ReshapeDecider
+{
+    /// <summary>The first case that applies decides, and the last one always applies.</summary>
+    private static readonly Func<ReshapeView, ReshapeDecision?>[] CasesInOrder =
+    [
+        // Can what was read be believed?
+        Preparation.EcsIsUnreadable,
+        Preparation.AWriteMayNotBeVisibleYet,
+        Preparation.SlotsThatAreDownAreNeeded,
+        Preparation.ElasticsearchIsUnreadable,
+
+        // Nothing begins that cannot end.
+        Preparation.IsRefused,
+        Tidying.MarksAreNoLongerNeeded,
+        Departures.SlotsAreStopping,
+
+        // The cluster gains before it loses.
+        Preparation.NewSlotsJoin,
+        Departures.ASlotChangesItsRoles,
+        Departures.LeavingSlotsHoldCopies,
+        Departures.SlotsWithoutAVoteLeave,
+        Departures.AMasterLeaves,
+        Departures.AllHaveLeft,
+    ];
+
+    public static ReshapeDecision Decide(ReshapeView view) =>
+        CasesInOrder.Select(applies => applies(view)).First(decision => decision is not null)!;
+
+    public static ReshapeDecision Halt(Finding why) => new(ReshapeKind.Halt) { Why = [why] };
+
+    /// <summary>Waits as long as the patience lasts, then halts with the same finding. Waits that take turns end too.</summary>
+    public static ReshapeDecision Wait(ReshapeView view, Finding why, TimeSpan patience, SlotSet slots = default)
+    {
+        var (wait, memory, now) = (new ReshapeDecision(ReshapeKind.Wait, slots) { Why = [why] }, view.Slots.Memory, view.Slots.Now);
+        var isOver = patience <= TimeSpan.Zero
+            || (memory.Waiting == wait.Key && now - memory.WaitingSince > patience)
+            || now - memory.LastActionAt > view.Policy.NoProgressBudget;
+        return isOver ? wait with { Kind = ReshapeKind.Halt } : wait;
+    }
+}

@@ -1,0 +1,56 @@
+using static Quorum.Rollout.Rules.Words;
+
+namespace Quorum.Rollout.Reshaping;
+
+/// <summary>What a reshaping waits for, and says when it has waited too long.</summary>
+internal static class ReshapeReason
+{
+    public const string DrainingName = "draining", StalledName = "drain-stalled";
+    public const string WatchRecoveries = "watch GET /_cat/recovery?active_only=true; run again to continue";
+    public const string SeeVoters = "see GET /_cluster/state?filter_path=metadata.cluster_coordination; then run again";
+
+    public static readonly Finding Settling = new("settling", "ECS may not show the last change yet", "run again");
+
+    public static readonly Finding Balancer = new("balancer", "the load balancer may still send connections to leaving slots", "run again");
+
+    public static Finding Draining(ReshapeView view, SlotSet slots) => new(DrainingName, Left(view, slots), WatchRecoveries);
+
+    public static Finding Stalled(ReshapeView view, SlotSet slots)
+    {
+        var (shard, copy) = FirstCopyOn(view, slots);
+        return new(
+            StalledName,
+            $"{Left(view, slots)}, and shard {shard} is not moving",
+            $"give it a place to go, or declare the slots as they were; then run again. See GET /{shard.Index}/_settings and "
+                + ExplainAllocation(shard, copy.Primary));
+    }
+
+    public static (ShardView Shard, CopyView Copy) FirstCopyOn(ReshapeView view, SlotSet slots)
+    {
+        var shard = view.Cluster.Shards.First(each => each.Placed.Overlaps(slots));
+        return (shard, shard.Copies.First(copy => slots.Contains(copy.Slot)));
+    }
+
+    public static Finding StillVotes(ReshapeView view, SlotSet slot) =>
+        new("still-votes", $"{view.Goal.Names(slot)} is still in the voting configuration", SeeVoters);
+
+    public static Finding InUseAgain(string slot, bool votes) => new(
+        "in-use-again",
+        $"{slot} {(votes ? "votes" : "holds copies")} again, so it cannot change its roles now",
+        "check that nobody else is changing the cluster's exclusions; then run again");
+
+    public static Finding Stopping(ReshapeView view, SlotSet slots) =>
+        new("stopping", $"not stopped yet: {view.Goal.Names(slots)}", "look at the ECS agent on the slot's instance; then run again");
+
+    public static Finding? ExclusionOfOthers(ReshapeView view) => view.Marks.ExcludedByOthers is not [_, ..] names ? null : new(
+        "exclusion-of-others",
+        $"somebody else excluded {string.Join(", ", names)} from voting, and exclusions can only be cleared all at once",
+        "when nobody needs it: DELETE /_cluster/voting_config_exclusions?wait_for_removal=false; then run again");
+
+    private static string Left(ReshapeView view, SlotSet slots)
+    {
+        var (copies, bytes) = view.LoadOf(slots);
+        var holding = view.Cluster.Shards.Aggregate(SlotSet.Empty, (all, shard) => all | shard.Placed) & slots;
+        return $"{Count(copies, "copy", "copies")} ({Size(bytes)}) left on {view.Goal.Names(holding)}";
+    }
+}

@@ -1,0 +1,15 @@
+using System.Collections.Immutable;
+
+namespace Quorum.Rollout.Reshaping;
+
+/// <summary>How a reshaping ended.</summary>
+/// <param name="Why">Every refusal, or the reason of the halt. Empty when it completed, and when the last roll ended it.</param>
+/// <param name="Removed">Slots that hold nothing and have no service: their instances may go. Empty unless it completed.</param>
+public sealed record ReshapeResult(
+    RollEnd End, ImmutableArray<Finding> Why, ImmutableArray<RollResult> Rolls, IReadOnlyList<string> Removed, DrainPace Pace);
+
+/// <summary>How much was moved off slots, and how long that took.</summary>
+public readonly record struct DrainPace(long Bytes, TimeSpan Took)
+{
+    public bool IsKnown => Bytes > 0 && Took > TimeSpan.Zero;
+}

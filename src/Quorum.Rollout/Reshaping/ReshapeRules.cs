@@ -1,0 +1,75 @@
+using Quorum.Rollout.Rules;
+using static Quorum.Rollout.Rules.Words;
+
+namespace Quorum.Rollout.Reshaping;
+
+/// <summary>What must hold before a slot loses its vote, changes its roles, is stopped or is removed.</summary>
+internal static class ReshapeRules
+{
+    public const int LeastVoters = 3;
+
+    /// <summary>Only the rules of the roll can be switched off.</summary>
+    private static readonly Func<ReshapeView, SlotSet, Finding?>[] InOrder =
+    [
+        OfTheRoll("same-cluster"),
+        Rule("declared-slots-up", policy => policy.JoinBudget, DeclaredSlotsAreUp),
+        Rule("only-copy", policy => policy.ShortBudget, NoOnlyCopy),
+        OfTheRoll("green"),
+        Rule("nothing-moves", policy => policy.RecoveryBudget, NothingMoves),
+        OfTheRoll("pending-tasks"),
+        Rule("three-voters", policy => policy.ShortBudget, ThreeVoters),
+        OfTheRoll("no-snapshot-running"),
+        OfTheRoll("no-ilm-shrink"),
+    ];
+
+    public static Finding? Check(ReshapeView view, SlotSet slots) =>
+        InOrder.Select(rule => rule(view, slots)).FirstOrDefault(finding => finding is not null);
+
+    public static Func<ReshapeView, SlotSet, Finding?> OfTheRoll(string name)
+    {
+        var rule = AllRules.InOrder.Single(each => each.Name == name);
+        return (view, slots) => rule.Check(view.Slots, slots);
+    }
+
+    private static Func<ReshapeView, SlotSet, Finding?> Rule(
+        string name, Func<Policy, TimeSpan> patience, Func<ReshapeView, SlotSet, Obstacle?> find) =>
+        (view, slots) => find(view, slots) is { } found ? new(name, found.Text, found.WayOut) { Patience = patience(view.Policy) } : null;
+
+    private static Obstacle? DeclaredSlotsAreUp(ReshapeView view, SlotSet slots)
+    {
+        var down = view.Shape.Staying - (view.Slots.Up | (view.Slots.Outdated - view.Slots.Away));
+        return down.IsEmpty ? null : new(
+            $"not every declared slot is in the cluster: {view.Goal.Names(down)}",
+            "./build.sh Status shows each slot's task and last exit code; then run again");
+    }
+
+    /// <summary>The cluster does not say what a node holds while it is away. Any shard that is missing may be there.</summary>
+    private static Obstacle? NoOnlyCopy(ReshapeView view, SlotSet slots)
+    {
+        var leaving = slots & view.Shape.Leaving;
+        if (leaving.IsEmpty || view.Cluster.Shards.FirstOrDefault(each => !each.HasStartedOutside(leaving)) is not { } shard) return null;
+        return new(
+            $"shard {shard} has no started copy on a slot that stays, so its only copy may be on {view.Goal.Names(leaving)}",
+            $"bring the slot back, or restore or delete {shard.Index}; then run again. See {ExplainAllocation(shard, primary: true)}");
+    }
+
+    /// <summary>A moving copy is listed at its source, and may have set out for one of these slots before the drain began.</summary>
+    private static Obstacle? NothingMoves(ReshapeView view, SlotSet slots) =>
+        view.Cluster.Shards.FirstOrDefault(shard => shard.Copies.Any(copy => copy.State == CopyState.Relocating)) is { } moving
+            ? new($"shard {moving} is moving", ReshapeReason.WatchRecoveries)
+            : null;
+
+    /// <summary>Of an even number of masters one does not vote, so a new master counts as soon as it has joined.</summary>
+    private static Obstacle? ThreeVoters(ReshapeView view, SlotSet slots)
+    {
+        if (!slots.Overlaps(view.LosingVote | view.Shape.Leaving)) return null;
+        var cluster = view.Cluster;
+        var least = Math.Min(LeastVoters, TopologyRules.WholeConfiguration(view.Declared.Serving(SlotRoles.Master)));
+        var masters = cluster.Joined.Where(slot => (cluster.Nodes[slot]!.Roles & SlotRoles.Master) != 0);
+        var (voting, others) = ((cluster.Voters & masters).Count, (masters - slots).Count);
+        return voting >= least && others >= least ? null : new(
+            $"the cluster has {Count(voting, "voter")}, and {Count(others, "master")} besides {view.Goal.Names(slots)}; "
+                + $"it needs {least} of each",
+            ReshapeReason.SeeVoters);
+    }
+}

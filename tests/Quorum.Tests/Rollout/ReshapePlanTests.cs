@@ -1,0 +1,87 @@
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+
+namespace Quorum.Tests.Rollout;
+
+public sealed class ReshapePlanTests
+{
+    private static readonly Dictionary<string, (Reshaped Cluster, string? Refusal)> Changes = new()
+    {
+        ["the data just fits"] = (new Reshaped("*1:md *2:d>").Shard("a1 b1 c1", 45).Shard("a2 b2 c2", 40), null),
+        ["the data does not fit"] = (
+            new Reshaped("*1:md *2:d>").Shard("a1 b1 c1", 45).Shard("a2 b2 c2", 41),
+            "tier data_content holds 258 GiB, but only 255 GiB would fit (below the low watermark: 85 GiB in a, 85 GiB in b, 85 GiB in c)"),
+        ["the room is in other zones"] = (
+            new Reshaped("*1:md a2:d> b2:d c2:d").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50), "holds 300 GiB, but only 285 GiB would fit"),
+        ["the room is in another tier"] = (
+            new Reshaped("*1:mh *2:h> *3:w").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50, SlotRoles.Hot),
+            "tier data_content and data_hot holds 300 GiB"),
+        ["new slots bring the room"] = (new Reshaped("*1:md *2:d> *3:>d").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50), null),
+        ["a full tier loses nothing"] = (new Reshaped("*1:mh *2:h> *3:w").Shard("a3 b3 c3", 90, SlotRoles.Warm), null),
+        ["a shard fits no disk"] = (new Reshaped("*1:md *2:d>").Shard("a2 b2", 90), "[logs][0] has 90 GiB, but no disk"),
+        ["one zone is left"] = (new Reshaped("*0:m a1:d a2:d b1:d>").Shard("a1 b1"), "would have nodes in 1 zone, with places for 1"),
+        ["too many replicas"] = (
+            new Reshaped("*1:md *2:d>").Shard("a1 b1 c1 a2"), "each shard of logs has 4 copies, but tier data_content would have 3 nodes"),
+        ["replicas follow the nodes"] = (new Reshaped("*1:md *2:d>").Shard("a1 b1 c1 a2 b2 c2", 80, least: 1), null),
+        ["people have closed the rest"] = (new Reshaped("*1:md *2:d>").Shard("a2 c2").Filter("a1,b*"), "would have 1 node"),
+        ["an index loses its tier"] = (
+            new Reshaped("*1:mh *2:w>").Shard("a2 b2", 3, SlotRoles.Warm),
+            "tier data_warm would lose its last node, and holds 6 GiB of logs"),
+        ["an empty warm tier goes"] = (new Reshaped("*1:mh *2:w>").Shard("a1 b1"), null),
+        ["data nodes take a tier over"] = (new Reshaped("*1:>md *2:mw>").Shard("a2 b2", 3, SlotRoles.Warm), null),
+        ["no place on the way"] = (
+            new Reshaped("*1:md>mh *2:w").Shard("a1 b1 c1").Shard("a1 b2", 1, SlotRoles.Warm), "while a1 is drained to change its roles"),
+        ["two groups swap their tiers"] = (new Reshaped("*0:m *1:h>w *2:w>h").Shard("a1 b1").Shard("a2 b2", 1, SlotRoles.Warm), null),
+        ["two masters are left"] = (new("a1:md b1:md c1:md>d"), "2 masters would be left without c1"),
+        ["two masters are accepted"] = (new("a1:md b1:md c1:md>d") { Policy = new() { SkipRules = ["ha-cluster"] } }, null),
+        ["a new version, and slots leave"] = (new("*1:md *2:d>", "8.18.1"), "from 8.17.2 to 8.18.1 while slots leave"),
+        ["a new version, and slots come"] = (new("*1:md *2:>d", "8.18.1"), null),
+        ["nothing could be read"] = (new Reshaped("*1:md *2:d>").With(seen => seen with { Unread = "503" }), "cannot be read: 503"),
+    };
+
+    public static TheoryData<string> Names => [.. Changes.Keys];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void Plan_OfAChange_IsRefusedAsTheTableSays(string change)
+    {
+        var (cluster, expected) = Changes[change];
+
+        var refusals = cluster.Plan().Refusals;
+
+        if (expected is null) Assert.Empty(refusals);
+        else Assert.Contains(expected, Assert.Single(refusals).Text);
+    }
+
+    [Fact]
+    public void Plan_SeveralProblems_TellsAllAtOnce()
+    {
+        var cluster = new Reshaped("*1:mh> a2:mw b2:w>", "8.18.1").Shard("a1 b1").Shard("a2 b2", 90, SlotRoles.Warm).Excluded("old");
+
+        Assert.Equal(
+            ["exclusion-of-others", "version-and-shape", "ha-cluster", "tier-vanishes", "tier-last-node", "too-many-replicas", "no-room"],
+            cluster.Plan().Refusals.Select(refusal => refusal.Name));
+    }
+
+    [Fact]
+    public void Plan_SlotsComeChangeAndGo_ListsTheStepsWithWhatMoves()
+    {
+        var cluster = new Reshaped("*0:>m a1:md>d b1:md> c1:md a2:d>").Shard("a2 b1", 3).Shard("a1 b1", 2);
+
+        Assert.Equal(
+            [
+                "start a0, b0, c0",
+                "take a1 out of the voting configuration",
+                "restart a1 with its new roles",
+                "drain a2, b1: 3 copies, 8 GiB (last time 20 GiB took 9 min)",
+                "stop a2",
+                "take b1 out of the voting configuration",
+                "stop b1",
+                "remove a2, b1",
+            ],
+            cluster.Plan(new DrainPace(20L << 30, TimeSpan.FromMinutes(9))).Steps.Select(step => step.Text));
+    }
+
+    [Fact]
+    public void Plan_OnlyIngestChanges_IsEmpty() => Assert.True(new Reshaped("*1:md>mdi").Plan().IsEmpty);
+}

@@ -1,0 +1,120 @@
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+
+namespace Quorum.Tests.Rollout;
+
+/// <summary>Situations of a reshaping, and what is decided in each.</summary>
+public sealed class ReshapeSituationTests
+{
+    private const string OursA1 = "a1,a1.by-quorum", OursA2 = "a2,a2.by-quorum";
+
+    private static readonly Reshaped
+        Same = new("*1:md a2:d"),
+        Shrinks = new("*1:md a2:d>"),
+        Drains = Shrinks.Recorded("a2"),
+        MastersLeave = new Reshaped("*0:m *1:m> *2:d").Recorded("a1 b1 c1"),
+        Dedicates = new("*0:m *1:md>d"),
+        LosesData = new("*1:md>m *2:d");
+
+    private static readonly Dictionary<string, (Reshaped Cluster, string Decision)> Situations = new()
+    {
+        ["nothing to reshape"] = (Same with { HasRolled = false }, "Roll"),
+        ["nothing is left to do"] = (Same, "Complete"),
+        ["new slots come first"] = (new("*1:md *2:d> *3:>d") { HasRolled = false }, "Roll a3, b3, c3"),
+        ["a refusal comes before new slots"] = (new("*1:md> a2:>md") { HasRolled = false }, "Halt ha-cluster"),
+        ["the cluster cannot be read"] = (Shrinks.With(seen => seen with { Unread = "503" }), "Wait elasticsearch-unreadable"),
+
+        ["leaving slots drain together"] = (new("*1:md *2:d>"), "Drain a2, b2, c2"),
+        ["copies move"] = (Drains.Shard("a2 b1").With(seen => seen with { Relocating = 1 }).Waited("draining", 60), "Wait a2 draining"),
+        ["no copy moves"] = (Drains.Shard("a2 b1").Waited("drain-stalled", 9), "Wait a2 drain-stalled"),
+        ["no copy moves for long"] = (Drains.Shard("a2 b1").Waited("drain-stalled", 11), "Halt a2 drain-stalled"),
+        ["a snapshot holds a copy"] = (Drains.Shard("a2 b1").With(seen => seen with { SnapshotsInFlight = 1 }), "Wait a2 draining"),
+        ["a copy may be on its way to it"] = (Drains.Shard("a1 b1", moves: true), "Wait a2 nothing-moves"),
+        ["clients may still come"] = (Drains with { Policy = new() { BalancerDrain = TimeSpan.FromMinutes(1) } }, "Wait a2 balancer"),
+        ["a slot that stays is down"] = (Drains.Down("b1"), "Wait a2 declared-slots-up"),
+        ["it is empty"] = (Drains.Shard("a1 b1"), "Stop a2"),
+        ["it is stopping"] = (Drains.Stopping("a2"), "Wait a2 stopping"),
+        ["it has stopped"] = (Drains.Stopped("a2"), "EndDrain"),
+        ["its record is gone"] = (Shrinks.Stopped("a2"), "Remove a2"),
+        ["its service is gone"] = (new("*1:md a2:>"), "Complete a2"),
+
+        ["a leaving slot is down"] = (Shrinks.Down("a2"), "Drain a2"),
+        ["down, and its copy is missing"] = (Shrinks.Down("a2").Filter(OursA2).Shard("b1 -"), "Wait a2 green"),
+        ["down, and its copy is rebuilt"] = (Shrinks.Down("a2").Filter(OursA2).Shard("b1 a1"), "Stop a2"),
+        ["down with an only copy, whatever is skipped"] = (
+            Shrinks.Down("a2").Filter(OursA2).Shard("-") with { Policy = new() { SkipRules = ["green", "only-copy"] } },
+            "Wait a2 only-copy"),
+        ["stopped with an only copy"] = (Shrinks.Stopped("a2").Shard("-"), "Revive a2"),
+        ["deleted with an only copy"] = (new Reshaped("*1:md a2:>").Shard("-"), "Wait a2 only-copy"),
+
+        ["masters leave one at a time"] = (MastersLeave, "LeaveVoting a1"),
+        ["the elected master leaves last"] = (MastersLeave.Elected("a1"), "LeaveVoting b1"),
+        ["a master that is down leaves first"] = (MastersLeave.Down("c1"), "LeaveVoting c1"),
+        ["a new master has not joined"] = (MastersLeave.Down("c0"), "Wait a1 declared-slots-up"),
+        ["it still votes"] = (MastersLeave.Excluded(OursA1).Elected("a1"), "Wait a1 still-votes"),
+        ["too few vote without it"] = (MastersLeave.Excluded(OursA1).Voters("a0"), "Wait a1 three-voters"),
+        ["three vote without it"] = (MastersLeave.Excluded(OursA1).Voters("a0 b0 c0"), "Stop a1"),
+
+        ["a slot gives up its vote"] = (Dedicates.Shard("a1 b1"), "LeaveVoting a1"),
+        ["it keeps its copies"] = (Dedicates.Shard("a1 b1").Excluded(OursA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
+        ["roles are gained first"] = (new("*1:md>d *2:d>md"), "ChangeRoles a2"),
+        ["roles change before slots leave"] = (new("*0:m> *1:d>md"), "ChangeRoles a1"),
+        ["a slot gives up its data"] = (LosesData.Shard("a1 b1"), "Drain a1"),
+        ["it has given up its data"] = (LosesData.Shard("a2 b1").Filter(OursA1), "ChangeRoles a1"),
+        ["it gives up a tier in use"] = (new Reshaped("*1:md>mh *2:w").Shard("a1 b1", tier: SlotRoles.Warm), "Drain a1"),
+        ["it gives up unused tiers"] = (new Reshaped("*1:md>mh").Shard("a1 b1"), "ChangeRoles a1"),
+
+        ["taken back with a record"] = (Same.Recorded("a2"), "EndDrain"),
+        ["taken back with a filter"] = (Same.Filter(OursA2), "EndDrain"),
+        ["taken back with an exclusion"] = (Same.Excluded(OursA1), "ClearVotingExclusions"),
+        ["taken back while it stops"] = (Same.Recorded("a2").Stopping("a2"), "Wait a2 stopping"),
+        ["a mark has outlived its slot"] = (Same.Recorded("a9"), "EndDrain"),
+        ["other people's marks"] = (Same.Filter("a2").Excluded("a1").Recorded("b1", "rack"), "Complete"),
+        ["their exclusion beside ours"] = (Same.Excluded($"{OursA1},b1"), "Wait exclusion-of-others"),
+    };
+
+    public static TheoryData<string> Names => [.. Situations.Keys];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void Decide_InASituation_DoesWhatTheTableSays(string situation)
+    {
+        var (cluster, expected) = Situations[situation];
+
+        var decision = ReshapeDecider.Decide(cluster.View);
+
+        string[] words = [$"{decision.Kind}", cluster.Shape.Goal.Names(decision.Slots), .. decision.Why.Select(why => why.Name)];
+        Assert.Equal(expected, string.Join(' ', words.Where(word => word != "")));
+    }
+
+    [Fact]
+    public void Drain_WhereNoRecordCanBeMade_UsesTheFilter()
+    {
+        var slot = Shrinks.Slots("a2");
+
+        Assert.Equal((slot, SlotSet.Empty), Shrinks.View.Unmarked(slot));
+        Assert.All(
+            [Shrinks.With(seen => seen with { ShutdownRecordsUsable = false }), Shrinks.Recorded("a2", "rack"), Shrinks.Down("a2")],
+            cluster => Assert.Equal((SlotSet.Empty, slot), cluster.View.Unmarked(slot)));
+    }
+
+    [Fact]
+    public void Filter_WithOtherPeoplesNames_KeepsThem()
+    {
+        var marks = Shrinks.Filter($"old-*, {OursA2},b1").View.Marks;
+
+        Assert.Equal(["old-*", "b1"], marks.FilterOf(SlotSet.Empty));
+        Assert.Equal("cluster.routing.allocation.exclude._name=old-*,b1", Assert.Single(marks.Hidden([]).StuckSettings));
+    }
+
+    [Fact]
+    public void ChangeOfRoles_SlotIsInUseAgainAtItsStop_Halts()
+    {
+        Assert.Contains("a1 votes again", Against(Dedicates)?.Text);
+        Assert.Contains("a1 holds copies again", Against(LosesData.Shard("a1 b1"))?.Text);
+        Assert.Null(Against(LosesData.Shard("a2 b1")));
+
+        static Finding? Against(Reshaped cluster) =>
+            InnerRoll.AgainstStop(cluster.View, cluster.Shape.Goal, cluster.View.Slots.Observation, cluster.Slots("a1"));
+    }
+}

@@ -1,0 +1,118 @@
+using System.Collections.Immutable;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+
+namespace Quorum.Tests.Rollout;
+
+/// <summary>
+/// A green cluster on its way to another shape. <c>a1:md>d</c> is a slot in zone a that is master and data, and is declared as data;
+/// <c>a2:d></c> leaves, <c>a3:>w</c> is new. Roles: master, data, hot (with content), warm. Each disk has 100 GiB.
+/// </summary>
+internal sealed record Reshaped
+{
+    public static readonly DateTimeOffset Now = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    private static readonly ElasticsearchVersion Running = ElasticsearchVersion.Parse("8.17.2");
+
+    /// <param name="text">A slot that begins with <c>*</c> is in each of three zones.</param>
+    public Reshaped(string text, string version = "8.17.2")
+    {
+        var slots = text.Split(' ').SelectMany(slot => slot[0] == '*' ? "abc".Select(zone => zone + slot[1..]) : [slot])
+            .Order(StringComparer.Ordinal).Select(slot => slot.Split(':', '>'))
+            .Select(parts => (Name: parts[0], Was: parts[1], Becomes: parts[^1])).ToList();
+        var planned = slots.ToLookup(slot => slot.Becomes != "", slot =>
+            new RollSlot(slot.Name, slot.Name[..1], RolesOf(slot.Becomes), slot.Becomes, "", ElasticsearchVersion.Parse(version)));
+        Shape = new Shape(new Goal("q", planned[true]), planned[false], slots.ToDictionary(slot => slot.Name, _ => 100L << 30));
+        Services = [.. slots.Select(slot => slot.Was == "" ? SlotService.Absent : Service(slot.Was))];
+        var masters = Shape.Goal.All.Where(slot => slots[slot].Was.Contains('m', StringComparison.Ordinal));
+        Cluster = new ClusterSnapshot
+        {
+            At = Now,
+            Health = HealthStatus.Green,
+            Nodes =
+                [.. slots.Select(slot => slot.Was == "" ? null : new NodeView(slot.Name, slot.Name, "", Running, RolesOf(slot.Was), 0))],
+            Joined = Shape.Goal.All.Where(slot => slots[slot].Was != ""),
+            Voters = masters,
+        };
+    }
+
+    public Shape Shape { get; }
+
+    public ImmutableArray<SlotService> Services { get; init; }
+
+    public ClusterSnapshot Cluster { get; init; }
+
+    public Policy Policy { get; init; } = Policy.Default;
+
+    public RollMemory Memory { get; init; } = new() { StartedAt = Now, LastActionAt = Now };
+
+    public bool HasRolled { get; init; } = true;
+
+    public ReshapeView View => new(Shape, Policy, Now, new(Now, Services), Cluster, "uuid", Memory) { HasRolled = HasRolled };
+
+    public ReshapePlan Plan(DrainPace last = default) => ReshapePlan.Of(Shape, new(Now, Services), Cluster, Policy, last);
+
+    public SlotSet Slots(string names) => SlotSet.Of(names.Split(' ').Select(Shape.Goal.IndexOf));
+
+    public Reshaped With(Func<ClusterSnapshot, ClusterSnapshot> change) => this with { Cluster = change(Cluster) };
+
+    /// <param name="on">The slots of its copies; <c>-</c> is an unassigned one.</param>
+    public Reshaped Shard(string on, long gib = 1, SlotRoles tier = SlotRoles.Content, int? least = null, bool moves = false)
+    {
+        var state = moves ? CopyState.Relocating : CopyState.Started;
+        var copies = on.Split(' ').Select((name, number) => new CopyView(
+            Shape.Goal.IndexOf(name), number == 0, name == "-" ? CopyState.Unassigned : state, true));
+        var shard = new ShardView("logs", Cluster.Shards.Length, [.. copies]) { Bytes = gib << 30, Tiers = [tier], LeastCopies = least };
+        var health = shard.Started.IsEmpty ? HealthStatus.Red : shard.Unassigned > 0 ? HealthStatus.Yellow : Cluster.Health;
+        return With(cluster => cluster with { Shards = cluster.Shards.Add(shard), Health = health });
+    }
+
+    public Reshaped Recorded(string names, string? reason = null) => With(cluster => cluster with
+    {
+        ShutdownRecords =
+            [.. names.Split(' ').Select(name => new ShutdownRecord(name, IndexOf(name), "remove", reason ?? Marks.Reason(name)))],
+    });
+
+    public Reshaped Filter(string names) =>
+        With(cluster => cluster with { StuckSettings = [$"cluster.routing.allocation.exclude._name={names}"] });
+
+    public Reshaped Excluded(string names) => With(cluster => cluster with { VotingExclusions = [.. names.Split(',')] });
+
+    public Reshaped Voters(string names) => With(cluster => cluster with { Voters = Slots(names) });
+
+    public Reshaped Elected(string name) => With(cluster => cluster with { ElectedMaster = Slots(name).First });
+
+    public Reshaped Down(string name) => Change(name, service => service with { LiveTasks = 0, Task = null }).With(cluster =>
+        cluster with { Joined = cluster.Joined - Slots(name), Nodes = cluster.Nodes.SetItem(Slots(name).First, null) });
+
+    public Reshaped Stopping(string name) => Change(name, service => service with { Desired = 0 });
+
+    public Reshaped Stopped(string name) => Down(name).Stopping(name);
+
+    public Reshaped Waited(string rule, int minutes) =>
+        this with { Memory = Memory with { Waiting = new(WaitFor.Rule, rule), WaitingSince = Now.AddMinutes(-minutes) } };
+
+    private int IndexOf(string name) => Shape.Goal.IndexOf(name);
+
+    private Reshaped Change(string name, Func<SlotService, SlotService> change) =>
+        this with { Services = Services.SetItem(Slots(name).First, change(Services[Slots(name).First])) };
+
+    private static SlotService Service(string roles) => new()
+    {
+        Exists = true,
+        TaskDefinition = roles,
+        Roles = RolesOf(roles),
+        Desired = 1,
+        LiveTasks = 1,
+        Task = new TaskView("task", roles, "", TaskPhase.Running, TaskHealth.Healthy, Now, null),
+    };
+
+    private static SlotRoles RolesOf(string letters) => letters.Aggregate(SlotRoles.None, (roles, letter) => roles | letter switch
+    {
+        'm' => SlotRoles.Master,
+        'd' => SlotRoles.Data,
+        'h' => SlotRoles.Hot | SlotRoles.Content,
+        'w' => SlotRoles.Warm,
+        _ => SlotRoles.Other,
+    });
+}
