@@ -126,7 +126,9 @@ public sealed class BuildImage(StageContext context)
     internal static ImageSource ReadSource(QuorumSettings settings)
     {
         var slots = settings.Infra.Slots;
-        var smallest = TaskDefinitionSpec.Smallest(slots.Select(slot => slot.InstanceType));
+        // A group's own heap overrides that of the image.
+        var smallest = TaskDefinitionSpec.Smallest(slots.Where(slot => slot.HeapMiB is null).Select(slot => slot.InstanceType)
+            .DefaultIfEmpty(slots.Select(slot => slot.InstanceType).MaxBy(TaskDefinitionSpec.MemoryMiB)!));
         return ImageSource.Read(settings, new(smallest, TaskDefinitionSpec.MemoryMiB(smallest), slots.All(slot => slot.Roles.Count > 0)));
     }
 

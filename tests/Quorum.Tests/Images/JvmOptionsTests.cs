@@ -32,6 +32,15 @@ public sealed class JvmOptionsTests : IDisposable
     }
 
     [Fact]
+    public void Heap_TooLargeOnlyForAGroupWithItsOwn_IsAccepted()
+    {
+        const string groups = """{ "data": {}, "master": { "InstanceType": "t3.medium", "Heap": "1g" } }""";
+        _folder.Settings = _folder.Settings with { NodeGroups = groups };
+
+        Assert.Empty(_folder.Write(Heap, "-Xms4g\n-Xmx4g").Read().Warnings);
+    }
+
+    [Fact]
     public void Heap_InTwoFiles_TheLastCounts() =>
         Assert.Empty(_folder.Write("config/jvm.options", "-Xms31g\n-Xmx31g").Write(Heap, "-Xms2048m\n-Xmx2G").Read().Warnings);
 
