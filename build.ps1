@@ -42,6 +42,10 @@ if ($mode -and $mode -cne 'real' -and $mode -cne 'standins') {
     Fail $misused @("QUORUM_PACKAGES or $packages is '$mode': it must be 'real' or 'standins'.")
 }
 
+$tests = Join-Path $root 'tests'
+$analyzers = $buildArguments -contains 'Test' -or ([IO.Directory]::Exists($tests) -and
+    @([IO.Directory]::GetDirectories($tests) | Where-Object { [IO.Directory]::Exists((Join-Path $_ 'obj')) }).Count -gt 0)
+
 # ---- the environment
 function Test-Writable([string] $folder) {
     if (-not $folder) { return $false }
@@ -118,7 +122,7 @@ function Test-Current {
     $first, $rest = [IO.File]::ReadAllText($state).Split([char[]]"`n", 2)
     if (-not [IO.File]::Exists($first)) { return $false }
     $script:dotnet = $first
-    return $rest -ceq "$mode|$onPath`n$(Get-Inputs)"
+    return $rest -ceq "$mode|$analyzers|$onPath`n$(Get-Inputs)"
 }
 
 # ---- the SDK
@@ -226,6 +230,9 @@ function Invoke-Compile([string] $verb, [string] $compileMode) {
     }
     $start.Environment['QUORUM_PACKAGES'] = $compileMode
     $start.Environment['DOTNET_CLI_UI_LANGUAGE'] = 'en'
+    $start.Environment['RunAnalyzers'] = "$analyzers".ToLowerInvariant()
+    $tuning = @{ TieredPGO = '0'; TC_CallCountThreshold = '3000'; gcServer = '0'; gcConcurrent = '0'; GCgen0size = '4000000' }
+    foreach ($name in $tuning.Keys) { $start.Environment["DOTNET_$name"] = $tuning[$name] }
     $process = [Diagnostics.Process]::Start($start)
     try {
         $output, $errors = $process.StandardOutput.ReadToEndAsync(), $process.StandardError.ReadToEndAsync()
@@ -337,7 +344,7 @@ function Update-Build {
             if (-not [IO.File]::Exists($program)) {
                 Fail 1 @("The compiler did not write $program. Unset the variable or property that moves its output.")
             }
-            [IO.File]::WriteAllText($state, "$($script:dotnet)`n$mode|$onPath`n$inputs")
+            [IO.File]::WriteAllText($state, "$($script:dotnet)`n$mode|$analyzers|$onPath`n$inputs")
         }
     }
     finally { $lock.Dispose() }

@@ -72,6 +72,15 @@ case $mode in
   *) fail "$misused" "QUORUM_PACKAGES or $packages is '$mode': it must be 'real' or 'standins'." ;;
 esac
 
+# Analyzers are for people who change the code: they run from the first Test on. Switching them on compiles everything again.
+analyzers=false
+for each in "$@"; do
+  case $each in [Tt]est) analyzers=true ;; esac
+done
+for each in "$root"/tests/*/obj; do
+  [ ! -d "$each" ] || analyzers=true
+done
+
 # ---- what the build is made of -----------------------------------------------------------------------------------------------------
 # Every input once; one that is newer than the file $1, twice. So one comparison finds what was added, removed, or touched.
 inputs() {
@@ -97,7 +106,7 @@ is_current() {
   IFS= read -r -d '' recorded <"$state" || true
   rest=${recorded#*$'\n'}
   dotnet=${recorded%%$'\n'*}
-  [ -x "$dotnet" ] && [ "$rest" = "$mode|$on_path"$'\n'"$(inputs "$state")"$'\n' ]
+  [ -x "$dotnet" ] && [ "$rest" = "$mode|$analyzers|$on_path"$'\n'"$(inputs "$state")"$'\n' ]
 }
 
 # ---- the SDK -------------------------------------------------------------------------------------------------------------------------
@@ -175,10 +184,13 @@ compile() { # verb, log
   { run_msbuild "$@" || exit; } | show_progress "${projects:-0}" >&2
 }
 
-run_msbuild() { # verb, log
-  (cd "$root" && DOTNET_CLI_UI_LANGUAGE=en "$dotnet" "$1" "$project" -nologo -v:q -tl:off -nodeReuse:false '-clp:NoSummary;ErrorsOnly' \
-    '-flp:LogFile=.nuke/temp/progress.log;Verbosity=minimal' -p:Configuration=Debug) >"$2" 2>&1 </dev/null 9>&-
-}
+run_msbuild() ( # verb, log
+  # The compiler is tuned for a long life. In a short one, it spends a third of its time on optimising itself and collecting garbage.
+  export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=3000 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=4000000
+  export DOTNET_CLI_UI_LANGUAGE=en RunAnalyzers=$analyzers
+  cd "$root" && "$dotnet" "$1" "$project" -nologo -v:q -tl:off -nodeReuse:false '-clp:NoSummary;ErrorsOnly' \
+    '-flp:LogFile=.nuke/temp/progress.log;Verbosity=minimal' -p:Configuration=Debug >"$2" 2>&1 </dev/null 9>&-
+)
 
 logged() { grep -c "$1" "$progress" 2>/dev/null || true; }
 
@@ -229,7 +241,7 @@ renew() {
 }
 
 checksums() {
-  printf '%s\n' "$mode"
+  printf '%s\n' "$mode|$analyzers"
   (cd "$root" && inputs "$1" | LC_ALL=C sort -u | tr '\n' '\0' | xargs -0 cksum)
 }
 
@@ -255,7 +267,7 @@ refresh() {
     [ -f "$program" ] || fail 1 "The compiler did not write $program. Unset the variable or property that moves its output."
     printf '%s\n' "$sums" >"$content"
   fi
-  { printf '%s\n%s\n' "$dotnet" "$mode|$on_path" && inputs "$started"; } >"$state.$$"
+  { printf '%s\n%s\n' "$dotnet" "$mode|$analyzers|$on_path" && inputs "$started"; } >"$state.$$"
   touch -r "$started" "$state.$$"
   mv -f "$state.$$" "$state"
   rm -f "$started"

@@ -195,6 +195,23 @@ public sealed class BootstrapTests
     }
 
     [Theory, MemberData(nameof(Scripts))]
+    public async Task Analyzers_FromTheFirstTestOn_Run(string script)
+    {
+        using var tree = Tree(script);
+
+        await tree.RunAsync("Deploy");
+        Assert.Contains("RunAnalyzers=false", File.ReadAllLines(tree.At("fake/build.env")));
+        Assert.Empty(File.ReadAllLines(tree.At("fake/_build.dll.env")).Intersect(["RunAnalyzers=false", "DOTNET_gcConcurrent=0"]));
+
+        await tree.RunAsync("Test");
+        Assert.Contains("RunAnalyzers=true", File.ReadAllLines(tree.At("fake/build.env")));
+
+        tree.Write("repository/tests/Some.Tests/obj/project.assets.json", "{}");
+        await tree.RunAsync("Deploy");
+        Assert.Equal(["restore real", "build real", "build real"], tree.Calls);
+    }
+
+    [Theory, MemberData(nameof(Scripts))]
     public async Task Machine_WithCompilerVariablesAndNoHome_GetsAnEnvironmentOfOurOwn(string script)
     {
         using var tree = Tree(script);
