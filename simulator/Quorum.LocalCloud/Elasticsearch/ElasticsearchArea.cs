@@ -9,7 +9,18 @@ public static class ElasticsearchArea
 {
     public static void Map(WebApplication app, World world)
     {
-        var nodes = new SimulatedNodes(world);
+        var nodes = new SimulatedNodes(world, new()
+        {
+            StartupMin = TimeSpan.FromMilliseconds(100),
+            StartupMax = TimeSpan.FromMilliseconds(200),
+            StopMin = TimeSpan.FromMilliseconds(40),
+            StopMax = TimeSpan.FromMilliseconds(100),
+            ElectionMax = TimeSpan.FromMilliseconds(300),
+            JoinMin = TimeSpan.FromMilliseconds(30),
+            JoinMax = TimeSpan.FromMilliseconds(90),
+            RecoveryBaseMin = TimeSpan.FromMilliseconds(20),
+            RecoveryBaseMax = TimeSpan.FromMilliseconds(60),
+        });
         world.Set(nodes);
         new SlotTimer(world, nodes).Start();
         // The runtime unless another takes its place: containers, where an engine answers and was not refused.

@@ -28,8 +28,13 @@ public static class RollPolicies
         Lock = new LockPolicy { HeartbeatEvery = TimeSpan.FromSeconds(5), Expiry = TimeSpan.FromSeconds(20) },
     };
 
-    private static readonly Policy Simulated =
-        Local with { AssumedWithData = TimeSpan.FromSeconds(2), AssumedWithout = TimeSpan.FromSeconds(2) };
+    private static readonly Policy Simulated = Local with
+    {
+        CanarySoak = TimeSpan.FromSeconds(1),
+        AssumedWithData = TimeSpan.FromSeconds(2),
+        AssumedWithout = TimeSpan.FromSeconds(2),
+        Poll = Local.Poll with { Shortest = TimeSpan.FromMilliseconds(80) },
+    };
 
     /// <summary>
     /// Two failed health checks, ten seconds apart, and the 30 to 40 seconds for which a network load balancer has been seen to go on

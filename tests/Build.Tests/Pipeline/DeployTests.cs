@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using Amazon.SimpleSystemsManagement.Model;
 using Build.Tests;
 using Build.Tests.Documents;
@@ -206,13 +207,13 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
 
         try
         {
-            var died = await _deployment.Copy.RunWithAsync(
-                null,
-                deploy,
-                // More copies than nodes: yellow, and the roll waits for as long as the test needs it to. Made while the first slot is down: a
-                // roll that has already chosen its next set would not wait.
-                (": start ", _ => client.CreateIndexAsync("in-the-way", shards: 1, replicas: 3, default)),
-                ("[in-the-way]", RefuseAndKillAsync));
+            // The first slot does not get its copy back: yellow, and the roll waits for as long as the test needs it to.
+            await client.CreateIndexAsync("in-the-way", shards: 1, replicas: 2, default);
+            using var http = await _deployment.HttpAsync();
+            await http.GetStringAsync("_cluster/health/in-the-way?wait_for_status=green&timeout=90s");
+            var noReplicas = new Dictionary<string, string> { ["index.routing.allocation.enable"] = "primaries" };
+            (await http.PutAsJsonAsync("in-the-way/_settings", noReplicas)).EnsureSuccessStatusCode();
+            var died = await _deployment.Copy.RunWithAsync(null, deploy, ("[in-the-way]", RefuseAndKillAsync));
             Assert.NotEqual(0, died.ExitCode);
         }
         finally
