@@ -53,6 +53,8 @@ internal static class EngineInput
             // Where a parameter has no separator, the engine splits at the null character.
             variables[value.Parameter.Name] = string.Join(value.Parameter.Separator ?? '\0', words);
         }
+
+        HostFinder.StartEngine(variables);
     }
 
     /// <summary>Keeps the engine from reading files by itself. Call it before the build's first event.</summary>

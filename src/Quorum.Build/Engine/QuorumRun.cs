@@ -27,6 +27,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCre
     public static ITargetDefinition Join(NukeBuild build, ITargetDefinition target)
     {
         var input = Input(build.GetType());
+        if (build is QuorumBuild) JitProfile.Start(((INukeBuild)build).TemporaryDirectory, input);
         EngineInput.ReplaceOwnReaders(build, new QuorumRun(build, input), new ShortHelp(build.GetType(), input));
         return target;
     }

@@ -230,6 +230,9 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         };
         // It outlives this run and needs none of its secrets.
         SecretVariables.RemoveFrom(start.Environment);
+        // Simulated nodes trust the cluster's own CA only, and OpenSSL takes long to read the system's.
+        if (runtime == "simulated" && OperatingSystem.IsLinux())
+            start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
         var process = Process.Start(start) ?? throw new StageException("The embedded AWS could not be started.", "Is dotnet on PATH?");
         process.StandardInput.Close();
         return process;

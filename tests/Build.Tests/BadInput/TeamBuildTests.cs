@@ -19,6 +19,14 @@ public sealed class TeamBuildTests : IDisposable
         Assert.Contains($"notes {_root.At("notes.md")}, hook open sesame, host desk", run.Lines);
     }
 
+    [Theory]
+    [InlineData("Announce", "NOTHING", "Terminal")]
+    [InlineData("Announce", "GITHUB_ACTIONS", "GitHubActions")]
+    [InlineData("Announce", "COMPANY_SERVER", "CompanyServer")]
+    [InlineData("Announce --host Terminal", "COMPANY_SERVER", "Terminal")]
+    public async Task Host_UnlessGiven_IsTheOneThatRuns(string line, string variable, string host) =>
+        Assert.Contains($"runs on {host}", (await RunAsync("{}", line, new() { [variable] = "true" })).All);
+
     [Fact]
     public async Task Parameters_ThatDoNotFitTheirType_AreAllRefused()
     {

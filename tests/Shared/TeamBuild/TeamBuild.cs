@@ -34,7 +34,13 @@ sealed class TeamBuild : CompanyBuild, IChat
         $"""
         offset {Offset}, {Day}, loud {((IChat)this).Loud}, readers {string.Join('|', Readers)}, ports {string.Join('|', OpenPorts)}
         notes {Notes}, hook {Hook}, host {Environment.GetEnvironmentVariable("HOST")}
+        runs on {Host.GetType().Name}
         """));
+}
+
+public sealed class CompanyServer : Host
+{
+    public static bool IsRunningCompanyServer => Environment.GetEnvironmentVariable("COMPANY_SERVER") is not null;
 }
 
 abstract class CompanyBuild : NukeBuild

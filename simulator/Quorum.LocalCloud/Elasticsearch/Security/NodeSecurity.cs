@@ -100,9 +100,10 @@ public sealed class NodeSecurity
         return all;
     }
 
-    // Through PKCS#12: Windows' TLS does not use a key that lives in memory only.
+    // Through PKCS#12, which is slow on purpose: Windows' TLS does not use a key that lives in memory only.
     private static X509Certificate2 Pair(string certificate, string key)
     {
+        if (OperatingSystem.IsLinux()) return X509Certificate2.CreateFromPem(certificate, key);
         using var pair = X509Certificate2.CreateFromPem(certificate, key);
         return X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12), null);
     }
