@@ -8,11 +8,12 @@ namespace Quorum.Workshop;
 public interface IBench : IStage
 {
     [Parameter(
-        "Bench: what to measure, names joined by +: warm-start, deploy, roll, embedded-aws; all when not given")]
+        "Bench: what to measure, names joined by +: first-cluster, deploy, roll, tests, push, rehearsal, context, "
+        + "many-slots, large-cluster, warm-start, embedded-aws; all when not given")]
     [ReadAs(ParameterKind.Names)]
     string? BenchPoints => TryGetValue(() => BenchPoints);
 
-    [Parameter("Bench: how often each thing is measured; 3 when not given")]
+    [Parameter("Bench: how often each quick thing is measured; 3 when not given")]
     string? BenchRuns => TryGetValue(() => BenchRuns);
 
     [Parameter("Bench: also puts the table into docs/benchmarks.md")]
