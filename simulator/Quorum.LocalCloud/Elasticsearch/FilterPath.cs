@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.IO.Enumeration;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
@@ -12,25 +14,60 @@ public static partial class FilterPath
         var keep = patterns.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         if (Array.Find(keep, pattern => pattern[0] == '-') is { } other)
             throw RestError.Argument($"not modelled by the embedded Elasticsearch: filter_path={other}");
-        return Keep(node, [.. keep.Select(pattern => Dot.Split(pattern))]) ?? (node is JsonArray ? new JsonArray() : new JsonObject());
+        using var whole = JsonSerializer.SerializeToDocument(node);
+        var kept = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(kept))
+            new Level([.. keep.Select(pattern => Dot.Split(pattern))], []).Write(whole.RootElement, writer);
+        return JsonNode.Parse(kept.WrittenSpan)!;
     }
 
-    private static JsonNode? Keep(JsonNode? node, string[][] patterns)
+    /// <summary>The patterns that are left at some depth. Thousands of copies have the same fields, so each name is matched once.</summary>
+    /// <param name="levels">All levels of this filter, by their patterns.</param>
+    private sealed class Level(string[][] patterns, Dictionary<string, Level> levels)
     {
         // A pattern that ends here names all of it.
-        if (Array.Exists(patterns, pattern => pattern.Length == 0)) return node?.DeepClone();
-        if (node is JsonArray list)
+        private readonly bool _keepsAll = Array.Exists(patterns, pattern => pattern.Length == 0);
+        private readonly Dictionary<string, Level> _below = [];
+
+        public void Write(JsonElement value, Utf8JsonWriter writer)
         {
-            var items = list.Select(item => Keep(item, patterns)).Where(item => item is not null).ToArray();
-            return items.Length == 0 ? null : new JsonArray(items);
+            if (_keepsAll) value.WriteTo(writer);
+            else if (value.ValueKind == JsonValueKind.Array)
+            {
+                writer.WriteStartArray();
+                foreach (var item in value.EnumerateArray()) if (KeepsAny(item)) Write(item, writer);
+                writer.WriteEndArray();
+            }
+            else
+            {
+                writer.WriteStartObject();
+                foreach (var field in value.EnumerateObject())
+                {
+                    var below = Enter(field.Name);
+                    if (!below.KeepsAny(field.Value)) continue;
+                    writer.WritePropertyName(field.Name);
+                    below.Write(field.Value, writer);
+                }
+                writer.WriteEndObject();
+            }
         }
-        if (node is not JsonObject map || patterns.Length == 0) return null;
-        var fields =
-            from field in map
-            let value = Keep(field.Value, [.. patterns.SelectMany(pattern => Below(pattern, field.Key))])
-            where value is not null
-            select KeyValuePair.Create(field.Key, (JsonNode?)value);
-        return fields.ToArray() is { Length: > 0 } kept ? new JsonObject(kept) : null;
+
+        private bool KeepsAny(JsonElement value) => patterns.Length > 0 && value.ValueKind switch
+        {
+            JsonValueKind.Null => false,
+            JsonValueKind.Array => _keepsAll || value.EnumerateArray().Any(KeepsAny),
+            JsonValueKind.Object => _keepsAll || value.EnumerateObject().Any(field => Enter(field.Name).KeepsAny(field.Value)),
+            _ => _keepsAll,
+        };
+
+        private Level Enter(string name) => _below.GetValueOrDefault(name) ?? (_below[name] = Match(name));
+
+        private Level Match(string name)
+        {
+            string[][] left = [.. patterns.SelectMany(pattern => Below(pattern, name))];
+            var key = JsonSerializer.Serialize(left);
+            return levels.GetValueOrDefault(key) ?? (levels[key] = new(left, levels));
+        }
     }
 
     /// <summary>What is left of a pattern below this name; nothing when it does not fit. A name with dots is still one name.</summary>

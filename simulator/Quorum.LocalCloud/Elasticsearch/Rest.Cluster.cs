@@ -6,6 +6,8 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // Health, settings, voting exclusions and shutdown records.
 public sealed partial class Rest
 {
+    private (ClusterState? State, long Revision, ClusterHealth Health) _counted;
+
     private async Task<RestReply> HealthAsync(RestCall call)
     {
         if (call.Query("wait_for_status") is { } status && Named<HealthStatus>(status) is null)
@@ -23,7 +25,7 @@ public sealed partial class Rest
 
     private bool Satisfied(RestCall call, ClusterState state)
     {
-        var health = model.Health(state, Known(call, state, out var missing));
+        var health = Count(call, state, out var missing);
         var wanted = Named<HealthStatus>(call.Query("wait_for_status")) ?? HealthStatus.Red;
         return !missing
             && health.Status <= wanted
@@ -39,16 +41,19 @@ public sealed partial class Rest
         : nodes == count;
 
     // Health does not fail for an index that is not there: it is red, and may be waited for.
-    private static List<IndexState> Known(RestCall call, ClusterState state, out bool missing)
+    private ClusterHealth Count(RestCall call, ClusterState state, out bool missing)
     {
-        var names = call["index"]?.Split(',') ?? ["*"];
+        var names = call["index"]?.Split(',') ?? [];
         missing = Array.Exists(names, name => !name.Contains('*') && state.Index(name) is null);
-        return [.. state.Indices.Where(index => Matches(names, index.Name))];
+        if (names.Length > 0) return model.Health(state, state.Indices.FindAll(index => Matches(names, index.Name)));
+        // During a roll every node is asked several times a second.
+        if (_counted.State != state || _counted.Revision != model.Revision) _counted = (state, model.Revision, model.Health(state));
+        return _counted.Health with { PendingTasks = state.PendingTasks };
     }
 
     private RestReply Health(RestCall call, ClusterState state, bool timedOut)
     {
-        var health = model.Health(state, Known(call, state, out var missing));
+        var health = Count(call, state, out var missing);
         return RestReply.Of(
             new
             {

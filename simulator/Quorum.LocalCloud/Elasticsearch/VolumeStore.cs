@@ -17,12 +17,13 @@ internal sealed class VolumeStore : IDisposable
     private readonly ClusterModel _model;
     private readonly Dictionary<Volume, string> _folders = [];
     private readonly Dictionary<StoredCopy, FileStream> _logs = [];
+    private readonly Dictionary<Volume, NodeImage> _saved = [];
 
     public VolumeStore(ClusterModel model)
     {
         _model = model;
         model.DocumentStored = Append;
-        model.VolumeOpened += SaveNode;
+        model.VolumeOpened += volume => SaveNode(volume, []);
         model.MetadataChanged += Save;
     }
 
@@ -43,13 +44,14 @@ internal sealed class VolumeStore : IDisposable
             kept.Term,
             kept.Version,
             kept.Voters);
+        _saved[volume] = kept;
         if (kept.LastVersion is { } version)
             volume.LastVersion = ElasticsearchVersion.Parse(version);
         foreach (var image in kept.Copies)
         {
             var copy = volume.Store(image.IndexUuid, image.Shard);
             (copy.AllocationId, copy.Operations, copy.Bytes) = (image.AllocationId, image.Operations, image.Bytes);
-            ReadLog(copy, LogPath(folder, copy));
+            ReadLog(copy, LogPath(folder, copy.IndexUuid, copy.Shard));
         }
         var cluster = Path.Combine(folder, ClusterFile);
         if (File.Exists(cluster) && JsonSerializer.Deserialize<ClusterStateImage>(File.ReadAllText(cluster), Json) is { } state)
@@ -69,7 +71,7 @@ internal sealed class VolumeStore : IDisposable
         _logs.Clear();
     }
 
-    private static string LogPath(string folder, StoredCopy copy) => Path.Combine(folder, $"{copy.IndexUuid}-{copy.Shard}.log");
+    private static string LogPath(string folder, string indexUuid, int shard) => Path.Combine(folder, $"{indexUuid}-{shard}.log");
 
     private void ReadLog(StoredCopy copy, string path)
     {
@@ -91,7 +93,7 @@ internal sealed class VolumeStore : IDisposable
         if (!_folders.TryGetValue(copy.Volume, out var folder)) return;
         if (!_logs.TryGetValue(copy, out var log))
         {
-            var path = LogPath(folder, copy);
+            var path = LogPath(folder, copy.IndexUuid, copy.Shard);
             // A copy that begins anew must not inherit what another copy of this shard once wrote here.
             _logs[copy] = log = new FileStream(
                 path,
@@ -105,19 +107,41 @@ internal sealed class VolumeStore : IDisposable
         log.Write(Encoding.UTF8.GetBytes(JsonSerializer.Serialize(document, Json) + "\n"));
     }
 
+    // New copies first, then the state that names them, and only then do old copies go: a kill in between leaves every shard a copy.
     private void Save(ClusterState state)
     {
-        string? text = null;
-        foreach (var node in state.Nodes)
+        var nodes = _model.Nodes
+            .Where(node => node.Cluster == state && _folders.ContainsKey(node.Volume))
+            .Select(node => (node.Volume, node.Roles, Gone: Deleted(node.Volume)))
+            .ToList();
+        foreach (var (volume, _, gone) in nodes) SaveNode(volume, gone);
+        byte[]? json = null;
+        foreach (var (volume, roles, _) in nodes)
         {
-            if (!_folders.TryGetValue(node.Volume, out var folder) || !_model.Reach(state.Master!, node)) continue;
-            SaveNode(node.Volume);
-            if (node.Roles.IsMasterEligible())
-                Write(Path.Combine(folder, ClusterFile), text ??= JsonSerializer.Serialize(_model.Capture(state), Json));
+            if (!roles.IsMasterEligible() || volume.AcceptedVersion != state.Version) continue;
+            Write(Path.Combine(_folders[volume], ClusterFile), json ??= JsonSerializer.SerializeToUtf8Bytes(_model.Capture(state), Json));
         }
+        foreach (var (volume, _, gone) in nodes) if (gone.Length > 0) SaveNode(volume, []);
+        foreach (var (copy, log) in _logs)
+        {
+            if (copy.Volume.Find(copy.IndexUuid, copy.Shard) == copy) continue;
+            log.Dispose();
+            _logs.Remove(copy);
+            DeleteLog(copy.Volume, copy.IndexUuid, copy.Shard);
+        }
+        foreach (var (volume, _, gone) in nodes) foreach (var copy in gone) DeleteLog(volume, copy.IndexUuid, copy.Shard);
     }
 
-    private void SaveNode(Volume volume)
+    private CopyImage[] Deleted(Volume volume) => Array.FindAll(_saved[volume].Copies, c => volume.Find(c.IndexUuid, c.Shard) is null);
+
+    private void DeleteLog(Volume volume, string indexUuid, int shard)
+    {
+        var path = LogPath(_folders[volume], indexUuid, shard);
+        if (volume.Find(indexUuid, shard) is null && File.Exists(path)) File.Delete(path);
+    }
+
+    /// <param name="gone">Deleted copies that must still be listed.</param>
+    private void SaveNode(Volume volume, CopyImage[] gone)
     {
         if (!_folders.TryGetValue(volume, out var folder) || volume.NodeId is null)
             return;
@@ -128,20 +152,17 @@ internal sealed class VolumeStore : IDisposable
             volume.AcceptedTerm,
             volume.AcceptedVersion,
             [.. volume.VotingConfiguration],
-            [.. volume.Copies.Select(c => new CopyImage(c.IndexUuid, c.Shard, c.AllocationId, c.Operations, c.Bytes))]);
-        Write(Path.Combine(folder, NodeFile), JsonSerializer.Serialize(image, Json));
-        foreach (var copy in _logs.Keys.Where(c => c.Volume == volume && volume.Find(c.IndexUuid, c.Shard) != c).ToArray())
-        {
-            _logs.Remove(copy, out var log);
-            log!.Dispose();
-            if (volume.Find(copy.IndexUuid, copy.Shard) is null) File.Delete(LogPath(folder, copy));
-        }
+            [.. volume.Copies.Select(c => new CopyImage(c.IndexUuid, c.Shard, c.AllocationId, c.Operations, c.Bytes)), .. gone]);
+        // Term and version change all the time, and count in elections only.
+        if (volume.LockedBy?.Roles.IsMasterEligible() == false && _saved.GetValueOrDefault(volume)?.HoldsTheSameAs(image) == true) return;
+        Write(Path.Combine(folder, NodeFile), JsonSerializer.SerializeToUtf8Bytes(image, Json));
+        _saved[volume] = image;
     }
 
-    private static void Write(string path, string text)
+    private static void Write(string path, byte[] json)
     {
         var temporary = path + ".new";
-        File.WriteAllText(temporary, text);
+        File.WriteAllBytes(temporary, json);
         // Hashes of passwords are in it.
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(temporary, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         File.Move(temporary, path, overwrite: true);
@@ -154,7 +175,13 @@ internal sealed class VolumeStore : IDisposable
         long Term,
         long Version,
         string[] Voters,
-        CopyImage[] Copies);
+        CopyImage[] Copies)
+    {
+        public bool HoldsTheSameAs(NodeImage other) =>
+            (LastVersion, ClusterUuid) == (other.LastVersion, other.ClusterUuid)
+            && Voters.SequenceEqual(other.Voters)
+            && Copies.SequenceEqual(other.Copies);
+    }
 
     private sealed record CopyImage(string IndexUuid, int Shard, long AllocationId, long Operations, long Bytes);
 }

@@ -8,16 +8,16 @@ namespace Quorum.Models.Ecs;
 /// </summary>
 public sealed partial record EcsPlacementConstraint(string Type, string? Expression)
 {
-    private readonly Match _wanted = Equality.Match(Expression ?? "");
+    private readonly (string Name, string Value)? _wanted =
+        Equality.Match(Expression ?? "") is { Success: true, Groups: var found } ? (found["name"].Value, found["value"].Value) : null;
 
-    public bool IsMetBy(EcsInstance instance) =>
-        instance.Spec.Attributes.GetValueOrDefault(_wanted.Groups["name"].Value) == _wanted.Groups["value"].Value;
+    public bool IsMetBy(EcsInstance instance) => _wanted is var (name, value) && instance.Spec.Attributes.GetValueOrDefault(name) == value;
 
     /// <exception cref="EcsException">It is none that is known here.</exception>
     internal void Check()
     {
         if (Type != "memberOf") throw EcsException.Invalid($"The placement constraint type '{Type}' is not modelled.");
-        if (!_wanted.Success)
+        if (_wanted is null)
             throw EcsException.Invalid($"Invalid expression: '{Expression}'. Only 'attribute:NAME == VALUE' is modelled.");
     }
 

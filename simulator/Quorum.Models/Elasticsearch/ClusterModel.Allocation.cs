@@ -25,6 +25,7 @@ public sealed partial class ClusterModel
         if (state.MayBeMisplaced && ExpandReplicas(state)) Commit(state, metadata: true);
         var changed = false;
         var nextDelay = TimeSpan.MaxValue;
+        var returned = state.Nodes.FindAll(HasLeftovers);
         foreach (var index in state.Indices)
             foreach (var group in index.Shards)
             {
@@ -41,7 +42,7 @@ public sealed partial class ClusterModel
                         continue;
                     }
                     if (copy.Delayed) CheckDelay(copy);
-                    if (group.Primary.Active) changed |= AllocateReplica(state, copy);
+                    if (group.Primary.Active) changed |= AllocateReplica(state, copy, returned);
                     if (copy is { Delayed: true, State: CopyState.Unassigned }) nextDelay = Min(nextDelay, RemainingDelay(state, copy));
                 }
         changed |= MoveAndBalance(state);
@@ -86,20 +87,18 @@ public sealed partial class ClusterModel
         }
     }
 
-    private bool AllocateReplica(ClusterState state, ShardCopy copy)
+    /// <param name="returned">The nodes that may have an old copy.</param>
+    private bool AllocateReplica(ClusterState state, ShardCopy copy, List<ElasticsearchNode> returned)
     {
         var group = copy.Group;
-        // Its source is busy: whatever the nodes say, it waits.
-        if (group.Primary.Node!.OutgoingRecoveries >= MostRecoveries(state)) return false;
+        var most = MostRecoveries(state);
+        if (IsSourceBusy(state, copy)) return false;
         // The node that still has data gets it back, before the delay ends and before any other.
-        foreach (var node in state.Nodes)
+        foreach (var node in returned)
         {
-            if (
-                !node.Volume.HasCopies
-                || !node.Roles.HoldsData()
-                || node.Volume.Find(group.Index.Uuid, group.Number) is not { AllocationId: not 0 })
-                continue;
-            if (HasCopy(group, node)) continue;
+            // A delayed copy waits in any case, so a busy node need not be searched.
+            if (copy.Delayed && node.IncomingRecoveries >= most) continue;
+            if (node.Volume.Find(group.Index.Uuid, group.Number) is not { AllocationId: not 0 } || HasCopy(group, node)) continue;
             var verdict = Decide(state, copy, node, null);
             if (verdict == AllocationVerdict.Throttle) return false;
             if (verdict != AllocationVerdict.Yes) continue;
@@ -120,10 +119,10 @@ public sealed partial class ClusterModel
         CountCopies(state, copy.Group.Index);
         foreach (var node in state.Nodes)
         {
-            if (!copy.Primary && node.IncomingRecoveries >= most || Decide(state, copy, node, null) != AllocationVerdict.Yes) continue;
+            if (!copy.Primary && node.IncomingRecoveries >= most) continue;
             // cluster.routing.allocation.balance.shard and .index
             var weight = 0.45 * node.Copies + 0.55 * node.CopiesOfIndex;
-            if (weight < bestWeight) (best, bestWeight) = (node, weight);
+            if (weight < bestWeight && Decide(state, copy, node, null) == AllocationVerdict.Yes) (best, bestWeight) = (node, weight);
         }
         return best;
     }
@@ -154,7 +153,7 @@ public sealed partial class ClusterModel
                     if (copy.State != CopyState.Started) { settled = false; continue; }
                     if (!restless || CanRemain(state, copy)) continue;
                     misplaced = true;
-                    if (BestNode(state, copy) is not { } target) continue;
+                    if (IsSourceBusy(state, copy) || BestNode(state, copy) is not { } target) continue;
                     Relocate(state, copy, target);
                     relocating++;
                     changed = true;
@@ -185,17 +184,22 @@ public sealed partial class ClusterModel
         if (full is null || full.Copies - free!.Copies < 2) return false;
         ShardCopy? pick = null;
         ElasticsearchNode? to = null;
+        var gap = 1;
         foreach (var index in state.Indices)
+        {
+            // Tiers differ in their numbers of copies for good: only the nodes that may hold this index are compared.
+            var places = state.Nodes.FindAll(node => full.Copies - node.Copies > gap && MayHold(state, index, node));
+            if (places.Count == 0) continue;
+            var fewest = places.Min(node => node.Copies);
             foreach (var group in index.Shards)
                 foreach (var copy in group.Copies)
                 {
-                    if (copy.State != CopyState.Started || copy.Node is not { } from) continue;
-                    foreach (var node in state.Nodes)
-                    {
-                        if (from.Copies - node.Copies < 2 || Decide(state, copy, node, null) != AllocationVerdict.Yes) continue;
-                        if (pick is null || node.Copies - from.Copies < to!.Copies - pick.Node!.Copies) (pick, to) = (copy, node);
-                    }
+                    if (copy is not { State: CopyState.Started, Node: { } from } || from.Copies - fewest <= gap) continue;
+                    foreach (var node in places)
+                        if (from.Copies - node.Copies > gap && Decide(state, copy, node, null) == AllocationVerdict.Yes)
+                            (pick, to, gap) = (copy, node, from.Copies - node.Copies);
                 }
+        }
         if (pick is null) return false;
         Relocate(state, pick, to!);
         return true;

@@ -57,7 +57,7 @@ public sealed partial class ClusterModel
         if (!state.Indices.TrueForAll(index => index.IsCompatibleWith(node.Version))) return false;
         AddMember(state, node);
         DeleteLeftovers(state, [node]);
-        Commit(state, metadata: true);
+        CommitAndSaveSoon(state);
         QueueReconfigure(state);
         Reroute(state);
         return true;
@@ -184,7 +184,7 @@ public sealed partial class ClusterModel
     {
         if (!CanCommit(state)) { StepDown(state); return; }
         DropNodes(state, nodes);
-        Commit(state, metadata: true);
+        CommitAndSaveSoon(state);
         QueueReconfigure(state);
         Reroute(state);
     }

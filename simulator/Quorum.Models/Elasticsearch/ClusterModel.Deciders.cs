@@ -164,7 +164,8 @@ public sealed partial class ClusterModel
     {
         if (at.Copy is { Primary: true, Active: false })
             return !at.IsFresh && at.Node.InitialPrimaries >= Options.NodeInitialPrimariesRecoveries;
-        var most = MostRecoveries(at.State);
-        return at.Node.IncomingRecoveries >= most || at.Copy.Group.Primary.Node?.OutgoingRecoveries >= most;
+        return at.Node.IncomingRecoveries >= MostRecoveries(at.State) || IsSourceBusy(at.State, at.Copy);
     }
+
+    private bool IsSourceBusy(ClusterState state, ShardCopy copy) => copy.Group.Primary.Node?.OutgoingRecoveries >= MostRecoveries(state);
 }

@@ -133,6 +133,8 @@ public sealed partial class ClusterModel
     private void End(ElasticsearchNode node, int exitCode, string? message)
     {
         if (node.Process == NodeProcess.Ended) return;
+        // Its volume may be gone in a moment, and with it the only copy that the saved state knows.
+        if (node.Cluster is { Unsaved.Count: > 0 } state) Save(state);
         node.Process = NodeProcess.Ended;
         node.HttpOpen = false;
         node.ExitCode = exitCode;

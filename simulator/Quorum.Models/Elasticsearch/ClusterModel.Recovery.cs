@@ -95,7 +95,9 @@ public sealed partial class ClusterModel
         DeleteLeftovers(copy.Group, state.Nodes);
         // The rules may have changed on its way.
         state.MayBeMisplaced |= !CanRemain(state, copy);
-        Commit(state, metadata: true);
+        // A restore does not happen again by itself.
+        if (copy is { Recovery: RecoveryKind.EmptyStore, Stored.Documents.Count: > 0 }) Commit(state, metadata: true);
+        else CommitAndSaveSoon(state, copy.Group);
         QueueReroute(state);
     }
 

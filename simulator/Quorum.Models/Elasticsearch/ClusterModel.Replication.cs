@@ -54,6 +54,7 @@ public sealed partial class ClusterModel
             group.InSync.RemoveAll(allocation => !IsAssigned(group, allocation));
             Commit(state, metadata: true);
         }
+        if (state.Unsaved.Contains(group)) Save(state);
 
         Document? document = null;
         var created = true;

@@ -41,9 +41,6 @@ public sealed partial class ClusterModel
     /// <summary>The process ended; its exit code is set.</summary>
     public event Action<ElasticsearchNode>? NodeEnded;
 
-    /// <summary>The cluster state changed in what a master-eligible node keeps on disk.</summary>
-    public event Action<ClusterState>? MetadataChanged;
-
     /// <summary>A copy holds a document it did not hold before; raised before the write is acknowledged.</summary>
     public Action<StoredCopy, Document>? DocumentStored { get; set; }
 
@@ -106,7 +103,7 @@ public sealed partial class ClusterModel
             node.Volume.VotingConfiguration = state.VotingConfiguration;
             node.Volume.ClusterUuid = state.Uuid;
         }
-        if (metadata) MetadataChanged?.Invoke(state);
+        if (metadata) Save(state);
         Touch();
     }
 

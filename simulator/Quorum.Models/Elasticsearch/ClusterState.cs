@@ -64,6 +64,10 @@ public sealed class ClusterState
     internal AllocationSettings Allocation { get; set; }
     internal IDisposable? DelayTimer { get; set; }
     internal bool RerouteQueued { get; set; }
+    internal IDisposable? SaveTimer { get; set; }
+
+    /// <summary>Shards whose in-sync copies on disk are out of date.</summary>
+    internal HashSet<ShardGroup> Unsaved { get; } = [];
 
     /// <summary>Number of zone values for awareness; 0 when it must be counted again.</summary>
     internal int Zones { get; set; }
@@ -74,11 +78,18 @@ public sealed class ClusterState
     /// <summary>Addresses of the master-eligible members; null when they must be collected again.</summary>
     internal string[]? MasterAddresses { get; set; }
 
+    /// <summary>The share of a disk that somebody has set for each watermark, as far as it was looked up.</summary>
+    internal Dictionary<Watermark, double?> Watermarks { get; } = new(ReferenceEqualityComparer.Instance);
+
     /// <summary>Some copy may be where it must not remain.</summary>
     internal bool MayBeMisplaced { get; set; } = true;
 
     /// <summary>Members, settings or shutdown records have changed: what was derived from them is void.</summary>
-    internal void Reconsider() => (Zones, Tiers, MasterAddresses, MayBeMisplaced) = (0, null, null, true);
+    internal void Reconsider()
+    {
+        (Zones, Tiers, MasterAddresses, MayBeMisplaced) = (0, null, null, true);
+        Watermarks.Clear();
+    }
 }
 
 /// <summary>A node kept out of the voting configuration; <c>_absent_</c> for an id that no node had when it was added.</summary>

@@ -20,10 +20,13 @@ public sealed record Watermark(string Setting, double Share, long HeadroomGiB)
 
     internal double MostBytes(ClusterState state, Volume volume)
     {
-        // 85% or 0.85; absolute values are not modelled.
-        if (Given(state) is { } text && double.TryParse(text.TrimEnd('%'), CultureInfo.InvariantCulture, out var number))
-            return volume.TotalBytes * (text.EndsWith('%') ? number / 100 : number);
+        if (!state.Watermarks.TryGetValue(this, out var given)) state.Watermarks[this] = given = Parse(Given(state));
+        if (given is { } share) return volume.TotalBytes * share;
         var byShare = volume.TotalBytes * Share;
         return state.Master?.Version >= FirstWithHeadroom ? Math.Max(byShare, volume.TotalBytes - (HeadroomGiB << 30)) : byShare;
     }
+
+    // 85% or 0.85; absolute values are not modelled.
+    private static double? Parse(string? text) =>
+        double.TryParse(text?.TrimEnd('%'), CultureInfo.InvariantCulture, out var number) ? number / (text.EndsWith('%') ? 100 : 1) : null;
 }
