@@ -15,6 +15,7 @@ Dictionary<string, Func<Measurements, Task>> points = new()
     ["rehearsal"] = Rehearsals.RunAsync,
     ["context"] = ContextMemory.RunAsync,
     ["large-cluster"] = LargeCluster.RunAsync,
+    ["many-slots"] = ManySlots.RunAsync,
     ["warm-start"] = WarmStart.RunAsync,
     ["embedded-aws"] = EmbeddedAws.RunAsync,
 };

@@ -1,0 +1,47 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Quorum.Access;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Secrets;
+
+namespace Quorum.Bench;
+
+/// <summary>The roll of a large cluster on the embedded AWS, with TLS and users, as the write proof's clients see it.</summary>
+internal static partial class ManySlots
+{
+    private const string Point = "Simulated cluster of 90 slots and 8,600 copies";
+    private const int Indices = 86, Shards = 50;
+
+    private static readonly TimeSpan GreenWithin = TimeSpan.FromMinutes(3);
+
+    public static async Task RunAsync(Measurements bench)
+    {
+        await using var sandbox = new Sandbox(bench.Root, "simulated", "--slots-per-zone", "30");
+        await sandbox.BuildAsync("Deploy");
+        await FillAsync(sandbox);
+        File.AppendAllText(Path.Combine(sandbox.ConfigFolder, "elasticsearch.yml"), "\n# changed\n");
+        var wait = LongestWait().Match(await sandbox.BuildAsync("Deploy"));
+        if (!wait.Success) throw new StageException("The roll did not say how long its clients waited.", "set WriteProbe to true");
+        var seconds = double.Parse(wait.Groups[1].Value, CultureInfo.InvariantCulture);
+        bench.Add(new(Point, "longest wait of a client during a roll", "s", [seconds]) { Aim = 3 });
+        bench.Add(new(Point, "the roll", "s", [sandbox.Seconds("RollService")]));
+    }
+
+    private static async Task FillAsync(Sandbox sandbox)
+    {
+        using var context = sandbox.Context();
+        var cluster = await context.ReadClusterAsync(default);
+        var login = await cluster.LoginAsync(ClusterUse.Admin, default);
+        using var http = new HttpMessageInvoker(DirectAccess.Create(login?.CaPem, login?.Credentials, Redaction.Shared));
+        var client = new ElasticsearchClient(http, await cluster.NodesAsync(default), new() { AttemptTimeout = GreenWithin });
+        await Parallel.ForAsync(0, Indices, new ParallelOptions { MaxDegreeOfParallelism = 8 }, async (number, cancellation) =>
+            await client.CreateIndexAsync($"logs-{number}", Shards, replicas: 1, cancellation));
+        var health = await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", GreenWithin, default);
+        if (health.TimedOut || health.ActiveShards < 2 * Indices * Shards)
+            throw new StageException($"The cluster did not settle: {health}", "run it again on a quiet machine");
+    }
+
+    [GeneratedRegex(@"clients\s+waited\s+at\s+most\s+([0-9.]+)")]
+    private static partial Regex LongestWait();
+}
