@@ -9,10 +9,11 @@ namespace Quorum.Build;
 /// </summary>
 internal static class JitProfile
 {
+    /// <summary>Call it once the input is accepted: a refused run would replace the notes with its own short ones.</summary>
     /// <param name="folder">Must be this run's alone, because the runtime does not lock the file.</param>
     public static void Start(string folder, BuildInput input)
     {
-        if (input.IsOn(BuildShape.Help) || input.IsOn(nameof(IClusterParameters.DryRun))) return;
+        if (input.IsOn(nameof(IClusterParameters.DryRun))) return;
         ProfileOptimization.SetProfileRoot(folder);
         ProfileOptimization.StartProfile($"{input.Targets.LastOrDefault(nameof(QuorumBuild.Deploy))}.jit");
     }

@@ -27,7 +27,6 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCre
     public static ITargetDefinition Join(NukeBuild build, ITargetDefinition target)
     {
         var input = Input(build.GetType());
-        if (build is QuorumBuild) JitProfile.Start(((INukeBuild)build).TemporaryDirectory, input);
         EngineInput.ReplaceOwnReaders(build, new QuorumRun(build, input), new ShortHelp(build.GetType(), input));
         return target;
     }
@@ -45,6 +44,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCre
             var settings = GivenSettings.Read(input);
             BadInput.CheckAgainst(executionPlan, input);
             BadInput.Warn(settings);
+            if (build is QuorumBuild) JitProfile.Start(((INukeBuild)build).TemporaryDirectory, input);
             if (MeansThePresentCluster(executionPlan)) settings = LocalClusterName.Adopt(settings);
             _session = new BuildSession(LocalCloudProcess.Locate(settings), input.IsOn(nameof(IClusterParameters.DryRun)), everything);
         }
