@@ -356,6 +356,7 @@ try {
     Set-Environment
     if (-not (Test-Current)) { Update-Build }
     if ($script:dotnet -ne $onPath) { $env:PATH = [IO.Path]::GetDirectoryName($script:dotnet) + [IO.Path]::PathSeparator + $env:PATH }
+    if ($buildArguments -contains 'Rehearse') { $env:DOTNET_TC_CallCountingDelayMs = '0' }
     & $script:dotnet $program @buildArguments
     exit $LASTEXITCODE
 }

@@ -323,4 +323,6 @@ case $dotnet in
     export PATH="${dotnet%/*}:$PATH"
     ;;
 esac
+# A rehearsal only computes, so its hot code is optimised at once.
+[ "${1:-}" != Rehearse ] || export DOTNET_TC_CallCountingDelayMs=0
 exec "$dotnet" "$program" "$@"
