@@ -20,9 +20,12 @@ internal static class DotNet
             throw new StageException($"dotnet {arguments[0]} failed: {output.Trim()}", $"correct it, then {StageException.SameCommand}");
     }
 
-    public static async Task<(int Exit, string Output)> RunAsync(string folder, params IEnumerable<string> arguments)
+    public static Task<(int Exit, string Output)> RunAsync(string folder, params IEnumerable<string> arguments) =>
+        RunToolAsync("dotnet", folder, arguments);
+
+    public static async Task<(int Exit, string Output)> RunToolAsync(string tool, string folder, IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo("dotnet", arguments)
+        var start = new ProcessStartInfo(tool, arguments)
         {
             WorkingDirectory = folder,
             RedirectStandardOutput = true,

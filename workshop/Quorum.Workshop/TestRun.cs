@@ -35,6 +35,9 @@ internal static class TestRun
         var (exit, output) = await DotNet.RunAsync(root, "build", solution, "-nologo", "-v", "q", "-clp:NoSummary;ErrorsOnly");
         if (exit != 0) throw new StageException($"The tests do not compile:{Environment.NewLine}{output}", "fix the compiler errors above");
 
+        using var build = new PrecompiledBuild(root);
+        if (names.Contains("Build.Tests")) await build.TryCompileAsync(say);
+
         using var free = new SemaphoreSlim(AtOnce);
         var counts = await Task.WhenAll(names.Select(async name =>
         {

@@ -1,0 +1,82 @@
+using System.Runtime.InteropServices;
+using System.Text.Json.Nodes;
+using Quorum.Foundation;
+
+namespace Quorum.Workshop;
+
+/// <summary>
+/// Gives the build machine code (ReadyToRun) until it is disposed of. That pays after some 30 runs, and the tests make 150. Afterwards,
+/// Bench and Pack find the build as people have it.
+/// </summary>
+internal sealed class PrecompiledBuild(string root) : IDisposable
+{
+    /// <summary>A run needs much of these. The others would cost more than they save.</summary>
+    private static readonly string[] Busy =
+        ["Quorum.Build", "Quorum.Foundation", "Quorum.Infra", "Quorum.Rollout", "Quorum.Stages", "AWSSDK.Core", "Nuke.Build", "Serilog"];
+
+    /// <summary>A project of its own, because a feed may lack the compiler.</summary>
+    private static readonly string Project = $"""
+        <Project Sdk="Microsoft.NET.Sdk">
+          <PropertyGroup>
+            <TargetFramework>net{Environment.Version.ToString(2)}</TargetFramework>
+          </PropertyGroup>
+          <ItemGroup>
+            <PackageDownload
+              Include="Microsoft.NETCore.App.Crossgen2.$(NETCoreSdkPortableRuntimeIdentifier)" Version="[{Environment.Version}]" />
+          </ItemGroup>
+        </Project>
+        """;
+
+    private readonly List<string> _replaced = [];
+
+    /// <summary>Says why when it cannot: the build works without, only slower.</summary>
+    public async Task TryCompileAsync(Action<string> say)
+    {
+        // Windows does not let a running program replace its own files.
+        if (OperatingSystem.IsWindows()) return;
+        try
+        {
+            say("precompiling the build");
+            var compiler = await FetchCompilerAsync();
+            var assemblies = Array.ConvertAll(Busy, name => Path.Combine(root, "build", "bin", "Debug", $"{name}.dll"));
+            await Parallel.ForEachAsync(assemblies, async (assembly, _) => await CompileAsync(compiler, assembly));
+            foreach (var assembly in assemblies)
+            {
+                File.Replace($"{assembly}.native", assembly, $"{assembly}.plain");
+                _replaced.Add(assembly);
+            }
+        }
+        catch (StageException failure)
+        {
+            say($"not precompiled: {failure.Message.Split('\n')[0]}");
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach (var assembly in _replaced) File.Move($"{assembly}.plain", assembly, overwrite: true);
+    }
+
+    private static async Task CompileAsync(string compiler, string assembly)
+    {
+        var folder = Path.GetDirectoryName(assembly)!;
+        var runtime = Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "*.dll");
+        string[] arguments = [assembly, "-O", "-o", $"{assembly}.native", "-r", Path.Combine(folder, "*.dll"), "-r", runtime];
+        if (await DotNet.RunToolAsync(compiler, folder, arguments) is (not 0, var output))
+            throw new StageException($"{assembly}: {output.Trim()}", StageException.SameCommand);
+    }
+
+    private async Task<string> FetchCompilerAsync()
+    {
+        var folder = Directory.CreateDirectory(Path.Combine(root, ".nuke", "temp", "crossgen")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(folder, "crossgen.csproj"), Project);
+        await DotNet.RequireAsync(folder, "restore", "-v:q", "-p:ImportDirectoryBuildProps=false;ImportDirectoryBuildTargets=false");
+        var assets = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(folder, "obj", "project.assets.json")))!;
+        var programs = from cache in assets["packageFolders"]!.AsObject()
+                       from package in assets["project"]!["frameworks"]![0]!["downloadDependencies"]!.AsArray()
+                       let name = $"{package["name"]}".ToLowerInvariant()
+                       select Path.Combine(cache.Key, name, $"{Environment.Version}", "tools", "crossgen2");
+        return programs.FirstOrDefault(File.Exists)
+            ?? throw new StageException("the compiler's package has no program for this machine", StageException.SameCommand);
+    }
+}
