@@ -94,6 +94,7 @@ internal sealed class BuildSession : IDisposable
     /// <summary>The cluster that this run provisioned, or else the one that is there.</summary>
     public async Task<ProvisionedCluster> ClusterAsync(CancellationToken cancellation)
     {
+        if (Values.Find<RolledCluster>()?.After is { } reshaped) return reshaped;
         if (Values.Find<ProvisionedInfra>() is { } provisioned) return provisioned.Cluster;
         return _cluster ??= await Context.ReadClusterAsync(cancellation);
     }
@@ -242,6 +243,7 @@ internal sealed class BuildSession : IDisposable
             ExitCode = code;
             Console.Error.WriteLine("Interrupted: stopping after the present step; once more ends at once.");
         }
+        _runsPulumi |= Settings.Cloud == CloudKind.Aws && Context.IsUpdatingTheStack;
         _ = _interrupted.CancelAsync();
         if (_runsPulumi) Console.Error.WriteLine("Pulumi first finishes the resources that it has begun. That can take minutes.");
         var limit = _runsPulumi ? PulumiInterruptLimit : InterruptLimit;

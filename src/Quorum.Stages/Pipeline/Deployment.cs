@@ -15,7 +15,7 @@ public sealed class Deployment(QuorumSettings settings, IClock clock, Action<Sta
         var pushed = Ended(await new PushToEcr(context, built).RunAsync(progress, cancellation));
         var infra = Ended(await new ProvisionInfra(context).RunAsync(progress, cancellation));
         var rolled = Ended(await new RollService(context, infra.Cluster, pushed).RunAsync(progress, cancellation));
-        Ended(await new SmokeTestCluster(context, infra.Cluster, pushed.Digest).RunAsync(progress, cancellation));
+        Ended(await new SmokeTestCluster(context, rolled.After!, pushed.Digest).RunAsync(progress, cancellation));
         return rolled;
     }
 

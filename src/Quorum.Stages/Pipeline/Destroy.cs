@@ -5,6 +5,7 @@ using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Rollout;
+using Quorum.Settings;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Pipeline;
@@ -23,10 +24,12 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
         IProgress<StageProgress> progress,
         CancellationToken cancellation)
     {
-        var plan = await DestroyStage.PlanAsync(context.Settings, named);
-        await context.RequireLocalCloudAsync(cancellation);
         await context.RequireAccountOnAwsAsync(progress, cancellation);
-        await DestroyStage.RequireAsync(context.Settings, plan, cancellation);
+        var (settings, present) = await ProvisionedAsync(cancellation);
+        var plan = await DestroyStage.PlanAsync(settings, named);
+        await context.RequireLocalCloudAsync(cancellation);
+        await DestroyStage.RequireAsync(settings, plan, cancellation);
+        if (present is not null && !plan.EndsTheCluster) await RequireOneShapeAsync(present, cancellation);
         if (!confirmed(plan))
         {
             throw new StageException(
@@ -36,7 +39,7 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
         try
         {
             await StopAsync(progress, cancellation);
-            var outcome = await new DestroyStage(context.Clock).RunAsync(context.Settings, named, progress, cancellation);
+            var outcome = await new DestroyStage(context.Clock).RunAsync(settings, named, progress, cancellation);
             // Only now: until the volumes are gone they may be used again.
             if (plan.EndsTheCluster)
                 await new SsmRollStore(context.Aws.Ssm, context.Settings.ParameterPath).ForgetClusterAsync(cancellation);
@@ -54,11 +57,31 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
     /// <summary>What <see cref="RunAsync"/> would do; changes nothing.</summary>
     public async Task<StageOutcome> PreviewAsync()
     {
-        var plan = await DestroyStage.PlanAsync(context.Settings, named);
+        var plan = await DestroyStage.PlanAsync((await ProvisionedAsync(CancellationToken.None)).Settings, named);
         return StageOutcome.Planned(
             DestroyStage.Name,
             $"would delete {plan.Deleted.Count} resources of {context.Settings.ClusterName} and keep {plan.KeptNames.Count}",
             ("kept", string.Join(", ", plan.KeptNames)));
+    }
+
+    /// <summary>The settings with the leaving slots and the kept volumes of the stack.</summary>
+    private async Task<(QuorumSettings Settings, InfraOutputs? Present)> ProvisionedAsync(CancellationToken cancellation)
+    {
+        var settings = context.Settings;
+        var present = await new ProvisionStage(context.Clock).FindOutputsAsync(settings, cancellation);
+        return (present is null ? settings : settings with { Infra = SlotKeeping.Keep(settings.Infra, present, new()) }, present);
+    }
+
+    /// <summary>A later Deploy starts only the declared slots, with their declared roles. They must have all votes and copies.</summary>
+    private async Task RequireOneShapeAsync(InfraOutputs present, CancellationToken cancellation)
+    {
+        var services = await AwsFailures.Told(
+            "The slots' services could not be read", "ecs:Describe*, ecs:List*",
+            () => new EcsClusterReader(context.Aws.Ecs, context.Settings.EcsClusterName).ServicesAsync(cancellation));
+        if (services.Count == 0) return;
+        var volumes = string.Join('+', present.Slots.Concat(present.KeptVolumes).Select(slot => DriftGuard.VolumeOf(slot.Name)));
+        await new ShapeChange(context, new(context, present)).RequireFinishedAsync(
+            cancellation, $"{ShapeChange.FinishIt}\nif none of the data is needed any more, add --delete-data {volumes}");
     }
 
     /// <summary>ECS deletes no cluster with services, and Pulumi does not know them: the roll makes them.</summary>

@@ -45,8 +45,11 @@ public sealed class Plan(StageContext context)
     /// <summary>What a deployment would do to the cluster that is there.</summary>
     private async Task<DeploymentPlan> MakeAsync(CancellationToken cancellation)
     {
-        var infra = await InfraPlan.MakeAsync(context.Settings, cancellation);
-        if (await WhyNoAccountAsync(cancellation) is { } why)
+        var why = await WhyNoAccountAsync(cancellation);
+        var present = why is null ? await new ProvisionStage(context.Clock).FindOutputsAsync(context.Settings, cancellation) : null;
+        var kept = await new LeavingSlots(context).KeepAsync(present, cancellation);
+        var infra = await InfraPlan.MakeAsync(kept, cancellation);
+        if (why is not null)
         {
             var content = await _build.TagAsync(cancellation);
             var roll = $"cannot be told: {why}{Environment.NewLine}";
@@ -68,7 +71,7 @@ public sealed class Plan(StageContext context)
 
         var (tag, digest) = await _build.LookAsync(cancellation);
         var image = digest is null ? $"build and push {Name(tag)}" : $"nothing to build or push: {Name(tag)} is in the registry";
-        var (order, rolls, cluster) = await RollService.ForecastAsync(context, _build, cancellation);
+        var (order, rolls, cluster, refusal) = await RollPreview.MakeAsync(context, _build, cancellation);
         order = await context.Upgrade.ChecklistAsync(cluster, cancellation) + order;
         var declared = await _declarations.PlanAsync(cluster, cancellation);
         changes |= declared.Changes;
@@ -76,15 +79,15 @@ public sealed class Plan(StageContext context)
         {
             Declared = declared.Text,
             // On an account the guards are part of the stack's preview, which has passed.
-            Refusal = context.Settings.Cloud == CloudKind.Local ? await RefusalAsync(infra.Diff, cancellation) : null,
+            Refusal = refusal ?? (kept.Cloud == CloudKind.Local ? await RefusalAsync(infra.Diff, kept.Provision, cancellation) : null),
         };
     }
 
-    private async Task<StageException?> RefusalAsync(GraphDiff diff, CancellationToken cancellation)
+    private async Task<StageException?> RefusalAsync(GraphDiff diff, ProvisionOptions options, CancellationToken cancellation)
     {
         try
         {
-            await LocalProvisioner.GuardAsync(diff, new SlotGuard(context).RequireAsync, context.Settings.Provision.Allow, cancellation);
+            await LocalProvisioner.GuardAsync(diff, new SlotGuard(context).RequireAsync, options.Allow, cancellation);
             return null;
         }
         catch (StageException refusal)

@@ -3,6 +3,7 @@ using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
 using Quorum.Secrets;
 using Quorum.Smoke;
 
@@ -10,7 +11,11 @@ namespace Quorum.Pipeline;
 
 /// <param name="Before">The cluster before the roll; null when nothing rolled, or when it could not be read.</param>
 /// <param name="Proof">Null when no write proof was made.</param>
-public sealed record RolledCluster(RollReport? Report, ClusterStatus? Before, ProofResult? Proof);
+public sealed record RolledCluster(RollReport? Report, ClusterStatus? Before, ProofResult? Proof)
+{
+    /// <summary>The cluster without the slots that have left; null after a stage that removes none.</summary>
+    public ProvisionedCluster? After { get; init; }
+}
 
 /// <summary>
 /// Brings the slots to a goal while writers and readers work on the cluster. Whatever was acknowledged to them must be there afterwards. A
@@ -19,6 +24,7 @@ public sealed record RolledCluster(RollReport? Report, ClusterStatus? Before, Pr
 internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluster)
 {
     private readonly ProofSteps _steps = new(context.Clock);
+    private readonly LockOwner _owner = RollSite.Owner();
     private ClusterStatus? _before;
     private WriterProof? _proof;
     private string? _whyUnproven;
@@ -30,25 +36,72 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     public async Task<StageRun<RolledCluster>> RunAsync(
         string stage, Goal goal, Policy policy, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var (site, started) = (cluster.Site, context.Clock.Now);
-        var journal = new RollJournal(context.Clock, _steps.Watch(progress));
+        var history = new RollHistory(context.Clock, _steps.Watch(progress));
+        var world = World(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation), history, progress);
+        return await ProveAsync(stage, goal, history, RollAsync, progress, cancellation);
+
+        async Task RollAsync() =>
+            history.Rolls.Add(await new RollDriver(world, RollPolicies.Behind(cluster.Infra, policy)).RunAsync(goal, cancellation));
+    }
+
+    /// <summary>Like <see cref="RunAsync"/>, but slots may also leave or change their roles.</summary>
+    /// <param name="afterwards">More rolls under the same proof. Each goal is asked for when the one before is reached.</param>
+    public async Task<StageRun<RolledCluster>> ReshapeAsync(
+        string stage, Shape shape, IAsyncEnumerable<Goal> afterwards, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var (site, policy) = (cluster.Site, RollPolicies.Behind(cluster.Infra, RollPolicies.For(context.Settings)));
+        var history = new RollHistory(context.Clock, _steps.Watch(progress));
         var connect = await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation);
-        var world = new RollWorld(
-            site.Ecs, site.Elasticsearch(connect), site.Store, context.Clock, Random.Shared.NextDouble, journal, RollSite.Owner())
+        var elasticsearch = site.Elasticsearch(connect, shape);
+        var whole = World(connect, history, progress) with { Elasticsearch = elasticsearch };
+        var world = new ReshapeWorld(WorldFor, new ReshapeAdapter(elasticsearch, site.Ecs))
+        {
+            BeforeFirstStep = cancelled => StartProofAsync(progress, cancelled),
+            Decided = (decision, text) => history.Step(decision.Kind, shape.Goal.NamesOf(decision.Slots), text),
+        };
+        return await ProveAsync(stage, shape.Declared, history, DriveAsync, progress, cancellation);
+
+        // An adapter knows slots by their index, and a roll may leave some of them out.
+        RollWorld WorldFor(Goal goal) => goal.All == shape.Goal.All ? whole : World(connect, history, progress);
+
+        async Task DriveAsync()
+        {
+            var result = await new ReshapeDriver(world, policy).RunAsync(shape, cancellation);
+            history.Add(result);
+            if (result.Pace.IsKnown) await site.Store.NoteDrainPaceAsync(result.Pace, cancellation);
+            if (result.End != RollEnd.Completed) return;
+            await foreach (var goal in afterwards)
+            {
+                history.Rolls.Add(await new RollDriver(WorldFor(goal), policy).RunAsync(goal, cancellation));
+                if (history.Rolls[^1].End != RollEnd.Completed) break;
+            }
+        }
+    }
+
+    private RollWorld World(Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, RollHistory history, IProgress<StageProgress> progress)
+    {
+        var site = cluster.Site;
+        return new(site.Ecs, site.Elasticsearch(connect), site.Store, context.Clock, Random.Shared.NextDouble, history.Journal, _owner)
         {
             BeforeFirstSet = (next, cancelled) => Task.WhenAll(
                 new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock).RunAsync(next, progress, cancelled),
                 StartProofAsync(progress, cancelled)),
             Instances = site.Instances,
         };
+    }
+
+    private async Task<StageRun<RolledCluster>> ProveAsync(
+        string stage, Goal goal, RollHistory history, Func<Task> drive, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
         RollReport? report = null;
         ProofResult? proved = null;
         try
         {
-            var result = await new RollDriver(world, RollPolicies.Behind(cluster.Infra, policy)).RunAsync(goal, cancellation);
-            report = RollReport.Of(result, journal, started);
+            await drive();
+            report = history.Report() ?? throw history.Halt!;
             new ArtifactStore(context.Settings.ArtifactsFolder, Redaction.Shared).WriteText("roll.json", report.ToJson() + "\n");
-            if (result.End != RollEnd.Completed) throw new RollEndedException(report);
+            if (history.Halt is { } halt) throw halt;
+            if (history.Rolls[^1].End != RollEnd.Completed) throw new RollEndedException(report);
             if (_proof is not null)
             {
                 progress.Report(
@@ -59,7 +112,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                         $"The roll ended, but its write proof does not hold: {proved}",
                         "the proof's indices are kept: compare their copies before you do anything else, then ./build.sh Status");
             }
-            return new(Tell(Outcome(stage, result, report), proved), new(report, _before, proved));
+            return new(Tell(history.Outcome(stage, goal, report), proved), new(report, _before, proved));
         }
         catch (StageException ended)
         {
@@ -75,28 +128,6 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         {
             if (_proof is not null) await _proof.DisposeAsync();
         }
-    }
-
-    private static StageOutcome Outcome(string stage, RollResult result, RollReport report)
-    {
-        var (goal, touched) = (result.Goal, result.Record.TouchedSlots);
-        List<(string, string)> facts =
-            [("Slots", $"{goal.Slots.Length} in {goal.Zones.Length} zones"), ("Version", $"{goal.Slots[0].Version}")];
-        if (!result.Created.IsEmpty) facts.Add(("Created", goal.Names(result.Created)));
-        if (report.Sets.Count > 0) facts.Add(("Sets", string.Join(" → ", report.Sets.Select(set => string.Join(" ", set)))));
-        if (report.Overrides.Count > 0) facts.Add(("Rules off", string.Join(", ", report.Overrides)));
-        return result.ChangedNothing
-            ? StageOutcome.Unchanged(
-                stage,
-                goal.Refreshes ? "every instance already has its launch template's newest version" : "every slot already runs its revision",
-                [.. facts])
-            : StageOutcome.Changed(
-                stage,
-                (goal.Refreshes ? "instances replaced: " : "")
-                    + (touched.IsEmpty
-                        ? $"{result.Created.Count} slots started, the cluster is green"
-                        : $"{touched.Count} slots rolled in {report.Sets.Count} sets"),
-                [.. facts]);
     }
 
     private StageOutcome Tell(StageOutcome outcome, ProofResult? proved)
@@ -123,12 +154,13 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             _whyUnproven = "WriteProbe is false";
             return;
         }
+        var options = cluster.ProofOptions with { Leaving = [.. cluster.Infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name)] };
         try
         {
             _proof = await AwsFailures.Sorted(
                 "write proof",
                 async () => await WriterProof.StartAsync(
-                    await cluster.ProofClientAsync(cancellation), cluster.ProofOptions, context.Clock, cancellation, _steps,
+                    await cluster.ProofClientAsync(cancellation), options, context.Clock, cancellation, _steps,
                     await EndpointAsync(cancellation)),
                 cancellation);
             _whyUnproven = null;

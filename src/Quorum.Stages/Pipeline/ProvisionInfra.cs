@@ -24,7 +24,10 @@ public sealed class ProvisionInfra(StageContext context)
     {
         await context.RequireAccountOnAwsAsync(progress, cancellation);
         var down = await LocalUp.IsNeededAsync(context, cancellation);
-        var stage = new ProvisionStage(context.Clock, check: down ? null : new SlotGuard(context).RequireAsync);
+        var leaving = new LeavingSlots(context);
+        var stage = down
+            ? new ProvisionStage(context.Clock, keep: leaving.KeepUnaskedAsync)
+            : new ProvisionStage(context.Clock, check: new SlotGuard(context).RequireAsync, keep: leaving.CheckAndKeepAsync);
         var changes = await stage.PreviewAsync(context.Settings, progress, cancellation);
         var kinds = string.Join(", ", changes.GroupBy(change => change.Change).Select(group => $"{group.Key} {group.Count()}"));
         var outcome = changes.Count == 0
@@ -33,18 +36,35 @@ public sealed class ProvisionInfra(StageContext context)
         return new(outcome, changes);
     }
 
+    /// <summary>The caller holds the cluster's lock.</summary>
+    internal async Task<ProvisionResult> UpdateStackAsync(
+        SlotGuard guard, StackKeeping keep, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var options = context.Settings.Provision with { AsDeployRole = await IsDeployRoleAsync(cancellation) };
+        var stage = new ProvisionStage(context.Clock, check: guard.RequireAsync, keep: keep);
+        context.IsUpdatingTheStack = true;
+        try
+        {
+            return await stage.RunAsync(context.Settings with { Provision = options }, progress, cancellation);
+        }
+        finally
+        {
+            context.IsUpdatingTheStack = false;
+        }
+    }
+
     private async Task<StageRun<ProvisionedInfra>> ApplyAsync(
         KeyValuePair<string, string> account, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var options = context.Settings.Provision with { AsDeployRole = await IsDeployRoleAsync(cancellation) };
         var guard = new SlotGuard(context);
-        var stage = new ProvisionStage(context.Clock, check: guard.RequireAsync);
-        var result = await stage.RunAsync(context.Settings with { Provision = options }, progress, cancellation);
+        var result = await UpdateStackAsync(guard, new LeavingSlots(context).CheckAndKeepAsync, progress, cancellation);
         await guard.DeleteServicesAsync(cancellation);
         var cluster = new ProvisionedCluster(context, result.Outputs);
         var outcome = await SecureAsync(result.Outcome.With(account), cluster, progress, cancellation);
         outcome = await ChooseHttpsAsync(outcome, cluster, cancellation);
-        await guard.LiftExclusionAsync(cluster, cancellation);
+        await SlotGuard.LiftExclusionAsync(cluster, guard.Gone, cancellation);
+        if (result.Outputs.Slots.Count(slot => slot.Leaving) is > 0 and var leaving)
+            outcome = outcome with { Summary = $"{outcome.Summary}; {Durations.Count(leaving, "slot")} kept until RollService drains them" };
         return new(outcome, new(cluster, result.Changes));
     }
 

@@ -147,7 +147,17 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
         var (client, expected) = await ExpectationAsync(digest: null, cancellation);
         var seen = await SmokeObservation.ReadAsync(client, expected.Tls, context.Clock.Now, cancellation);
         var (lastRoll, isUnderWay) = await Site.LastRollAsync(cancellation);
-        return ClusterStatus.From(seen, expected, lastRoll) with { Alarms = await alarms, IsBeingChanged = isUnderWay };
+        var changing = from node in seen.Nodes.Value ?? []
+                       join slot in Infra.Slots on node.Name equals slot.Name
+                       where !slot.Leaving && RoleChanges.Differ(Roles.Reported(node.Roles), Roles.Parse(slot.Roles))
+                       select slot.Name;
+        return ClusterStatus.From(seen, expected, lastRoll) with
+        {
+            Alarms = await alarms,
+            IsBeingChanged = isUnderWay,
+            Reshaping = ShapeChange.Unfinished(Infra, changing) is { } what ? [what] : [],
+            KeptVolumes = [.. Infra.KeptVolumes.Select(slot => DriftGuard.VolumeOf(slot.Name))],
+        };
     }
 
     /// <summary>The alarms that fire now. Best effort: when they cannot be read, one line says why.</summary>

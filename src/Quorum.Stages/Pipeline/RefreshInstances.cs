@@ -13,6 +13,7 @@ public sealed class RefreshInstances(StageContext context, ProvisionedCluster cl
 {
     public async Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        await new ShapeChange(context, cluster).RequireFinishedAsync(cancellation);
         var (goal, policy) = (await cluster.Site.RefreshGoalAsync(cancellation), RollPolicies.For(context.Settings));
         var run = await new ProvedRoll(context, cluster).RunAsync(nameof(RefreshInstances), goal, policy, progress, cancellation);
         var larger = await cluster.Site.WithSpareMemoryAsync(cancellation);
@@ -24,6 +25,7 @@ public sealed class RefreshInstances(StageContext context, ProvisionedCluster cl
     /// <summary>What <see cref="RunAsync"/> would do; changes nothing.</summary>
     public async Task<StageOutcome> PreviewAsync(CancellationToken cancellation)
     {
+        await new ShapeChange(context, cluster).RequireFinishedAsync(cancellation);
         var goal = await cluster.Site.RefreshGoalAsync(cancellation);
         var plan = RefreshPlan.Of(
             await cluster.ObserveAsync(goal, ClusterUse.Deploy, cancellation), goal, RollPolicies.For(context.Settings));

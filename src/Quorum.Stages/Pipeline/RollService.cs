@@ -1,19 +1,17 @@
-using Amazon.ECR.Model;
+using System.Runtime.CompilerServices;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Registry;
 using Quorum.Roll;
+using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Verification;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Rolls the cluster to the image, under a write proof. Run again it goes on where it was.</summary>
+/// <summary>Brings the cluster to the image and the declared slots, under a write proof. Run again it goes on where it was.</summary>
 public sealed class RollService(StageContext context, ProvisionedCluster cluster, PushedImage image)
 {
-    /// <summary>Stands for a digest that is known only after the push; a roll's order does not depend on it.</summary>
-    private const string UnknownDigest = "sha256:0000000000000000000000000000000000000000000000000000000000000000";
-
     private readonly UpgradeSnapshot _snapshot = new(context, cluster);
 
     public async Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -29,15 +27,18 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
         var data = await context.Upgrade.RequireDataAsync(cluster, ClusterUse.Deploy, cancellation);
         var snapshot = await _snapshot.TakeAsync(progress, cancellation);
         var goal = await cluster.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: true, cancellation);
-        var policy = RollPolicies.For(context.Settings);
-        var rolled = await new ProvedRoll(context, cluster).RunAsync(nameof(RollService), goal, policy, progress, cancellation);
+        var rolled = await new ProvedRoll(context, cluster).ReshapeAsync(
+            nameof(RollService), new ShapeChange(context, cluster).To(goal), NewInstancesAsync(progress, cancellation), progress, cancellation);
         users ??= await EnsureUsersAsync(progress, cancellation);
         var outcome = rolled.Outcome.With([conditions, .. snapshot, await _snapshot.SetUpAsync(progress, cancellation)]);
         if (data is not null) outcome = outcome.With("Data before the upgrade", data);
         if (users is not null) outcome = outcome.With("Users", users);
         outcome = await declarations.ApplyAsync(cluster, outcome, progress, cancellation);
-        var old = await cluster.Site.OnOldInstancesAsync(cancellation);
-        return rolled with { Outcome = old.Length == 0 ? outcome : outcome with { Next = [old] } };
+        var after = cluster.Infra.Unsettled || cluster.Infra.Slots.Any(slot => slot.Leaving)
+            ? await new LeavingSlots(context).RemoveAsync(cluster, progress, cancellation)
+            : cluster;
+        string[] next = [await after.Site.OnOldInstancesAsync(cancellation), LeavingSlots.HowToDeleteVolumes(after.Infra) ?? ""];
+        return new(outcome with { Next = [.. outcome.Next, .. next.Where(line => line.Length > 0)] }, rolled.Value with { After = after });
     }
 
     public static async Task<StageOutcome> PreviewAsync(StageContext context, BuildImage build, CancellationToken cancellation)
@@ -45,7 +46,8 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
         var declarations = new ClusterDeclarations(context);
         if (await LocalUp.IsNeededAsync(context, cancellation))
             return StageOutcome.Planned(nameof(RollService), $"would roll what does not run its revision: {LocalUp.NotRunning}");
-        var (text, rolls, cluster) = await ForecastAsync(context, build, cancellation);
+        var (text, rolls, cluster, refusal) = await RollPreview.MakeAsync(context, build, cancellation);
+        if (refusal is not null) throw refusal;
         if (cluster is not null) await context.Upgrade.RequireDataAsync(cluster, ClusterUse.Smoke, cancellation);
         var (declared, changes) = await declarations.PlanAsync(cluster, cancellation);
         if (declared.Length > 0) text = $"{text.TrimEnd()}\ncluster/:\n{declared}";
@@ -54,48 +56,16 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
             : StageOutcome.Unchanged(nameof(RollService), text.TrimEnd());
     }
 
-    /// <summary>The order of the roll with its reasons, or why it cannot be told yet. Reads only.</summary>
-    internal static async Task<(string Text, bool Rolls, ProvisionedCluster? Cluster)> ForecastAsync(
-        StageContext context, BuildImage build, CancellationToken cancellation)
+    /// <summary>Moves the groups to their instance types. Only a slot that is on its larger instance can be given the memory.</summary>
+    private async IAsyncEnumerable<Goal> NewInstancesAsync(
+        IProgress<StageProgress> progress, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var (tag, digest) = await build.LookAsync(cancellation);
-        var image = new PushedImage(await RepositoryUriAsync(context, cancellation), tag, digest ?? UnknownDigest);
-        ProvisionedCluster? cluster = null;
-        try
+        var types = new NewInstanceTypes(context, cluster);
+        foreach (var group in await types.FindAsync(cancellation))
         {
-            cluster = await context.ReadClusterAsync(cancellation);
-            // ProvisionInfra comes first: the roll will not meet the slots that it removes.
-            var wanted = context.Settings.Infra.Slots.Select(slot => slot.Name).ToList();
-            var slots = cluster.Infra.Slots.Where(slot => wanted.Contains(slot.Name)).ToList();
-            var added = string.Join(", ", wanted.Except(slots.Select(slot => slot.Name)));
-            var starts = added.Length > 0 ? $"new slots to start: {added}\n" : "";
-            if (slots.Count == 0) return (starts, true, cluster);
-            var staying = new ProvisionedCluster(context, cluster.Infra with { Slots = slots });
-            var goal = await staying.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: false, cancellation);
-            // A plan only looks, and whoever may do no more than that can make one.
-            var plan = await staying.PlanAsync(goal, ClusterUse.Smoke, cancellation);
-            var left = await staying.Site.OnOldInstancesAsync(cancellation);
-            return ($"{starts}{plan}{(left.Length > 0 ? left + "\n" : "")}", added.Length > 0 || !plan.NothingToDo, cluster);
-        }
-        catch (StageException unknown)
-        {
-            return ($"cannot be told yet: {unknown.Message}{Environment.NewLine}", true, cluster);
-        }
-    }
-
-    private static async Task<string> RepositoryUriAsync(StageContext context, CancellationToken cancellation)
-    {
-        var name = context.Settings.RepositoryName;
-        try
-        {
-            var answer = await context.Aws.Ecr.DescribeRepositoriesAsync(
-                new DescribeRepositoriesRequest { RepositoryNames = [name] },
-                cancellation);
-            return answer.Repositories[0].RepositoryUri;
-        }
-        catch (RepositoryNotFoundException)
-        {
-            return name;
+            progress.Report(new("reshape", NewInstanceTypes.Describe(group)));
+            yield return await types.GoalAsync(group, cancellation);
+            yield return await cluster.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: true, cancellation);
         }
     }
 

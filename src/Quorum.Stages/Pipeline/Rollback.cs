@@ -1,5 +1,6 @@
 using Quorum.Foundation;
 using Quorum.Roll;
+using Quorum.Rollout;
 using Quorum.Secrets;
 
 namespace Quorum.Pipeline;
@@ -10,7 +11,7 @@ public sealed class Rollback(StageContext context, ProvisionedCluster cluster, b
 {
     public async Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var goal = await cluster.Site.EarlierGoalAsync(cancellation);
+        var goal = await GoalAsync(cancellation);
         var policy = RollPolicies.For(context.Settings) with { EcsAlone = ecsAlone, AutomaticRollback = !ecsAlone };
         var run = await new ProvedRoll(context, cluster).RunAsync(nameof(Rollback), goal, policy, progress, cancellation);
         const string next = "the next Deploy brings the rejected change back: revert it in the repository first";
@@ -20,8 +21,16 @@ public sealed class Rollback(StageContext context, ProvisionedCluster cluster, b
     /// <summary>What <see cref="RunAsync"/> would do; changes nothing.</summary>
     public async Task<StageOutcome> PreviewAsync(CancellationToken cancellation)
     {
-        var plan = await cluster.PlanAsync(await cluster.Site.EarlierGoalAsync(cancellation), ClusterUse.Deploy, cancellation);
+        var plan = await cluster.PlanAsync(await GoalAsync(cancellation), ClusterUse.Deploy, cancellation);
         var text = $"{plan}".TrimEnd();
         return plan.NothingToDo ? StageOutcome.Unchanged(nameof(Rollback), text) : StageOutcome.Planned(nameof(Rollback), text);
+    }
+
+    private async Task<Goal> GoalAsync(CancellationToken cancellation)
+    {
+        // A cluster that is down must come back first, whatever its shape.
+        if (!ecsAlone || await cluster.WhyAwayAsync(cancellation) is null)
+            await new ShapeChange(context, cluster).RequireFinishedAsync(cancellation);
+        return await cluster.Site.EarlierGoalAsync(cancellation);
     }
 }

@@ -14,6 +14,7 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
         var rolled = new RolledCluster(Report: null, Before: null, Proof: null);
         var started = clock.Now;
         var deployed = new DeployedImages(context.Aws.Ecs, context.Aws.Ssm, context.Settings);
+        await new ShapeChange(context, cluster).RequireFinishedAsync(cancellation);
         var (image, version) = await deployed.SingleAsync(cancellation);
         await cluster.Material.RequireCertificatesAsync(cancellation);
         var (store, names) = (cluster.Secrets, cluster.SecretNames);
@@ -65,6 +66,7 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
     {
         var state = await cluster.Material.StateAsync(cancellation)
             ?? throw new StageException("This cluster has no certificates to rotate.", "./build.sh Deploy forms it, with them");
+        await new ShapeChange(context, cluster).RequireFinishedAsync(cancellation);
         var certificates = state.Step switch
         {
             null => "make a new CA, roll to trust both, roll to new certificates",

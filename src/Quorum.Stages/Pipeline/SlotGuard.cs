@@ -11,11 +11,11 @@ namespace Quorum.Pipeline;
 /// <summary>Checks a plan against the volumes and the cluster as they are now, by the rules of <see cref="SlotChange"/>.</summary>
 public sealed class SlotGuard(StageContext context)
 {
-    /// <summary>Slots of a running cluster that the checked plan may take away.</summary>
-    private IReadOnlyList<string> _leaving = [];
-
     /// <summary>Slots that the checked plan removes and does not replace.</summary>
     private IReadOnlyList<string> _removed = [];
+
+    /// <summary>Slots of a running cluster whose volumes the checked plan takes away.</summary>
+    public IReadOnlyList<string> Gone { get; private set; } = [];
 
     /// <summary>Only reads, and not even that when the plan leaves the volumes alone.</summary>
     /// <exception cref="StageException">The plan would shrink a volume, lose a shard or cost the masters their quorum.</exception>
@@ -28,12 +28,12 @@ public sealed class SlotGuard(StageContext context)
         var change = new SlotChange(context.Settings.Infra, sizes, DriftGuard.SlotsLosingData(plan));
         change.RequireNoSmallerVolume();
         _removed = [.. change.Leaving.Except(change.Wanted.Slots.Select(slot => slot.Name))];
-        if (!formed || !change.NeedsTheCluster) return;
+        if (!formed || change.Leaving.Count == 0) return;
 
         var (nodes, voting, copies) = await AskAsync(change, cancellation);
         change.RequireQuorum(nodes, voting);
         change.RequireCopies(nodes, copies);
-        _leaving = change.Leaving;
+        Gone = change.Leaving;
     }
 
     /// <summary>After the plan was applied: a service left behind would count as a slot that still runs its old image.</summary>
@@ -44,7 +44,8 @@ public sealed class SlotGuard(StageContext context)
         try
         {
             var services = await new EcsClusterReader(ecs, cluster).ServicesAsync(cancellation);
-            foreach (var name in services.Select(service => service.ServiceName).Intersect(_removed))
+            var active = services.Where(service => service.Status == "ACTIVE").Select(service => service.ServiceName);
+            foreach (var name in active.Intersect(_removed))
             {
                 var request = new Amazon.ECS.Model.DeleteServiceRequest { Cluster = cluster, Service = name, Force = true };
                 await AwsFailures.Sorted($"ecs:DeleteService {name}", () => ecs.DeleteServiceAsync(request, cancellation), cancellation);
@@ -59,17 +60,12 @@ public sealed class SlotGuard(StageContext context)
         }
     }
 
-    /// <summary>After the plan was applied: lifts the exclusion that emptied the slots, which would halt the next roll.</summary>
-    public async Task LiftExclusionAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    /// <summary>Lifts a person's exclusion of slots that are gone, which would halt the next roll.</summary>
+    public static async Task LiftExclusionAsync(ProvisionedCluster cluster, IReadOnlyList<string> gone, CancellationToken cancellation)
     {
-        if (_leaving.Count == 0) return;
+        if (gone.Count == 0) return;
         var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
-        var given = (await client.SettingsAsync(cancellation)).Persistent.GetValueOrDefault(SlotChange.Exclusion, "");
-        var excluded = given.Split(',', StringSplitOptions.TrimEntries);
-        if (!excluded.Intersect(_leaving).Any()) return;
-        var others = string.Join(',', excluded.Except(_leaving));
-        await client.PutSettingsAsync(
-            new Dictionary<string, string?> { [SlotChange.Exclusion] = others.Length > 0 ? others : null }, cancellation);
+        await client.ChangeExcludedNamesAsync(names => names.Except(gone), cancellation);
     }
 
     private async Task<(IReadOnlyList<NodeInfo>, Coordination, IReadOnlyList<ShardCopy>)> AskAsync(

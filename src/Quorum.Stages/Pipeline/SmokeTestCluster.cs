@@ -25,10 +25,28 @@ public sealed class SmokeTestCluster(StageContext context, ProvisionedCluster cl
         var doubts = context.Settings.KnownVersions.Doubts(context.Settings.ElasticsearchVersion, context.Clock.Now);
         // Warnings, not failures, and none after a roll: an alarm speaks of the minutes before.
         var alarms = digest is null ? await cluster.AlarmsAsync(cancellation) : [];
-        var outcome = result.Outcome(since).With(
+        var outcome = (await OutcomeAsync(result, cancellation)).With(
             [.. doubts.Concat(alarms.Select(alarm => $"alarm: {alarm}")).Select(text => KeyValuePair.Create(StageOutcome.Warning, text))]);
         if (alarms.Count > 0) outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: ./build.sh Status" };
         return new(outcome with { Next = [Curl.Example] }, result);
+    }
+
+    /// <summary>During a reshaping the checks' own remedies would do harm: they clear what keeps copies and votes off a slot.</summary>
+    private async Task<StageOutcome> OutcomeAsync(SmokeResult result, CancellationToken cancellation)
+    {
+        try
+        {
+            var outcome = result.Outcome(since);
+            return ShapeChange.Unfinished(cluster.Infra, []) is { } what ? outcome.With(StageOutcome.Warning, $"being reshaped: {what}") : outcome;
+        }
+        catch (StageException failed)
+        {
+            if (await cluster.StatusOrNullAsync(cancellation) is not { Reshaping: [var what] }) throw;
+            throw new StageException($"The cluster is being reshaped: {what}.{Environment.NewLine}{failed.Message}", ShapeChange.FinishIt)
+            {
+                Evidence = result,
+            };
+        }
     }
 
     public static StageOutcome Preview() =>

@@ -32,6 +32,9 @@ public sealed class StageContext : IDisposable
 
     public UpgradeCheck Upgrade { get; }
 
+    /// <summary>While it is true, an interrupt must leave Pulumi the time to finish.</summary>
+    public bool IsUpdatingTheStack { get; internal set; }
+
     /// <summary>Asks whose account the credentials belong to, once per run, before anything on AWS is changed.</summary>
     /// <returns>For the stage's outcome.</returns>
     /// <exception cref="StageException">It is not the account that the settings name.</exception>

@@ -41,7 +41,8 @@ public sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<strin
                     $"one of {string.Join(", ", precious.Select(resource => resource.Name))}")),
             ]);
 
-        var masters = OutputsReader.Read(graph.Outputs).MasterEligible.Select(slot => $"{slot.Name}-data").ToArray();
+        var masters = OutputsReader.Read(graph.Outputs).Slots.Where(slot => slot.Seed).Select(slot => DriftGuard.VolumeOf(slot.Name))
+            .ToArray();
         var left = precious.Where(resource => masters.Contains(resource.Name) && !named.Any(name => Means(name, resource))).ToArray();
         if (left.Length > 0 && left.Length <= masters.Length / 2)
             throw new InputException([

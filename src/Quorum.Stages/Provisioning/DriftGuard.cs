@@ -96,6 +96,11 @@ public static class DriftGuard
     public static IEnumerable<string> Named(IEnumerable<PlannedStep> resources, IReadOnlyCollection<string> allowed) =>
         resources.Where(each => Why(each) is not null && allowed.Contains(each.Name)).Select(each => each.Urn).Distinct();
 
+    /// <summary>The name by which a person gives up a slot's volume.</summary>
+    public static string VolumeOf(string slot) => slot + VolumeSuffix;
+
+    public static string GroupOf(string slot) => $"{slot}-group";
+
     public static bool ChangesVolumes(IEnumerable<PlannedStep> plan) => plan.Any(step =>
         step is { Type: VolumeType, Operation: not (OperationType.Same or OperationType.Read or OperationType.Refresh) });
 

@@ -89,6 +89,7 @@ public static class StatusView
         [
             ("alarm", alarms, Color.Red),
             ("deployment under way", status.Deployments, Color.Yellow),
+            (status.IsBeingChanged ? "being reshaped" : "at the next Deploy", status.Reshaping, Color.Yellow),
             ("task", status.Remarks, Color.Yellow),
             (status.IsBeingChanged ? "for now" : "left over", status.Leftovers, Color.Yellow),
             ("could not be read", status.Errors, Color.Red),
@@ -96,6 +97,7 @@ public static class StatusView
         foreach (var list in lists)
             foreach (var line in list.Lines)
                 yield return new Text($"{list.What}: {line}\n", new Style(list.Colour));
+        if (status.KeptVolumes.Count > 0) yield return new Text($"volumes of removed slots: {string.Join(", ", status.KeptVolumes)}\n");
         if (status.LastRoll.Length > 0) yield return new Text($"last roll: {status.LastRoll}\n");
     }
 

@@ -16,7 +16,7 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
 
     private readonly EcsClusterReader _cluster = new(ecs, cluster);
     private readonly FailedStarts _failedStarts = new(new(ecs, cluster), logs, clock);
-    private readonly Dictionary<string, ElasticsearchVersion> _versions = [];
+    private readonly Dictionary<string, (ElasticsearchVersion, SlotRoles?)> _revisions = [];
     private readonly Dictionary<string, SlotService> _seen = new(StringComparer.Ordinal);
     private Dictionary<string, string?> _readySlots = [];
     private Goal? _goal;
@@ -35,12 +35,13 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
         foreach (var slot in goal.Slots)
         {
             var service = byName.GetValueOrDefault(slot.Name);
-            var version = service?.TaskDefinition is { } definition
-                ? await VersionAsync(definition, cancellation)
-                : ElasticsearchVersion.Unknown;
+            var (version, roles) = service?.TaskDefinition is { } definition
+                ? await RevisionAsync(definition, cancellation)
+                : (ElasticsearchVersion.Unknown, null);
             var view = EcsReading.Of(service, bySlot[$"service:{slot.Name}"], version, _readySlots.ContainsKey(slot.Name)) with
             {
                 ReadyInstance = _readySlots.GetValueOrDefault(slot.Name),
+                Roles = roles,
             };
             if (service is not null) view = await _failedStarts.ExplainAsync(service, view, cancellation);
             _seen[slot.Name] = view;
@@ -86,6 +87,20 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
 
     public async ValueTask<ServiceWrite> StartAsync(int slot, string? taskDefinition, CancellationToken cancellation) =>
         await UpdateAsync(SlotName(slot), taskDefinition, 1, cancellation);
+
+    /// <summary>Without force, so ECS refuses when somebody has started the slot again.</summary>
+    public async ValueTask DeleteAsync(string slot, CancellationToken cancellation)
+    {
+        try
+        {
+            var request = new DeleteServiceRequest { Cluster = cluster, Service = slot };
+            await AwsFailures.Sorted($"ecs:DeleteService {slot}", () => ecs.DeleteServiceAsync(request, cancellation), cancellation);
+        }
+        catch (TransientPortException e) when (e.InnerException is AmazonECSException { ErrorCode: "ServiceNotFoundException" })
+        {
+            // An earlier call has deleted it.
+        }
+    }
 
     private string SlotName(int slot) =>
         (_goal ?? throw new InvalidOperationException("read before writing: the slots' names come with the goal")).Slots[slot].Name;
@@ -142,10 +157,11 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
         (_readySlots, _instancesAt) = (ready, now);
     }
 
-    private async Task<ElasticsearchVersion> VersionAsync(string revision, CancellationToken cancellation)
+    private async Task<(ElasticsearchVersion, SlotRoles?)> RevisionAsync(string revision, CancellationToken cancellation)
     {
-        if (_versions.TryGetValue(revision, out var known)) return known;
-        var labels = TaskDefinitionSpec.ContainerOf(await _cluster.DefinitionAsync(revision, cancellation))?.DockerLabels;
-        return _versions[revision] = ElasticsearchVersion.Parse(labels?.GetValueOrDefault(TaskDefinitionSpec.VersionLabel));
+        if (_revisions.TryGetValue(revision, out var known)) return known;
+        var definition = await _cluster.DefinitionAsync(revision, cancellation);
+        var version = TaskDefinitionSpec.ContainerOf(definition)?.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.VersionLabel);
+        return _revisions[revision] = (ElasticsearchVersion.Parse(version), RoleChanges.RolesOf(definition));
     }
 }

@@ -4,6 +4,7 @@ using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Registry;
 using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
 using Quorum.Rollout.Versions;
 using Quorum.Secrets;
 using Quorum.Settings;
@@ -37,7 +38,9 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
         return new LockOwner($"{who} on {Environment.MachineName} (process {Environment.ProcessId})", Guid.NewGuid().ToString("n"));
     }
 
-    public ElasticsearchAdapter Elasticsearch(Func<IReadOnlyList<Uri>, ElasticsearchClient> connect) => new(NodesAsync, connect, clock);
+    /// <param name="shape">Null for a plain roll.</param>
+    public ElasticsearchAdapter Elasticsearch(Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, Shape? shape = null) =>
+        new(NodesAsync, connect, clock) { Needs = shape is null ? null : new(shape) };
 
     /// <param name="version">Of Elasticsearch, in the image.</param>
     /// <param name="register">False: writes nothing; a slot that needs a new revision gets a placeholder as its target.</param>
@@ -56,7 +59,7 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
         var addresses = settings.Cloud == CloudKind.Local ? await AddressesAsync(cancellation) : [];
         var instances = await TypesAsync(cancellation);
         var slots = new List<RollSlot>();
-        foreach (var slot in infra.Slots)
+        foreach (var slot in infra.Slots.Where(slot => !slot.Leaving))
         {
             // A changed instance type comes with the next instance: until then the task must fit the present one, afterwards the next.
             var type = TaskDefinitionSpec.Smallest(instances[slot.Name].Append(slot.InstanceType));
@@ -84,11 +87,15 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
         await RequireCertificatesAsync(
             record.Previous.Select(previous => previous?.TaskDefinition).OfType<string>().Distinct(), cancellation);
         var now = (await Ecs.ReadAsync(Present, cancellation)).Slots;
-        return new Goal(infra.ClusterName, Present.Slots.Select((slot, index) =>
+        foreach (var slot in record.TouchedSlots)
+            await RequireSameRolesAsync(Present.Slots[slot].Name, now[slot], record.PreviousOf(slot), cancellation);
+        var started = Present.All.Where(index => now[index].Exists) | record.TouchedSlots;
+        return new Goal(infra.ClusterName, started.AsEnumerable().Select(index =>
         {
-            var present = slot with { Version = now[index].Version };
+            var slot = Present.Slots[index];
+            var present = new RollSlot(slot.Name, slot.Zone, now[index].Roles ?? slot.Roles, null, "", now[index].Version);
             if (!record.TouchedSlots.Contains(index) || record.PreviousOf(index) is not { } previous) return present;
-            var former = slot with { Target = previous.TaskDefinition, Version = previous.Version };
+            var former = present with { Target = previous.TaskDefinition, Version = previous.Version };
             if (previous.Version.IsKnown && previous.Version == present.Version) return former;
             // A slot that came up with the new version stays there. One that did not may try its former one.
             if (settings.AllowVersions.Contains(KnownVersions.Downgrade))
@@ -149,6 +156,15 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
             : $"{Durations.Count(behind.Count, "slot")} on an instance from before the last change of AMI, type or user data "
                 + $"({goal.Names(behind)}); ./build.sh RefreshInstances replaces them";
     });
+
+    private async Task RequireSameRolesAsync(string slot, SlotService now, PreviousRevision? previous, CancellationToken cancellation)
+    {
+        if (previous is null) return;
+        if (RoleChanges.Differ(now.Roles, RoleChanges.RolesOf(await _cluster.DefinitionAsync(previous.TaskDefinition, cancellation))))
+            throw new StageException(
+                $"The last roll changed the roles of {slot}, and a rollback moves neither copies nor votes.",
+                "declare the slots as they were, then ./build.sh Deploy");
+    }
 
     // A rotation deletes the previous certificates, and a revision that names them can no longer start.
     private async Task RequireCertificatesAsync(IEnumerable<string> revisions, CancellationToken cancellation)
@@ -250,7 +266,7 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
     }
 
     /// <summary>Slot → types of the instances that are registered for it.</summary>
-    private async Task<ILookup<string, string>> TypesAsync(CancellationToken cancellation) =>
+    public async Task<ILookup<string, string>> TypesAsync(CancellationToken cancellation) =>
         (await _cluster.InstancesAsync(cancellation)).ToLookup(
             instance => EcsClusterReader.SlotOf(instance) ?? "", EcsClusterReader.TypeOf, StringComparer.Ordinal);
 

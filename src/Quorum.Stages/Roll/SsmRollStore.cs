@@ -1,6 +1,7 @@
 using Amazon.SimpleSystemsManagement;
 using Quorum.Aws;
 using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
 using Quorum.Secrets;
 
 namespace Quorum.Roll;
@@ -11,6 +12,8 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     private readonly SsmLock _lock = new(ssm, $"{path}/roll/lock");
 
     private string RecordName => $"{path}/roll/record";
+
+    private string DrainName => $"{path}/roll/last-drain";
 
     public ValueTask<LockAnswer> AcquireAsync(LockOwner owner, DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation) =>
         new(_lock.AcquireAsync(owner, now, expiry, cancellation));
@@ -35,6 +38,18 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
             );
         await ssm.WriteAsync(RecordName, text, overwrite: true, cancellation);
     }
+
+    /// <summary>What the last drain took; the default when there was none.</summary>
+    public async Task<DrainPace> ReadDrainPaceAsync(CancellationToken cancellation) =>
+        (await ReadAsync(DrainName, cancellation))?.Split(' ') is [var size, "bytes", "in", var time, "s"]
+        && long.TryParse(size, out var bytes) && int.TryParse(time, out var seconds)
+            ? new(bytes, TimeSpan.FromSeconds(seconds))
+            : default;
+
+    /// <summary>Best effort: only plans read it.</summary>
+    public Task NoteDrainPaceAsync(DrainPace pace, CancellationToken cancellation) => AwsFailures.OrElse(
+        _ => default,
+        () => ssm.WriteAsync(DrainName, $"{pace.Bytes} bytes in {Math.Ceiling(pace.Took.TotalSeconds):0} s", overwrite: true, cancellation));
 
     public async ValueTask<string?> ReadBootstrappedAsync(CancellationToken cancellation) =>
         await ReadAsync(TaskSecrets.BootstrappedParameter(path), cancellation) is { } value && value != TaskSecrets.NotBootstrapped
@@ -63,7 +78,7 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     /// <summary>The cluster's data is gone: the next one of this name elects its first master anew, and has no earlier roll.</summary>
     public async Task ForgetClusterAsync(CancellationToken cancellation)
     {
-        foreach (var name in (string[])[TaskSecrets.BootstrappedParameter(path), RecordName])
+        foreach (var name in (string[])[TaskSecrets.BootstrappedParameter(path), RecordName, DrainName])
             await DeleteAsync(name, cancellation);
         await _lock.BreakAsync(cancellation);
     }

@@ -20,6 +20,12 @@ public sealed record ClusterStatus(
     /// <summary>A deployment is at work: what it set is not left over yet.</summary>
     public bool IsBeingChanged { get; init; }
 
+    /// <summary>Which slots are still to leave or to change their roles; empty when none is.</summary>
+    public IReadOnlyList<string> Reshaping { get; init; } = [];
+
+    /// <summary>Volumes of removed slots, as <c>--allow</c> names them.</summary>
+    public IReadOnlyList<string> KeptVolumes { get; init; } = [];
+
     /// <summary>What CloudWatch's alarms say that fire now, each with the page that helps.</summary>
     public IReadOnlyList<string> Alarms { get; init; } = [];
 

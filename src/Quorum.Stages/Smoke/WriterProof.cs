@@ -22,6 +22,9 @@ public sealed record ProofOptions
 
     /// <summary>Limit for the indices to become green, before the proof and before reading back.</summary>
     public TimeSpan GreenWithin { get; init; } = TimeSpan.FromSeconds(120);
+
+    /// <summary>Nodes that are meant to go: their zone does not count as down without them.</summary>
+    public IReadOnlyList<string> Leaving { get; init; } = [];
 }
 
 /// <summary>Writes and reads through different nodes while the cluster changes, and afterwards reads every id from every copy.</summary>
@@ -184,7 +187,7 @@ public sealed class WriterProof : IAsyncDisposable
                     $"The index of the write proof, {index}, was not green within {_options.GreenWithin.TotalSeconds:0} s.",
                     "GET /_cluster/allocation/explain says why");
         }
-        var zones = (await _client.NodesAsync(cancellation)).DistinctBy(node => node.Name)
+        var zones = (await _client.NodesAsync(cancellation)).ExceptBy(_options.Leaving, node => node.Name)
             .ToDictionary(node => node.Name, node => node.Zone ?? "", StringComparer.Ordinal);
 
         // The clients are made here, because each counts its gaps from then on.

@@ -1,0 +1,84 @@
+using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Roll;
+using Quorum.Settings;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Keeps slots that are no longer declared in the stack while the cluster needs them, and removes them afterwards.</summary>
+internal sealed class LeavingSlots(StageContext context)
+{
+    private Released Named => new() { Allow = context.Settings.Provision.Allow };
+
+    /// <summary>What ProvisionInfra applies.</summary>
+    /// <exception cref="StageException">The cluster cannot take the declared shape.</exception>
+    public async Task<QuorumSettings> CheckAndKeepAsync(InfraOutputs? present, CancellationToken cancellation)
+    {
+        var kept = await KeepAsync(present, cancellation);
+        if (present is null || !TakesSomething(present)) return kept;
+        var (_, refusal) = await new ShapeChange(context, new(context, present)).PlanAsync(cancellation);
+        return refusal is null ? kept : throw refusal;
+    }
+
+    /// <summary>The same without the check. Slots of a cluster that was never started go at once.</summary>
+    public async Task<QuorumSettings> KeepAsync(InfraOutputs? present, CancellationToken cancellation)
+    {
+        var undeclared = (present?.Slots ?? []).Select(slot => slot.Name).Except(context.Settings.Infra.Slots.Select(slot => slot.Name)).ToList();
+        var areUnused = undeclared.Count > 0 && !await HasFormedAsync(cancellation) && !await AnyRunsAsync(undeclared, cancellation);
+        return await SettingsAsync(present, areUnused ? Named with { Slots = undeclared } : Named, cancellation);
+    }
+
+    /// <summary>For a dry run while the embedded AWS is down.</summary>
+    public Task<QuorumSettings> KeepUnaskedAsync(InfraOutputs? present, CancellationToken _) => Task.FromResult(
+        present is null ? context.Settings : context.Settings with { Infra = SlotKeeping.Keep(context.Settings.Infra, present, Named) });
+
+    /// <summary>Applies <c>infra/</c> once more, after the reshaping has emptied and stopped all leaving slots.</summary>
+    public Task<ProvisionedCluster> RemoveAsync(
+        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation) => context.LockedAsync(async () =>
+    {
+        var emptied = cluster.Infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name).ToList();
+        progress.Report(new("reshape", $"update infra/{(emptied.Count > 0 ? $" without {string.Join(", ", emptied)}" : "")}"));
+        await SlotGuard.LiftExclusionAsync(cluster, emptied, cancellation);
+        var result = await new ProvisionInfra(context).UpdateStackAsync(new SlotGuard(context), ReleaseAsync, progress, cancellation);
+        return new ProvisionedCluster(context, result.Outputs);
+
+        // The lock was free for a moment.
+        async Task<QuorumSettings> ReleaseAsync(InfraOutputs? present, CancellationToken stop) =>
+            present is not null && Layout(present).SequenceEqual(Layout(cluster.Infra)) && !await AnyRunsAsync(emptied, stop)
+                ? await SettingsAsync(present, Named with { Slots = emptied, Settled = true }, stop)
+                : throw new StageException(
+                    "No instance was removed: another deployment has changed the slots meanwhile.", "./build.sh Plan shows what is left");
+    }, cancellation);
+
+    /// <returns>Null when the stack keeps no volume of a removed slot.</returns>
+    public static string? HowToDeleteVolumes(InfraOutputs infra) => infra.KeptVolumes.Count == 0 ? null
+        : "the volumes of removed slots are kept and billed; to delete them: "
+            + $"{StageException.SameCommand} --allow {string.Join('+', infra.KeptVolumes.Select(slot => DriftGuard.VolumeOf(slot.Name)))}";
+
+    /// <summary>What an earlier run has let pass is checked again by RollService, which may have to bring the cluster back first.</summary>
+    private bool TakesSomething(InfraOutputs present)
+    {
+        var declared = context.Settings.Infra.Slots.ToDictionary(slot => slot.Name);
+        return present.Slots.Any(slot => declared.TryGetValue(slot.Name, out var next) ? !next.Roles.SequenceEqual(slot.Roles) : !slot.Leaving);
+    }
+
+    private async Task<QuorumSettings> SettingsAsync(InfraOutputs? present, Released released, CancellationToken cancellation) =>
+        context.Settings with
+        {
+            Infra = await SlotKeeping.KeepAsync(context.Settings.Infra, present, context.Aws.Ec2, released, cancellation),
+            Provision = context.Settings.Provision with { Allow = [.. released.Allow, .. released.Slots.Select(DriftGuard.GroupOf)] },
+        };
+
+    private Task<bool> HasFormedAsync(CancellationToken cancellation) => AwsFailures.Told(
+        "The cluster's state could not be read", "ssm:GetParameter",
+        async () => await new SsmRollStore(context.Aws.Ssm, context.Settings.ParameterPath).ReadBootstrappedAsync(cancellation) is not null);
+
+    private Task<bool> AnyRunsAsync(IReadOnlyList<string> slots, CancellationToken cancellation) => AwsFailures.Told(
+        "The slots' services could not be read", "ecs:ListServices, ecs:DescribeServices",
+        async () => (await new EcsClusterReader(context.Aws.Ecs, context.Settings.EcsClusterName).ServicesAsync(cancellation))
+            .Any(service => service.DesiredCount > 0 && slots.Contains(service.ServiceName)));
+
+    private static IEnumerable<(string, bool, string)> Layout(InfraOutputs infra) =>
+        infra.Slots.Select(slot => (slot.Name, slot.Leaving, string.Join(',', slot.Roles)));
+}

@@ -1,0 +1,36 @@
+using Quorum.Aws;
+using Quorum.Infra;
+using Quorum.Rollout;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Finds node groups that run on another instance type than they declare. The short form leaves that to RefreshInstances.</summary>
+internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster cluster)
+{
+    /// <returns>The slots to move, by group; masters last.</returns>
+    public async Task<IReadOnlyList<IGrouping<string, SlotSpec>>> FindAsync(CancellationToken cancellation)
+    {
+        var declared = context.Settings.Infra;
+        if (declared.NodeGroups.Length == 0) return [];
+        var types = await AwsFailures.Told(
+            "The slots' instances could not be read", "ecs:Describe*, ecs:List*", () => cluster.Site.TypesAsync(cancellation));
+        return
+        [
+            .. declared.Slots.Where(slot => types.Contains(slot.Name) && !types[slot.Name].Contains(slot.InstanceType))
+                .OrderBy(slot => Roles.Parse(slot.Roles).Phase()).GroupBy(slot => slot.Group),
+        ];
+    }
+
+    public static string Describe(IGrouping<string, SlotSpec> group) =>
+        $"move {string.Join(", ", group.Select(slot => slot.Name))} to {group.First().InstanceType} instances, with their volumes";
+
+    public async Task<Goal> GoalAsync(IEnumerable<SlotSpec> slots, CancellationToken cancellation)
+    {
+        var all = await cluster.Site.RefreshGoalAsync(cancellation);
+        return new(
+            all.ClusterName,
+            from slot in all.Slots
+            join declared in context.Settings.Infra.Slots on slot.Name equals declared.Name
+            select slots.Any(each => each.Name == slot.Name) ? slot : slot with { Launch = null });
+    }
+}

@@ -1,0 +1,99 @@
+using Amazon.ECR.Model;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Registry;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+using Quorum.Secrets;
+
+namespace Quorum.Pipeline;
+
+/// <summary>What RollService would do, step by step, or why that cannot be told yet.</summary>
+/// <param name="Refusal">Why the cluster cannot take the declared shape.</param>
+internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? Cluster, StageException? Refusal = null)
+{
+    /// <summary>Stands for a digest that is known only after the push; a roll's order does not depend on it.</summary>
+    private const string UnknownDigest = "sha256:0000000000000000000000000000000000000000000000000000000000000000";
+
+    /// <summary>Reads only, as the smoke user: whoever may do no more than look can make a plan.</summary>
+    public static async Task<RollPreview> MakeAsync(StageContext context, BuildImage build, CancellationToken cancellation)
+    {
+        var (tag, digest) = await build.LookAsync(cancellation);
+        var image = new PushedImage(await RepositoryUriAsync(context, cancellation), tag, digest ?? UnknownDigest);
+        ProvisionedCluster? cluster = null;
+        try
+        {
+            cluster = await context.ReadClusterAsync(cancellation);
+            var (steps, refusal) = await new ShapeChange(context, cluster).PlanAsync(cancellation);
+            var roll = await RestartsAsync(context, cluster, image, steps, cancellation);
+            var types = await new NewInstanceTypes(context, cluster).FindAsync(cancellation);
+            List<string> way =
+            [
+                .. LargerVolumes(context, cluster.Infra),
+                .. steps.Select(step => step.Kind == ReshapeKind.Remove ? $"{step.Text}; {Volumes(context, step)}" : step.Text),
+                .. types.Select(NewInstanceTypes.Describe),
+            ];
+            var text = roll is null || (roll.NothingToDo && way.Count > 0) ? "" : $"{roll}";
+            if (way.Count > 0) text += $"to the declared slots:\n{string.Concat(way.Select((step, i) => $"{i + 1,3}. {step}\n"))}";
+            if (types.Count == 0 && await cluster.Site.OnOldInstancesAsync(cancellation) is { Length: > 0 } old) text += $"{old}\n";
+            return new(text, way.Count > 0 || roll is { NothingToDo: false }, cluster, refusal);
+        }
+        catch (StageException unknown)
+        {
+            return new($"cannot be told yet: {unknown.Message}{Environment.NewLine}", true, cluster);
+        }
+    }
+
+    /// <summary>The roll of the slots that stay and keep their roles; null when there are none.</summary>
+    private static async Task<RollPlan?> RestartsAsync(
+        StageContext context, ProvisionedCluster cluster, PushedImage image, IReadOnlyList<ReshapeStep> steps, CancellationToken cancellation)
+    {
+        var reshaped = steps.SelectMany(step => step.Slots).ToHashSet();
+        List<SlotOutputs> staying =
+        [
+            .. from now in cluster.Infra.Slots
+               join next in context.Settings.Infra.Slots on now.Name equals next.Name
+               where !reshaped.Contains(now.Name)
+               select now with
+               {
+                   Leaving = false, Roles = next.Roles, InstanceType = next.InstanceType, HeapMiB = next.HeapMiB, Attributes = next.Attributes,
+               },
+        ];
+        if (staying.Count == 0) return null;
+        // The others count for the zones of a revision, but get none.
+        var others = cluster.Infra.Slots.Where(slot => reshaped.Contains(slot.Name)).Select(slot => slot with { Leaving = true });
+        var provisioned = new ProvisionedCluster(context, cluster.Infra with { Slots = [.. staying, .. others], MastersInParameters = true });
+        var goal = await provisioned.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: false, cancellation);
+        var running = steps.Where(step => step.Kind is ReshapeKind.Stop or ReshapeKind.ChangeRoles).SelectMany(step => step.Slots).ToList();
+        var members = goal.Slots.Concat(cluster.PresentGoal.Slots.Where(slot => running.Contains(slot.Name)));
+        return await cluster.PlanAsync(new(goal.ClusterName, members), ClusterUse.Smoke, cancellation);
+    }
+
+    private static IEnumerable<string> LargerVolumes(StageContext context, InfraOutputs present) =>
+        from now in present.Slots
+        join next in context.Settings.Infra.Slots on now.Name equals next.Name
+        where now.VolumeSize > 0 && next.VolumeSize > now.VolumeSize
+        group now.Name by next.VolumeSize into slots
+        select $"grow the volumes of {string.Join(", ", slots)} to {slots.Key} GiB, without a restart";
+
+    private static string Volumes(StageContext context, ReshapeStep removal) =>
+        removal.Slots.Select(DriftGuard.VolumeOf).Intersect(context.Settings.Provision.Allow).ToList() is { Count: > 0 } named
+            ? $"delete {string.Join(", ", named)}"
+            : "keep the volumes";
+
+    private static async Task<string> RepositoryUriAsync(StageContext context, CancellationToken cancellation)
+    {
+        var name = context.Settings.RepositoryName;
+        try
+        {
+            var answer = await context.Aws.Ecr.DescribeRepositoriesAsync(
+                new DescribeRepositoriesRequest { RepositoryNames = [name] },
+                cancellation);
+            return answer.Repositories[0].RepositoryUri;
+        }
+        catch (RepositoryNotFoundException)
+        {
+            return name;
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+using Quorum.Secrets;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Compares a cluster with the slots that the settings declare, before or after ProvisionInfra. Reads only.</summary>
+internal sealed class ShapeChange(StageContext context, ProvisionedCluster cluster)
+{
+    public const string FinishIt = "./build.sh Deploy finishes the change; to undo it, first declare the slots as they were";
+
+    private const string Unread = "The cluster's state could not be read", Rights = "ecs:Describe*, ecs:List*, ssm:GetParameter";
+    private const long GiB = 1L << 30;
+
+    /// <summary>The slots of a zone that is given up are not drained: <see cref="SlotGuard"/> decides about them.</summary>
+    public Shape To(Goal declared) => new(
+        declared,
+        cluster.PresentGoal.Slots.Where(slot => declared.IndexOf(slot.Name) < 0 && declared.Zones.Contains(slot.Zone)),
+        context.Settings.Infra.Slots.Select(slot => (slot.Name, Bytes: slot.VolumeSize * GiB))
+            .UnionBy(cluster.Infra.Slots.Select(slot => (slot.Name, Bytes: slot.VolumeSize * GiB)), slot => slot.Name)
+            .ToDictionary());
+
+    /// <returns>The steps, and why they cannot be taken. A cluster that does not answer is no reason: a deployment waits for it.</returns>
+    public Task<(IReadOnlyList<ReshapeStep> Steps, StageException? Refusal)> PlanAsync(CancellationToken cancellation) =>
+        AwsFailures.Told<(IReadOnlyList<ReshapeStep>, StageException?)>(Unread, Rights, async () =>
+    {
+        var (settings, site) = (context.Settings, cluster.Site);
+        var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
+        var shape = To(new Goal(
+            settings.ClusterName,
+            settings.Infra.Slots.Select(slot => new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), null, "", version))));
+        var ecs = await site.Ecs.ReadAsync(shape.Goal, cancellation);
+        var seen = (shape.Leaving | RoleChanges.Pending(shape.Goal, ecs)).IsEmpty || !await cluster.HasFormedAsync(cancellation)
+            ? ClusterSnapshot.Unreachable(ecs.At, "not asked", shape.Goal.Slots.Length)
+            : await site.Elasticsearch(await cluster.ConnectorAsync(ClusterUse.Smoke, cancellation), shape)
+                .ReadAsync(shape.Goal, ecs, cancellation);
+        var plan = ReshapePlan.Of(shape, ecs, seen, RollPolicies.For(settings), await site.Store.ReadDrainPaceAsync(cancellation));
+        var isRefused = seen.Unread is null && !plan.Refusals.IsEmpty;
+        return (plan.Steps, isRefused ? Told("The plan was stopped before anything changed. The slots cannot change", plan.Refusals) : null);
+    });
+
+    /// <summary>For commands that take the slots and their roles as given.</summary>
+    /// <exception cref="StageException">Slots are still to leave or to change their roles.</exception>
+    public async Task RequireFinishedAsync(CancellationToken cancellation, string wayOut = FinishIt)
+    {
+        var goal = cluster.PresentGoal;
+        var ecs = await AwsFailures.Told(Unread, Rights, async () => await cluster.Site.Ecs.ReadAsync(goal, cancellation));
+        if (Unfinished(cluster.Infra, goal.NamesOf(RoleChanges.Pending(goal, ecs))) is { } what)
+            throw new StageException($"Nothing was changed, because the cluster is being reshaped: {what}.", wayOut);
+    }
+
+    /// <returns>Null when nothing is left to do.</returns>
+    public static string? Unfinished(InfraOutputs infra, IEnumerable<string> changing)
+    {
+        (string Slots, string What)[] parts =
+        [
+            (string.Join(", ", infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name)), "leave"),
+            (string.Join(", ", changing), "get other roles"),
+        ];
+        var text = string.Join("; ", parts.Where(part => part.Slots.Length > 0).Select(part => $"{part.Slots} will {part.What}"));
+        return text.Length > 0 ? text : null;
+    }
+
+    public static StageException Told(string what, IReadOnlyList<Finding> findings) => new(
+        $"{what}:{string.Concat(findings.Select(finding => $"{Environment.NewLine}  {finding.Name}: {finding.Text}"))}",
+        string.Join('\n', findings.Select(finding => finding.WayOut).Distinct())
+            .Replace(Finding.RunAgainWith, StageException.SameCommand, StringComparison.Ordinal));
+}
