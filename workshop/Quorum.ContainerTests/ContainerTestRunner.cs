@@ -18,6 +18,8 @@ public static class ContainerTestRunner
         RollTests.Upgrade7,
         BalancerTests.All,
         SlipTests.All,
+        [ReshapeTests.Shrink],
+        [ReshapeTests.ChangeMasters],
         [RollTests.Small, ApplicationTests.Samples],
     ];
 

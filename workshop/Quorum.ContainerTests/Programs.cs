@@ -63,12 +63,15 @@ internal static class Programs
         PromiseBrokenException.Require(build.ExitCode == 0, $"{string.Join(' ', arguments)} failed: {string.Concat(said)}");
     }
 
-    private static Process StartBuild(TestLab lab, string[] arguments, (string, string)[] environment)
+    public static Process StartBuild(TestLab lab, string[] arguments, (string, string)[] environment)
     {
-        var parameters = lab.Parameters
-            .Append(new("ElasticsearchVersion", lab.Version))
-            .Append(new("BaseImage", TestLab.BaseOf(lab.Version)))
-            .SelectMany(each => new[] { $"--{InputProblem.Kebab(each.Key)}", each.Value });
+        var parameters = new Dictionary<string, string>(lab.Parameters)
+        {
+            ["ElasticsearchVersion"] = lab.Version,
+            ["BaseImage"] = TestLab.BaseOf(lab.Version),
+            ["SlotsPerZone"] = $"{lab.SlotsPerZone}",
+            ["InfraOptions"] = lab.InfraOptions,
+        }.Where(each => each.Value.Length > 0).SelectMany(each => new[] { $"--{InputProblem.Kebab(each.Key)}", each.Value });
         return Start(
             "dotnet", [Assembly.GetEntryAssembly()!.Location, .. arguments, "--root", lab.Root, .. parameters],
             [("NO_COLOR", "1"), ("QUORUM_PROGRESS", "all"), .. environment]);

@@ -1,5 +1,4 @@
 using Quorum.Elasticsearch;
-using Quorum.Provisioning;
 using Quorum.Settings;
 using static Quorum.ContainerTests.PromiseBrokenException;
 
@@ -35,20 +34,19 @@ internal static class SlipTests
         lab.Configure(Roles);
         RequireRefused(await lab.DeployAsync(cancellation), "node.roles");
         lab.Unconfigure(Roles);
-        RequireRefused(await lab.DeployAsync(cancellation, change: Fewer), $"{Index}[0] on es-");
+        RequireRefused(await lab.DeployAsync(cancellation, change: Fewer), $"each shard of {Index} has 2 copies");
         Require(RollTests.Same(tasks, await lab.TasksAsync()), "a task was stopped");
 
-        await ExcludeAsync("es-a2,es-b2,es-c2");
-        await UntilOnlyOnAsync(client, '1', cancellation);
+        await ExcludeAsync(null);
         await RollTests.DeployedAsync(lab, cancellation, Fewer);
         await client.RefreshAsync(Index, cancellation);
         var (count, nodes) = (await client.CountAsync(Index, cancellation), await client.NodesAsync(cancellation));
         Require(count == Documents, $"{count} of {Documents} documents are left");
         Require(election == await ElectionAsync(lab, cancellation), "there was an election");
-        return new($"no task was stopped; once emptied the slots went: {nodes.Count} nodes, {count} documents, no election");
+        return new($"no task was stopped; without the filter the slots were drained: {nodes.Count} nodes, {count} documents, no election");
 
-        Task ExcludeAsync(string names) =>
-            client.PutSettingsAsync(new Dictionary<string, string?> { [SlotChange.Exclusion] = names }, cancellation);
+        Task ExcludeAsync(string? names) =>
+            client.PutSettingsAsync(new Dictionary<string, string?> { [ElasticsearchClient.ExcludedNames] = names }, cancellation);
     }
 
     private static QuorumSettings Fewer(QuorumSettings settings) =>

@@ -57,7 +57,16 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
     /// <summary>What <see cref="RunAsync"/> would do; changes nothing.</summary>
     public async Task<StageOutcome> PreviewAsync()
     {
-        var plan = await DestroyStage.PlanAsync((await ProvisionedAsync(CancellationToken.None)).Settings, named);
+        var settings = context.Settings;
+        try
+        {
+            (settings, _) = await ProvisionedAsync(CancellationToken.None);
+        }
+        catch (StageException)
+        {
+            // A dry run needs neither credentials nor Pulumi. Without them it goes by the declared slots.
+        }
+        var plan = await DestroyStage.PlanAsync(settings, named);
         return StageOutcome.Planned(
             DestroyStage.Name,
             $"would delete {plan.Deleted.Count} resources of {context.Settings.ClusterName} and keep {plan.KeptNames.Count}",

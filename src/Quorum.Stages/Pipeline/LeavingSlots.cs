@@ -11,6 +11,9 @@ internal sealed class LeavingSlots(StageContext context)
 {
     private Released Named => new() { Allow = context.Settings.Provision.Allow };
 
+    /// <summary>Also true while a slot is only leaving the seed hosts or the load balancer.</summary>
+    public static bool AreIn(InfraOutputs infra) => infra.Unsettled || infra.Slots.Any(slot => slot.Leaving);
+
     /// <summary>What ProvisionInfra applies.</summary>
     /// <exception cref="StageException">The cluster cannot take the declared shape.</exception>
     public async Task<QuorumSettings> CheckAndKeepAsync(InfraOutputs? present, CancellationToken cancellation)

@@ -34,7 +34,7 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
         if (data is not null) outcome = outcome.With("Data before the upgrade", data);
         if (users is not null) outcome = outcome.With("Users", users);
         outcome = await declarations.ApplyAsync(cluster, outcome, progress, cancellation);
-        var after = cluster.Infra.Unsettled || cluster.Infra.Slots.Any(slot => slot.Leaving)
+        var after = LeavingSlots.AreIn(cluster.Infra)
             ? await new LeavingSlots(context).RemoveAsync(cluster, progress, cancellation)
             : cluster;
         string[] next = [await after.Site.OnOldInstancesAsync(cancellation), LeavingSlots.HowToDeleteVolumes(after.Infra) ?? ""];

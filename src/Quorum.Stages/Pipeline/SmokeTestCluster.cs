@@ -20,7 +20,7 @@ public sealed class SmokeTestCluster(StageContext context, ProvisionedCluster cl
         var writer = writeProbe && context.Settings.WriteProbe
             ? cluster.Connect(await cluster.LoginAsync(ClusterUse.Deploy, cancellation), client.Nodes)
             : null;
-        var result = await new SmokeStage(client, context.Clock, writer).TestAsync(
+        var result = await new SmokeStage(client, context.Clock, writer) { LooksOnce = LeavingSlots.AreIn(cluster.Infra) }.TestAsync(
             expected, async () => (await cluster.ExpectationAsync(digest, cancellation)).Expected, progress, cancellation);
         var doubts = context.Settings.KnownVersions.Doubts(context.Settings.ElasticsearchVersion, context.Clock.Now);
         // Warnings, not failures, and none after a roll: an alarm speaks of the minutes before.

@@ -81,6 +81,9 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
     /// <summary>How long failed checks are repeated, and the time between two attempts.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60), Pause = TimeSpan.FromSeconds(2);
 
+    /// <summary>For a cluster that is known not to settle by itself.</summary>
+    public bool LooksOnce { get; init; }
+
     /// <param name="again">
     /// Updates the expectation before each later attempt, because ECS ends a deployment only some time after its tasks have joined the
     /// cluster.
@@ -100,7 +103,7 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
             // Repeats all checks, because the result must describe one moment.
             var judged = SmokeChecks.Judge(seen, expected).ToList();
             foreach (var (check, finding) in judged) findings[check].Add(finding);
-            if (!SmokeChecks.MayPass(judged, seen) || clock.Now - started >= Deadline) break;
+            if (LooksOnce || !SmokeChecks.MayPass(judged, seen) || clock.Now - started >= Deadline) break;
             var failed = judged.Where(each => each.Finding.Verdict == Verdict.Fail);
             why = string.Join("; ", failed.Select(each => $"{each.Check.Name}: {each.Finding.Evidence}"));
             await clock.Delay(Pause, cancellation);

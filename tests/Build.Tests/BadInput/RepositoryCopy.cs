@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
@@ -106,7 +107,10 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
 
     /// <param name="marks">See <see cref="ProcessRun.RunAsync"/>.</param>
     public Task<ProcessResult> RunWithAsync(
-        IReadOnlyDictionary<string, string?>? environment, IReadOnlyList<string> arguments, params (string Words, Func<int, Task> Then)[] marks)
+        IReadOnlyDictionary<string, string?>? environment, IReadOnlyList<string> arguments,
+        params (string Words, Func<int, Task> Then)[] marks) => ProcessRun.RunAsync(StartOf(environment, arguments), marks);
+
+    public ProcessStartInfo StartOf(IReadOnlyDictionary<string, string?>? environment, IReadOnlyList<string> arguments)
     {
         var all = new Dictionary<string, string?>(
             environment ?? new Dictionary<string, string?>())
@@ -114,7 +118,7 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
         // What the stages did in detail, unless a test asks how much a person gets to see.
         all.TryAdd("QUORUM_PROGRESS", "all");
         var program = Path.Combine(ProcessRun.Repository, "build", "bin", "Debug", "_build.dll");
-        return ProcessRun.RunAsync(ProcessRun.Start(ProcessRun.OnPath("dotnet")!, Root, [program, .. arguments], all), marks);
+        return ProcessRun.Start(ProcessRun.OnPath("dotnet")!, Root, [program, .. arguments], all);
     }
 
     public static int FreePort()

@@ -28,16 +28,17 @@ public sealed class SlipTests : IAsyncDisposable
         await PlansAsync();
         await DryRunsAndRolesAsync();
         await MastersStayAsync();
-        await RefusedAsync("books[0] on es-", _deployment.By(Fewer).WithInfraOptions($"allow={Allowed}"));
-        var refused = await RefusedAsync("books[0] on es-", _deployment.By(Fewer));
-        Assert.DoesNotContain("--allow", refused.WayOut, StringComparison.Ordinal);
-        await _deployment.FollowAsync(refused, Fewer);
+        await ImpossibleShapeAsync();
+        await TakenBackHalfWayAsync(client);
         Assert.Equal(tasks, await _deployment.TasksAsync());
 
-        await _deployment.SendAsync(refused);
-        await UntilOnlyOnAsync(client, '1');
-        await _deployment.FollowAsync(await RefusedAsync("es-a2-data", _deployment.By(Fewer)), Fewer);
+        // As people emptied slots before Deploy did it.
+        await ExcludeAsync(client, "es-c2");
+        var shrunk = await _deployment.RunAsync(Fewer);
+        Assert.Equal(Allowed.Split('+'), (await _deployment.StatusAsync()).KeptVolumes);
+        await _deployment.RunAsync(Advice.Commands(shrunk.All).First(command => command.Contains(Allowed)));
 
+        Assert.Equal(3, Directory.GetDirectories(Path.Combine(_deployment.Settings.LocalFolder, "volumes")).Length);
         Assert.Equal(3, (await _deployment.InstancesAsync("running")).Count);
         using var aws = new AwsClients(_deployment.Settings);
         var services = await new EcsClusterReader(aws.Ecs, _deployment.Settings.EcsClusterName).ServicesAsync(default);
@@ -52,20 +53,37 @@ public sealed class SlipTests : IAsyncDisposable
     {
         var good = await File.ReadAllTextAsync(_deployment.ConfigFile);
         await _deployment.ConfigureAsync("80mb");
-        var fewer = await PlanAsync(Fewer);
-        var smaller = await PlanAsync(["--volume-size", "50", "--slots-per-zone", "3"]);
+        var fewer = await _deployment.PlanAsync(_deployment.By(Fewer));
+        var smaller = await _deployment.PlanAsync(_deployment.By(["--volume-size", "50", "--slots-per-zone", "3"]));
         await File.WriteAllTextAsync(_deployment.ConfigFile, good);
 
         Assert.Multiple(
-            () => Assert.Contains($" {fewer.Infra.Split("\n  - ").Length - 1} to remove", fewer.Infra),
+            () => Assert.DoesNotContain("\n  - ", fewer.Infra),
             () => Assert.Contains("takes about 10 s: 3 sets", fewer.Roll),
-            () => Assert.DoesNotMatch("es-.2|blocked", fewer.Roll),
-            () => Assert.Contains("books[0] on es-", fewer.Refusal?.Message),
+            () => Assert.DoesNotMatch("(canary|restart) .*es-.2|blocked", fewer.Roll),
+            () => Assert.Matches(@"1\. drain es-a2, es-b2, es-c2: \d copies, .*\n.*stop .*\n.*remove .*keep the volumes", fewer.Roll),
+            () => Assert.Null(fewer.Refusal),
             () => Assert.Contains("A volume cannot shrink", smaller.Refusal?.Message),
-            () => Assert.Contains("new slots to start: es-a3, es-b3, es-c3", smaller.Roll));
+            () => Assert.Contains("1. start es-a3, es-b3, es-c3", smaller.Roll));
+    }
 
-        Task<DeploymentPlan> PlanAsync(string[] arguments) =>
-            _deployment.OnClusterAsync((context, _) => new Plan(context).RunAsync(null, default), _deployment.By(arguments));
+    private async Task ImpossibleShapeAsync()
+    {
+        await _deployment.PutAsync("/wide", """{"settings":{"number_of_replicas":3}}""");
+        const string words = "each shard of wide has 4 copies";
+        var fewer = _deployment.By(Fewer).WithInfraOptions($"allow={Allowed}");
+        Assert.Contains(words, (await _deployment.PlanAsync(fewer)).Refusal?.Message);
+        var refused = await RefusedAsync(words, fewer);
+        Assert.Empty((await _deployment.StatusAsync()).Reshaping);
+        await _deployment.SendAsync(refused);
+    }
+
+    private async Task TakenBackHalfWayAsync(ElasticsearchClient client)
+    {
+        await Reshaping.InterruptAsync(_deployment.By(Fewer).WithInfraOptions($"allow={Allowed}"), "drain es-a2");
+        Assert.Equal(3, (await client.ShutdownsAsync(default))!.Count);
+        var (outcomes, _) = await _deployment.DeployAsync();
+        Assert.Equal("cleared what an interrupted reshaping had left", outcomes["RollService"].Summary);
     }
 
     private async Task DryRunsAndRolesAsync()
@@ -82,7 +100,6 @@ public sealed class SlipTests : IAsyncDisposable
 
     private async Task MastersStayAsync()
     {
-        await RefusedAsync("0 of 3 votes", _deployment.Settings.WithInfraOptions("dedicatedMasters=true"));
         await RefusedAsync("1 of 3 votes", _deployment.Settings.WithInfraOptions("zoneLetters=a,d,e"));
         using var context = new StageContext(_deployment.Settings, SystemClock.Instance);
         var replaced = await Assert.ThrowsAsync<StageException>(
@@ -103,16 +120,16 @@ public sealed class SlipTests : IAsyncDisposable
     /// <summary>A shard with both copies on slots that fewer slots would remove.</summary>
     private async Task FillSecondSlotsAsync(ElasticsearchClient client)
     {
-        await ExcludeAsync("es-*1");
+        await ExcludeAsync(client, "es-*1");
         await _deployment.CreateIndexAsync(Index);
         await UntilOnlyOnAsync(client, '2');
         // No node has two copies more than another, so none of them moves back.
-        await ExcludeAsync(null);
+        await ExcludeAsync(client, null);
         for (var id = 1; id <= Documents; id++) await client.CreateDocumentAsync(Index, $"{id}", """{ "title": "a book" }""", default);
-
-        Task ExcludeAsync(string? names) =>
-            client.PutSettingsAsync(new Dictionary<string, string?> { [SlotChange.Exclusion] = names }, default);
     }
+
+    private static Task ExcludeAsync(ElasticsearchClient client, string? names) =>
+        client.PutSettingsAsync(new Dictionary<string, string?> { [ElasticsearchClient.ExcludedNames] = names }, default);
 
     private static async Task UntilOnlyOnAsync(ElasticsearchClient client, char number)
     {

@@ -20,7 +20,7 @@ public sealed class SlotChangeTests
     [InlineData("es-a1", ShardState.Unassigned, null, "es-b2", null)]
     [InlineData(null, ShardState.Unassigned, null, "es-b2", "may be on es-b2")]
     [InlineData(null, ShardState.Unassigned, null, "es-b1", null)]
-    public void FewerSlots_WithAShardsCopies_NeedAStartedOneThatStays(
+    public void Volumes_WithAShardsCopies_NeedAStartedOneThatStays(
         string? primary, ShardState state, string? replica, string down, string? refusal)
     {
         ShardCopy[] copies =
@@ -41,12 +41,13 @@ public sealed class SlotChangeTests
         () => Change(One, One with { ZoneLetters = [.. zones.Select(zone => $"{zone}")] }).RequireQuorum(Nodes(One, down), Voting(One)));
 
     [Fact]
-    public void DedicatedMasters_SwitchedEitherWay_AreRefusedUnlessTheyNeverVoted()
+    public void KeptVolumes_Named_StayOnlyWhileAShardHasNoCopy()
     {
-        Expect("set dedicatedMasters=false", () => Change(One, Dedicated).RequireQuorum(Nodes(One), Voting(One)));
-        Expect("set dedicatedMasters=true", () => Change(Dedicated, One).RequireQuorum(Nodes(Dedicated), Voting(Dedicated)));
-        Expect(null, () => Change(Dedicated, One).RequireQuorum(Nodes(One), Voting(One)));
-        Assert.False(Change(Dedicated, Dedicated with { SlotsPerZone = 2 }).NeedsTheCluster);
+        Expect("declare these slots again", () => Require(ShardState.Unassigned, null));
+        Expect(null, () => Require(ShardState.Relocating, "es-a1"));
+
+        static void Require(ShardState state, string? node) =>
+            Change(Two, One).RequireCopies(Nodes(One), [new("books", 0, true, state, node, node)]);
     }
 
     [Fact]
@@ -54,6 +55,8 @@ public sealed class SlotChangeTests
     {
         Expect("--volume-size 900", Change(One with { VolumeSize = 900 }, One).RequireNoSmallerVolume);
         Expect("masterVolumeSize=30", Change(Dedicated, Dedicated with { MasterVolumeSize = 29 }).RequireNoSmallerVolume);
+        var group = One with { NodeGroups = """{"data":{"PerZone":1,"VolumeSize":50}}""" };
+        Expect("NodeGroups.data.VolumeSize to 900", Change(One with { VolumeSize = 900 }, group).RequireNoSmallerVolume);
         Expect(null, Change(One, Two).RequireNoSmallerVolume);
     }
 
