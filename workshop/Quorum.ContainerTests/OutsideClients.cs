@@ -13,7 +13,8 @@ internal sealed record OutsideView(int Acknowledged, int Lost, int Looks, int Re
         this is { Acknowledged: > 0, Lost: 0, Looks: > 0, Red: 0, FewestVoters: >= 3 } && WithoutMaster.Count <= handovers;
 
     public override string ToString() =>
-        $"{Acknowledged} acknowledged writes, {Lost} lost; {Looks} looks, {Red} red, at least {FewestVoters} voters, " + (WithoutMaster is []
+        $"{Acknowledged} acknowledged writes, {Lost} lost; {Looks} looks, {Red} red, at least {FewestVoters} voters, "
+        + (WithoutMaster is []
             ? "always a master"
             : $"no master for {string.Join(" and ", WithoutMaster.Select(time => $"{time.TotalSeconds:0.0} s"))}");
 }

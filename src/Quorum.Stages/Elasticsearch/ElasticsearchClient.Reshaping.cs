@@ -20,7 +20,8 @@ public sealed partial class ElasticsearchClient
     public async Task ChangeExcludedNamesAsync(Func<string[], IEnumerable<string>> change, CancellationToken cancellation)
     {
         var settings = await SettingsAsync(cancellation);
-        var before = (settings.Given(ExcludedNames) ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var before = (settings.Given(ExcludedNames) ?? "")
+            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var after = change(before).ToList();
         if (after.SequenceEqual(before)) return;
         var kind = settings.Transient.ContainsKey(ExcludedNames) ? "transient" : "persistent";
@@ -45,7 +46,8 @@ public sealed partial class ElasticsearchClient
     public async Task<string> WhyStuckAsync(string index, int shard, bool primary, string node, CancellationToken cancellation)
     {
         var copy = new JsonObject { ["index"] = index, ["shard"] = shard, ["primary"] = primary, ["current_node"] = node };
-        var wire = await SendAsync<WireExplanation>(new(HttpMethod.Post, "/_cluster/allocation/explain") { Body = Json(copy) }, cancellation);
+        var wire = await SendAsync<WireExplanation>(
+            new(HttpMethod.Post, "/_cluster/allocation/explain") { Body = Json(copy) }, cancellation);
         var reasons = from target in wire.NodeAllocationDecisions ?? []
                       from decider in target.Deciders ?? []
                       where decider.Decision == "NO"

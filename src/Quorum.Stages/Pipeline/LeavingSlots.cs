@@ -11,6 +11,8 @@ internal sealed class LeavingSlots(StageContext context)
 {
     private Released Named => new() { Allow = context.Settings.Provision.Allow };
 
+    public static List<string> Names(InfraOutputs infra) => [.. infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name)];
+
     /// <summary>Also true while a slot is only leaving the seed hosts or the load balancer.</summary>
     public static bool AreIn(InfraOutputs infra) => infra.Unsettled || infra.Slots.Any(slot => slot.Leaving);
 
@@ -27,7 +29,8 @@ internal sealed class LeavingSlots(StageContext context)
     /// <summary>The same without the check. Slots of a cluster that was never started go at once.</summary>
     public async Task<QuorumSettings> KeepAsync(InfraOutputs? present, CancellationToken cancellation)
     {
-        var undeclared = (present?.Slots ?? []).Select(slot => slot.Name).Except(context.Settings.Infra.Slots.Select(slot => slot.Name)).ToList();
+        var undeclared = (present?.Slots ?? []).Select(slot => slot.Name)
+            .Except(context.Settings.Infra.Slots.Select(slot => slot.Name)).ToList();
         var areUnused = undeclared.Count > 0 && !await HasFormedAsync(cancellation) && !await AnyRunsAsync(undeclared, cancellation);
         return await SettingsAsync(present, areUnused ? Named with { Slots = undeclared } : Named, cancellation);
     }
@@ -40,7 +43,7 @@ internal sealed class LeavingSlots(StageContext context)
     public Task<ProvisionedCluster> RemoveAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation) => context.LockedAsync(async () =>
     {
-        var emptied = cluster.Infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name).ToList();
+        var emptied = Names(cluster.Infra);
         progress.Report(new("reshape", $"update infra/{(emptied.Count > 0 ? $" without {string.Join(", ", emptied)}" : "")}"));
         await SlotGuard.LiftExclusionAsync(cluster, emptied, cancellation);
         var result = await new ProvisionInfra(context).UpdateStackAsync(new SlotGuard(context), ReleaseAsync, progress, cancellation);
@@ -63,7 +66,8 @@ internal sealed class LeavingSlots(StageContext context)
     private bool TakesSomething(InfraOutputs present)
     {
         var declared = context.Settings.Infra.Slots.ToDictionary(slot => slot.Name);
-        return present.Slots.Any(slot => declared.TryGetValue(slot.Name, out var next) ? !next.Roles.SequenceEqual(slot.Roles) : !slot.Leaving);
+        return present.Slots.Any(slot =>
+            declared.TryGetValue(slot.Name, out var next) ? !next.Roles.SequenceEqual(slot.Roles) : !slot.Leaving);
     }
 
     private async Task<QuorumSettings> SettingsAsync(InfraOutputs? present, Released released, CancellationToken cancellation) =>
@@ -75,7 +79,8 @@ internal sealed class LeavingSlots(StageContext context)
 
     private Task<bool> HasFormedAsync(CancellationToken cancellation) => AwsFailures.Told(
         "The cluster's state could not be read", "ssm:GetParameter",
-        async () => await new SsmRollStore(context.Aws.Ssm, context.Settings.ParameterPath).ReadBootstrappedAsync(cancellation) is not null);
+        async () =>
+            await new SsmRollStore(context.Aws.Ssm, context.Settings.ParameterPath).ReadBootstrappedAsync(cancellation) is not null);
 
     private Task<bool> AnyRunsAsync(IReadOnlyList<string> slots, CancellationToken cancellation) => AwsFailures.Told(
         "The slots' services could not be read", "ecs:ListServices, ecs:DescribeServices",

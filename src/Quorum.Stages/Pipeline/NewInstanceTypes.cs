@@ -4,7 +4,7 @@ using Quorum.Rollout;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Finds node groups that run on another instance type than they declare. The short form leaves that to RefreshInstances.</summary>
+/// <summary>Finds node groups that are not on their declared instance type. The short form leaves that to RefreshInstances.</summary>
 internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster cluster)
 {
     /// <returns>The slots to move, by group; masters last.</returns>

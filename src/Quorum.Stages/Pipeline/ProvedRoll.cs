@@ -154,7 +154,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             _whyUnproven = "WriteProbe is false";
             return;
         }
-        var options = cluster.ProofOptions with { Leaving = [.. cluster.Infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name)] };
+        var options = cluster.ProofOptions with { Leaving = LeavingSlots.Names(cluster.Infra) };
         try
         {
             _proof = await AwsFailures.Sorted(

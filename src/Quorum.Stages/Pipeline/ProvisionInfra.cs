@@ -64,7 +64,7 @@ public sealed class ProvisionInfra(StageContext context)
         outcome = await ChooseHttpsAsync(outcome, cluster, cancellation);
         await SlotGuard.LiftExclusionAsync(cluster, guard.Gone, cancellation);
         if (result.Outputs.Slots.Count(slot => slot.Leaving) is > 0 and var leaving)
-            outcome = outcome with { Summary = $"{outcome.Summary}; {Durations.Count(leaving, "slot")} kept until RollService drains them" };
+            outcome = outcome with { Summary = $"{outcome.Summary}; {Durations.Count(leaving, "slot")} left for RollService to drain" };
         return new(outcome, new(cluster, result.Changes));
     }
 

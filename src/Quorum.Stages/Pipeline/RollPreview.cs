@@ -46,7 +46,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
     /// <summary>The roll of the slots that stay and keep their roles; null when there are none.</summary>
     private static async Task<RollPlan?> RestartsAsync(
-        StageContext context, ProvisionedCluster cluster, PushedImage image, IReadOnlyList<ReshapeStep> steps, CancellationToken cancellation)
+        StageContext context, ProvisionedCluster cluster, PushedImage image, IReadOnlyList<ReshapeStep> steps,
+        CancellationToken cancellation)
     {
         var reshaped = steps.SelectMany(step => step.Slots).ToHashSet();
         List<SlotOutputs> staying =
@@ -56,14 +57,18 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
                where !reshaped.Contains(now.Name)
                select now with
                {
-                   Leaving = false, Roles = next.Roles, InstanceType = next.InstanceType, HeapMiB = next.HeapMiB, Attributes = next.Attributes,
+                   Leaving = false,
+                   Roles = next.Roles,
+                   InstanceType = next.InstanceType,
+                   HeapMiB = next.HeapMiB,
+                   Attributes = next.Attributes,
                },
         ];
         if (staying.Count == 0) return null;
         // The others count for the zones of a revision, but get none.
         var others = cluster.Infra.Slots.Where(slot => reshaped.Contains(slot.Name)).Select(slot => slot with { Leaving = true });
-        var provisioned = new ProvisionedCluster(context, cluster.Infra with { Slots = [.. staying, .. others], MastersInParameters = true });
-        var goal = await provisioned.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: false, cancellation);
+        var planned = new ProvisionedCluster(context, cluster.Infra with { Slots = [.. staying, .. others], MastersInParameters = true });
+        var goal = await planned.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: false, cancellation);
         var running = steps.Where(step => step.Kind is ReshapeKind.Stop or ReshapeKind.ChangeRoles).SelectMany(step => step.Slots).ToList();
         var members = goal.Slots.Concat(cluster.PresentGoal.Slots.Where(slot => running.Contains(slot.Name)));
         return await cluster.PlanAsync(new(goal.ClusterName, members), ClusterUse.Smoke, cancellation);

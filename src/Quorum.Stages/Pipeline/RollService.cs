@@ -27,8 +27,9 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
         var data = await context.Upgrade.RequireDataAsync(cluster, ClusterUse.Deploy, cancellation);
         var snapshot = await _snapshot.TakeAsync(progress, cancellation);
         var goal = await cluster.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: true, cancellation);
+        var shape = new ShapeChange(context, cluster).To(goal);
         var rolled = await new ProvedRoll(context, cluster).ReshapeAsync(
-            nameof(RollService), new ShapeChange(context, cluster).To(goal), NewInstancesAsync(progress, cancellation), progress, cancellation);
+            nameof(RollService), shape, NewInstancesAsync(progress, cancellation), progress, cancellation);
         users ??= await EnsureUsersAsync(progress, cancellation);
         var outcome = rolled.Outcome.With([conditions, .. snapshot, await _snapshot.SetUpAsync(progress, cancellation)]);
         if (data is not null) outcome = outcome.With("Data before the upgrade", data);

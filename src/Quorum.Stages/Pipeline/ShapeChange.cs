@@ -40,7 +40,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
                 .ReadAsync(shape.Goal, ecs, cancellation);
         var plan = ReshapePlan.Of(shape, ecs, seen, RollPolicies.For(settings), await site.Store.ReadDrainPaceAsync(cancellation));
         var isRefused = seen.Unread is null && !plan.Refusals.IsEmpty;
-        return (plan.Steps, isRefused ? Told("The plan was stopped before anything changed. The slots cannot change", plan.Refusals) : null);
+        return (plan.Steps, isRefused ? Told("Nothing was changed, because the cluster cannot take this shape", plan.Refusals) : null);
     });
 
     /// <summary>For commands that take the slots and their roles as given.</summary>
@@ -58,7 +58,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     {
         (string Slots, string What)[] parts =
         [
-            (string.Join(", ", infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name)), "leave"),
+            (string.Join(", ", LeavingSlots.Names(infra)), "leave"),
             (string.Join(", ", changing), "get other roles"),
         ];
         var text = string.Join("; ", parts.Where(part => part.Slots.Length > 0).Select(part => $"{part.Slots} will {part.What}"));

@@ -37,7 +37,9 @@ public sealed class SmokeTestCluster(StageContext context, ProvisionedCluster cl
         try
         {
             var outcome = result.Outcome(since);
-            return ShapeChange.Unfinished(cluster.Infra, []) is { } what ? outcome.With(StageOutcome.Warning, $"being reshaped: {what}") : outcome;
+            return ShapeChange.Unfinished(cluster.Infra, []) is { } what
+                ? outcome.With(StageOutcome.Warning, $"being reshaped: {what}")
+                : outcome;
         }
         catch (StageException failed)
         {

@@ -8,8 +8,13 @@ namespace Quorum.Provisioning;
 /// <param name="Changes">What was created, changed or removed, for the reports.</param>
 public sealed record ProvisionResult(StageOutcome Outcome, InfraOutputs Outputs, IReadOnlyList<InfraChange> Changes);
 
+/// <summary>Gives the settings to apply, once it is known what the stack has.</summary>
+/// <param name="present">Null when nothing is provisioned.</param>
+public delegate Task<QuorumSettings> StackKeeping(InfraOutputs? present, CancellationToken cancellation);
+
 /// <summary>Makes the infrastructure match <c>infra/</c>: through Pulumi on AWS, through the exported graph on the embedded AWS.</summary>
-public sealed class ProvisionStage(IClock? clock = null, HttpMessageHandler? handler = null, PlanCheck? check = null)
+public sealed class ProvisionStage(
+    IClock? clock = null, HttpMessageHandler? handler = null, PlanCheck? check = null, StackKeeping? keep = null)
 {
     public const string Name = "ProvisionInfra";
 
@@ -19,9 +24,10 @@ public sealed class ProvisionStage(IClock? clock = null, HttpMessageHandler? han
     /// <exception cref="StageException">A guard stopped the plan, or provisioning failed.</exception>
     public async Task<ProvisionResult> RunAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var config = AmiLock.Pinned(settings);
         if (settings.Cloud == CloudKind.Aws)
-            return await new PulumiProvisioner(settings, clock ?? SystemClock.Instance, check).RunAsync(config, progress, cancellation);
+            return await new PulumiProvisioner(settings, clock ?? SystemClock.Instance, check).RunAsync(keep, progress, cancellation);
+        if (keep is not null) settings = await keep(await FindOutputsAsync(settings, cancellation), cancellation);
+        var config = AmiLock.Pinned(settings);
         using var http = Client(settings);
         return await new LocalProvisioner(settings, http, settings.Provision.Allow, check).RunAsync(config, progress, cancellation);
     }
@@ -34,6 +40,7 @@ public sealed class ProvisionStage(IClock? clock = null, HttpMessageHandler? han
     public async Task<IReadOnlyList<InfraChange>> PreviewAsync(
         QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        if (keep is not null) settings = await keep(await FindOutputsAsync(settings, cancellation), cancellation);
         var config = AmiLock.Pinned(settings);
         return settings.Cloud == CloudKind.Aws
             ? await new PulumiProvisioner(settings, clock ?? SystemClock.Instance, check).PreviewAsync(config, progress, cancellation)

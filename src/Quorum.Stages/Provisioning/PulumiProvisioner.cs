@@ -5,6 +5,7 @@ using Pulumi.Automation.Commands.Exceptions;
 using Pulumi.Automation.Events;
 using Quorum.Foundation;
 using Quorum.Infra;
+using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
 
 namespace Quorum.Provisioning;
@@ -14,9 +15,21 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, IClock clock, P
 {
     private readonly PulumiSession session = new(settings);
 
-    public async Task<ProvisionResult> RunAsync(InfraConfig config, IProgress<StageProgress> progress, CancellationToken cancellation)
+    public async Task<ProvisionResult> RunAsync(StackKeeping? keep, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         using var stack = await session.OpenAsync(create: true, cancellation);
+        if (keep is null) return await UpdateAsync(stack, null, progress, cancellation);
+        var before = await ExplainedOutputsAsync(stack, cancellation);
+        var kept = await keep(Provisioned(before), cancellation);
+        kept = kept with { Provision = settings.Provision with { Allow = kept.Provision.Allow } };
+        return await new PulumiProvisioner(kept, clock, check).UpdateAsync(stack, before, progress, cancellation);
+    }
+
+    /// <param name="known">The outputs, if they were read already: each reading starts the CLI twice.</param>
+    private async Task<ProvisionResult> UpdateAsync(
+        WorkspaceStack stack, JsonElement? known, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var config = AmiLock.Pinned(settings);
         var updates = new PulumiUpdates(stack, progress, clock);
         var steps = new ConcurrentQueue<PlannedStep>();
         try
@@ -37,7 +50,7 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, IClock clock, P
                 .OrderBy(pair => pair.Key)
                 .ToArray();
             // An empty plan needs its update too: a preview counts no change of outputs or of protection, and only an update saves them.
-            var before = changes.Length == 0 ? await OutputsAsync(stack, cancellation) : default;
+            var before = changes.Length == 0 ? known ?? await OutputsAsync(stack, cancellation) : default;
             progress.Report(new(settings.Profile, changes.Length == 0 ? "saving the outputs" : "updating", Detail: Describe(changes)));
             await updates.RunAsync(
                 events => stack.UpAsync(new() { Color = "never", Message = ProvisionStage.Name, OnEvent = events }), cancellation);
@@ -131,10 +144,11 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, IClock clock, P
     public async Task<InfraOutputs?> FindOutputsAsync(CancellationToken cancellation)
     {
         using var stack = await OpenOrNullAsync(cancellation);
-        if (stack is null) return null;
-        var outputs = await ExplainedOutputsAsync(stack, cancellation);
-        return outputs.TryGetProperty("slots", out _) ? OutputsReader.Read(outputs) : null;
+        return stack is null ? null : Provisioned(await ExplainedOutputsAsync(stack, cancellation));
     }
+
+    private static InfraOutputs? Provisioned(JsonElement outputs) =>
+        outputs.TryGetProperty("slots", out _) ? OutputsReader.Read(outputs) : null;
 
     private async Task<JsonElement> ExplainedOutputsAsync(WorkspaceStack stack, CancellationToken cancellation)
     {

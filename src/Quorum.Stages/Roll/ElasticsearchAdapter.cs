@@ -22,6 +22,9 @@ public sealed class ElasticsearchAdapter(
     private IReadOnlyList<Uri> _nodes = [];
     private ElasticsearchClient? _client;
 
+    /// <summary>Null for a plain roll.</summary>
+    internal ShardNeeds? Needs { get; init; }
+
     public async ValueTask<ClusterSnapshot> ReadAsync(Goal goal, EcsSnapshot ecs, CancellationToken cancellation)
     {
         var at = clock.Now;
@@ -30,7 +33,8 @@ public sealed class ElasticsearchAdapter(
             var nodes = await addresses(cancellation);
             if (nodes.Count == 0) return ClusterSnapshot.Unreachable(at, "no slot has an address yet", goal.Slots.Length);
             if (_client is null || !nodes.SequenceEqual(_nodes)) (_nodes, _client) = (nodes, connect(nodes));
-            return await ReadAsync(_client, goal, at, cancellation);
+            var cluster = await ReadAsync(_client, goal, at, cancellation);
+            return Needs is null ? cluster : await Needs.AddAsync(cluster, ecs, _client, cancellation);
         }
         catch (Exception e) when (e is ElasticsearchException or TransientPortException)
         {
@@ -72,7 +76,8 @@ public sealed class ElasticsearchAdapter(
 
     public ValueTask FlushAsync(CancellationToken cancellation) => Sorted(client => client.FlushAsync(cancellation));
 
-    private async ValueTask Sorted(Func<ElasticsearchClient, Task> call)
+    /// <summary>Makes a call on the nodes that were read last, with the exceptions of a port.</summary>
+    internal async ValueTask Sorted(Func<ElasticsearchClient, Task> call)
     {
         var client = _client ?? throw new TransientPortException("Elasticsearch was not read yet");
         try

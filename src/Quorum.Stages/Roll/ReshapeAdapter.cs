@@ -23,7 +23,8 @@ internal sealed class ReshapeAdapter(ElasticsearchAdapter elasticsearch, EcsAdap
     public async ValueTask<string> ExplainAsync(ShardView shard, bool primary, string node, CancellationToken cancellation)
     {
         var why = "";
-        await elasticsearch.Sorted(async client => why = await client.WhyStuckAsync(shard.Index, shard.Number, primary, node, cancellation));
+        await elasticsearch.Sorted(
+            async client => why = await client.WhyStuckAsync(shard.Index, shard.Number, primary, node, cancellation));
         return why;
     }
 }

@@ -17,5 +17,6 @@ internal static class RoleChanges
     public static SlotSet Pending(Goal goal, EcsSnapshot ecs) =>
         goal.All.Where(slot => ecs.Slots[slot] is { Exists: true } service && Differ(service.Roles, goal.Slots[slot].Roles));
 
-    private static SlotRoles Duties(SlotRoles roles) => (roles.HasFlag(SlotRoles.Data) ? roles | SlotRoles.AnyData : roles) & ~SlotRoles.Other;
+    private static SlotRoles Duties(SlotRoles roles) =>
+        (roles.HasFlag(SlotRoles.Data) ? roles | SlotRoles.AnyData : roles) & ~SlotRoles.Other;
 }

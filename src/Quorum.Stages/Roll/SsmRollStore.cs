@@ -49,7 +49,8 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     /// <summary>Best effort: only plans read it.</summary>
     public Task NoteDrainPaceAsync(DrainPace pace, CancellationToken cancellation) => AwsFailures.OrElse(
         _ => default,
-        () => ssm.WriteAsync(DrainName, $"{pace.Bytes} bytes in {Math.Ceiling(pace.Took.TotalSeconds):0} s", overwrite: true, cancellation));
+        () => ssm.WriteAsync(
+            DrainName, $"{pace.Bytes} bytes in {Math.Ceiling(pace.Took.TotalSeconds):0} s", overwrite: true, cancellation));
 
     public async ValueTask<string?> ReadBootstrappedAsync(CancellationToken cancellation) =>
         await ReadAsync(TaskSecrets.BootstrappedParameter(path), cancellation) is { } value && value != TaskSecrets.NotBootstrapped

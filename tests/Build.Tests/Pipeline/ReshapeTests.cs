@@ -61,7 +61,7 @@ public sealed class ReshapeTests : IAsyncDisposable
         Assert.Contains("grow the volumes of es-a1, es-b1, es-c1 to 300 GiB", plan.Roll, StringComparison.Ordinal);
         Assert.Contains("move es-a1, es-b1, es-c1 to m6i.2xlarge", plan.Roll, StringComparison.Ordinal);
 
-        await Reshaping.InterruptAsync(larger, "instance", item: "es-");
+        await Reshaping.InterruptAsync(larger, "replace the instance", item: "es-");
         var (_, rolled) = await _deployment.DeployAsync(larger);
 
         Assert.True(rolled.Proof is { Proved: true, RedMoments: [] }, $"{rolled.Proof}");
