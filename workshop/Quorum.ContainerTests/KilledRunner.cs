@@ -33,6 +33,7 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, int 
         }
     }
 
-    [GeneratedRegex("(?<= reshape: )(start|drain|take|restart|stop|remove|move|update) .*")]
+    // "left on" is said while copies move.
+    [GeneratedRegex(@"(?<= reshape: )(drain|take|restart|stop|remove|move|update) .*|create the services|(?<=B\) )left on")]
     private static partial Regex Step { get; }
 }

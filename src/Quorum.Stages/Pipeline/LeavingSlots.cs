@@ -29,8 +29,8 @@ internal sealed class LeavingSlots(StageContext context)
     /// <summary>The same without the check. Slots of a cluster that was never started go at once.</summary>
     public async Task<QuorumSettings> KeepAsync(InfraOutputs? present, CancellationToken cancellation)
     {
-        var undeclared = (present?.Slots ?? []).Select(slot => slot.Name)
-            .Except(context.Settings.Infra.Slots.Select(slot => slot.Name)).ToList();
+        if (present is null) return context.Settings;
+        var undeclared = present.Slots.Select(slot => slot.Name).Except(context.Settings.Infra.Slots.Select(slot => slot.Name)).ToList();
         var areUnused = undeclared.Count > 0 && !await HasFormedAsync(cancellation) && !await AnyRunsAsync(undeclared, cancellation);
         return await SettingsAsync(present, areUnused ? Named with { Slots = undeclared } : Named, cancellation);
     }
@@ -70,7 +70,7 @@ internal sealed class LeavingSlots(StageContext context)
             declared.TryGetValue(slot.Name, out var next) ? !next.Roles.SequenceEqual(slot.Roles) : !slot.Leaving);
     }
 
-    private async Task<QuorumSettings> SettingsAsync(InfraOutputs? present, Released released, CancellationToken cancellation) =>
+    private async Task<QuorumSettings> SettingsAsync(InfraOutputs present, Released released, CancellationToken cancellation) =>
         context.Settings with
         {
             Infra = await SlotKeeping.KeepAsync(context.Settings.Infra, present, context.Aws.Ec2, released, cancellation),

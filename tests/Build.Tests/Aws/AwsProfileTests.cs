@@ -28,9 +28,10 @@ public sealed class AwsProfileTests
         desk.Configure(Profile, $"\"InfraOptions\": \"{AwsAccount.InfraOptions}{AwsAccount.Quick};gitHubEnvironment=staging;gitHubPlans=true\"");
         await RunAsync(
             "sed -i 's/\"digest\": null/\"digest\": \"sha256:" + new string('a', 64) + "\"/' images/elasticsearch/base.lock.json");
-        await RunAsync("./build.sh Deploy --profile staging");
+        await RunAsync(
+            """./build.sh Deploy --profile staging --node-groups '{"data":{"PerZone":1},"extra":{"Roles":"data","Count":1}}'""");
 
-        // A change of the image and one of the infrastructure.
+        // A change of the image and one of the infrastructure. The profile does not have the extra slot.
         desk.Configure(Profile, "\"VolumeSize\": \"120\"");
         await RunAsync("echo 'indices.recovery.max_bytes_per_sec: 60mb' >>images/elasticsearch/config/elasticsearch.yml");
         await RunAsync("git commit -qm change .nuke images\ngit push -q origin main");
@@ -41,8 +42,8 @@ public sealed class AwsProfileTests
             repository.Set(environment, $"{role.ToUpperInvariant()}_ROLE_ARN", $"arn:aws:iam::{AwsAccount.Id}:role/{Role}-{role}");
         }
 
-        Assert.Contains(
-            "3 slots rolled in", await PlayAsync("deploy.yml", "staging / deploy", "./build.sh Deploy"), StringComparison.Ordinal);
+        Assert.Matches(
+            "3 slots rolled in 3 sets, 1 slot drained", await PlayAsync("deploy.yml", "staging / deploy", "./build.sh Deploy"));
         var called = await account.ActionsAsync($"{Role}-deploy");
         foreach (var action in (string[])["ecs:UpdateService", "ecr:DescribeImages", "ssm:SendCommand", "s3:PutObject", "kms:Decrypt"])
             Assert.Contains(action, called);

@@ -53,9 +53,9 @@ public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : IAs
 
         output.WriteLine($"{plan.Roll}killed at: {string.Join("; ", run.KilledAt)}\n{seen}");
         Assert.True(seen.IsUnharmed(handovers), $"{seen}");
-        var steps = PlannedStep.Matches(plan.Roll).Select(step => step.Value).ToList();
-        Assert.Equal(steps[0], run.KilledAt[0]);
-        Assert.All(steps, step => Assert.Contains($"reshape: {step}", run.Output, StringComparison.Ordinal));
+        var steps = PlannedStep.Matches(plan.Roll).Select(step => step.Value.Replace("start", "create the services of")).ToList();
+        Assert.StartsWith(run.KilledAt[0], steps[0], StringComparison.Ordinal);
+        Assert.All(steps, step => Assert.Contains(step, run.Output, StringComparison.Ordinal));
         var expected = slots.SelectMany(slot => "abc".Select(zone => slot.Replace('?', zone))).Order().ToList();
         Assert.Equal(expected, (await (await _deployment.ClientAsync()).NodesAsync(default)).Select(node => node.Name).Order());
         Assert.Equal(expected.Count, (await _deployment.InstancesAsync("running")).Count);
