@@ -13,8 +13,8 @@ public sealed class LongestFirst : ITestCollectionOrderer
 {
     private static readonly Type[] Longest =
         [
-            typeof(AdviceTests), typeof(AwsProfileTests), typeof(LeakTests), typeof(UpgradeTests), typeof(DeployTests),
-            typeof(SecurityTests), typeof(RefreshInstancesTests),
+            typeof(ReshapeScenarioTests), typeof(AdviceTests), typeof(AwsProfileTests), typeof(LeakTests), typeof(UpgradeTests),
+            typeof(DeployTests), typeof(SecurityTests), typeof(RefreshInstancesTests), typeof(ReshapeTests),
         ];
 
     public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)
