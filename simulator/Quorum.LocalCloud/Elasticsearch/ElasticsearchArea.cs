@@ -9,6 +9,7 @@ public static class ElasticsearchArea
 {
     public static void Map(WebApplication app, World world)
     {
+        // People wait for these nodes. A restart still lasts long enough for the write proof to see it.
         var nodes = new SimulatedNodes(world, new()
         {
             StartupMin = TimeSpan.FromMilliseconds(100),
