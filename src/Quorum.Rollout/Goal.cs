@@ -25,6 +25,9 @@ public sealed record RollSlot(
     /// </summary>
     public LaunchVersion? Launch { get; init; }
 
+    /// <summary>A load balancer, if there is one, sends it clients even though it holds no data.</summary>
+    public bool IsBalanced { get; init; }
+
     public RollPhase Phase { get; } = Roles.Phase();
 }
 

@@ -24,6 +24,9 @@ internal sealed partial class RollActions
         Memory = new RollMemory { StartedAt = now, LastActionAt = now, Resumed = resumed };
     }
 
+    /// <summary>Takes over what somebody else has just read.</summary>
+    public void Adopt(Observation seen) => (_ecs, _cluster, _nodes) = (seen.Ecs, seen.Cluster, seen.Cluster.Nodes);
+
     public async ValueTask<Observation> ObserveAsync(Reads reads, CancellationToken cancellation)
     {
         if ((reads & Reads.Ecs) != 0) await ReadEcsAsync(cancellation);

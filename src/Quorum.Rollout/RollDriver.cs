@@ -43,6 +43,9 @@ public sealed class RollDriver(RollWorld world, Policy policy)
     /// <summary>For a roll that is one step of something larger, which holds the lock and frees it.</summary>
     internal RollDriver(RollWorld world, Policy policy, RollLock held) : this(world, policy) => (_lock, _isLockLent) = (held, true);
 
+    /// <summary>What was just read through the same ports, under the lock. It saves the roll its first read.</summary>
+    internal Observation? FirstLook { get; init; }
+
     /// <summary>One more condition, asked right before slots are stopped. The roll halts with what it finds.</summary>
     internal Func<Observation, SlotSet, Finding?>? AgainstStop { get; init; }
 
@@ -71,7 +74,8 @@ public sealed class RollDriver(RollWorld world, Policy policy)
 
     private async ValueTask<Decision> RollAsync(CancellationToken cancellation)
     {
-        var reads = Reads.Both;
+        if (FirstLook is not null) _actions.Adopt(FirstLook);
+        var reads = FirstLook is null ? Reads.Both : Reads.None;
         while (true)
         {
             cancellation.ThrowIfCancellationRequested();

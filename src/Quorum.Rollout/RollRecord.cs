@@ -71,6 +71,11 @@ public sealed record RollRecord
     /// <summary>This pipeline set <c>cluster.routing.allocation.enable: primaries</c>.</summary>
     public bool AllocationSet { get; init; }
 
+    /// <summary>
+    /// A slot gets other master or data roles. No roll takes that back: the slot may have copies or a vote by then that it cannot keep.
+    /// </summary>
+    public bool ChangesRoles { get; init; }
+
     /// <summary>What this roll's sets took so far.</summary>
     public RollPace Pace { get; init; }
 

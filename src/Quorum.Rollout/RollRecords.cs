@@ -14,7 +14,7 @@ public static class RollRecords
     public static RollRecord For(RollRecord? found, Goal goal, EcsSnapshot ecs, ClusterSnapshot cluster, DateTimeOffset now, double chance)
     {
         if (GoesOn(found, goal)) return found!.End == RollEnd.Running ? found : AfterHalt(found, now);
-        var unfinished = found is { End: RollEnd.Running or RollEnd.Halted or RollEnd.Superseded } ? found : null;
+        var unfinished = found is { End: RollEnd.Running or RollEnd.Halted or RollEnd.Superseded, ChangesRoles: false } ? found : null;
         var fresh = new RollRecord
         {
             RollId = $"{now.UtcDateTime:yyyyMMdd-HHmmss}-{(int)(chance * IdEntropy):x4}",
@@ -23,6 +23,8 @@ public static class RollRecords
             Previous = [.. Enumerable.Range(0, goal.Slots.Length).Select(slot => Previous(slot, ecs, cluster, unfinished))],
             Nodes = found?.Nodes ?? [],
             AllocationSet = found?.AllocationSet ?? false,
+            ChangesRoles = goal.Slots.Zip(ecs.Slots, GetsOtherRoles).Contains(true)
+                || (found is { ChangesRoles: true } && !found.OpenSet.IsWithin(cluster.Joined)),
             LastPace = found is { Pace.IsKnown: true } ? found.Pace : found?.LastPace ?? default,
         };
         return unfinished?.Fingerprint == goal.Fingerprint ? KeepTouched(fresh, unfinished, goal, ecs) : fresh;
@@ -58,6 +60,9 @@ public static class RollRecords
             ? fresh
             : fresh with { Replaced = found.Replaced, Touched = touched, SetsDone = found.SetsDone, CanaryDone = found.CanaryDone };
     }
+
+    private static bool GetsOtherRoles(RollSlot slot, SlotService service) =>
+        slot.Target is not null && slot.Target != service.TaskDefinition && service.Roles is { } now && now.Duties() != slot.Roles.Duties();
 
     private static bool IsDownOrArrived(int slot, Goal goal, EcsSnapshot ecs) =>
         ecs.Slots[slot].Desired == 0 || ecs.Slots[slot].TaskDefinition == goal.Slots[slot].Target;

@@ -111,7 +111,11 @@ public sealed partial class RollView
     public bool IsFlushDue => Now - Memory.FlushedAt >= Policy.FlushLife;
 
     /// <summary>How long these slots must have had their restart records before their stop.</summary>
-    public TimeSpan DrainOf(SlotSet set) => UsesRecords && set.Overlaps(Goal.Data) ? Policy.BalancerDrain : TimeSpan.Zero;
+    public TimeSpan DrainOf(SlotSet set) => UsesRecords && !set.Where(HasClients).IsEmpty ? Policy.BalancerDrain : TimeSpan.Zero;
+
+    /// <summary>A node that is about to give up its data roles still has them.</summary>
+    private bool HasClients(int slot) =>
+        Goal.Slots[slot].IsBalanced || Goal.Data.Contains(slot) || (Cluster.Nodes[slot]?.Roles & SlotRoles.AnyData) > 0;
 
     public bool AllocationIsOurs => Record.AllocationSet && Cluster.Allocation == AllocationEnable.Primaries;
 

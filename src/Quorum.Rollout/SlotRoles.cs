@@ -40,6 +40,10 @@ public static class Roles
         _ => SlotRoles.Other,
     });
 
+    /// <summary>The master and data roles; <c>data</c> stands for every tier. The others, such as ingest, change in any roll.</summary>
+    public static SlotRoles Duties(this SlotRoles roles) =>
+        ((roles & SlotRoles.Data) == 0 ? roles : roles | SlotRoles.AnyData) & ~SlotRoles.Other;
+
     /// <summary>Such a node fills its disk with a cache on purpose, and the low watermark does not apply to it.</summary>
     public static bool IsFrozenOnly(this SlotRoles roles) => (roles & SlotRoles.AnyData) == SlotRoles.Frozen;
 

@@ -5,6 +5,7 @@ internal sealed class Docs(string page)
 {
     public static readonly Docs Checks = new("reference/rehearsal-checks.md");
     public static readonly Docs Comparison = new("reference/roll-comparison.md");
+    public static readonly Docs Reshaping = new("reference/reshaping-checks.md");
     public static readonly Docs Rules = new("reference/rules.md");
 
     private readonly string _path = Path.Combine(Root(), "docs", page);

@@ -23,6 +23,9 @@ public interface IRehearse : IStage
     [Parameter("Rehearse: every seed on the cluster as it is now, instead of a cluster of its own")]
     bool FromLive => TryGetValue<bool?>(() => FromLive) ?? false;
 
+    [Parameter("Rehearse: play reshapings (slots come, go and change their roles) instead of rolls")]
+    bool Reshaping => TryGetValue<bool?>(() => Reshaping) ?? false;
+
     Target Rehearse => _ => _
         .Description("Plays thousands of rolls with faults against the models; --seeds N, --seed N for one, --replay FILE, --from-live")
         .Executes(() => Session.ShowAsync(nameof(Rehearse), async (_, cancellation) =>
@@ -50,12 +53,15 @@ public interface IRehearse : IStage
             problems.Add(new(nameof(Replay), file, "a trace file that an earlier Rehearse wrote below artifacts/rehearsal"));
         if (Replay is not null && FromLive)
             problems.Add(new(nameof(Replay), Replay, "either a trace or --from-live: a trace has its own cluster"));
+        if (Reshaping && FromLive)
+            problems.Add(new(nameof(Reshaping), "true", "either --reshaping or --from-live: a reshaping seed makes its own cluster"));
         if (problems.Count > 0) throw new InputException(problems);
         return new RehearsalOptions(
             first,
             Seed is null || Seeds is not null ? seeds : 1,
             Replay: Replay,
-            Folder: Path.Combine(Session.Settings.ArtifactsFolder, "rehearsal"));
+            Folder: Path.Combine(Session.Settings.ArtifactsFolder, "rehearsal"),
+            Reshape: Reshaping);
 
         ulong Number(string name, string? text, ulong otherwise)
         {

@@ -61,6 +61,7 @@ internal sealed partial class WorldChecks
             Fail("nothing-left", $"{when}: the restart record of {record.NodeId} stands");
         if (state.Setting("cluster.routing.allocation.enable") == "primaries")
             Fail("nothing-left", $"{when}: allocation is still restricted to primaries");
+        NoMarksLeft(when);
     }
 
     /// <summary>
@@ -72,7 +73,7 @@ internal sealed partial class WorldChecks
         if (_world.Search.Cluster is not { } state) return;
         // Faults behind the roll's end may have made ECS give a slot up: that is the next roll's business.
         var isGivenUp = Enumerable.Range(0, _stoppedByUs.Length)
-            .Any(slot => _world.Service(slot) is not { Primary.RolloutState: not EcsRolloutState.Failed });
+            .Any(slot => !_leaving.Contains(slot) && _world.Service(slot) is not { Primary.RolloutState: not EcsRolloutState.Failed });
         if (!isGivenUp && _world.Search.Health(state).Status != ModelHealth.Green && !OnlyVersionsKeepCopiesAway(state))
             Fail("green-again", $"the cluster does not get green: {_world.Search.Health(state)}");
         if (LostCopies() is > 0 and var lost) Fail("acknowledged-writes", $"{lost} copies miss operations that were acknowledged");

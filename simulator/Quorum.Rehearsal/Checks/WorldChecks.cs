@@ -117,6 +117,8 @@ internal sealed partial class WorldChecks
         // Somebody else stops it already.
         if (!service.Tasks.Any(task => task is { Live: true, LastStatus: EcsTaskStatus.Running })) return;
         Stops++;
+        if (_world.Scenario.Reshaping is not null) GivingUp(slot, node, state, owner);
+        if (_leaving.Contains(slot)) return;
         // One that came back a moment ago may not have been seen yet.
         var canBeKnown = _world.Queue.Now - node.StartedAt > Blind;
         if (canBeKnown) NotTwice(slot, service.Primary.Definition.Revision);
@@ -126,7 +128,7 @@ internal sealed partial class WorldChecks
             if (canBeKnown && _world.Proving != owner) Fail("proof", $"{owner.Name} stops {name} and has no write proof under way");
             // The later slots of a set are stopped while the first ones are down already.
             var isFirstOfASet = !Enumerable.Range(0, _stoppedByUs.Length).Any(other => _world.Service(other) is { DesiredCount: 0 });
-            if (isFirstOfASet) InTime($"{name} is stopped");
+            if (isFirstOfASet && _world.Scenario.Reshaping is null) InTime($"{name} is stopped");
             Voters(slot, name, node, state);
             OneZone(slot, $"{name} is stopped");
             Copies(slot, name, node, state, isFirstOfASet);
@@ -198,7 +200,7 @@ internal sealed partial class WorldChecks
         if (voters.Contains(node.Id) && down * 2 >= voters.Count)
             Fail("voters", $"{name} is stopped: {down} of {voters.Count} voters are down then");
         // All master-eligible nodes in the cluster vote, but an even number's last one.
-        var whole = (state.Nodes.Count(member => member.Roles.IsMasterEligible()) - 1) | 1;
+        var whole = (state.Nodes.Count(member => member.Roles.IsMasterEligible() && !IsExcluded(state, member)) - 1) | 1;
         if (voters.Count < whole)
             Fail(
                 "voters-whole", $"{name} is stopped while {voters.Count} of {whole} vote: one loss more than planned, and "

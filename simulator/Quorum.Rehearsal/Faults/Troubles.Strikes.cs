@@ -2,15 +2,17 @@ using Quorum.Models.Ecs;
 using Quorum.Models.Elasticsearch;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rehearsal.World;
-using Quorum.Rollout;
 
 namespace Quorum.Rehearsal.Faults;
 
 /// <summary>What the faults do to the models, and how it is repaired.</summary>
 internal sealed partial class Troubles
 {
+    /// <summary>The node that other people exclude.</summary>
+    public const string Nobody = "es-nobody";
+
     private const string AllocationEnableName = "cluster.routing.allocation.enable";
-    private const string ExcludeName = "cluster.routing.allocation.exclude._name", Nobody = "es-nobody";
+    private const string ExcludeName = "cluster.routing.allocation.exclude._name", TheirReason = "maintenance of the rack";
     private const double DiskHigh = 0.86, DiskRange = 0.035;
     private const int ManyPendingTasks = 200;
 
@@ -44,11 +46,11 @@ internal sealed partial class Troubles
             FaultKind.SnapshotRunning => Snapshot(fault),
             FaultKind.IndexCreated => Create(fault),
             FaultKind.PendingTasks => Pend(fault.Amount > 0.3 ? ManyPendingTasks : 1),
-            FaultKind.ForeignSetting =>
-                Foreign(via => fault.Amount > 0.5 ? Set(via, AllocationEnableName, "none") : Set(via, ExcludeName, Nobody)),
+            FaultKind.ForeignSetting => Foreign(via =>
+                fault.Amount > 0.5 ? Set(via, AllocationEnableName, "none") : SetFilter(via, FilterOf(via.Cluster!).Union([Nobody]))),
             FaultKind.ForeignExclusion => Foreign(via => _world.Search.AddVotingExclusions(via, [Nobody], [], out _)),
             FaultKind.ForeignRecord => Foreign(via => _world.Search.PutShutdown(
-                via, _world.Nodes.Volumes[slot].NodeId ?? "?", ShutdownType.Restart, "maintenance of the rack")),
+                via, _world.Nodes.Volumes[slot].NodeId ?? "?", ShutdownType.Restart, TheirReason)),
             FaultKind.ForeignDeploy => Deploy(slot),
             FaultKind.RunnerKilled or FaultKind.RunnerCancelled or FaultKind.RunnerStalled => StrikeRunner(fault),
             FaultKind.SecondRunner or FaultKind.ClockJump => StrikeRunner(fault),
@@ -83,7 +85,7 @@ internal sealed partial class Troubles
         {
             Stall(slot, false);
             Restore(slot);
-            if (_world.Instances[slot] is not { } instance) continue;
+            if (_world.Instances[slot] is not { } instance || slot == _world.DeadSlot) continue;
             Connect(slot, true);
             if (instance.Status == EcsInstanceStatus.Draining) _world.Ecs.SetInstanceStatus(instance, EcsInstanceStatus.Active);
             if (_world.Nodes.Volumes[slot].OtherBytes > 0) Fill(slot, 0);
@@ -126,9 +128,21 @@ internal sealed partial class Troubles
         return true;
     }
 
+    public void LoseForGood(int slot)
+    {
+        _world.DeadSlot = slot;
+        Lose(slot);
+    }
+
+    public void BringBack(int slot)
+    {
+        _world.DeadSlot = null;
+        Restore(slot);
+    }
+
     private void Restore(int slot)
     {
-        if (!_lost.Remove(slot)) return;
+        if (slot == _world.DeadSlot || !_lost.Remove(slot)) return;
         Disturb();
         _world.Register(slot);
     }
@@ -222,15 +236,19 @@ internal sealed partial class Troubles
     private UpdateOutcome Set(ElasticsearchNode via, string name, string? value) =>
         _world.Search.PutSettings(via, new Dictionary<string, string?> { [name] = value });
 
+    public static string[] FilterOf(ClusterState state) => state.Setting(ExcludeName)?.Split(',') ?? [];
+
+    public UpdateOutcome SetFilter(ElasticsearchNode via, IEnumerable<string> names) =>
+        Set(via, ExcludeName, string.Join(',', names) is { Length: > 0 } value ? value : null);
+
     /// <summary>Something of somebody else's is there.</summary>
     public bool ForeignStands(ClusterState state) =>
         state.Setting(AllocationEnableName) == "none"
-        || state.Setting(ExcludeName) is not null
+        || FilterOf(state).Contains(Nobody)
         || state.VotingExclusions.Any(exclusion => exclusion.NodeName == Nobody)
         || state.Shutdowns.Values.Any(IsForeign);
 
-    private static bool IsForeign(Models.Elasticsearch.ShutdownRecord record) =>
-        !record.Reason.StartsWith(RollRecord.ReasonPrefix, StringComparison.Ordinal);
+    private static bool IsForeign(ShutdownRecord record) => record.Reason == TheirReason;
 
     /// <summary>Whoever left something behind takes it back; what is the roll's own stays.</summary>
     private void Tidy()
@@ -250,7 +268,7 @@ internal sealed partial class Troubles
         var outcomes = state.Shutdowns.Values.Where(IsForeign).ToList()
             .ConvertAll(record => _world.Search.DeleteShutdown(master, record.NodeId));
         if (state.Setting(AllocationEnableName) == "none") outcomes.Add(Set(master, AllocationEnableName, null));
-        outcomes.Add(Set(master, ExcludeName, null));
+        outcomes.Add(SetFilter(master, FilterOf(state).Except([Nobody])));
         // There is no call to remove a single exclusion: whoever made one clears them all and knows it.
         if (state.VotingExclusions.Any(exclusion => exclusion.NodeName == Nobody))
             outcomes.Add(_world.Search.ClearVotingExclusions(master));

@@ -27,13 +27,15 @@ internal static class Minimiser
             for (var start = 0; start + size <= whole.Faults.Length; start += size)
                 yield return whole with { Faults = whole.Faults.RemoveRange(start, size) };
         }
+        // With less data there may be nothing to refuse.
+        if (whole.Reshaping?.Refusal is not null) yield break;
         foreach (var index in whole.Indices)
         {
             if (whole.Indices.Length > 1) yield return whole with { Indices = whole.Indices.Remove(index) };
             if (index.Shards > 1)
                 yield return whole with { Indices = whole.Indices.Replace(index, index with { Shards = index.Shards / 2 }) };
         }
-        if (WithoutLastSlots(whole) is { } smaller) yield return smaller;
+        if (whole.Reshaping is null && WithoutLastSlots(whole) is { } smaller) yield return smaller;
         if (whole.WriteEverySeconds > 0) yield return whole with { WriteEverySeconds = 0 };
         if (whole.SettingMode) yield return whole with { SettingMode = false };
         if (whole.Canary) yield return whole with { Canary = false };

@@ -9,13 +9,13 @@ using Quorum.Rollout;
 namespace Quorum.Rehearsal.Running;
 
 /// <summary>Where a rehearsal ended.</summary>
-public enum RehearsalEnd { Completed, RolledBack, ForwardFixed, Stuck, Crashed, Violated }
+public enum RehearsalEnd { Completed, RolledBack, ForwardFixed, Stuck, Crashed, Violated, Refused }
 
 /// <summary>
 /// The people around the pipeline. They start it, start it again when it died or stopped with a reason, and repair what only a person can.
 /// They do nothing that the halt's way out does not say.
 /// </summary>
-internal sealed class Operator
+internal sealed partial class Operator
 {
     /// <summary>Runs that may end without arriving after all faults have ended.</summary>
     private const int PatientRuns = 10;
@@ -49,6 +49,7 @@ internal sealed class Operator
         };
         Goal = scenario.Change == ChangeKind.NewInstances ? _world.InstancesGoal() : _world.Goal(SimWorld.NewRevision);
         watched.Trouble.RunnerFault = Strike;
+        if (scenario.Reshaping is { } plan) Prepare(plan);
     }
 
     /// <summary>What everybody wants at present; a forward fix changes it.</summary>
@@ -90,12 +91,7 @@ internal sealed class Operator
     {
         try
         {
-            var driver = new RollDriver(SimPorts.Of(_watched, runner), runner.Hooks.Policy(_policy));
-            var result = await driver.RunAsync(runner.Hooks.Goal(Goal), runner.Cancellation);
-            Ended(runner);
-            _world.Trace?.Line($"{runner.Owner.Name} ends: {result.End} {result.Decision.Why?.Name}: {result.Reason}");
-            _watched.Checks.Reported(result, Goal);
-            Judge(result);
+            await (_world.Scenario.Reshaping is null ? RollAsync(runner) : ReshapeAsync(runner));
         }
         catch (StageException refused)
         {
@@ -108,6 +104,16 @@ internal sealed class Operator
             Ended(runner);
             (End, Problem) = (RehearsalEnd.Crashed, crash.ToString());
         }
+    }
+
+    private async Task RollAsync(SimRunner runner)
+    {
+        var driver = new RollDriver(SimPorts.Of(_watched, runner), runner.Hooks.Policy(_policy));
+        var result = await driver.RunAsync(runner.Hooks.Goal(Goal), runner.Cancellation);
+        Ended(runner);
+        _world.Trace?.Line($"{runner.Owner.Name} ends: {result.End} {result.Decision.Why?.Name}: {result.Reason}");
+        _watched.Checks.Reported(result, Goal);
+        Judge(result);
     }
 
     private void Ended(SimRunner runner)

@@ -66,7 +66,7 @@ public sealed class RehearsalReport(RehearsalOptions options)
         }
         text.Append(
             $"seeds {options.FirstSeed} to {options.FirstSeed + (ulong)options.Seeds - 1}: {Rehearsals:N0} rehearsals, {_runs:N0} runs ")
-            .Append($"of the driver, {Stops:N0} restarts, {Acknowledged:N0} writes acknowledged\n")
+            .Append($"of the driver, {Stops:N0} {(options.Reshape ? "stops" : "restarts")}, {Acknowledged:N0} writes acknowledged\n")
             .Append($"speed: {Rehearsals / seconds:N0} rehearsals/s, {_virtual.TotalHours:N0} h in {seconds:0.0} s\n")
             .Append(
                 $"violations: {Count(RehearsalEnd.Violated)}, stuck: {Count(RehearsalEnd.Stuck)}, crashed: {Count(RehearsalEnd.Crashed)}\n")

@@ -9,13 +9,19 @@ namespace Quorum.Rehearsal.Running;
 /// <param name="Folder">Where traces of failures go.</param>
 /// <param name="Live">A cluster that every seed is played on; null: each seed makes its own.</param>
 /// <param name="MostFailures">Failures after which no further seed is begun.</param>
+/// <param name="Reshape">Each seed is a reshaping instead of a roll.</param>
 public sealed record RehearsalOptions(
     ulong FirstSeed = 1,
     int Seeds = 1000,
     string? Replay = null,
     string Folder = "artifacts/rehearsal",
     int MostFailures = 5,
-    Scenario? Live = null);
+    Scenario? Live = null,
+    bool Reshape = false)
+{
+    internal Scenario ScenarioOf(ulong seed) =>
+        Live is { } live ? LiveScenario.WithSeed(live, seed) : Reshape ? ReshapingGenerator.Make(seed) : ScenarioGenerator.Make(seed);
+}
 
 /// <summary>Plays many seeds on all cores. Each rehearsal is alone on one thread, so that its steps depend on its seed only.</summary>
 public static class RehearsalRunner
@@ -52,7 +58,7 @@ public static class RehearsalRunner
                 var index = Interlocked.Increment(ref next);
                 if (index >= options.Seeds) return;
                 var seed = options.FirstSeed + (ulong)index;
-                var result = Rehearse.Run(options.Live is { } live ? LiveScenario.WithSeed(live, seed) : ScenarioGenerator.Make(seed));
+                var result = Rehearse.Run(options.ScenarioOf(seed));
                 lock (gate) Note(result);
             }
         }

@@ -9,22 +9,25 @@ namespace Quorum.Rehearsal.Running;
 /// <summary>The models as the driver of one runner sees them, read as the real adapters read AWS and Elasticsearch.</summary>
 internal static class SimPorts
 {
-    public static RollWorld Of(WatchedWorld watched, SimRunner runner)
+    /// <param name="goal">Needed when it has only some of the world's slots.</param>
+    public static RollWorld Of(WatchedWorld watched, SimRunner runner, Goal? goal = null)
     {
-        var world = watched.World;
+        var (world, map) = (watched.World, SlotMap.Of(watched.World, goal));
         var events = runner.Hooks.Events ?? (world.Trace is { } trace ? new TraceEvents(trace, runner) : NoEvents.Instance);
         return new RollWorld(
-            new SimEcs(watched, runner), new SimElasticsearch(watched, runner), new SimRollStore(world, runner),
+            new SimEcs(watched, runner, map), new SimElasticsearch(watched, runner, map), new SimRollStore(world, runner, map),
             runner, runner.Chance, events, runner.Owner)
         {
             Instances = new SimInstances(watched, runner),
-            BeforeFirstSet = (_, _) => runner.Hooks.Proof(async () =>
-                await runner.CallAsync(CallKind.AwsWrite, "begin the write proof", () => world.Proving = runner.Owner)),
+            BeforeFirstSet = (_, _) => BeginProofAsync(runner),
         };
     }
+
+    public static Task BeginProofAsync(SimRunner runner) => runner.Hooks.Proof(async () =>
+        await runner.CallAsync(CallKind.AwsWrite, "begin the write proof", () => runner.World.Proving = runner.Owner));
 }
 
-internal sealed class SimEcs(WatchedWorld watched, SimRunner runner) : IEcsPort
+internal sealed class SimEcs(WatchedWorld watched, SimRunner runner, SlotMap? map = null) : IEcsPort
 {
     /// <summary>A read stays true until something changes. Only ended tasks drop out of it by themselves.</summary>
     private static readonly TimeSpan SeenLife = TimeSpan.FromSeconds(60);
@@ -34,25 +37,25 @@ internal sealed class SimEcs(WatchedWorld watched, SimRunner runner) : IEcsPort
     private (long Revision, TimeSpan At) _seenAt;
 
     public async ValueTask<EcsSnapshot> ReadAsync(Goal goal, CancellationToken cancellation) =>
-        runner.Hooks.Ecs(await runner.CallAsync(CallKind.Aws, "", Read), goal);
+        runner.Hooks.Ecs(await runner.CallAsync(CallKind.Aws, "", () => map?.Map(Read()) ?? Read()), goal);
 
     public ValueTask<ServiceWrite> CreateAsync(int slot, string taskDefinition, CancellationToken cancellation) =>
-        runner.CallAsync(CallKind.AwsWrite, $"CreateService {Name(slot)} {Short(taskDefinition)}", () => _world.Service(slot) is null
-            ? Written(_world.Ecs.CreateService(_world.Cluster, _world.ServiceSpec(slot, taskDefinition)))
+        runner.CallAsync(CallKind.AwsWrite, $"CreateService {Name(slot)} {Short(taskDefinition)}", () => Service(slot) is null
+            ? Written(_world.Ecs.CreateService(_world.Cluster, _world.ServiceSpec(InWorld(slot), taskDefinition)))
             : Update(slot, new EcsServiceUpdate { DesiredCount = 1, TaskDefinition = taskDefinition }));
 
     public ValueTask<ServiceWrite> StopAsync(int slot, CancellationToken cancellation) =>
         runner.CallAsync(CallKind.AwsWrite, $"UpdateService {Name(slot)} desired 0", () =>
         {
-            watched.Checks.Stopping(slot, runner.Owner);
+            watched.Checks.Stopping(InWorld(slot), runner.Owner);
             return Update(slot, new EcsServiceUpdate { DesiredCount = 0, Configuration = SimWorld.StopFirst });
         });
 
     public ValueTask<ServiceWrite> StartAsync(int slot, string? taskDefinition, CancellationToken cancellation) =>
         runner.CallAsync(CallKind.AwsWrite, $"UpdateService {Name(slot)} desired 1 {Short(taskDefinition)}", () =>
         {
-            watched.Checks.Starting(slot);
-            var deployment = _world.Service(slot)?.Primary;
+            watched.Checks.Starting(InWorld(slot));
+            var deployment = Service(slot)?.Primary;
             var hasFailures = taskDefinition is null && deployment?.FailedTasks > 0;
             return Update(slot, new EcsServiceUpdate
             {
@@ -88,13 +91,17 @@ internal sealed class SimEcs(WatchedWorld watched, SimRunner runner) : IEcsPort
     private ServiceWrite Written(EcsService service) =>
         new(service.Primary.Definition.Arn, service.DesiredCount, service.Primary.Id, runner.Now);
 
-    private string Name(int slot) => _world.Scenario.Slots[slot].Name;
+    private int InWorld(int slot) => map?.Back.Map(slot) ?? slot;
+
+    private EcsService? Service(int slot) => _world.Service(InWorld(slot));
+
+    private string Name(int slot) => _world.Scenario.Slots[InWorld(slot)].Name;
 
     private static string? Short(string? definition) => definition?[(definition.LastIndexOf('/') + 1)..];
 }
 
 /// <summary>Asks any node that answers and has a master, as the real client does.</summary>
-internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner) : IElasticsearchPort
+internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, SlotMap? map = null) : IElasticsearchPort
 {
     private const string AllocationEnableName = "cluster.routing.allocation.enable";
 
@@ -107,7 +114,7 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner) :
         try
         {
             var seen = await runner.CallAsync(CallKind.Search, "", () => Read(at, goal.Slots.Length));
-            return seen.Unread is null ? runner.Hooks.Cluster(seen, goal) : seen;
+            return seen.Unread is null ? runner.Hooks.Cluster(map?.Map(seen) ?? seen, goal) : seen;
         }
         catch (TransientPortException trouble)
         {
@@ -137,7 +144,7 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner) :
             : ClusterSnapshot.Unreachable(at, "no node that answers has a master", slots);
     }
 
-    private async ValueTask Write(string what, Func<ElasticsearchNode, UpdateOutcome> change)
+    public async ValueTask Write(string what, Func<ElasticsearchNode, UpdateOutcome> change)
     {
         var outcome = await runner.CallAsync(CallKind.Write, what, () =>
             watched.Trouble.Strikes(FaultKind.ClusterUnreadable, certain: true) || Via() is not { } via
@@ -181,7 +188,7 @@ internal sealed class SimInstances(WatchedWorld watched, SimRunner runner) : IIn
 }
 
 /// <summary>The parameter store, with the real adapter's rules about the lock.</summary>
-internal sealed class SimRollStore(SimWorld world, SimRunner runner) : IRollStore
+internal sealed class SimRollStore(SimWorld world, SimRunner runner, SlotMap? map = null) : IRollStore
 {
     private StoreState State => world.Store;
 
@@ -203,13 +210,14 @@ internal sealed class SimRollStore(SimWorld world, SimRunner runner) : IRollStor
         WriteAsync("free the lock", () => State.Owner = State.Owner == owner ? null : State.Owner);
 
     public async ValueTask<RollRecord?> ReadRecordAsync(Goal goal, CancellationToken cancellation) =>
-        runner.Hooks.Record(await runner.CallAsync(CallKind.Aws, "", () => State.Record));
+        runner.Hooks.Record(
+            await runner.CallAsync(CallKind.Aws, "", () => State.Record is { } record ? map?.Map(record) ?? record : null));
 
     public ValueTask WriteRecordAsync(Goal goal, RollRecord record, CancellationToken cancellation) => WriteAsync(
         world.Trace is null
             ? ""
             : $"write the record: {record.Direction}, {record.End}, set {goal.Names(record.OpenSet)}, done {record.SetsDone}",
-        () => State.Record = record);
+        () => State.Record = map?.Back.Map(record) ?? record);
 
     public ValueTask<string?> ReadBootstrappedAsync(CancellationToken cancellation) =>
         runner.CallAsync(CallKind.Aws, "", () => State.Bootstrapped);

@@ -12,13 +12,14 @@ public static class FaultPlanner
     private const int MostKinds = 6, MostPerKind = 3;
     private static readonly FaultKind[] All = Enum.GetValues<FaultKind>();
 
+    /// <param name="share">Of the time that a roll of these slots takes: faults begin within it.</param>
     /// <returns>Faults in the order of their times, and when the last one ends (seconds after the roll's begin).</returns>
     public static (ImmutableArray<Fault> Faults, double Safety) Plan(
-        SeededRandom random, ImmutableArray<SlotPlan> slots, IReadOnlySet<FaultKind>? only = null)
+        SeededRandom random, ImmutableArray<SlotPlan> slots, IReadOnlySet<FaultKind>? only = null, double share = 1)
     {
         if (only is null && random.Chance(CalmShare)) return ([], 0);
         // The roll of a small cluster takes some ten minutes; faults fall into that time, and some behind it.
-        var span = 240 + 120 * Math.Min(slots.Length, 12) * random.NextDouble();
+        var span = share * (240 + 120 * Math.Min(slots.Length, 12) * random.NextDouble());
         var faults = new List<Fault>();
         var kinds = only ?? Enumerable.Range(0, 1 + random.Next(MostKinds)).Select(_ => All[random.Next(All.Length)]);
         foreach (var kind in kinds)

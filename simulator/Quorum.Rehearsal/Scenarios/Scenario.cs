@@ -64,6 +64,9 @@ public sealed record Scenario
 
     public ChangeKind Change { get; init; }
 
+    /// <summary>Null: every slot stays, with its roles.</summary>
+    public Reshaping? Reshaping { get; init; }
+
     /// <summary>The only slot on which the broken revision fails; -1: it fails on all.</summary>
     public int BrokenSlot { get; init; } = -1;
 

@@ -13,8 +13,8 @@ public sealed partial class SimWorld
     {
         Await(() =>
             Search.Cluster is { Master: not null } state
-            && state.Nodes.Count == Scenario.Slots.Length
-            && state.VotingConfiguration.Count >= Math.Min(_seeds.Length, 3));
+            && state.Nodes.Count == Scenario.Slots.Length - (Scenario.Reshaping?.New.Length ?? 0)
+            && state.VotingConfiguration.Count >= Math.Min(_founders.Length, 3));
         var state = Search.Cluster!;
         Store.Bootstrapped = state.Uuid;
         var random = Random.Fork("operations");
@@ -72,7 +72,8 @@ public sealed partial class SimWorld
     internal static readonly EcsDeploymentConfiguration StopFirst = new(0, 100, CircuitBreaker: true, Rollback: false);
 
     private bool AllHealthy() =>
-        Enumerable.Range(0, Scenario.Slots.Length).All(slot => Service(slot) is { Primary.RolloutState: EcsRolloutState.Completed });
+        Enumerable.Range(0, Scenario.Slots.Length)
+            .All(slot => Service(slot) is null or { Primary.RolloutState: EcsRolloutState.Completed });
 
     private void Await(Func<bool> condition)
     {

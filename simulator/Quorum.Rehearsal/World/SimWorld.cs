@@ -30,8 +30,7 @@ public sealed partial class SimWorld
     private readonly Dictionary<string, int> _slots = new(StringComparer.Ordinal);
     private readonly EcsService?[] _services;
     private readonly string?[] _definitions;
-    private readonly NodeRoles[] _roles;
-    private readonly string[] _seeds;
+    private readonly string[] _seeds, _founders;
     private readonly List<string> _zones = [];
 
     public SimWorld(Scenario scenario, bool trace = false)
@@ -43,8 +42,8 @@ public sealed partial class SimWorld
         Search = new ClusterModel(Queue, Random, SearchOptions(scenario));
         _services = new EcsService?[scenario.Slots.Length];
         _definitions = new string?[scenario.Slots.Length * RevisionsPerSlot];
-        _roles = [.. scenario.Slots.Select(slot => Map(slot.Roles))];
-        _seeds = [.. scenario.Slots.Where(slot => (slot.Roles & SlotRoles.Master) != 0).Select(slot => slot.Name)];
+        _founders = [.. Masters(OldRevision).Where(name => !IsNew(name))];
+        _seeds = [.. Masters(OldRevision).Union(Masters(NewRevision))];
         for (var slot = 0; slot < scenario.Slots.Length; slot++)
         {
             _slots[scenario.Slots[slot].Name] = slot;
@@ -64,7 +63,8 @@ public sealed partial class SimWorld
         for (var slot = 0; slot < scenario.Slots.Length; slot++)
         {
             Register(slot);
-            if (scenario.IsDeployed) Ecs.CreateService(Cluster, ServiceSpec(slot, Definition(slot, OldRevision)));
+            if (scenario.IsDeployed && !IsNew(scenario.Slots[slot].Name))
+                Ecs.CreateService(Cluster, ServiceSpec(slot, Definition(slot, OldRevision)));
         }
         if (scenario.IsDeployed) Form();
         Begun = Queue.Now;
@@ -167,7 +167,7 @@ public sealed partial class SimWorld
 
     internal void Register(int slot)
     {
-        if (Machines.Runs(slot)) return;
+        if (Machines.Runs(slot) || slot == DeadSlot) return;
         var plan = Scenario.Slots[slot];
         var number = Instances[slot] is null ? 0 : 1 + Queue.Now.Ticks;
         Instances[slot] = Ecs.RegisterInstance(
@@ -194,10 +194,10 @@ public sealed partial class SimWorld
         return new NodeStart(plan.Name, Instances[slot]!.Spec.Address, image.Version)
         {
             ClusterName = "q",
-            Roles = _roles[slot],
+            Roles = Map(RolesOf(slot, image.Revision)),
             Zone = plan.Zone,
             SeedHosts = _seeds,
-            InitialMasterNodes = IsFormed || !Nodes.Volumes[slot].IsEmpty ? [] : _seeds,
+            InitialMasterNodes = IsFormed || !Nodes.Volumes[slot].IsEmpty ? [] : _founders,
             AwareOfZones = true,
             ForcedZones = _zones,
             ConfigurationError = error,

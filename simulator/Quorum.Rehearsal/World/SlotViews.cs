@@ -20,6 +20,7 @@ internal static class SlotViews
             Exists = true,
             TaskDefinition = primary.Definition.Arn,
             Version = world.VersionOf(primary.Definition.Revision),
+            Roles = world.RolesOf(slot, primary.Definition.Revision),
             Desired = service.DesiredCount,
             Deployment = primary.Id,
             Rollout = primary.RolloutState switch

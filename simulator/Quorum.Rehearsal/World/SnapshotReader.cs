@@ -54,7 +54,7 @@ internal sealed class SnapshotReader(SimWorld world)
                 node.Name,
                 node.Address,
                 world.VersionOf(revision),
-                world.Scenario.Slots[slot].Roles,
+                SimWorld.Map(node.Roles),
                 (double)node.Volume.UsedBytes / node.Volume.TotalBytes,
                 world.At(node.StartedAt));
             joined |= SlotSet.Of(slot);
@@ -100,9 +100,14 @@ internal sealed class SnapshotReader(SimWorld world)
     private ImmutableArray<ShardView> Shards(ClusterState state) =>
     [
         .. from index in state.Indices
+           let tiers = index.Tiers.Select(SimWorld.Map).ToImmutableArray()
            from shard in index.Shards
            let wait = index.WaitForActiveShards == IndexState.AllShards ? shard.Copies.Count : index.WaitForActiveShards
-           select new ShardView(index.Name, shard.Number, [.. shard.Copies.Select(copy => View(shard, copy))], wait),
+           select new ShardView(index.Name, shard.Number, [.. shard.Copies.Select(copy => View(shard, copy))], wait)
+           {
+               Bytes = shard.Bytes,
+               Tiers = tiers,
+           },
     ];
 
     private CopyView View(ShardGroup group, ShardCopy copy) => new(

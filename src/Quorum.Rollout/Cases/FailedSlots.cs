@@ -32,10 +32,18 @@ internal static class FailedSlots
         if (view.Record.Direction == RollDirection.Back) return Decider.Halt(HaltReason.BackFailed, view, slot);
         if (view.Record.PreviousOf(slot) is null) return Decider.Halt(HaltReason.NewSlotFailed, view, slot);
         if (!view.MayGoBack) return Decider.Halt(HaltReason.VersionCannotGoBack, view, slot);
+        if (view.Record.ChangesRoles) return Decider.Halt(RolesCannotGoBack, view, slot);
         return view.Policy.AutomaticRollback
             ? new Decision(DecisionKind.TurnBack, failed, Why: HaltReason.SlotFailed(view, slot))
             : Decider.Halt(HaltReason.SlotFailed, view, slot);
     }
+
+    private static Finding RolesCannotGoBack(RollView view, int slot) => new(
+        "roles-cannot-go-back",
+        $"{view.NameOf(slot)} did not start{SlotFailure.Why(view, slot)}. A roll that changes roles does not go back by itself",
+        $"correct the cause and run again; its log: ./build.sh Logs --logs-of {view.NameOf(slot)}"
+            + "\nif it has shard data but no data role: deploy the former roles, then the new ones again"
+            + "\nsee ./build.sh Docs slot-will-not-start");
 
     /// <summary>Elasticsearch lets no node join whose version is below the lowest in the cluster.</summary>
     private static bool IsOldAmongNew(RollView view, int slot)

@@ -5,8 +5,7 @@ namespace Quorum.Rollout.Reshaping;
 /// <summary>The master and data roles of every slot at one point of the way. A slot that is not there has none.</summary>
 internal readonly struct Layout(ImmutableArray<SlotRoles> roles)
 {
-    /// <summary>The role <c>data</c> stands for every tier. Other roles, such as ingest, change in an ordinary roll.</summary>
-    public SlotRoles this[int slot] => (roles[slot] & ~SlotRoles.Other) | ((roles[slot] & SlotRoles.Data) == 0 ? 0 : SlotRoles.AnyData);
+    public SlotRoles this[int slot] => roles[slot].Duties();
 
     public static Layout Of(Goal goal, Func<int, SlotRoles> rolesOf) => new([.. Enumerable.Range(0, goal.Slots.Length).Select(rolesOf)]);
 

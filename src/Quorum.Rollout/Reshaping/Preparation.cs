@@ -19,8 +19,10 @@ internal static class Preparation
     public static ReshapeDecision? SlotsThatAreDownAreNeeded(ReshapeView view)
     {
         if (!view.Reshapes || view.HasRevived || IsRolledBlindly(view) || !view.Slots.IsEcsBelieved) return null;
+        // Until the roles have changed, a missing replica may have no other place.
+        var lacksCopies = view.Cluster.Health == HealthStatus.Red || (view.Cluster.Health == HealthStatus.Yellow && !view.Changing.IsEmpty);
         var needed = !view.Slots.ClusterRead ? view.Present.Serving(SlotRoles.Master)
-            : view.Cluster.Health == HealthStatus.Red ? view.Shape.Leaving & view.Present.Serving(SlotRoles.AnyData)
+            : lacksCopies ? view.Shape.Leaving & view.Present.Serving(SlotRoles.AnyData)
             : SlotSet.Empty;
         var down = (needed - view.Cluster.Joined)
             .Where(slot => view.Slots.Stopped.Contains(slot) || view.Slots.Ecs.Slots[slot].Rollout == RolloutState.Failed);

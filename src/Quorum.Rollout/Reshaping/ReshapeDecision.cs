@@ -49,7 +49,7 @@ public sealed record ReshapeDecision(ReshapeKind Kind, SlotSet Slots = default)
         return Kind switch
         {
             ReshapeKind.Roll => Slots.IsEmpty ? "bring the slots that keep their roles up to date" : $"start {names}",
-            ReshapeKind.Revive => $"start {names} again: the cluster lacks a master or a shard",
+            ReshapeKind.Revive => $"start {names} again: the cluster lacks a master or a copy",
             ReshapeKind.Drain => $"drain {names}",
             ReshapeKind.LeaveVoting => $"take {names} out of the voting configuration",
             ReshapeKind.ChangeRoles => $"restart {names} with its new roles",

@@ -109,9 +109,12 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
 
     private async ValueTask<ReshapeResult?> RollAsync(ReshapeView view, ReshapeDecision decision, CancellationToken cancellation)
     {
-        var goal = InnerRoll.GoalOf(view, decision);
-        var driver = new RollDriver(InnerRoll.WithoutMarks(world.For(goal), view.Shape), policy, _lock)
+        if (decision.Kind == ReshapeKind.ChangeRoles && InnerRoll.BadStopIn(_rolls[^1]) is { } killed) return End(RollEnd.Halted, killed);
+        var last = view.Changing.IsWithin(view.Cluster.Joined) ? null : await _ports.Store.ReadRecordAsync(view.Goal, cancellation);
+        var goal = InnerRoll.GoalOf(view, decision, last);
+        var driver = new RollDriver(InnerRoll.WithoutMarks(_reshapes ? world.For(goal) : _ports, view.Shape), policy, _lock)
         {
+            FirstLook = _reshapes || goal.Refreshes ? null : view.Slots.Observation,
             AgainstStop = (now, set) => InnerRoll.AgainstStop(view, goal, now, set),
         };
         var roll = await driver.RunAsync(goal, cancellation);

@@ -14,6 +14,7 @@ internal static class ReshapeRules
         OfTheRoll("same-cluster"),
         Rule("declared-slots-up", policy => policy.JoinBudget, DeclaredSlotsAreUp),
         Rule("only-copy", policy => policy.ShortBudget, NoOnlyCopy),
+        Rule("record-of-others", policy => policy.ShortBudget, NoRecordOfOthers),
         OfTheRoll("green"),
         Rule("nothing-moves", policy => policy.RecoveryBudget, NothingMoves),
         OfTheRoll("pending-tasks"),
@@ -51,6 +52,16 @@ internal static class ReshapeRules
         return new(
             $"shard {shard} has no started copy on a slot that stays, so its only copy may be on {view.Goal.Names(leaving)}",
             $"bring the slot back, or restore or delete {shard.Index}; then run again. See {ExplainAllocation(shard, primary: true)}");
+    }
+
+    /// <summary>Somebody is at work on the node, and nobody knows since when the load balancer avoids it.</summary>
+    private static Obstacle? NoRecordOfOthers(ReshapeView view, SlotSet slots)
+    {
+        var running = slots & view.Shape.Leaving & view.Cluster.Joined;
+        var theirs = view.Cluster.ShutdownRecords.FirstOrDefault(record => running.Contains(record.Slot) && !Marks.IsOurs(record));
+        return theirs is null ? null : new(
+            $"{view.Slots.NameOf(theirs.Slot)} has a shutdown record of somebody else: \"{theirs.Reason}\"",
+            $"when nobody needs it: DELETE /_nodes/{theirs.NodeId}/shutdown; then run again");
     }
 
     /// <summary>A moving copy is listed at its source, and may have set out for one of these slots before the drain began.</summary>

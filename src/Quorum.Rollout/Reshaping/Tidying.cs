@@ -6,7 +6,9 @@ internal static class Tidying
     public static ReshapeDecision? MarksAreNoLongerNeeded(ReshapeView view)
     {
         var atWork = view.Changing.IsEmpty ? view.ToStop : view.Next(view.Changing);
-        return Keep(view, atWork.Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot)), atWork & view.LosingVote);
+        // The first roll of a run waits until every master may vote.
+        var excluded = view.HasRolled ? atWork & view.LosingVote : SlotSet.Empty;
+        return Keep(view, atWork.Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot)), excluded);
     }
 
     public static ReshapeDecision? AfterAHalt(ReshapeView view) => Keep(view, SlotSet.Empty, SlotSet.Empty);

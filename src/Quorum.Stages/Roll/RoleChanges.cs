@@ -11,12 +11,9 @@ internal static class RoleChanges
         ? Roles.Parse(container.Environment?.Find(variable => variable.Name == "node.roles")?.Value.Split(',') ?? [])
         : null;
 
-    public static bool Differ(SlotRoles? one, SlotRoles? other) => one is { } a && other is { } b && Duties(a) != Duties(b);
+    public static bool Differ(SlotRoles? one, SlotRoles? other) => one is { } a && other is { } b && a.Duties() != b.Duties();
 
     /// <summary>Slots whose service does not have the goal's roles yet.</summary>
     public static SlotSet Pending(Goal goal, EcsSnapshot ecs) =>
         goal.All.Where(slot => ecs.Slots[slot] is { Exists: true } service && Differ(service.Roles, goal.Slots[slot].Roles));
-
-    private static SlotRoles Duties(SlotRoles roles) =>
-        (roles.HasFlag(SlotRoles.Data) ? roles | SlotRoles.AnyData : roles) & ~SlotRoles.Other;
 }

@@ -42,6 +42,7 @@ public static class RollRecordText
             Canary = record.CanaryDone,
             Nodes = BySlot(goal, record.Nodes),
             Allocation = record.AllocationSet,
+            Roles = record.ChangesRoles,
             Pace = Write(record.Pace),
             LastPace = Write(record.LastPace),
             End = record.End.ToString(),
@@ -93,6 +94,7 @@ public static class RollRecordText
             CanaryDone = wire.Canary,
             Nodes = ReadBySlot(goal, wire.Nodes),
             AllocationSet = wire.Allocation,
+            ChangesRoles = wire.Roles,
             Pace = ReadPace(wire.Pace),
             LastPace = ReadPace(wire.LastPace),
             End = Enum.TryParse<RollEnd>(wire.End, out var end) ? end : RollEnd.Running,
@@ -159,7 +161,7 @@ public static class RollRecordText
         string Id = "", string Fingerprint = "", bool Back = false, string BackReason = "", DateTimeOffset Since = default,
         string Prefix = "", string Version = "", string Open = "", string? Replaced = null, int Sets = 0,
         DateTimeOffset? Canary = null, string? Nodes = null, bool Allocation = false, List<long>? Pace = null,
-        List<long>? LastPace = null, string End = "", string EndReason = "")
+        List<long>? LastPace = null, string End = "", string EndReason = "", bool Roles = false)
     {
         public Dictionary<string, string> Previous { get; init; } = [];
 

@@ -66,7 +66,8 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
             var wanted = spec.For(slot with { InstanceType = type }, slot.Address ?? addresses.GetValueOrDefault(slot.Name));
             var arn = await _definitions.FindAsync(wanted, current.GetValueOrDefault(slot.Name), cancellation)
                 ?? (register ? await _definitions.RegisterAsync(wanted, cancellation) : $"{wanted.Family}:(new revision)");
-            slots.Add(new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), arn, image.Digest, parsed));
+            slots.Add(
+                new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), arn, image.Digest, parsed) { IsBalanced = slot.Balanced });
         }
         return new Goal(infra.ClusterName, slots);
     });
@@ -74,7 +75,10 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
     /// <summary>A goal that changes nothing, for observing the cluster.</summary>
     public Goal Present { get; } = new(
         infra.ClusterName,
-        infra.Slots.Select(slot => new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), null, "", ElasticsearchVersion.Unknown)));
+        infra.Slots.Select(slot => new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), null, "", ElasticsearchVersion.Unknown)
+        {
+            IsBalanced = slot.Balanced,
+        }));
 
     /// <summary>What every slot ran before the last roll.</summary>
     /// <exception cref="StageException">There is no earlier revision, or an older version would get a newer data path.</exception>
@@ -93,7 +97,10 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
         return new Goal(infra.ClusterName, started.AsEnumerable().Select(index =>
         {
             var slot = Present.Slots[index];
-            var present = new RollSlot(slot.Name, slot.Zone, now[index].Roles ?? slot.Roles, null, "", now[index].Version);
+            var present = new RollSlot(slot.Name, slot.Zone, now[index].Roles ?? slot.Roles, null, "", now[index].Version)
+            {
+                IsBalanced = slot.IsBalanced,
+            };
             if (!record.TouchedSlots.Contains(index) || record.PreviousOf(index) is not { } previous) return present;
             var former = present with { Target = previous.TaskDefinition, Version = previous.Version };
             if (previous.Version.IsKnown && previous.Version == present.Version) return former;

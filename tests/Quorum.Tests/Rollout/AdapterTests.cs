@@ -256,6 +256,7 @@ public sealed class RollRecordTextTests
                                 index == 7 ? Make.Arn(slot.Name, 1235) : null)),
             ],
             SetsDone = 3,
+            ChangesRoles = true,
             CanaryDone = Make.Now.AddMinutes(3),
             Replaced = [.. goal.Slots.Select((_, slot) => slot < 30 ? "i-0123456789abcdef0" : null)],
             Nodes = [.. goal.Slots.Select((_, slot) => slot < 30 ? "aB3-_x" : null)],

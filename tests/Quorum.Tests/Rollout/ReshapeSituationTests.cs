@@ -32,6 +32,7 @@ public sealed class ReshapeSituationTests
         ["a copy may be on its way to it"] = (Drains.Shard("a1 b1", moves: true), "Wait a2 nothing-moves"),
         ["clients may still come"] = (Drains with { Policy = new() { BalancerDrain = TimeSpan.FromMinutes(1) } }, "Wait a2 balancer"),
         ["a slot that stays is down"] = (Drains.Down("b1"), "Wait a2 declared-slots-up"),
+        ["somebody else is at work on it"] = (Shrinks.Recorded("a2", "rack").Filter(OursA2), "Wait a2 record-of-others"),
         ["it is empty"] = (Drains.Shard("a1 b1"), "Stop a2"),
         ["it is stopping"] = (Drains.Stopping("a2"), "Wait a2 stopping"),
         ["it has stopped"] = (Drains.Stopped("a2"), "EndDrain"),
@@ -45,6 +46,7 @@ public sealed class ReshapeSituationTests
             Shrinks.Down("a2").Filter(OursA2).Shard("-") with { Policy = new() { SkipRules = ["green", "only-copy"] } },
             "Wait a2 only-copy"),
         ["stopped with an only copy"] = (Shrinks.Stopped("a2").Shard("-"), "Revive a2"),
+        ["stopped before its heir holds data"] = (new Reshaped("*1:m>md *2:d>").Stopped("a2").Shard("b2 c2 -"), "Revive a2"),
         ["deleted with an only copy"] = (new Reshaped("*1:md a2:>").Shard("-"), "Wait a2 only-copy"),
 
         ["masters leave one at a time"] = (MastersLeave, "LeaveVoting a1"),
@@ -96,6 +98,20 @@ public sealed class ReshapeSituationTests
         Assert.All(
             [Shrinks.With(seen => seen with { ShutdownRecordsUsable = false }), Shrinks.Recorded("a2", "rack"), Shrinks.Down("a2")],
             cluster => Assert.Equal((SlotSet.Empty, slot), cluster.View.Unmarked(slot)));
+    }
+
+    [Theory]
+    [InlineData("a1:i", false, 0)]
+    [InlineData("a1:i", true, 60)]
+    [InlineData("a1:md>m", false, 60)]
+    public void Restart_OfASlotDeclaredWithoutData_WaitsForTheBalancerIfItHasClients(string slot, bool isBalanced, int seconds)
+    {
+        var view = new Reshaped(slot).View;
+        var goal = new Goal("q", [view.Goal.Slots[0] with { IsBalanced = isBalanced }]);
+
+        var roll = new RollView(view.Slots.Observation, goal, new Policy { BalancerDrain = TimeSpan.FromSeconds(60) });
+
+        Assert.Equal(seconds, roll.DrainOf(goal.All).TotalSeconds);
     }
 
     [Fact]

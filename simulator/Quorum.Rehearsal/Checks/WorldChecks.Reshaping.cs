@@ -1,0 +1,110 @@
+using Quorum.Models.Elasticsearch;
+using Quorum.Rehearsal.Faults;
+using Quorum.Rehearsal.World;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+
+namespace Quorum.Rehearsal.Checks;
+
+/// <summary>The promises of a reshaping. Those of a roll hold for each restart in it as well.</summary>
+internal sealed partial class WorldChecks
+{
+    private SlotSet _leaving;
+
+    public void Declare(Shape shape)
+    {
+        (Wanted, _leaving) = (shape.Goal, shape.Leaving);
+        foreach (var slot in _leaving) _stoppedByUs[slot] = null;
+    }
+
+    /// <summary>Any call of a reshaping that changes something.</summary>
+    public void Reshaping(LockOwner owner, string call)
+    {
+        Fenced(owner, $"sends {call}");
+        if (_world.Scenario.Reshaping?.Refusal is { } refusal) Fail("refused-first", $"{call} is sent in spite of {refusal}");
+    }
+
+    /// <summary>A list that other people write to is replaced.</summary>
+    public void Replacing(IEnumerable<string> before, IEnumerable<string> after)
+    {
+        if (!IsExcused() && before.Except(after).Contains(Troubles.Nobody)) Fail("theirs-stays", "somebody else's exclusion is deleted");
+    }
+
+    public void Excluding(ClusterState state, IReadOnlyList<string> names)
+    {
+        if (IsExcused()) return;
+        var others = state.Nodes.FindAll(node => node.Roles.IsMasterEligible() && !names.Contains(node.Name));
+        if (others.Count < 3) Fail("three-voters", $"{names[0]} is excluded from voting beside {others.Count} other masters");
+        if (others.Find(node => IsExcluded(state, node) || IsStopped(node)) is { } going)
+            Fail("one-master", $"{names[0]} is excluded from voting before {going.Name} has left");
+    }
+
+    public void Removing(int slot, LockOwner owner)
+    {
+        Reshaping(owner, $"DeleteService {Name(slot)}");
+        if (HasOnlyCopy(slot)) Fail("only-copy", $"{Name(slot)} is removed, and its volume holds the only copy of a shard");
+    }
+
+    /// <summary>A person would have to bring this slot back.</summary>
+    public bool CannotDoWithout(int slot) => HasOnlyCopy(slot) || _world.Search.Cluster?.Master is null;
+
+    public void Reported(ReshapeResult result, Shape shape)
+    {
+        if (result.End != RollEnd.Completed)
+        {
+            if (_world.Scenario is { Faults: [], Reshaping.DeadSlot: null }) NoMarksLeft("after a halt");
+            return;
+        }
+        NothingLeft("Completed");
+        foreach (var (index, slot) in shape.Goal.Slots.Index())
+        {
+            var roles = _world.Nodes.Current[index] is { Joined: true } node ? SimWorld.Map(node.Roles) : SlotRoles.None;
+            var isDone = _world.Service(index)?.Primary.Definition.Arn == slot.Target
+                && result.Removed.Contains(slot.Name) == shape.Leaving.Contains(index)
+                && (IsExcused() || roles == (shape.Leaving.Contains(index) ? SlotRoles.None : slot.Roles));
+            if (!isDone) Fail("one-outcome", $"Completed is reported, but {slot.Name} is not as declared");
+        }
+    }
+
+    /// <summary>A running node is stopped: for good, or to come back with the roles that are wanted.</summary>
+    private void GivingUp(int slot, ElasticsearchNode node, ClusterState state, LockOwner owner)
+    {
+        var leaves = _leaving.Contains(slot);
+        if (IsExcused() || _world.Queue.Now - node.StartedAt <= Blind) return;
+        var keeps = leaves ? SlotRoles.None : Wanted!.Slots[slot].Roles;
+        foreach (var copy in Groups(state).SelectMany(group => group.Copies).Where(copy => copy.Node == node || copy.Target == node))
+        {
+            if ((keeps & (SlotRoles.Data | SimWorld.Map(copy.Group.Index.Tiers[0]))) == 0 && keeps != SimWorld.Map(node.Roles))
+                Fail("emptied-first", $"{node.Name} is stopped with a copy of {copy.Group} that it cannot keep");
+        }
+        if (node.Roles.IsMasterEligible() && (keeps & SlotRoles.Master) == 0)
+        {
+            if (state.VotingConfiguration.Contains(node.Id)) Fail("no-vote", $"{node.Name} stops being a master while it votes");
+            if (state.VotingConfiguration.Count < 3) Fail("three-voters", $"{node.Name} stops being a master while fewer than three vote");
+        }
+        if (!leaves) return;
+        if (_world.Proving != owner) Fail("proof", $"{owner.Name} stops {node.Name} and has no write proof under way");
+        Drained(node.Name, node, state);
+    }
+
+    private void NoMarksLeft(string when)
+    {
+        if (_world.Search.Cluster is not { } state) return;
+        var marks = state.Shutdowns.Values.Where(record => record.Type == ShutdownType.Remove).Select(record => record.Reason)
+            .Concat(Troubles.FilterOf(state)).Concat(state.VotingExclusions.Select(exclusion => exclusion.NodeName));
+        foreach (var mark in marks.Where(mark => mark != Troubles.Nobody))
+            Fail("nothing-left", $"{when}: the record or exclusion {mark} stands");
+    }
+
+    private bool HasOnlyCopy(int slot) => Groups(_world.Search.Cluster!).Any(group =>
+    {
+        var holders = Wanted!.All.Where(each =>
+            _world.Nodes.Volumes[each].Find(group.Index.Uuid, group.Number) is { } stored && group.InSync.Contains(stored.AllocationId));
+        return holders.Contains(slot) && holders.IsWithin(_leaving);
+    });
+
+    private bool IsStopped(ElasticsearchNode node) => _world.Service(_world.SlotOf(node.Name)) is { DesiredCount: 0 };
+
+    private static bool IsExcluded(ClusterState state, ElasticsearchNode node) =>
+        state.VotingExclusions.Exists(exclusion => exclusion.NodeName == node.Name);
+}

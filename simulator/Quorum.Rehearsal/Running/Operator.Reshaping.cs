@@ -1,0 +1,85 @@
+using Quorum.Rehearsal.Scenarios;
+using Quorum.Rehearsal.World;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+
+namespace Quorum.Rehearsal.Running;
+
+/// <summary>What people do around a reshaping.</summary>
+internal sealed partial class Operator
+{
+    /// <summary>By then the last call of a killed runner has arrived. No other runner has got its lock yet.</summary>
+    private static readonly TimeSpan LastCall = TimeSpan.FromSeconds(5);
+
+    private Shape _shape = null!;
+    private int _wanted = SimWorld.NewRevision;
+
+    /// <summary>The other shape is deployed first, as a halt has asked.</summary>
+    private bool _isOnDetour;
+
+    private void Prepare(Reshaping plan)
+    {
+        var poll = TimeSpan.FromSeconds(plan.PollSeconds);
+        _policy = _policy with { Poll = new() { Shortest = poll / 2, Longest = poll } };
+        Declare(detour: false);
+        if (plan.IsPinned) KeepIndexOff(string.Join(',', plan.New));
+        if (plan.DeadSlot is { } slot) Later(plan.DiesAt, () => _watched.Trouble.LoseForGood(slot));
+        if (plan.TakenBackAt is { } at) Later(at, TakeBack);
+    }
+
+    private void Declare(bool detour)
+    {
+        var other = _wanted == SimWorld.NewRevision ? SimWorld.OldRevision : SimWorld.NewRevision;
+        (_shape, _isOnDetour) = (_world.Shape(detour ? other : _wanted), detour);
+        _watched.Checks.Declare(_shape);
+    }
+
+    /// <summary>What a person reads in the failed slot's log: it has shard data but no data role.</summary>
+    private bool HasStrayShards(RollResult halted)
+    {
+        var slot = halted.Goal.Slots[halted.Decision.Slots.First];
+        var volume = _world.Nodes.Volumes[_world.SlotOf(slot.Name)];
+        return (slot.Roles & SlotRoles.AnyData) == 0
+            && _world.Search.Cluster!.Indices.Any(index => index.Shards.Any(shard => volume.Find(index.Uuid, shard.Number) is not null));
+    }
+
+    private void Later(double seconds, Action action) => _world.Queue.After(TimeSpan.FromSeconds(seconds), () =>
+    {
+        if (End is null) action();
+    });
+
+    private void TakeBack()
+    {
+        _world.Trace?.Line("the former shape is declared again");
+        (_shape, _wanted, _isOnDetour) = (_world.Shape(SimWorld.OldRevision), SimWorld.OldRevision, false);
+        var isAtWork = _world.Store.Owner is not null && _alive.Count > 0;
+        _alive.ToList().ForEach(runner => runner.Kill());
+        _world.Queue.After(isAtWork ? LastCall : TimeSpan.Zero, () => _watched.Checks.Declare(_shape));
+    }
+
+    private async Task ReshapeAsync(SimRunner runner)
+    {
+        var driver = new ReshapeDriver(SimReshapePort.WorldOf(_watched, runner), runner.Hooks.Policy(_policy));
+        var result = await driver.RunAsync(_shape, runner.Cancellation);
+        Ended(runner);
+        var why = result.Why.FirstOrDefault() ?? (result.End == RollEnd.Completed ? null : result.Rolls[^1].Decision.Why);
+        _world.Trace?.Line($"{runner.Owner.Name} ends: {result.End} {why?.Name}: {why?.Text}");
+        _watched.Checks.Reported(result, _shape);
+        Ends.Add(why is null ? $"{result.End}" : $"{result.End}: {why.Name}");
+        if (_alive.Count > 0) return;
+        if (result.End == RollEnd.Completed && _isOnDetour) Declare(detour: false);
+        else if (result.End == RollEnd.Completed) End = RehearsalEnd.Completed;
+        else if (result.Why.Any(refusal => refusal.Name == _world.Scenario.Reshaping!.Refusal)) End = RehearsalEnd.Refused;
+        else if (why?.Name == "drain-stalled" && why.Text.Contains("filter", StringComparison.Ordinal)) KeepIndexOff(null);
+        else if (why?.Name == "roles-cannot-go-back" && HasStrayShards(result.Rolls[^1])) Declare(detour: !_isOnDetour);
+        else if (_world.DeadSlot is { } dead && (_isOnDetour || _watched.Checks.CannotDoWithout(dead))) _watched.Trouble.BringBack(dead);
+        Again("");
+    }
+
+    private void KeepIndexOff(string? slots)
+    {
+        if (_world.Search.Cluster is not { Master: { } master } state) return;
+        var setting = new Dictionary<string, string?> { ["index.routing.allocation.exclude._name"] = slots };
+        _world.Search.PutIndexSettings(master, state.Indices[0], setting);
+    }
+}

@@ -1,0 +1,70 @@
+using Quorum.Models.Elasticsearch;
+using Quorum.Rehearsal.Faults;
+using Quorum.Rehearsal.World;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+
+namespace Quorum.Rehearsal.Running;
+
+/// <summary>The calls of a reshaping, made on the models.</summary>
+internal sealed class SimReshapePort(WatchedWorld watched, SimRunner runner) : IReshapePort
+{
+    private readonly SimWorld _world = watched.World;
+    private readonly SimElasticsearch _search = new(watched, runner);
+
+    public static ReshapeWorld WorldOf(WatchedWorld watched, SimRunner runner) =>
+        new(goal => SimPorts.Of(watched, runner, goal), new SimReshapePort(watched, runner))
+        {
+            BeforeFirstStep = _ => SimPorts.BeginProofAsync(runner),
+            Decided = (decision, text) => watched.World.Trace?.Line($"{runner.Owner.Name} reshapes: {decision.Kind}: {text}"),
+        };
+
+    public ValueTask PutRemoveRecordAsync(string nodeId, string reason, CancellationToken cancellation) =>
+        Write($"PUT shutdown {nodeId} {reason}", via => _world.Search.PutShutdown(via, nodeId, ShutdownType.Remove, reason));
+
+    public ValueTask SetExcludedNamesAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
+        Write($"PUT exclude._name [{string.Join(',', names)}]", via =>
+        {
+            watched.Checks.Replacing(Troubles.FilterOf(via.Cluster!), names);
+            return watched.Trouble.SetFilter(via, names);
+        });
+
+    public ValueTask ExcludeFromVotingAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
+        Write($"POST voting exclusions {string.Join(',', names)}", via =>
+        {
+            watched.Checks.Excluding(via.Cluster!, names);
+            return _world.Search.AddVotingExclusions(via, names, [], out _);
+        });
+
+    public ValueTask ClearVotingExclusionsAsync(CancellationToken cancellation) => Write("DELETE voting exclusions", via =>
+    {
+        watched.Checks.Replacing(via.Cluster!.VotingExclusions.Select(exclusion => exclusion.NodeName), []);
+        return _world.Search.ClearVotingExclusions(via);
+    });
+
+    public async ValueTask DeleteServiceAsync(string slot, CancellationToken cancellation) =>
+        await runner.CallAsync(CallKind.AwsWrite, $"DeleteService {slot}", () =>
+        {
+            if (_world.Service(_world.SlotOf(slot)) is not { } service) return false;
+            if (service.DesiredCount > 0) throw new RefusedPortException($"{slot} is scaled above 0");
+            watched.Checks.Removing(_world.SlotOf(slot), runner.Owner);
+            _world.Ecs.DeleteService(_world.Cluster, slot, force: false);
+            return true;
+        });
+
+    public ValueTask<string> ExplainAsync(ShardView shard, bool primary, string node, CancellationToken cancellation) =>
+        runner.CallAsync(CallKind.Search, "", () =>
+        {
+            var (state, words) = (_world.Search.Cluster!, new List<DeciderWord>());
+            var group = state.Indices.First(index => index.Name == shard.Index).Shards[shard.Number];
+            foreach (var copy in group.Copies.Where(copy => copy.Node?.Name == node))
+                state.Nodes.ForEach(other => _world.Search.Decide(state, copy, other, words));
+            return string.Join(", ", words.Select(word => word.Decider).Distinct());
+        });
+
+    private ValueTask Write(string what, Func<ElasticsearchNode, UpdateOutcome> change) => _search.Write(what, via =>
+    {
+        watched.Checks.Reshaping(runner.Owner, what);
+        return change(via);
+    });
+}

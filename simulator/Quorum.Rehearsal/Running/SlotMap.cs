@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+using Quorum.Rehearsal.World;
+using Quorum.Rollout;
+
+namespace Quorum.Rehearsal.Running;
+
+/// <summary>
+/// Renumbers slots by name, as the real adapters do. The world counts all its slots, and a roll in a reshaping may have only some of them.
+/// </summary>
+internal sealed class SlotMap(int[] sources, int[] targets)
+{
+    /// <summary>From the world's numbers to the goal's; null when they are the same.</summary>
+    public static SlotMap? Of(SimWorld world, Goal? goal) => goal is null || goal.Slots.Length == world.Scenario.Slots.Length ? null : new(
+        [.. goal.Slots.Select(slot => world.SlotOf(slot.Name))],
+        [.. world.Scenario.Slots.Select(slot => goal.IndexOf(slot.Name) is >= 0 and var index ? index : ClusterSnapshot.Foreign)]);
+
+    public SlotMap Back => new(targets, sources);
+
+    public int Map(int slot) => slot < 0 ? slot : targets[slot];
+
+    public EcsSnapshot Map(EcsSnapshot ecs) => ecs with { Slots = [.. sources.Select(slot => ecs.Slots[slot])] };
+
+    public ClusterSnapshot Map(ClusterSnapshot cluster) => cluster with
+    {
+        Nodes = Map(cluster.Nodes),
+        Joined = Map(cluster.Joined),
+        ElectedMaster = Map(cluster.ElectedMaster),
+        Voters = Map(cluster.Voters),
+        ForeignVoters = cluster.ForeignVoters + (cluster.Voters & cluster.Joined).Where(slot => Map(slot) < 0).Count,
+        AbsentVoters = cluster.AbsentVoters + (cluster.Voters - cluster.Joined).Where(slot => Map(slot) < 0).Count,
+        ShutdownRecords = [.. cluster.ShutdownRecords.Select(record => record with { Slot = Map(record.Slot) })],
+        Shards = [.. cluster.Shards.Select(Map)],
+    };
+
+    public RollRecord Map(RollRecord record) => record with
+    {
+        Previous = Map(record.Previous),
+        Nodes = Map(record.Nodes),
+        Touched = [.. record.Touched.Select(touch => touch with { Slot = Map(touch.Slot) }).Where(touch => touch.Slot >= 0)],
+        OpenSet = Map(record.OpenSet),
+    };
+
+    private ShardView Map(ShardView shard) =>
+        new(shard.Index, shard.Number, [.. shard.Copies.Select(copy => copy with { Slot = Map(copy.Slot) })], shard.WaitForActive);
+
+    private SlotSet Map(SlotSet slots) => SlotSet.Of(slots.AsEnumerable().Select(Map).Where(slot => slot >= 0));
+
+    private ImmutableArray<T?> Map<T>(ImmutableArray<T?> bySlot) where T : class =>
+        [.. sources.Select(slot => bySlot.ElementAtOrDefault(slot))];
+}

@@ -1,0 +1,104 @@
+using Quorum.Models.Kernel;
+using Quorum.Rollout;
+using Group = (string Name, Quorum.Rollout.SlotRoles Roles);
+
+namespace Quorum.Rehearsal.Scenarios;
+
+/// <summary>Makes a reshaping from a seed: from one shape to any other. Each group has a slot in each of three zones.</summary>
+public static class ReshapingGenerator
+{
+    private const SlotRoles Master = SlotRoles.Master, Data = SlotRoles.Data;
+    private const SlotRoles Hot = SlotRoles.Hot | SlotRoles.Content, Warm = SlotRoles.Warm;
+    private const string WarmFirst = "data_warm,data_hot";
+
+    internal static readonly Group[]
+        Three = [("1", Master | Data)],
+        Six = [.. Three, ("2", Data)],
+        Renamed = [("all", Master | Data)],
+        Dedicated = [("0", Master), ("1", Data)],
+        Tiered = [("0", Master), ("hot", Hot), ("warm", Warm)],
+        MoreWarm = [.. Tiered, ("warm2", Warm)],
+        MastersInPlace = [("1", Master), ("2", Data)],
+        TieredInPlace = [("1", Master | Hot), ("warm", Warm)];
+
+    private static readonly Group[][] Shapes = [Three, Six, Renamed, Dedicated, Tiered, MoreWarm, MastersInPlace, TieredInPlace];
+
+    private static readonly string[] Tiers = ["data_content", WarmFirst, "data_hot"];
+
+    public static Scenario Make(ulong seed)
+    {
+        var random = new SeededRandom(seed).Fork("reshaping");
+        var scenario = random.NextDouble() switch
+        {
+            < 0.06 => Impossible(seed, random),
+            < 0.08 => With(Between(seed, Three, Renamed), plan => plan with { IsPinned = true }),
+            _ => Possible(seed, random),
+        };
+        var (faults, safety) = FaultPlanner.Plan(random.Fork("faults"), scenario.Slots, share: 0.35);
+        if (random.Chance(0.03)) scenario = With(scenario, plan => plan with { PollSeconds = Policy.Default.Poll.Longest.TotalSeconds });
+        return scenario with
+        {
+            // Somebody else's revision would have roles of its own, and nothing can be promised about those.
+            Faults = faults.RemoveAll(fault => fault.Kind == FaultKind.ForeignDeploy),
+            SafetySeconds = safety,
+            SettingMode = random.Chance(0.3),
+            HasBalancer = random.Chance(0.3),
+            Facts = ScenarioGenerator.Facts(random),
+        };
+    }
+
+    /// <summary>Without faults, with one small index.</summary>
+    internal static Scenario Between(ulong seed, Group[] from, Group[] to)
+    {
+        var (before, after) = (SlotsOf(from), SlotsOf(to));
+        var added = after.ExceptBy(before.Select(slot => slot.Name), slot => slot.Name).ToList();
+        return new Scenario
+        {
+            Seed = seed,
+            Slots = [.. before.Concat(added).OrderBy(slot => slot.Name, StringComparer.Ordinal)],
+            Indices = [new IndexPlan("logs", 3, 1, 64L << 20, WarmFirst)],
+            AllowZeroReplicas = true,
+            Reshaping = new([.. added.Select(slot => slot.Name)], after.ToDictionary(slot => slot.Name, slot => slot.Roles)),
+        };
+    }
+
+    private static Scenario Possible(ulong seed, SeededRandom random)
+    {
+        var first = random.Next(Shapes.Length);
+        var (from, to) = (Shapes[first], Shapes[(first + 1 + random.Next(Shapes.Length - 1)) % Shapes.Length]);
+        var scenario = Between(seed, from, to);
+        var (plan, slot) = (scenario.Reshaping! with { NewImage = random.Chance(0.15) }, random.Next(scenario.Slots.Length));
+        // While one of a tier's three slots is empty or dead, there is no place for a third copy.
+        var isTight = from == TieredInPlace || to == TieredInPlace;
+        if (random.Chance(0.25)) plan = plan with { TakenBackAt = random.Next(300) };
+        else if (!plan.Declared.ContainsKey(scenario.Slots[slot].Name) && random.Chance(0.4))
+            plan = plan with { DeadSlot = slot, DiesAt = Math.Max(0, random.Next(400) - 200) };
+        var indices = Tiers.Take(1 + random.Next(Tiers.Length)).Select((tier, number) =>
+        {
+            var replicas = random.Chance(0.08) ? 0 : !isTight && plan.DeadSlot is null && random.Chance(0.25) ? 2 : 1;
+            return new IndexPlan($"logs-{number}", 1 + random.Next(3), replicas, (long)(random.NextDouble() * (1L << 30)), tier);
+        });
+        return scenario with { Indices = [.. indices], Reshaping = plan };
+    }
+
+    private static Scenario Impossible(ulong seed, SeededRandom random)
+    {
+        var shrinks = Between(seed, Six, Three);
+        var index = shrinks.Indices[0];
+        var large = index with { Shards = 8, Replicas = 2, BytesPerShard = 1L << 30 };
+        var (refusal, scenario) = random.Next(4) switch
+        {
+            0 => ("too-many-replicas", shrinks with { Indices = [index with { Replicas = 3 }] }),
+            1 => ("no-room", shrinks with { Indices = [large], VolumeBytes = 9L << 30, AtRest = true }),
+            2 => ("tier-vanishes", Between(seed, Tiered, Tiered[..^1])),
+            _ => ("version-and-shape", Between(seed, Three, Dedicated) with { Change = ChangeKind.NewVersion }),
+        };
+        return With(scenario, plan => plan with { Refusal = refusal });
+    }
+
+    private static Scenario With(Scenario scenario, Func<Reshaping, Reshaping> change) =>
+        scenario with { Reshaping = change(scenario.Reshaping!) };
+
+    private static List<SlotPlan> SlotsOf(Group[] groups) =>
+        [.. from each in groups from zone in "abc" select new SlotPlan($"es-{zone}-{each.Name}", $"us-east-1{zone}", each.Roles)];
+}

@@ -1,0 +1,42 @@
+using Quorum.Models.Elasticsearch;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+
+namespace Quorum.Rehearsal.World;
+
+/// <summary>In a reshaping the old revision has a slot's former roles, and the new one its declared roles.</summary>
+public sealed partial class SimWorld
+{
+    /// <summary>A slot that gets no instance.</summary>
+    internal int? DeadSlot { get; set; }
+
+    internal SlotRoles RolesOf(int slot, int revision) =>
+        revision != OldRevision && Scenario.Reshaping is { } plan && plan.Declared.TryGetValue(Scenario.Slots[slot].Name, out var roles)
+            ? roles
+            : Scenario.Slots[slot].Roles;
+
+    internal static SlotRoles Map(NodeRoles roles)
+    {
+        var mapped = SlotRoles.None;
+        foreach (var (role, node) in Roles) if ((roles & node) != 0) mapped |= role;
+        return mapped;
+    }
+
+    /// <param name="revision">The old one: the shape that the cluster had at first.</param>
+    internal Shape Shape(int revision)
+    {
+        var plan = Scenario.Reshaping!;
+        var slots = Scenario.Slots.Select((slot, index) =>
+        {
+            var roles = RolesOf(index, revision);
+            var wanted = plan.NewImage || Scenario.IsVersionChange || roles != slot.Roles ? revision : OldRevision;
+            return new RollSlot(slot.Name, slot.Zone, roles, Definition(index, wanted), Images[wanted].Digest, VersionOf(wanted));
+        }).ToLookup(slot => revision == OldRevision ? !IsNew(slot.Name) : plan.Declared.ContainsKey(slot.Name));
+        return new Shape(new Goal("q", slots[true]), slots[false], _slots.Keys.ToDictionary(name => name, _ => Scenario.VolumeBytes));
+    }
+
+    private IEnumerable<string> Masters(int revision) =>
+        Scenario.Slots.Where((_, slot) => (RolesOf(slot, revision) & SlotRoles.Master) != 0).Select(slot => slot.Name);
+
+    private bool IsNew(string slot) => Scenario.Reshaping?.New.Contains(slot) == true;
+}

@@ -1,0 +1,60 @@
+using Quorum.Rehearsal.Faults;
+using Quorum.Rehearsal.Running;
+using Quorum.Rollout;
+
+namespace Quorum.Rehearsal.Tests;
+
+/// <summary>Bugs that a reshaping might have, each with the promise that it must break.</summary>
+internal static class PlantedReshapingBugs
+{
+    public static readonly (string Name, string Breaks, Hooks Bug)[] All =
+    [
+        ("take a marked slot for empty", "emptied-first", Sees(seen => seen with { Shards = [], Relocating = 0 })),
+        ("take a slot that is down for empty", "only-copy", Sees(seen => seen with
+        {
+            Health = HealthStatus.Green,
+            Shards = seen.Shards.RemoveAll(shard => shard.Started.IsEmpty),
+        })),
+        ("take masters for data nodes", "no-vote", Services((service, _) => service with { Roles = service.Roles & ~SlotRoles.Master })),
+        ("take declared masters for real ones", "three-voters", new Hooks
+        {
+            Ecs = Services(AsDeclared).Ecs,
+            Cluster = (seen, goal) => seen with { Nodes = [.. seen.Nodes.Zip(goal.Slots, AsDeclared)] },
+        }),
+        ("exclude the next master at once", "one-master", Sees(seen => seen with
+        {
+            ElectedMaster = (seen.Joined - seen.Voters).First,
+            VotingExclusions = [],
+        })),
+        ("overwrite the filter", "theirs-stays", Sees(seen => seen with
+        {
+            ShutdownRecordsUsable = false,
+            StuckSettings = [.. seen.StuckSettings.Select(setting => setting.Replace(Troubles.Nobody, "", StringComparison.Ordinal))],
+        })),
+        ("clear everybody's voting exclusions", "theirs-stays", Sees(seen =>
+            seen with { VotingExclusions = seen.VotingExclusions.Remove(Troubles.Nobody) })),
+        ("forget the records of stopped nodes", "nothing-left", Sees(seen =>
+            seen with { ShutdownRecords = seen.ShutdownRecords.RemoveAll(record => !seen.Joined.Contains(record.Slot)) })),
+        ("ignore sizes", "refused-first", Shards(shard => shard with { Bytes = 0 })),
+        ("ignore tiers", "refused-first", Shards(shard => shard with { Tiers = [] })),
+        ("ignore replicas", "refused-first", Shards(shard => shard with { LeastCopies = 1 })),
+        ("take stopped for removed", "one-outcome", Services((service, slot) =>
+            slot.Target is null && service is { Desired: 0, LiveTasks: 0 } ? SlotService.Absent : service)),
+        ("ignore the load balancer", "drained", new Hooks { Policy = policy => policy with { BalancerDrain = TimeSpan.Zero } }),
+        ("ignore the lock", "fenced", new Hooks { Lock = answer => answer with { Held = true } }),
+        ("skip the write proof", "proof", new Hooks { Proof = _ => Task.CompletedTask }),
+    ];
+
+    private static NodeView? AsDeclared(NodeView? node, RollSlot slot) => node is null ? null : node with { Roles = slot.Roles };
+
+    private static SlotService AsDeclared(SlotService service, RollSlot slot) => slot.Target is { } target && service.Task is { } task
+        ? service with { TaskDefinition = target, Task = task with { TaskDefinition = target, Digest = "" } }
+        : service;
+
+    private static Hooks Sees(Func<ClusterSnapshot, ClusterSnapshot> change) => new() { Cluster = (seen, _) => change(seen) };
+
+    private static Hooks Shards(Func<ShardView, ShardView> change) => Sees(seen => seen with { Shards = [.. seen.Shards.Select(change)] });
+
+    private static Hooks Services(Func<SlotService, RollSlot, SlotService> change) =>
+        new() { Ecs = (seen, goal) => seen with { Slots = [.. seen.Slots.Zip(goal.Slots, change)] } };
+}

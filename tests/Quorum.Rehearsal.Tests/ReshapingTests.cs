@@ -1,0 +1,163 @@
+using Quorum.Rehearsal.Running;
+using Quorum.Rehearsal.Scenarios;
+using static Quorum.Rehearsal.Scenarios.ReshapingGenerator;
+
+namespace Quorum.Rehearsal.Tests;
+
+public sealed class ReshapingTests
+{
+    private const int MostSeeds = 1500;
+
+    private static readonly Dictionary<string, Scenario> Ways = new()
+    {
+        ["fewer slots"] = Between(1, Six, Three),
+        ["masters and tiers of their own"] = Between(1, Three, Tiered),
+        ["dedicated masters go"] = Between(1, Dedicated, Three) with { SettingMode = true },
+        ["dedicated masters come"] = Between(1, Three, Dedicated),
+        ["masters give up their data"] = Between(1, Six, MastersInPlace),
+    };
+
+    public static TheoryData<string> WayNames => [.. Ways.Keys];
+
+    public static TheoryData<string> BugNames => [.. PlantedReshapingBugs.All.Select(bug => bug.Name)];
+
+    [Fact]
+    public async Task Reshaping_ManySeeds_BreakNoPromise()
+    {
+        var options = new RehearsalOptions(Seeds: 200, Folder: RehearsalTests.Folder, Reshape: true);
+
+        var report = await RehearsalRunner.RunAsync(options, null, CancellationToken.None);
+
+        Assert.True(report is { Passed: true, Rehearsals: 200, KindsHit: >= 30, Stops: > 600, Acknowledged: > 0 }, report.ToString());
+        Assert.Contains("Refused", report.ToString());
+    }
+
+    [Theory]
+    [MemberData(nameof(BugNames))]
+    public void Reshaping_PlantedBug_BreaksItsPromise(string name)
+    {
+        var (_, breaks, bug) = PlantedReshapingBugs.All.Single(each => each.Name == name);
+
+        var results = Enumerable.Range(1, MostSeeds).Select(seed => Make((ulong)seed)).Where(scenario => CanBreak(scenario, breaks))
+            .Select(scenario => Rehearse.Run(scenario, trace: false, runner => runner.Hooks = bug));
+
+        var found = results.FirstOrDefault(result => result.Failure == breaks);
+        Assert.NotNull(found);
+        Assert.False(Rehearse.Run(found.Scenario).Failed);
+    }
+
+    [Fact]
+    public void PlantedBugs_OfReshaping_AreTheTableInTheDocs()
+    {
+        var table = "| planted bug | what it breaks |\n|---|---|\n"
+            + string.Concat(PlantedReshapingBugs.All.Select(bug => $"| {bug.Name} | `{bug.Breaks}` |\n"));
+        Docs.Reshaping.Write("planted bugs", table);
+        Docs.Reshaping.AssertSame("planted bugs", table);
+    }
+
+    /// <summary>To die before a call's effect is to die after that of the call before it.</summary>
+    [Theory]
+    [MemberData(nameof(WayNames))]
+    public void Reshaping_KilledAtEveryCall_TheNextRunArrives(string way)
+    {
+        var calls = Rehearse.Run(Ways[way]).Calls;
+        Assert.True(calls > 20);
+
+        Assert.All(Enumerable.Range(1, calls), call =>
+        {
+            var result = Rehearse.Run(Ways[way], trace: false, runner =>
+            {
+                if (runner.Number == 1) (runner.KillAtCall, runner.KillAfterEffect) = (call, true);
+            });
+            Assert.Empty(result.Violations);
+            Assert.Equal("killed, Completed", string.Join(", ", result.Ends));
+        });
+    }
+
+    [Theory]
+    [MemberData(nameof(WayNames))]
+    public void Reshaping_TakenBackHalfWay_EndsInTheFormerShape(string way)
+    {
+        var (scenario, seconds) = (Ways[way], Rehearse.Run(Ways[way]).Virtual.TotalSeconds);
+
+        Assert.All(Enumerable.Range(0, 20), part =>
+        {
+            var result = Rehearse.Run(scenario with { Reshaping = scenario.Reshaping! with { TakenBackAt = seconds * part / 20 } });
+            Assert.Empty(result.Violations);
+            Assert.Equal("killed, Completed", string.Join(", ", result.Ends));
+        });
+    }
+
+    [Fact]
+    public void Drain_IndexMayNotMove_HaltsWithTheReasonAndGoesOnWhenItMay()
+    {
+        var scenario = Between(1, Three, Renamed);
+
+        var result = Rehearse.Run(scenario with { Reshaping = scenario.Reshaping! with { IsPinned = true } }, trace: true);
+
+        Assert.Empty(result.Violations);
+        Assert.Equal("Halted: drain-stalled, Completed", string.Join(", ", result.Ends));
+        Assert.Matches(@"6 copies \(\d+ MiB\) left on .* \[logs\]\[0\] is not moving: .*filter", string.Join('\n', result.Timeline));
+    }
+
+    [Fact]
+    public void Reshaping_LeavingMasterIsDeadForGood_ArrivesWithoutIt()
+    {
+        var scenario = Between(1, Three, Tiered);
+        var dead = scenario.Slots.Select(slot => slot.Name).ToList().IndexOf("es-b-1");
+
+        var result = Rehearse.Run(scenario with { Reshaping = scenario.Reshaping! with { DeadSlot = dead } });
+
+        Assert.Equal((RehearsalEnd.Completed, 2), (result.End, result.Stops));
+    }
+
+    [Fact]
+    public void ChangeOfRoles_RevisionDoesNotStart_HaltsUntilTheFormerRolesAreDeclared()
+    {
+        var scenario = Between(1, MastersInPlace, Six) with { Change = ChangeKind.BrokenConfiguration };
+
+        var result = Rehearse.Run(scenario with { Reshaping = scenario.Reshaping! with { TakenBackAt = 400 } });
+
+        Assert.Equal(("Halted: roles-cannot-go-back", RehearsalEnd.Completed, 1), (result.Ends[0], result.End, result.Stops));
+    }
+
+    [Fact]
+    public void Driver_NothingToReshape_AddsNoReadToTheRoll()
+    {
+        var reads = 0;
+        var counting = new Hooks
+        {
+            Cluster = (seen, _) =>
+            {
+                reads++;
+                return seen;
+            },
+        };
+
+        var result = Rehearse.Run(Between(1, Six, Six), trace: false, runner => runner.Hooks = counting);
+
+        // A roll looks once to decide, and once for leftovers.
+        Assert.Equal((RehearsalEnd.Completed, 0), (result.End, result.Stops));
+        Assert.InRange(reads, 1, 2);
+    }
+
+    [Fact]
+    public void Trace_OfAReshaping_PlaysTheSame()
+    {
+        var result = Rehearse.Run(Make(8), trace: true);
+
+        var again = Rehearse.Run(TraceFile.Read(TraceFile.Write(RehearsalTests.Folder, result).Split(' ')[^1]), trace: true);
+
+        Assert.Contains(again.Timeline, line => line.Contains("reshapes", StringComparison.Ordinal));
+        Assert.Equal(result.Timeline, again.Timeline);
+    }
+
+    /// <summary>Saves playing the seeds in which a promise is not at stake.</summary>
+    private static bool CanBreak(Scenario scenario, string promise) => promise switch
+    {
+        "only-copy" => scenario.Reshaping!.DeadSlot is not null && scenario.Indices.Any(index => index.Replicas == 0),
+        "refused-first" => scenario.Reshaping!.Refusal is not null,
+        "theirs-stays" => scenario.Faults.Any(fault => fault.Kind is FaultKind.ForeignSetting or FaultKind.ForeignExclusion),
+        _ => true,
+    };
+}
