@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 
@@ -127,7 +128,9 @@ public sealed class BlobUpload : IDisposable
     /// <exception cref="OciException">SIZE_INVALID.</exception>
     public async Task AppendAsync(Stream body, CancellationToken cancellation)
     {
-        await body.CopyToAsync(_stream, BufferBytes, cancellation);
+        // Kestrel's CopyToAsync would hand each 4 KiB to another thread for writing.
+        using var buffer = MemoryPool<byte>.Shared.Rent(BufferBytes);
+        while (await body.ReadAsync(buffer.Memory, cancellation) is > 0 and var read) _stream.Write(buffer.Memory.Span[..read]);
         if (Offset > RegistryLimits.MaxLayerBytes)
             throw OciException.SizeInvalid($"A layer may have at most {RegistryLimits.MaxLayerBytes} bytes.");
     }
