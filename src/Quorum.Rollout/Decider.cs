@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Quorum.Rollout.Cases;
 
 namespace Quorum.Rollout;
@@ -53,7 +54,7 @@ public static class Decider
     public static Decision Decide(Observation observation, Goal goal, Policy policy)
     {
         var view = new RollView(observation, goal, policy);
-        var decision = CasesInOrder.Select(applies => applies(view)).First(decision => decision is not null)!;
+        var decision = FirstThatApplies(view);
         // The last look before a stop must be a fresh one: what was down may be back.
         if (decision.Kind == DecisionKind.Stop && !view.IsFresh) decision = new(DecisionKind.Wait, decision.Slots, WaitFor.Reading);
         return WithinBudgets(view, decision);
@@ -62,6 +63,15 @@ public static class Decider
     /// <summary>What is still to be taken back after an end other than success; null when nothing of ours is left.</summary>
     public static Decision? CleanUp(Observation observation, Goal goal, Policy policy) =>
         OpenSet.IsBack(new RollView(observation, goal, policy));
+
+    private static Decision FirstThatApplies(RollView view)
+    {
+        foreach (var applies in CasesInOrder)
+        {
+            if (applies(view) is { } decision) return decision;
+        }
+        throw new UnreachableException("The last case always applies.");
+    }
 
     /// <summary>Two waits that take turns would each be short for ever. The time since the last action is reset by neither.</summary>
     private static Decision WithinBudgets(RollView view, Decision decision)

@@ -16,7 +16,7 @@ public sealed record RollRule(
 
     public Finding? Check(RollView view, SlotSet set)
     {
-        if (CanBeSwitchedOff && view.Policy.SkipRules.Contains(Name)) return null;
+        if (CanBeSwitchedOff && view.Policy.SkipRules is { IsEmpty: false } skipped && skipped.Contains(Name)) return null;
         return Find(view, set) is { } found
             ? new Finding(Name, found.Text, found.WayOut) { Patience = Patience(view.Policy) }
             : null;
