@@ -18,6 +18,8 @@ internal static partial class Deployments
         const string what = "unchanged `Deploy`, all checks included";
         var (script, whyNot) = await DeployScript.FindAsync(sandbox);
         List<double> ours = [], alone = [];
+        // The first run of each fills its caches, and is not counted.
+        await sandbox.BuildAsync("Deploy");
         if (script is not null) await script.RunAsync(update: false);
         for (var run = 0; run < bench.Runs; run++)
         {

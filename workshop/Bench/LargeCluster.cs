@@ -21,7 +21,7 @@ internal static class LargeCluster
         await sandbox.BuildAsync("Deploy");
         using var context = sandbox.Context();
         var cluster = await context.ReadClusterAsync(default);
-        var login = await cluster.LoginAsync(ClusterUse.Deploy, default);
+        var login = await cluster.LoginAsync(ClusterUse.Admin, default);
         var meter = new Meter(DirectAccess.Create(login?.CaPem, login?.Credentials, Redaction.Shared));
         using var http = new HttpClient(meter) { Timeout = Timeout.InfiniteTimeSpan };
         var client = new ElasticsearchClient(http, await cluster.NodesAsync(default), new() { AttemptTimeout = GreenLimit });
@@ -59,11 +59,7 @@ internal static class LargeCluster
 
     private static async Task FillAsync(ElasticsearchClient client)
     {
-        var unthrottled = new Dictionary<string, string?>
-        {
-            ["cluster.routing.allocation.node_concurrent_recoveries"] = "1000",
-            ["cluster.routing.allocation.node_initial_primaries_recoveries"] = "1000",
-        };
+        var unthrottled = new Dictionary<string, string?> { ["cluster.routing.allocation.node_concurrent_recoveries"] = "1000" };
         await client.PutSettingsAsync(unthrottled, default);
         await Task.WhenAll(
             Enumerable.Range(0, Indices).Select(index => client.CreateIndexAsync($"logs-{index}", ShardsPerIndex, replicas: 1, default)));

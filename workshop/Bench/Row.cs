@@ -26,7 +26,7 @@ internal sealed record Row(
     {
         var missing = $"not measured: {Skipped.ReplaceLineEndings(" ").Replace('|', '/')}";
         var verdict = MeetsAim switch { true => ", met", false => ", **missed**", null => "" };
-        var aim = Aim is null ? "" : $"{Aim:#,0.##} {Unit}{verdict}";
+        var aim = Aim is { } goal ? $"{(double.IsInteger(goal) ? $"{goal:N0}" : Number(goal))} {Unit}{verdict}" : "";
         var peer = Theirs is { Count: > 0 } ? $"{Cell(Theirs)}, {Peer}" : Ours.Count > 0 && Skipped.Length > 0 ? $"{Peer}: {missing}" : "";
         var ratio = Times is { } times ? $"{Number(times)}×" : "";
         return $"| {What} | {(Ours.Count == 0 ? missing : Cell(Ours))} | {aim} | {peer} | {ratio} |";
