@@ -82,6 +82,8 @@ internal static class SetChooser
             }
             var set = Extend(view, SlotSet.Of(lead), candidates, limit);
             if (set.Count > best.Count) best = set;
+            // No later lead can do better, and each try reads the whole shard table.
+            if (best.Count == Math.Min(limit, candidates.Count - 1)) break;
         }
         return best.IsEmpty ? new SetChoice(candidates, firstBlock) : new SetChoice(best);
     }
