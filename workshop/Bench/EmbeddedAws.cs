@@ -26,7 +26,6 @@ internal static class EmbeddedAws
     [
         ("ecs", Ecs + "DescribeServices", """{"cluster":"bench","services":["s"]}"""),
         ("ecs", Ecs + "RegisterTaskDefinition", Definition),
-        ("ssm", "AmazonSSM.PutParameter", """{"Name":"/bench/1","Value":"1","Type":"String","Overwrite":true}"""),
     ];
 
     public static async Task RunAsync(Measurements bench)
