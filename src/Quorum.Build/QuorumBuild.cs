@@ -14,7 +14,7 @@ namespace Quorum.Build;
     DefaultOutput.TargetOutcome,
     DefaultOutput.BuildOutcome)]
 [PlanAsText]
-public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IInspect, ISnapshots, IOperate, IApplications, IDestroy, IDrill
+public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IInspect, ISnapshots, IOperate, IApplications, IDestroy, IDrill, IRecover
 {
     private AbsolutePath? _logFolder;
 

@@ -101,6 +101,7 @@ public static class HaltReason
         "rollback-failed",
         $"{view.NameOf(slot)} did not start with the earlier revision either{SlotFailure.Why(view, slot)}",
         $"the cause is not the new revision but the slot's instance or volume: {LogsOf(view, slot)}"
+            + $"\nif its data is too new or damaged: ./build.sh WipeSlot --slot-to-wipe {view.NameOf(slot)}"
             + "\nsee ./build.sh Docs slot-will-not-start");
 
     /// <summary>The newer version has opened the data path.</summary>

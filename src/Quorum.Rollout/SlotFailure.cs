@@ -64,6 +64,7 @@ internal static partial class SlotFailure
     /// <summary>For a slot whose data path a newer version may have opened.</summary>
     public static string WaysOut(RollView view, int slot)
     {
+        const string second = "restored";
         var name = view.NameOf(slot);
         var lost = view.Cluster.Shards.FirstOrDefault(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(slot)));
         var onlyThere = !view.ClusterRead ? "perhaps a shard (the cluster cannot be read)" : lost is null ? null : $"shard {lost}";
@@ -75,9 +76,10 @@ internal static partial class SlotFailure
                 + "./build.sh Rollback --allow-versions downgrade; Elasticsearch itself refuses data that is too new",
             onlyThere is not null
                 ? $"(3) wipe and rebuild is NOT safe now: {onlyThere} has no started copy outside {name}"
-                : $"(3) wipe and rebuild: every shard has a started copy outside {name}, so its volume may be emptied; "
-                    + "then the same with --skip-rules same-node",
-            "(4) restore the snapshot taken before the roll into a cluster of the earlier version "
-                + "(GET /_snapshot/_all/_all?order=desc lists them)");
+                : $"(3) wipe and rebuild: every shard has a started copy outside {name}: "
+                    + $"./build.sh WipeSlot --slot-to-wipe {name}",
+            "(4) restore the snapshot taken before the roll, without the writes since: deploy the earlier version as a second cluster "
+                + $"with the profile {second}, then ./build.sh Restore --profile {second} --restore-from {view.Goal.ClusterName} "
+                + $"--restore-snapshot quorum-before-{view.Goal.Slots[slot].Version}");
     }
 }

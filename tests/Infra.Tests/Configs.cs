@@ -56,6 +56,8 @@ internal static class Configs
         RepositoryName = new('r', 256),
         AlarmTopicArn = "arn:aws:sns:ap-southeast-1:000000000000:alarms",
         HttpsCertificate = "/aws/reference/secretsmanager/".PadRight(128, 's'),
+        RestoreFrom = [new('a', 63), new('b', 63)],
+        RestoreKeys = [.. "ab".Select(id => $"arn:aws:kms:ap-southeast-2:000000000000:key/{new string(id, 36)}")],
     };
 
     private static readonly ConcurrentDictionary<InfraConfig, Lazy<Task<ResourceGraph>>> Graphs = new();

@@ -20,7 +20,7 @@ public static class ContainerTestRunner
         SlipTests.All,
         [ReshapeTests.Shrink],
         [ReshapeTests.ChangeMasters],
-        [RollTests.Small, ApplicationTests.Samples],
+        [RollTests.Small, ApplicationTests.Samples, .. RestoreTests.All],
     ];
 
     public static IEnumerable<string> Names => Sequences.SelectMany(sequence => sequence).Select(test => test.Name);

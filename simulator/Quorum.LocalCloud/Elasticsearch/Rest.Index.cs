@@ -155,7 +155,8 @@ public sealed partial class Rest
 
     private SortedDictionary<string, string> AllSettings(IndexState index) => new(index.Settings, StringComparer.Ordinal)
     {
-        ["index.creation_date"] = $"{Millis(index.CreatedAt)}",
+        // A restored index keeps an earlier date.
+        ["index.creation_date"] = index.Settings.GetValueOrDefault("index.creation_date") ?? $"{Millis(index.CreatedAt)}",
         ["index.number_of_replicas"] = $"{index.Replicas}",
         ["index.number_of_shards"] = $"{index.Shards.Length}",
         ["index.provided_name"] = index.Name,

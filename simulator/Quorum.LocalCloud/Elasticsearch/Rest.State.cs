@@ -68,9 +68,12 @@ public sealed partial class Rest
         shard = copy.Group.Number,
         index = copy.Group.Index.Name,
         allocation_id = copy.Stored is { } stored ? new { id = Identifiers.Allocation(stored.AllocationId) } : null,
-        recovery_source = copy.Active ? null : new { type = !copy.Primary ? "PEER" : copy.IsNew ? "EMPTY_STORE" : "EXISTING_STORE" },
+        recovery_source = copy.Active ? null : new { type = !copy.Primary ? "PEER" : SourceOfPrimary(copy) },
         unassigned_info = copy.Active ? null : Unassigned(copy, copy.IsRefused ? "deciders_no" : copy.IsNew ? "no_attempt" : null),
     };
+
+    private static string SourceOfPrimary(ShardCopy copy) =>
+        !copy.IsNew ? "EXISTING_STORE" : copy.Reason == UnassignedReason.NewIndexRestored ? "SNAPSHOT" : "EMPTY_STORE";
 
     private object Unassigned(ShardCopy copy, string? status = null) => new
     {

@@ -27,7 +27,8 @@ internal sealed class Route(
         var fits = !given.IsEmpty && (name[0] != '{' ? name == given[0] : !name.StartsWith("{index") || IsIndex(given[0]));
         if (fits && Takes(path[1..], given[1..], call))
         {
-            call.Set(name.Trim('{', '}', '?'), given[0]);
+            // In /_resolve/index/{index}, the word must not hide the value.
+            if (call[name] is null) call.Set(name.Trim('{', '}', '?'), given[0]);
             return true;
         }
         return name.EndsWith("?}", StringComparison.Ordinal) && Takes(path[1..], given, call);

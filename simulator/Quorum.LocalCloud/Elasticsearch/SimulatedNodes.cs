@@ -39,7 +39,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         _world = world;
         Model = new ClusterModel(world.Queue, world.Random, options ?? LocalOptions);
         _store = new VolumeStore(Model);
-        var files = new SnapshotFiles(node => Find(node)?.Launch, BucketOf);
+        var files = new SnapshotFiles(node => Find(node)?.Launch, BucketOf, () => world.UtcNow);
         _rest = new Rest(world, Model, _securities, files);
         var schedule = new SlmSchedule(world, Model, files);
         Model.MetadataChanged += schedule.Arm;
@@ -156,10 +156,10 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
             run.Events.Exited(run.Launch.TaskArn, node.ExitCode ?? ClusterModel.ExitStartError, null));
     }
 
-    // Instead of the image's own entry point. It is the one program of the image whose end is known without running it.
+    // Instead of the image's own entry point. Only programs whose effect is known without running them.
     private void RunProgram(TaskLaunch launch, ITaskEvents events) => _world.Queue.After(TimeSpan.Zero, () =>
     {
-        if (launch.EntryPoint is not ["/bin/true"])
+        if (launch.EntryPoint is not ["/bin/true"] && !WipeTask.Is(launch))
         {
             events.StartFailed(
                 launch.TaskArn,
@@ -167,7 +167,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
             return;
         }
         events.Running(launch.TaskArn);
-        events.Exited(launch.TaskArn, 0, null);
+        events.Exited(launch.TaskArn, WipeTask.Is(launch) ? WipeTask.Run(launch, Node(launch.Slot) is not null, _world.UtcNow) : 0, null);
     });
 
     // What the awslogs driver would deliver: a line per start, end and failure of a node.
@@ -176,16 +176,18 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         if (launch.Log is { } log) _world.Find<LogStore>()?.Append(log.Group, log.Stream, [(_world.UtcNow.ToUnixTimeMilliseconds(), text)]);
     }
 
-    private string? BucketOf(TaskLaunch launch, string bucket)
+    private string? BucketOf(TaskLaunch launch, SnapshotRepository repository)
     {
+        var (bucket, folder) = (repository.Settings["bucket"], repository.Settings.GetValueOrDefault("base_path", ""));
         var definition = _world.Find<EcsStore>()?.Model.FindTaskDefinition($"{launch.Family}:{launch.Revision}");
         var named = JsonNode.Parse(definition?.Spec.Document ?? "{}")?["taskRoleArn"];
         if (_world.Find<RoleStore>()?.Find($"{named}") is not { } role) return null;
         var arn = $"arn:aws:s3:::{bucket}";
         var objects = $"{arn}/x";
         var may = new[] { ("s3:ListBucket", arn), ("s3:GetObject", objects), ("s3:PutObject", objects), ("s3:DeleteObject", objects) }
+            .Where(right => !repository.IsReadOnly() || right.Item1 is "s3:ListBucket" or "s3:GetObject")
             .All(right => role.May(right.Item1, right.Item2, new Dictionary<string, string>()) == Ruling.Allowed);
-        return may ? Path.Combine(_world.Folder, World.Buckets, bucket) : null;
+        return may ? Path.Combine(_world.Folder, World.Buckets, bucket, Uri.EscapeDataString(folder).Replace(".", "%2E")) : null;
     }
 
     private Run? Find(ElasticsearchNode node) => _runs.Values.FirstOrDefault(run => run.Node == node);

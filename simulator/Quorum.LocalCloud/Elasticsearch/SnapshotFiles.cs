@@ -11,9 +11,10 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// </summary>
 /// <param name="launchOf">The task a node runs in; null once it has ended.</param>
 /// <param name="bucketOf">Folder that plays a bucket, for a task whose role may use it; else null.</param>
-public sealed class SnapshotFiles(Func<ElasticsearchNode, TaskLaunch?> launchOf, Func<TaskLaunch, string, string?> bucketOf)
+public sealed class SnapshotFiles(
+    Func<ElasticsearchNode, TaskLaunch?> launchOf, Func<TaskLaunch, SnapshotRepository, string?> bucketOf, Func<DateTimeOffset> now)
 {
-    private const string Bucket = "s3://", InfoExtension = ".info";
+    private const string Bucket = "s3://", InfoExtension = ".info", StateExtension = ".state";
 
     // Derived properties of values would be written and never read.
     private static readonly JsonSerializerOptions Json = new() { IgnoreReadOnlyProperties = true };
@@ -43,7 +44,7 @@ public sealed class SnapshotFiles(Func<ElasticsearchNode, TaskLaunch?> launchOf,
     {
         var (master, location) = (state.Master!, LocationOf(repository));
         var seed = $"tests-{Guid.NewGuid():N}";
-        var written = Folder(master, location)
+        var written = Folder(master, repository)
             ?? throw Unverified($"store location [{location}] is not accessible on the node [{{{master.Name}}}]");
         try
         {
@@ -57,7 +58,7 @@ public sealed class SnapshotFiles(Func<ElasticsearchNode, TaskLaunch?> launchOf,
         try
         {
             var blind = state.Nodes
-                .Where(node => Folder(node, location) is not { } folder || !File.Exists(Path.Combine(folder, seed)))
+                .Where(node => Folder(node, repository) is not { } folder || !File.Exists(Path.Combine(folder, seed)))
                 .ToArray();
             if (blind.Length > 0) throw Unverified($"[{string.Join(", ", blind.Select(node => $"[{node.Id}, '{NotShared(node)}']"))}]");
         }
@@ -74,20 +75,31 @@ public sealed class SnapshotFiles(Func<ElasticsearchNode, TaskLaunch?> launchOf,
         RestError Unverified(string reason) => new(500, "repository_verification_exception", $"[{repository.Name}] {reason}");
     }
 
-    public void Save(ElasticsearchNode node, SnapshotRepository repository, Snapshot snapshot, IReadOnlyList<SnapshotIndex> content)
+    public void Save(
+        ElasticsearchNode node, SnapshotRepository repository, Snapshot snapshot, IReadOnlyList<SnapshotIndex> content, SnapshotState state)
     {
         var path = PathOf(node, repository, snapshot);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         File.WriteAllText(path + ".new", JsonSerializer.Serialize(content, Json));
         File.Move(path + ".new", path, overwrite: true);
+        File.WriteAllText(path + StateExtension, JsonSerializer.Serialize(state with { StartedMillis = now().ToUnixTimeMilliseconds() }));
+        // Hashes of passwords are in it.
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path + StateExtension, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         File.WriteAllText(path + InfoExtension, JsonSerializer.Serialize(snapshot with { EndedAt = snapshot.StartedAt }, Json));
     }
 
     /// <summary>The snapshots at the repository's location, whichever cluster took them.</summary>
-    public List<Snapshot> Find(ElasticsearchNode node, SnapshotRepository repository) =>
-        Folder(node, LocationOf(repository)) is { } folder && Directory.Exists(folder)
-            ? [.. Directory.GetFiles(folder, $"*{InfoExtension}").Select(ReadInfo).OrderBy(snapshot => snapshot.StartedAt)]
-            : [];
+    /// <returns>Null when the node cannot read there.</returns>
+    public List<Snapshot>? Find(ElasticsearchNode node, SnapshotRepository repository) =>
+        Folder(node, repository) is not { } folder ? null
+        : !Directory.Exists(folder) ? []
+        : [.. Directory.GetFiles(folder, $"*{InfoExtension}").Select(ReadInfo).OrderBy(snapshot => snapshot.StartedAt)];
+
+    /// <summary>A snapshot of an earlier version of this program has only indices.</summary>
+    public SnapshotState ReadState(ElasticsearchNode node, SnapshotRepository repository, Snapshot snapshot) =>
+        PathOf(node, repository, snapshot) is var path && File.Exists(path + StateExtension)
+            ? JsonSerializer.Deserialize<SnapshotState>(File.ReadAllText(path + StateExtension))!
+            : new() { StartedMillis = new DateTimeOffset(File.GetLastWriteTimeUtc(path)).ToUnixTimeMilliseconds() };
 
     private static Snapshot ReadInfo(string file) => JsonSerializer.Deserialize<Snapshot>(File.ReadAllText(file), Json)!;
 
@@ -116,21 +128,22 @@ public sealed class SnapshotFiles(Func<ElasticsearchNode, TaskLaunch?> launchOf,
     public void Delete(ElasticsearchNode node, SnapshotRepository repository, Snapshot snapshot)
     {
         File.Delete(PathOf(node, repository, snapshot) + InfoExtension);
+        File.Delete(PathOf(node, repository, snapshot) + StateExtension);
         File.Delete(PathOf(node, repository, snapshot));
     }
 
     private string PathOf(ElasticsearchNode node, SnapshotRepository repository, Snapshot snapshot) =>
         Path.Combine(
-            Folder(node, LocationOf(repository))
+            Folder(node, repository)
                 ?? throw new RestError(500, "repository_exception", $"location [{LocationOf(repository)}] is not mounted on {node.Name}"),
             $"snap-{snapshot.Uuid}.json");
 
     /// <summary>Folder of this machine that the node's container sees at this path; null when nothing is mounted there.</summary>
-    private string? Folder(ElasticsearchNode node, string location)
+    private string? Folder(ElasticsearchNode node, SnapshotRepository repository)
     {
         if (launchOf(node) is not { } launch) return null;
-        if (location.StartsWith(Bucket, StringComparison.Ordinal)) return bucketOf(launch, location[Bucket.Length..]);
-        var full = FullPath(location, Roots(node));
+        if (repository.Type == "s3") return bucketOf(launch, repository);
+        var full = FullPath(LocationOf(repository), Roots(node));
         var mount = launch.Mounts.Where(each => Within(full, each.ContainerPath)).MaxBy(each => each.ContainerPath.Length);
         return mount is null || launch.HostFolder(mount) is not { } host
             ? null

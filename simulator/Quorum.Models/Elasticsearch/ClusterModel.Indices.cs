@@ -31,7 +31,7 @@ public sealed partial class ClusterModel
         {
             group.Bytes = bytesPerShard;
             if (seed is not null) Plant(group, seed[group.Number]);
-            AddCopies(group, UnassignedReason.IndexCreated);
+            AddCopies(group, seed is null ? UnassignedReason.IndexCreated : UnassignedReason.NewIndexRestored);
         }
         state.Indices.Add(index);
         Commit(state, metadata: true);

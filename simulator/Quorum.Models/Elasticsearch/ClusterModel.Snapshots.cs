@@ -7,7 +7,37 @@ public sealed partial class ClusterModel
     public UpdateOutcome PutRepository(ElasticsearchNode via, SnapshotRepository repository) => Update(via, state =>
         state.Repositories[repository.Name] = repository.IsReadOnly()
             ? repository
-            : repository with { Snapshots = state.Repositories.GetValueOrDefault(repository.Name)?.Snapshots ?? [] });
+            : repository with { Snapshots = state.Repositories.GetValueOrDefault(repository.Name)?.Snapshots ?? repository.Snapshots });
+
+    public UpdateOutcome DeleteRepository(ElasticsearchNode via, string name) => Update(via, state => state.Repositories.Remove(name));
+
+    /// <summary>For writing at once: it shares the state's maps.</summary>
+    public static SnapshotState StateOf(ClusterState state) =>
+        new(new(state.Persistent, state.Definitions, state.SlmPolicies), state.Security.Count > 0 ? state.Security : null);
+
+    /// <summary>Each part that is given takes the place of the cluster's. Nothing is merged.</summary>
+    public UpdateOutcome RestoreState(ElasticsearchNode via, SnapshotState kept)
+    {
+        var outcome = Update(via, state =>
+        {
+            Replace(state.Security, kept.Security);
+            Replace(state.Persistent, kept.Global?.Persistent);
+            Replace(state.Definitions, kept.Global?.Definitions);
+            Replace(state.SlmPolicies, kept.Global?.SlmPolicies);
+        });
+        // An empty change makes the settings take effect.
+        return outcome == UpdateOutcome.Done && kept.Global is not null ? PutSettings(via, null) : outcome;
+
+        static void Replace<T>(IDictionary<string, T> present, IReadOnlyDictionary<string, T>? by)
+        {
+            if (by is null) return;
+            present.Clear();
+            foreach (var pair in by) present.Add(pair);
+        }
+    }
+
+    public static long BytesOf(SnapshotIndex index) =>
+        index.Documents.Sum(shard => shard.Sum(document => (long)document.Source.Length + DocumentOverhead));
 
     /// <summary>What a snapshot taken now holds of these indices: the live documents of each primary, refreshed or not.</summary>
     public static IReadOnlyList<SnapshotIndex> Content(IEnumerable<IndexState> indices)

@@ -23,6 +23,9 @@ public readonly record struct ElasticsearchVersion(int Major, int Minor, int Pat
         ? (Major * 1_000_000) + (Minor * 10_000) + (Patch * 100) + 99
         : (Major * 1_000_000) + (Major == 8 ? 500_000 : 0) + (Minor * 1000);
 
+    /// <summary>Then the other version cannot restore a snapshot of this one.</summary>
+    public bool IsOfNewerFormatThan(ElasticsearchVersion other) => IndexVersion > other.IndexVersion;
+
     /// <summary>Calls a shutdown record's time <c>shutdown_started_millis</c>: github.com/elastic/elasticsearch/pull/139910.</summary>
     internal bool HasNewShutdownField =>
         this >= new ElasticsearchVersion(9, 2, 5)

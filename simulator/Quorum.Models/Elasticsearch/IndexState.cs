@@ -126,6 +126,7 @@ public enum UnassignedReason
     ReplicaAdded,
     PrimaryFailed,
     ManualAllocation,
+    NewIndexRestored,
 }
 
 public enum RecoveryKind { EmptyStore, ExistingStore, Peer }
@@ -150,7 +151,7 @@ public sealed class ShardCopy(ShardGroup group)
     public string? Details { get; internal set; }
 
     /// <summary>Of a shard that has never started.</summary>
-    public bool IsNew => Group.InSync.Count == 0 && Reason == UnassignedReason.IndexCreated;
+    public bool IsNew => Group.InSync.Count == 0 && Reason is UnassignedReason.IndexCreated or UnassignedReason.NewIndexRestored;
 
     /// <summary>A new primary that no node was allowed to take at the last attempt.</summary>
     public bool IsRefused { get; internal set; }

@@ -26,7 +26,26 @@ public sealed record SnapshotIndex(
     string Name,
     int Replicas,
     IReadOnlyDictionary<string, string> Settings,
-    IReadOnlyList<IReadOnlyList<Document>> Documents);
+    IReadOnlyList<IReadOnlyList<Document>> Documents)
+{
+    public bool IsCompatibleWith(ElasticsearchVersion version)
+    {
+        var index = new IndexState(Name, "", 0, 0, default);
+        foreach (var (key, value) in Settings) index.Settings[key] = value;
+        return !Settings.ContainsKey(IndexState.CreatedSetting) || index.IsCompatibleWith(version);
+    }
+}
+
+/// <summary>What a snapshot holds beside indices; null for a part that it lacks.</summary>
+/// <param name="Metadata">JSON, as it was given.</param>
+/// <param name="StartedMillis">By the wall clock: a snapshot outlives the model's.</param>
+public sealed record SnapshotState(
+    GlobalState? Global = null, IReadOnlyDictionary<string, string>? Security = null, string? Metadata = null, long StartedMillis = 0);
+
+public sealed record GlobalState(
+    IReadOnlyDictionary<string, string> Persistent,
+    IReadOnlyDictionary<string, string> Definitions,
+    IReadOnlyDictionary<string, SlmPolicy> SlmPolicies);
 
 /// <summary>A snapshot lifecycle policy. Times are of the model's clock.</summary>
 /// <param name="Name">Name of the snapshots, date math as given, e.g. <c>&lt;nightly-{now/d}&gt;</c>.</param>

@@ -9,11 +9,15 @@ public interface ISnapshots : ILocalCloud
     [Parameter("RestoreDrill: name of the index to restore; the largest that can be read when not given")]
     sealed string? DrillIndex => TryGetValue(() => DrillIndex);
 
+    [Parameter("Snapshot: notes document counts and checksums in the snapshot, for Restore to compare with; stop the writers first")]
+    sealed bool SnapshotChecksums => TryGetValue<bool?>(() => SnapshotChecksums) ?? false;
+
     Target Snapshot => _ => _
         .Description("Registers and verifies the snapshot repository, takes a snapshot of everything and waits until it is complete")
         .Executes(() => RunStage(
             nameof(Snapshot),
-            Changing((cluster, progress, cancellation) => new Snapshot(Session.Context, cluster).RunAsync(progress, cancellation)),
+            Changing((cluster, progress, cancellation) =>
+                new Snapshot(Session.Context, cluster, SnapshotChecksums).RunAsync(progress, cancellation)),
             (_, _) => Task.FromResult(Pipeline.Snapshot.Preview(Session.Context))));
 
     Target RestoreDrill => _ => _

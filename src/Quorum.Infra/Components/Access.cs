@@ -61,10 +61,15 @@ public sealed class Access : Part
             Name = Config.RoleName("boundary"),
             Description = "At most what the cluster's roles do together",
             Tags = Tags("policy-boundary"),
-            // A statement that several roles have is in it once: IAM takes 6144 characters.
-            PolicyDocument = Output.All(rights)
-                .Apply(all => Document(all.SelectMany(each => each).Select(Shortened).DistinctBy(statement => Document(statement)))),
+            PolicyDocument = Output.All(rights).Apply(all => Document(Joined(all.SelectMany(each => each)).Select(Shortened))),
         }, Child).Arn;
+
+    /// <summary>The same rights in fewer statements, because IAM takes 6144 characters.</summary>
+    private static IEnumerable<Statement> Joined(IEnumerable<Statement> statements) => statements
+        .GroupBy(statement => Document(statement with { Because = null, Actions = [] }))
+        .Select(same => same.First() with { Actions = [.. same.SelectMany(each => each.Actions).Distinct()] })
+        .GroupBy(statement => Document(statement with { Because = null, Resources = [] }))
+        .Select(same => same.First() with { Resources = [.. same.SelectMany(each => each.Resources).Distinct()] });
 
     /// <summary>The role's own policy has every reason. The boundary repeats only those that explain a wildcard.</summary>
     private static Statement Shortened(Statement statement) =>
@@ -140,6 +145,10 @@ public sealed class Access : Part
         Allow("ObjectsOfTheSnapshotBucketOnly", "s3:AbortMultipartUpload DeleteObject GetObject ListMultipartUploadParts PutObject",
             [$"{bucketArn}/*"]),
         .. When(keyArn.Length > 0, Allow("SnapshotsAreEncrypted", "kms:Decrypt GenerateDataKey", [keyArn])),
+        .. When(Config.RestoreFrom.Count > 0, Allow("ReadsOtherClustersSnapshots", "s3:GetBucketLocation GetObject ListBucket",
+            [.. Config.RestoreFrom.SelectMany(bucket => new[] { $"arn:aws:s3:::{bucket}", $"arn:aws:s3:::{bucket}/*" })])),
+        .. When(Config.RestoreKeys.Count > 0, Allow("TheirSnapshotsAreEncrypted", "kms:Decrypt", [.. Config.RestoreKeys],
+            ("StringLike", "kms:ViaService", ["s3.*.amazonaws.com"]))),
     ];
 
     private Statement[] BastionRights(string keyArn) =>

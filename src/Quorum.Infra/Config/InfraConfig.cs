@@ -52,6 +52,8 @@ public sealed record InfraConfig
     public string HttpsCertificate { get; init; } = "";
     public string PermissionsBoundary { get; init; } = "own";
     [Range(1, 3650)] public int SnapshotVersionDays { get; init; } = 30;
+    public IReadOnlyList<string> RestoreFrom { get; init; } = [];
+    public IReadOnlyList<string> RestoreKeys { get; init; } = [];
     public string AlarmTopicArn { get; init; } = "";
     public string RepositoryName { get; init; } = "quorum/elasticsearch";
 

@@ -17,6 +17,10 @@ internal static class InfraConfigValidator
     // arn:aws:service:region:account:…
     private const int ArnRegion = 3, ArnAccount = 4;
 
+    /// <summary>Each is named in the permissions boundary, of which IAM takes 6144 characters.</summary>
+    private const int MaxRestoreSources = 2;
+
+    private const string BucketName = @"^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]\z";
     private const string KeyArn = @"^arn:aws[a-z-]*:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+\z";
     private const string PolicyArn = @"^arn:aws[a-z-]*:iam::([0-9]{12}|aws):policy/[A-Za-z0-9_+=,.@/-]{1,512}\z";
     private const string TopicArn = @"^arn:aws[a-z-]*:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+\z";
@@ -79,6 +83,10 @@ internal static class InfraConfigValidator
         // AWS would find out in the middle of an apply that a thing is elsewhere.
         yield return (key is "aws" or "own" || Is(key, KeyArn), "kmsKey", key, "aws, own, or the ARN of a key");
         yield return (!Is(key, KeyArn) || Of(key, ArnRegion) == region, "kmsKey", key, $"a key of {region}, where the volumes are");
+        yield return (AreFew(config.RestoreFrom, BucketName), "restoreFrom", string.Join(',', config.RestoreFrom),
+            $"names of up to {MaxRestoreSources} snapshot buckets, e.g. quorum-prod-snapshots-123456789012-eu-central-1");
+        yield return (AreFew(config.RestoreKeys, KeyArn), "restoreKeys", string.Join(',', config.RestoreKeys),
+            $"ARNs of up to {MaxRestoreSources} keys that encrypt the buckets of restoreFrom");
         yield return (topic == "" || Is(topic, TopicArn), "alarmTopicArn", topic, "the ARN of an SNS topic, or nothing");
         yield return (!Is(topic, TopicArn) || Of(topic, ArnRegion) == region, "alarmTopicArn", topic,
             $"a topic of {region}, where the alarms are");
@@ -191,6 +199,9 @@ internal static class InfraConfigValidator
         var rule = key.Property.GetCustomAttribute<T>()!;
         return (rule.IsValid(key.Property.GetValue(config)), name, key.Get(config), right(rule));
     }
+
+    private static bool AreFew(IReadOnlyList<string> sources, string pattern) =>
+        sources.Count <= MaxRestoreSources && sources.All(source => Is(source, pattern));
 
     private static bool Is(string text, string pattern) => Regex.IsMatch(text, pattern);
 

@@ -6,6 +6,9 @@ namespace Quorum.Elasticsearch;
 // Repositories, snapshots and their lifecycle.
 public sealed partial class ElasticsearchClient
 {
+    /// <summary>Our part of a snapshot's metadata.</summary>
+    public const string NotesKey = "quorum";
+
     /// <summary>Snapshot calls are slow: they ask every node or read a remote repository.</summary>
     private static readonly TimeSpan RepositoryTime = TimeSpan.FromSeconds(60);
 
@@ -55,27 +58,17 @@ public sealed partial class ElasticsearchClient
     /// Starts a snapshot; follow it with <see cref="SnapshotsAsync"/>. Never repeated, because a name can be used only once.
     /// </summary>
     /// <param name="indices">Null: everything.</param>
-    public Task CreateSnapshotAsync(string repository, string snapshot, string? indices, CancellationToken cancellation)
+    public Task CreateSnapshotAsync(
+        string repository, string snapshot, string? indices, CancellationToken cancellation, Dictionary<string, string?>? notes = null)
     {
         var body = new JsonObject { ["include_global_state"] = indices is null };
         if (indices is not null) body["indices"] = indices;
+        if (notes is not null) body["metadata"] = new JsonObject { [NotesKey] = Object(notes) };
         return StartAsync(HttpMethod.Put, repository, snapshot, "", body, cancellation);
     }
 
     public Task DeleteSnapshotAsync(string repository, string snapshot, CancellationToken cancellation) =>
         DeleteAsync($"/_snapshot/{Escape(repository)}/{Escape(snapshot)}", cancellation, RepositoryTime);
-
-    /// <summary>Starts to restore one index under another name, without a lifecycle policy.</summary>
-    public Task RestoreIndexAsync(string repository, string snapshot, string index, string restoredAs, CancellationToken cancellation) =>
-        StartAsync(HttpMethod.Post, repository, snapshot, "/_restore", new JsonObject
-        {
-            ["indices"] = index,
-            ["include_global_state"] = false,
-            ["include_aliases"] = false,
-            ["rename_pattern"] = "^(.+)$",
-            ["rename_replacement"] = restoredAs,
-            ["ignore_index_settings"] = new JsonArray("index.lifecycle.name"),
-        }, cancellation);
 
     private Task StartAsync(
         HttpMethod method, string repository, string snapshot, string what, JsonObject body, CancellationToken cancellation)

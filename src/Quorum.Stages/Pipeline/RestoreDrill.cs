@@ -54,8 +54,6 @@ public sealed class RestoreDrill(StageContext context, ProvisionedCluster cluste
     {
         private const int Tries = 3;
 
-        private static readonly TimeSpan RestoreLimit = TimeSpan.FromMinutes(30), LookEvery = TimeSpan.FromMilliseconds(500);
-
         /// <summary>False on a cluster that nobody has written to yet: then there is nothing to restore.</summary>
         public async Task<bool> HasDocumentsAsync(CancellationToken cancellation)
         {
@@ -180,8 +178,9 @@ public sealed class RestoreDrill(StageContext context, ProvisionedCluster cluste
             try
             {
                 progress.Report(new(name, "restoring", Detail: $"{index} of {snapshot.Snapshot}"));
-                await client.RestoreIndexAsync(goal.Name, snapshot.Snapshot, index, name, cancellation);
-                await PrimariesAsync(name, cancellation);
+                await client.RestoreAsync(goal.Name, snapshot.Snapshot, new([index], name), cancellation);
+                // Replicas are copied from the primaries and prove nothing about the snapshot.
+                await new RestoreWatch(client, clock, progress).PrimariesAsync([name], cancellation);
                 var took = clock.Now - started;
                 await client.RefreshAsync(name, cancellation);
                 return (await IndexDigest.ReadAsync(client, name, cancellation), took);
@@ -190,22 +189,6 @@ public sealed class RestoreDrill(StageContext context, ProvisionedCluster cluste
             {
                 progress.Report(new(name, "removing"));
                 await client.DeleteIndexAsync(name, CancellationToken.None);
-            }
-        }
-
-        private async Task PrimariesAsync(string name, CancellationToken cancellation)
-        {
-            for (var until = clock.Now + RestoreLimit; ;)
-            {
-                // Restored without replicas: they are copied from the primaries and prove nothing about the snapshot.
-                var primaries = (await client.ShardsAsync(cancellation)).Where(copy => copy.Index == name && copy.Primary).ToArray();
-                if (primaries.Length > 0 && Array.TrueForAll(primaries, copy => copy.Serves)) return;
-                if (clock.Now >= until)
-                    throw new StageException(
-                        $"{name} was not restored within {RestoreLimit.TotalMinutes:0} min: {primaries.Count(copy => !copy.Serves)} of "
-                            + $"{primaries.Length} primaries are not started.",
-                        "./build.sh Status shows disk and shards; the index is removed");
-                await clock.Delay(LookEvery, cancellation);
             }
         }
 

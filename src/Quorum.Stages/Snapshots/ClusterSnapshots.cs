@@ -53,7 +53,8 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
     private async Task<IReadOnlyList<string>> VerifyAsync(CancellationToken cancellation)
     {
         var verified = await client.VerifyRepositoryAsync(goal.Name, cancellation);
-        var able = (await client.NodesAsync(cancellation)).Where(node => node.MasterEligible || node.HoldsData).Select(node => node.Name);
+        var able = (await client.NodesAsync(cancellation))
+            .Where(node => node.HoldsData || (node.MasterEligible && !node.Roles.Contains("voting_only"))).Select(node => node.Name);
         var blind = able.Except(verified).ToArray();
         return blind.Length == 0
             ? verified
@@ -92,13 +93,14 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
     /// <param name="indices">Null: everything.</param>
     /// <exception cref="StageException">The snapshot failed or took too long.</exception>
     public async Task<SnapshotInfo> TakeAsync(
-        string why, string? indices, IProgress<StageProgress> progress, CancellationToken cancellation)
+        string why, string? indices, IProgress<StageProgress> progress, CancellationToken cancellation,
+        Dictionary<string, string?>? notes = null)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"quorum-{why}-{clock.Now.UtcDateTime:yyyyMMdd-HHmmss-fff}");
         try
         {
             return await FollowAsync(
-                name, () => client.CreateSnapshotAsync(goal.Name, name, indices, cancellation), progress, cancellation);
+                name, () => client.CreateSnapshotAsync(goal.Name, name, indices, cancellation, notes), progress, cancellation);
         }
         catch (ElasticsearchException e)
         {

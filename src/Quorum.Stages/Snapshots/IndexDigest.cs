@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 
@@ -13,7 +12,17 @@ public sealed record IndexDigest(long Count, string Sha256)
     /// <summary>Comparing a larger index would take too long.</summary>
     public const long MostDocuments = 200_000;
 
-    private const int PageSize = 500;
+    private const int PageSize = 500, ShortLength = 16;
+
+    public string ShortSha256 => Sha256[..Math.Min(ShortLength, Sha256.Length)];
+
+    /// <summary>All that was written so far. An index of more documents than <paramref name="most"/> gets an empty checksum.</summary>
+    public static async Task<IndexDigest> ReadUpToAsync(ElasticsearchClient client, string index, long most, CancellationToken cancellation)
+    {
+        await client.RefreshAsync(index, cancellation);
+        var count = await client.CountAsync(index, cancellation);
+        return count > most ? new(count, "") : await ReadAsync(client, index, cancellation);
+    }
 
     public static async Task<IndexDigest> ReadAsync(ElasticsearchClient client, string index, CancellationToken cancellation)
     {

@@ -15,11 +15,11 @@ public sealed class DryRunTests(Ward ward)
         "New", "Pack", "TestFormat",
     ];
 
-    /// <summary>All others. One run plays them all: after one deployment only Rollback has nothing to tell.</summary>
+    /// <summary>All others. One run plays them all: after one deployment only Rollback and WipeSlot have nothing to tell.</summary>
     private static readonly string[] Telling =
     [
         "BuildImage", "Deploy", "Destroy", "Drill", "LocalDown", "LocalUp", "PinAmi", "ProvisionInfra", "PushToEcr", "RefreshInstances",
-        "RestoreDrill", "RollService", "RotateSecrets", "Smoke", "SmokeTestCluster", "Snapshot", "Application", "Reader",
+        "RestoreDrill", "RollService", "RotateSecrets", "Smoke", "SmokeTestCluster", "Snapshot", "Application", "Reader", "Restore",
     ];
 
     /// <summary>These ask the base image's registry.</summary>
@@ -46,13 +46,14 @@ public sealed class DryRunTests(Ward ward)
         await File.WriteAllTextAsync(ward.Configuration, configuration + "\nindices.recovery.max_bytes_per_sec: 41mb\n");
         var before = await StateAsync(copy);
         // A target that is new is named here, or in LookingOnly.
-        Assert.Equal(Telling.Concat(Pinning).Append("Rollback").Order(StringComparer.Ordinal), Changing());
+        Assert.Equal(Telling.Concat(Pinning).Concat(["Rollback", "WipeSlot"]).Order(StringComparer.Ordinal), Changing());
         await using var registry = new BaseRegistry();
-        var all = await RunAsync([.. Telling, "--drill-kind", "node"]);
+        var all = await RunAsync([.. Telling, "--drill-kind", "node", "--restore-features", "global-state"]);
         await RunAsync([.. Pinning, .. registry.Arguments]);
         var skipping = await RunAsync("Deploy", "--skip", "SmokeTestCluster");
         var rollback = await TellAsync("Rollback");
         Assert.Contains("There is no roll to take back", rollback.All, StringComparison.Ordinal);
+        Assert.Contains("is a working member", (await TellAsync("WipeSlot", "--slot-to-wipe", "es-a1")).All, StringComparison.Ordinal);
 
         Assert.All(
             Telling,

@@ -52,27 +52,21 @@ public sealed class FirstYearTests
     private async Task MoveAsync(Deployment old)
     {
         await using var next = new Deployment(slotsPerZone: 1);
-        next.Copy.Write("cluster/users.yml", _page.Text.Split('`').Single(code => code.StartsWith("mover:")));
         await next.DeployAsync(next.By(_page.Take(Deploy)));
-        var taken = await old.OnClusterAsync(
-            (context, cluster) => new Snapshot(context, cluster).RunAsync(Deployment.Quiet, default),
-            old.By(_page.Take("./build.sh Snapshot --profile prod")));
+        await old.OnClusterAsync(
+            (context, cluster) => new Snapshot(context, cluster, checksums: true).RunAsync(Deployment.Quiet, default),
+            old.By(_page.Take("./build.sh Snapshot --profile prod --snapshot-checksums")));
 
         // Here a folder plays the bucket.
         var moved = Directory.CreateDirectory(Path.Combine(next.Copy.LocalFolder, "snapshots", "moved")).FullName;
         foreach (var file in Directory.GetFiles(Path.Combine(old.Copy.LocalFolder, "snapshots")))
             File.Copy(file, Path.Combine(moved, Path.GetFileName(file)));
-        var mover = Page.Given(_page.Take("./build.sh Connect --profile prod --connect-as mover"), "ConnectAs")!;
-        foreach (var request in _page.Text.Split('\n').Where(line => line.Contains(" /_snapshot/")))
-            await SendAsync(next, mover, request.Trim().Replace("s3", "fs").Replace("bucket\":\"NEW-BUCKET\",\"base_path", "location")
-                .Replace("SNAPSHOT", taken.Facts.Single(fact => fact.Key == "Snapshot").Value));
+        var restored = await next.RestoreAsync(_page.Take("./build.sh Restore --profile prod --restore-from moved/"));
 
-        await SendAsync(next, mover, "GET /_cluster/health/shop-books?wait_for_status=green&timeout=2m");
+        Assert.Contains("1 with the original's checksum", restored.Summary);
         Assert.Contains("shop-books", await CurlAsync(next, Indices));
         await LoginAsync(next, Shop);
         await SendAsync(next, "shop", "GET /shop-books/_doc/1");
-        File.Delete(next.Copy.At("cluster/users.yml"));
-        Assert.Contains(KeyValuePair.Create("cluster/", "remove user mover"), (await next.DeployAsync()).Outcomes["RollService"].Facts);
     }
 
     private Task<string> CurlAsync(Deployment deployment, string path) => deployment.OnClusterAsync(

@@ -1,7 +1,10 @@
+using System.Text.Json.Nodes;
+using Build.Tests.BadInput;
 using Build.Tests.Documents;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Roll;
+using Quorum.Rollout;
 using Quorum.Settings;
 
 namespace Quorum.Pipeline.Tests;
@@ -22,7 +25,8 @@ public sealed class UpgradeTests
         var older = To(deployment, "8.16.4");
         await deployment.DeployAsync(older);
         var before = await deployment.TasksAsync();
-        await deployment.CreateIndexAsync("kept", shards: 2);
+        var kept = await deployment.FillAsync("kept");
+        IReadOnlyList<string[]> printed = [];
         var good = await deployment.BreakAsync();
 
         var slot = await HaltAsync();
@@ -38,11 +42,9 @@ public sealed class UpgradeTests
         Assert.Equal(page.Take("./build.sh Rollback --profile prod --allow-versions downgrade"), refused.Commands()[0]);
         await BackAsync("./build.sh Rollback --profile prod --allow-versions downgrade");
 
-        // The volume's folder is its mount point: what a person deletes there, the test deletes here.
         slot = await HaltAsync();
-        foreach (var entry in Directory.GetDirectories(Path.Combine(deployment.Copy.LocalFolder, "volumes", slot)))
-            Directory.Delete(entry, recursive: true);
-        await BackAsync("./build.sh Rollback --profile prod --allow-versions downgrade --skip-rules same-node");
+        await RestoreElsewhereAsync();
+        await WipeAsync();
 
         slot = await HaltAsync();
         await File.WriteAllTextAsync(deployment.ConfigFile, good);
@@ -62,7 +64,48 @@ public sealed class UpgradeTests
             string[] ways = ["(1) forward", "(2) back, if", "(3) wipe and rebuild", "(4) restore the snapshot"];
             Assert.All(ways, way => Assert.Contains(way, ended.Report.WayOut));
             Assert.Equal(deploy, ended.Commands()[0]);
+            printed = ended.Commands();
             return Assert.Single(ended.Report.Touched);
+        }
+
+        async Task WipeAsync()
+        {
+            var command = page.Take("./build.sh WipeSlot --profile prod --slot-to-wipe es-a1");
+            Assert.Equal([.. command[..^1], slot], printed.Single(each => each[0] == "WipeSlot"));
+            var running = await deployment.TasksAsync();
+            var identity = Path.Combine(deployment.Copy.LocalFolder, "volumes", slot, "quorum", "node.json");
+            var former = (string)JsonNode.Parse(File.ReadAllText(identity))!["NodeId"]!;
+
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => deployment.WipeAsync(slot, Recovery.EndsAt(slot, "emptied")));
+            var wiped = await deployment.WipeAsync(slot);
+
+            Assert.Contains("joined with 8.16.4", wiped.Outcome.Summary);
+            Assert.DoesNotContain(await (await deployment.ClientAsync()).NodesAsync(default), node => node.Id == former);
+            Assert.Equal(Others(running), Others(await deployment.TasksAsync()));
+            Assert.Equal((HealthStatus.Green, kept), ((await deployment.StatusAsync()).Health, await deployment.DigestAsync("kept")));
+        }
+
+        async Task RestoreElsewhereAsync()
+        {
+            var broken = await File.ReadAllTextAsync(deployment.ConfigFile);
+            var second = older with { Profile = "restored", ClusterName = "quorum-restored", LocalPort = RepositoryCopy.FreePort() };
+            page.Take("./build.sh Deploy --profile restored");
+            var command = page.Take(
+                "./build.sh Restore --profile restored --restore-from quorum-prod --restore-snapshot quorum-before-8.17.2");
+            Assert.Equal(command.Select(word => word.Replace("prod", "test")), printed.Single(each => each[0] == "Restore"));
+            try
+            {
+                await File.WriteAllTextAsync(deployment.ConfigFile, good);
+                await deployment.DeployAsync(second);
+                await deployment.RestoreAsync(printed.Single(each => each[0] == "Restore"), second);
+                await deployment.SmokeAsync(second);
+                Assert.Equal(kept, await deployment.DigestAsync("kept", second));
+            }
+            finally
+            {
+                await new LocalDown(second, SystemClock.Instance, forget: true).RunAsync(default);
+                await File.WriteAllTextAsync(deployment.ConfigFile, broken);
+            }
         }
 
         async Task BackAsync(string command)

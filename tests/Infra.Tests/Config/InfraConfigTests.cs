@@ -29,6 +29,7 @@ public sealed class InfraConfigTests
         { "vpcCidr", "8.8.0.0/16", "" }, { "vpcCidr", "::/16", "" },
         { "clientCidrs", "8.8.0.0/16", "private IPv4 blocks" }, { "clientCidrs", "192.168.0.0/15", "private IPv4 blocks" },
         { "clientCidrs", "10.7.0.0/16,10.7.0.0/16", "different" }, { "clientCidrs", "0.0.0.0/0", "private IPv4 blocks" },
+        { "restoreFrom", "*", "snapshot buckets" }, { "restoreFrom", "one,two,three", "up to 2" }, { "restoreKeys", "*", "ARNs" },
         { "endpointPrincipals", "*", "ARNs of accounts" }, { "endpointPrincipals", "111111111111", "ARNs of accounts" },
         { "vpcId", "vpc-1", "the id of a VPC" }, { "subnetIds", "subnet-0123456789abcdefa", "for each of zoneLetters" },
         { "subnetIds", "subnet-0123456789abcdefa,subnet-0123456789abcdefa,subnet-0123456789abcdefb", "for each of zoneLetters" },
@@ -66,7 +67,10 @@ public sealed class InfraConfigTests
     {
         var config = Configs.Given with
         {
-            ZoneLetters = ["b", "c", "d"], VolumeIops = 6000, VolumeThroughput = 500, AmiId = "ami-0123456789abcdef0",
+            ZoneLetters = ["b", "c", "d"],
+            VolumeIops = 6000,
+            VolumeThroughput = 500,
+            AmiId = "ami-0123456789abcdef0",
         };
         Assert.Equal(config.ToKeys(), InfraConfig.FromKeys(config.ToKeys().ToDictionary().GetValueOrDefault).ToKeys());
     }

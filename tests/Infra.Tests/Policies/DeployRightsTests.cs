@@ -62,10 +62,14 @@ public sealed class DeployRightsTests
     {
         var policies = await Full;
         Assert.Equal(
-            Rights("policy-instance", "policy-execution", "policy-task", "policy-bastion").Distinct(), Rights("policy-boundary"));
+            Rights("policy-instance", "policy-execution", "policy-task", "policy-bastion"), Rights("policy-boundary"));
 
-        IEnumerable<string> Rights(params string[] names) => policies.Statements(names)
-            .Select(statement => string.Join(' ', statement.EnumerateObject().Where(part => part.Name != "Sid"))).Order();
+        IEnumerable<string> Rights(params string[] names) => (
+            from statement in policies.Statements(names)
+            let rest = statement.EnumerateObject().Where(part => part.Name is not ("Sid" or "Action" or "Resource"))
+            from action in Texts(statement, "Action")
+            from resource in Texts(statement, "Resource")
+            select $"{action} {resource} {string.Join(' ', rest)}").Distinct().Order();
     }
 
     [Theory]

@@ -101,6 +101,30 @@ public sealed class SnapshotTests
     }
 
     [Fact]
+    public async Task Restore_WithOneWrongPart_RestoresNothing()
+    {
+        await using var cluster = await BooksAsync();
+        await cluster.PutAsync("es-a1", "films", "{}");
+        var taken = await Snapshots(Client(cluster)).TakeAsync("test", "books,films", Progress, default);
+        await cluster.SendAsync("es-a1", "DELETE", "books");
+        foreach (var (body, reason) in new[]
+        {
+            ("{}", "cannot restore index [films]"),
+            ("""{"rename_pattern":".+","rename_replacement":"one"}""", "renamed into the same index"),
+            ("""{"indices":"books","include_global_state":true}""", "without global state"),
+            ("""{"indices":"books","feature_states":["security"]}""", "not present in snapshot"),
+        })
+            Assert.Contains(reason, (await cluster.SendAsync("es-a1", "POST", $"_snapshot/quorum/{taken.Snapshot}/_restore", body)).Text);
+        Assert.Equal(["films"], await Client(cluster).NamesInUseAsync(default));
+
+        // A new cluster finds the snapshots in its repository, and an older one cannot restore them.
+        await using var older = new SimulatedCluster(["es-a1"]) { Version = "8.16.6" };
+        Directory.Move(cluster.SnapshotFolder, older.SnapshotFolder);
+        await Snapshots(Client(await older.StartAllAsync())).EnsureAsync(Progress, default);
+        Assert.Contains("is higher than", (await older.SendAsync("es-a1", "POST", $"_snapshot/quorum/{taken.Snapshot}/_restore")).Text);
+    }
+
+    [Fact]
     public async Task Snapshot_AfterARestart_IsStillThereWithItsDocuments()
     {
         string folder, snapshot;

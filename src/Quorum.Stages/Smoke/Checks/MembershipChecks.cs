@@ -15,7 +15,7 @@ internal static class MembershipChecks
             (seen, _) => Answers(seen.Roots)),
         new("one-cluster-uuid",
             "A node with another UUID formed a cluster of its own on an empty data path. Stop it (ECS service desired 0), look at its "
-                + "volume, wipe only that slot, and start it with QUORUM_BOOTSTRAPPED set",
+                + "volume, and if nothing there is needed: ./build.sh WipeSlot --slot-to-wipe SLOT",
             (seen, _) => OneUuid(seen.Roots)),
         new("expected-nodes",
             "Look at the slot's ECS service events and its log stream, then ./build.sh Status; a node that belongs to no slot must be "

@@ -1,0 +1,186 @@
+using Quorum.Aws;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Secrets;
+using Quorum.Snapshots;
+using static Quorum.Snapshots.RestoreRequest;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Restores from a snapshot: plan, cluster state, indices, proof. The same command continues an interrupted run.</summary>
+/// <param name="say">Gets the lines of the plan and of the proof.</param>
+public sealed class Restore(StageContext context, ProvisionedCluster cluster, RestoreRequest request, Action<string> say)
+{
+    private readonly RestoreSource? _source = request.From is null ? null : new(request.From, context.Settings);
+    private readonly List<KeyValuePair<string, string>> _facts = [];
+    private ElasticsearchClient _client = null!;
+    private RestoredLogins? _logins;
+    private RestoreRecord? _record;
+    private string _key = "";
+
+    private string Repository => _source?.Repository.Name ?? RepositoryGoal.DefaultName;
+
+    private string RecordName => $"{cluster.Infra.ParameterPath}/roll/restore";
+
+    public async Task<StageOutcome> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var declarations = request.IsWholeCluster || request.Features.Length > 0 ? new ClusterDeclarations(context) : null;
+        var outcome = await context.LockedAsync(
+            () => WithPlanAsync(changes: true, plan => RestoreAsync(plan, progress, cancellation), cancellation), cancellation);
+        return declarations is null ? outcome : await declarations.ApplyAsync(cluster, outcome, progress, cancellation);
+    }
+
+    /// <summary>The plan alone. Another cluster's repository is registered while it is read.</summary>
+    public Task<StageOutcome> PreviewAsync(CancellationToken cancellation) => WithPlanAsync(
+        changes: false, plan => Task.FromResult(StageOutcome.Planned(nameof(Restore), $"would restore {plan}")), cancellation);
+
+    private async Task<StageOutcome> WithPlanAsync(bool changes, Func<RestorePlan, Task<StageOutcome>> then, CancellationToken cancellation)
+    {
+        var opened = false;
+        try
+        {
+            await ConnectAsync(cancellation);
+            if (changes && _record is { HasState: false } && _logins is not null) await _logins.RegainAsync(cancellation);
+            opened = _source is not null && (await _source.OpenAsync(_client, cancellation) || changes);
+            var plan = await PlanAsync(cancellation);
+            foreach (var line in plan.Lines()) say(line);
+            return await then(plan);
+        }
+        catch (Exception e) when (e is ElasticsearchException or TransientPortException or RefusedPortException)
+        {
+            throw new StageException(
+                $"The restore stopped: {e.Message}{(e is ElasticsearchException { Cause: { } cause } ? $": {cause}" : "")}",
+                $"remove the cause, then {StageException.SameCommand}\nsee ./build.sh Docs restore",
+                e);
+        }
+        finally
+        {
+            if (opened) await _source!.CloseAsync(_client);
+        }
+    }
+
+    private async Task ConnectAsync(CancellationToken cancellation)
+    {
+        var uuid = await cluster.Site.Store.ReadBootstrappedAsync(cancellation)
+            ?? throw new StageException($"{cluster.Infra.ClusterName} is not deployed: a restore needs a cluster.", "./build.sh Deploy");
+        var (login, nodes) = (await cluster.LoginAsync(ClusterUse.Admin, cancellation), await cluster.NodesAsync(cancellation));
+        (_client, _key) = (cluster.Connect(login, nodes), $"{uuid} {request.Key}");
+        if (login is not null && request.Features.Contains(Security))
+            _logins = new(cluster.Secrets, cluster.SecretNames, login, other => cluster.Connect(other, nodes), context.Clock);
+        var found = RestoreRecord.Parse((await context.Aws.Ssm.FindAsync(RecordName, cancellation))?.Value);
+        _record = found?.Request == _key ? found : null;
+    }
+
+    private async Task<RestorePlan> PlanAsync(CancellationToken cancellation)
+    {
+        var site = await RestoreSite.ReadAsync(_client, cancellation);
+        var all = await _client.SnapshotContentsAsync(Repository, null, cancellation);
+        if (all.All(each => each.Snapshot != _record?.Snapshot)) _record = null;
+        var name = _record?.Snapshot ?? RestoreSelection.Choose(all, request, site.Oldest).Snapshot;
+        var snapshot = (await _client.SnapshotContentsAsync(Repository, name, cancellation)).Single();
+        var plan = new RestorePlan(request, snapshot, site, resumes: _record is not null);
+        if (_logins is null || _record is { HasState: true }) return plan;
+        var password = await context.Aws.Ssm.FindAsync(cluster.SecretNames.ElasticPassword, cancellation);
+        var isTheSame = _source is null && password?.LastModifiedDate?.ToUniversalTime() < snapshot.Started.UtcDateTime;
+        if (!isTheSame) await _logins.RequireFormerAsync(cancellation);
+        return plan;
+    }
+
+    private async Task<StageOutcome> RestoreAsync(RestorePlan plan, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var watch = new RestoreWatch(_client, context.Clock, progress);
+        var record = _record ?? await BeginAsync(plan, progress, cancellation);
+        if (plan.Features.Count > 0 && !record.HasState)
+        {
+            if (plan.Features.Contains(GlobalState)) await RestoreGlobalStateAsync(record, progress, cancellation);
+            await RestoreFeaturesAsync(plan, watch, progress, cancellation);
+            await WriteAsync($"{record with { HasState = true }}", cancellation);
+        }
+        if (_logins is not null) await _logins.ForgetFormerAsync(cancellation);
+        await RestoreIndicesAsync(plan, watch, cancellation);
+
+        var proofs = await RestoreProof.ReadAsync(_client, plan, progress, cancellation);
+        foreach (var proof in proofs) say($"{proof.Index}: {proof}");
+        if (await watch.ReplicasAsync(plan.Indices.Select(index => index.As), cancellation) is { } yellow) Warn(yellow);
+        await WriteAsync(RestoreRecord.None, cancellation);
+        if (proofs.Where(proof => proof.Fails).Select(proof => proof.Index).ToList() is [_, ..] wrong)
+            throw new StageException(
+                $"These were restored, but differ from the checksums in {record.Snapshot}: {RestoreSelection.Listed(wrong)}.",
+                "unless a client has written to them already, do not rely on this snapshot: restore another one under new names");
+        if (record.Undo is not null) say($"The replaced state is kept in snapshot {record.Undo}");
+        var summary = $"restored {plan}{(proofs.Count == 0 ? "" : $": {RestoreProof.Summary(proofs)}")}";
+        return StageOutcome.Changed(nameof(Restore), summary, ("Snapshot", record.Snapshot))
+            .With([.. proofs.Select(proof => KeyValuePair.Create($"Index {proof.Index}", $"{proof}")), .. _facts]);
+    }
+
+    private async Task<RestoreRecord> BeginAsync(RestorePlan plan, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        string? undo = null;
+        if (plan.Features.Count > 0)
+        {
+            if ((await _client.HealthAsync(cancellation)).Status == HealthStatus.Red)
+                Warn("the cluster was red, so no snapshot of the replaced state was taken");
+            else undo = (await OwnSnapshots.TakeAsync(RestoreSelection.Undo, null, progress, cancellation)).Snapshot;
+        }
+        var record = new RestoreRecord(_key, plan.Snapshot.Snapshot, await PlacementAsync(cancellation), undo);
+        await WriteAsync($"{record}", cancellation);
+        return record;
+    }
+
+    // Alone and first: its allocation settings could keep shards from starting, and data streams need its templates.
+    private async Task RestoreGlobalStateAsync(RestoreRecord record, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        await _client.RestoreAsync(Repository, record.Snapshot, new([]) { GlobalState = true }, cancellation);
+        progress.Report(new(GlobalState, "restored"));
+        var settings = (await PlacementAsync(cancellation)).Keys.Union(record.Placement.Keys)
+            .ToDictionary(name => name, name => record.Placement.GetValueOrDefault(name));
+        if (settings.Count > 0) await _client.PutSettingsAsync(settings, cancellation);
+        await OwnSnapshots.EnsureAsync(progress, cancellation);
+    }
+
+    private async Task RestoreFeaturesAsync(
+        RestorePlan plan, RestoreWatch watch, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var features = plan.Snapshot.FeatureStates.Where(each => plan.Features.Contains(each.FeatureName)).ToList();
+        if (features.Count == 0) return;
+        if (_logins is not null) await _logins.NoteAsync(cancellation);
+        var order = new RestoreOrder([]) { Features = [.. features.Select(each => each.FeatureName)] };
+        await _client.RestoreAsync(Repository, plan.Snapshot.Snapshot, order, cancellation);
+        progress.Report(new("features", "restoring", Detail: string.Join(", ", order.Features)));
+        if (_logins is not null) await _logins.RegainAsync(cancellation);
+        await watch.PrimariesAsync(features.SelectMany(each => each.Indices), cancellation);
+        if (_logins is not null && await _logins.PutBackAsync(cancellation) is [_, ..] lacking)
+            Warn($"the snapshot lacks the users {string.Join(", ", lacking)}: repeat the Application or Reader command that made each");
+        cluster.ForgetLogins();
+    }
+
+    private async Task RestoreIndicesAsync(RestorePlan plan, RestoreWatch watch, CancellationToken cancellation)
+    {
+        if (plan.Pending.Count > 0) await _client.RestoreAsync(Repository, plan.Snapshot.Snapshot, plan.Order, cancellation);
+        try
+        {
+            await watch.PrimariesAsync(plan.Indices.Select(index => index.As), cancellation);
+        }
+        catch (StageException)
+        {
+            // An index of which no shard ever started holds nothing. It would keep the cluster red, and Deploy from adding nodes.
+            var primaries = (await _client.ShardsAsync(cancellation)).Where(copy => copy.Primary).ToLookup(copy => copy.Index);
+            foreach (var index in plan.Indices.Where(index => index.Stream is null && primaries[index.As].All(NeverStarted)))
+                await _client.DeleteIndexAsync(index.As, cancellation);
+            throw;
+        }
+
+        static bool NeverStarted(ShardCopy copy) => copy is { State: ShardState.Unassigned, UnassignedReason: "NEW_INDEX_RESTORED" };
+    }
+
+    private ClusterSnapshots OwnSnapshots => new(_client, RepositoryGoal.For(context.Settings, cluster.Infra), context.Clock);
+
+    private async Task<Dictionary<string, string>> PlacementAsync(CancellationToken cancellation) =>
+        (await _client.SettingsAsync(cancellation)).Persistent.Where(setting => RestoreRecord.IsPlacement(setting.Key)).ToDictionary();
+
+    private Task<long?> WriteAsync(string record, CancellationToken cancellation) =>
+        context.Aws.Ssm.WriteAsync(RecordName, record, overwrite: true, cancellation);
+
+    private void Warn(string text) => _facts.Add(new(StageOutcome.Warning, text));
+}

@@ -1,0 +1,107 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Secrets;
+
+namespace Quorum.Snapshots;
+
+/// <summary>
+/// The security feature state brings back the users and passwords of its day, the superuser's too. This makes the logins in SSM work again,
+/// and removes those of Quorum's users that were retired since.
+/// </summary>
+internal sealed class RestoredLogins(
+    SecretStore store, SecretNames names, ClusterLogin superuser, Func<ClusterLogin, ElasticsearchClient> connect, IClock clock)
+{
+    private const string Roles = "/_security/role";
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5), Pause = TimeSpan.FromSeconds(1);
+
+    private readonly ElasticsearchClient _admin = connect(superuser);
+    private IReadOnlyList<NativeUser> _users = [];
+    private JsonObject _roles = [];
+
+    /// <summary>Where a person puts the superuser's password of the snapshot's day. The bastion may read it there.</summary>
+    private string Former => names.UserPassword("elastic-of-snapshot");
+
+    private string StoreIt =>
+        $"copy that day's elastic-password parameter (aws ssm get-parameter-history) to the SecureString {Former}, "
+        + $"then {StageException.SameCommand}";
+
+    /// <exception cref="StageException">The superuser's password of the snapshot's day is not at hand.</exception>
+    public async Task RequireFormerAsync(CancellationToken cancellation)
+    {
+        if (await store.ReadAsync(Former, cancellation) is null)
+            throw new StageException(
+                "The snapshot may have another password for elastic, which would lock everybody out. Nothing was changed.", StoreIt);
+    }
+
+    /// <summary>Before the restore: notes Quorum's users and roles, which may be younger than the snapshot.</summary>
+    public async Task NoteAsync(CancellationToken cancellation) =>
+        (_users, _roles) = (await OursAsync(cancellation), await _admin.DefinitionsAsync(Roles, cancellation) ?? []);
+
+    /// <summary>Gives the superuser its present password. Nobody can log in until the security index has started.</summary>
+    public async Task RegainAsync(CancellationToken cancellation)
+    {
+        var former = await store.ReadAsync(Former, cancellation) is { } password
+            ? connect(superuser with { PasswordParameter = Former, Password = password })
+            : null;
+        var present = new SecretInBody(superuser.PasswordParameter, superuser.Password);
+        for (var until = clock.Now + Limit; clock.Now < until; await clock.Delay(Pause, cancellation))
+        {
+            if (await WorksAsync(_admin.UsersAsync([], cancellation))) return;
+            if (former is not null && await WorksAsync(former.ChangePasswordAsync(superuser.User, present, cancellation))) return;
+        }
+        throw new StageException(
+            "The restored users are in force, and no password of elastic that SSM has is accepted.",
+            $"{StoreIt}\nif it is lost, elasticsearch-reset-password -u elastic on a node gives one to store there");
+    }
+
+    /// <returns>The users that SSM has a password for and the cluster lacks: an interrupted run forgets what it noted.</returns>
+    public async Task<IReadOnlyList<string>> PutBackAsync(CancellationToken cancellation)
+    {
+        foreach (var (name, role) in _roles.Where(role => IsOurs(role.Value?["metadata"])))
+        {
+            var body = role!.DeepClone().AsObject();
+            body.Remove("transient_metadata");
+            await _admin.DefineAsync($"{Roles}/{name}", body, cancellation);
+        }
+        var users = _users.Concat(await OursAsync(cancellation)).ToList();
+        // Each login has two users that take turns, and the snapshot may have the other one.
+        var twins = users.Select(user => user with { Username = user.Username[..^1] + (user.Username[^1] == 'a' ? 'b' : 'a') });
+        var stored = (await store.NamesAsync(names.UserPassword("").TrimEnd('/'), cancellation)).ToHashSet();
+        var retired = new List<string>();
+        foreach (var user in users.Concat(twins).DistinctBy(user => user.Username))
+        {
+            var parameter = names.UserPassword(user.Username);
+            stored.Remove(parameter);
+            if (await store.ReadAsync(parameter, cancellation) is not { } password) retired.Add(user.Username);
+            else await _admin.PutUserAsync(user, new SecretInBody(parameter, password), cancellation);
+        }
+        foreach (var user in retired.Intersect(users.Select(user => user.Username))) await _admin.DeleteUserAsync(user, cancellation);
+        await new ClusterUsers(store, names, new LoginReader(store, names), connect).EnsureAsync(cancellation);
+        return [.. stored.Select(name => name.Split('/')[^1]).Where(IsTwin)];
+    }
+
+    public Task ForgetFormerAsync(CancellationToken cancellation) => store.DeleteAsync(Former, cancellation);
+
+    private async Task<List<NativeUser>> OursAsync(CancellationToken cancellation) =>
+        [.. (await _admin.UsersAsync([], cancellation)).Where(user => IsOurs(user.Metadata) && IsTwin(user.Username))];
+
+    private static bool IsOurs(JsonNode? metadata) => $"{metadata?["managed_by"]}" == "quorum";
+
+    private static bool IsTwin(string user) => user is [.., '-', 'a' or 'b'];
+
+    private static async Task<bool> WorksAsync(Task call)
+    {
+        try
+        {
+            await call;
+            return true;
+        }
+        catch (ElasticsearchException e) when (e.IsTemporary || e.Status == HttpStatusCode.Unauthorized)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,118 @@
+using CsCheck;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Tests.Snapshots;
+
+public sealed class RestorePlanTests
+{
+    private const long GiB = 1L << 30, Ended = 1000;
+    private const string Logs = ".ds-logs-2027.01.31-000002", Shrunk = "shrink-x1y2-.ds-logs-2027.01.01-000001";
+
+    private static readonly SnapshotContent Taken = new(
+        "nightly",
+        "SUCCESS",
+        ["books", Logs, Shrunk, ".security-7", ".kibana_1", ".alerts", ".ds-ilm-history-7-2027.01.01-000001", "quorum-proof-1"],
+        "8.16.0-8.16.6")
+    {
+        EndTimeInMillis = Ended,
+        IncludeGlobalState = true,
+        DataStreams = ["logs", "ilm-history-7"],
+        FeatureStates = [new("security", [".security-7"]), new("kibana", [".kibana_1"])],
+        IndexDetails = new() { ["books"] = new(1, 4 * GiB) },
+    };
+
+    [Theory]
+    [InlineData(null, null, $".alerts {Logs} books {Shrunk}", ".alerts logs books")]
+    [InlineData("*", null, $"{Logs} books {Shrunk}", "logs books")]
+    [InlineData("lo*", "x-", $".ds-x-logs-2027.01.31-000002 x-{Shrunk}", "logs")]
+    [InlineData(Logs, "x-", $"x-{Logs}", Logs)]
+    public void Plan_OfARequest_NamesWhatElasticsearchWillMake(string? indices, string? prefix, string made, string ordered)
+    {
+        var plan = new RestorePlan(RestoreRequest.Read(indices: indices, prefix: prefix), Taken, Site());
+        Assert.Equal((made, ordered), (string.Join(' ', plan.Indices.Select(index => index.As)), string.Join(' ', plan.Order.Names)));
+    }
+
+    [Fact]
+    public void WholeCluster_IntoANewOne_SkipsSecurityAndItsOwnHiddenIndicesAndSaysSo()
+    {
+        var plan = new RestorePlan(RestoreRequest.Read(), Taken, Site(has: ".alerts ilm-history-7"));
+        Assert.Equal(["kibana", "global-state"], plan.Features);
+        Assert.Contains("  skip    security (restored only by --restore-features security), ilm-history-7, .alerts", plan.Lines());
+    }
+
+    [Theory]
+    [InlineData("logs", "logs", "8.17.2", "data", 9, "these exist: logs")]
+    [InlineData(null, "films", "8.17.2", "data", 9, "only into an empty one, and this one has films")]
+    [InlineData(".security-7", "", "8.17.2", "data", 9, "no index or data stream .security-7; it has: logs, books")]
+    [InlineData("books", "", "8.15.0", "data", 9, "this cluster has nodes of 8.15.0")]
+    [InlineData("books", "", "10.0.0", "data", 9, "this cluster has nodes of 10.0.0")]
+    [InlineData("logs", "", "8.17.2", "data_content", 9, "no node has the role data_hot")]
+    [InlineData("books", "", "8.17.2", "data", 2, "needs 8 GiB with replicas, and the data nodes have 6 GiB")]
+    [InlineData("books", "", "8.17.2", "data", 3, "a shard needs 4 GiB")]
+    public void Plan_ThatCannotWork_IsRefused(string? indices, string has, string version, string role, int room, string why) =>
+        Assert.Contains(why, Refusal(RestoreRequest.Read(indices: indices), Taken, Site(has, version, role, room)));
+
+    [Fact]
+    public void Plan_WithSeveralObstacles_TellsAll()
+    {
+        var partial = Taken with { State = "PARTIAL", Failures = [new("books")] };
+        var told = Refusal(RestoreRequest.Read(indices: "books", features: "fleet"), partial, Site("books"));
+        Assert.All(["lacks shards of books", "no feature state fleet", "these exist"], words => Assert.Contains(words, told));
+    }
+
+    [Fact]
+    public void Resumed_IndexThatAClientMadeMeanwhile_IsNotTakenForTheRestoredOne()
+    {
+        var request = RestoreRequest.Read(indices: "books");
+        Assert.Empty(new RestorePlan(request, Taken, Site("books", created: Ended - 1), resumes: true).Pending);
+        Assert.Throws<StageException>(() => new RestorePlan(request, Taken, Site("books", created: Ended + 1), resumes: true));
+    }
+
+    [Theory]
+    [InlineData(null, "before-8.17.20-1")]
+    [InlineData("before-8.17.2", "before-8.17.2-1")]
+    [InlineData("before-8.17.2-2", "before-8.17.2-2")]
+    public void Snapshot_ByItsBeginning_IsTheNewestThatTheClusterCanRead(string? asked, string chosen)
+    {
+        SnapshotContent[] all =
+        [
+            Taken with { Snapshot = "before-8.17.2-1", StartTimeInMillis = 1 },
+            Taken with { Snapshot = "before-8.17.2-2", StartTimeInMillis = 2, Version = "8.17.2" },
+            Taken with { Snapshot = "before-8.17.20-1", StartTimeInMillis = 3 },
+            Taken with { Snapshot = "quorum-drill-1", StartTimeInMillis = 4 },
+            Taken with { Snapshot = "failed", StartTimeInMillis = 5, State = "PARTIAL" },
+        ];
+        Assert.Equal(chosen, RestoreSelection.Choose(all, RestoreRequest.Read(asked), new(8, 16, 6)).Snapshot);
+    }
+
+    [Fact]
+    public void Request_WithBadValues_TellsAll() =>
+        Assert.Equal(6, Assert.Throws<InputException>(() => RestoreRequest.Read("_all", "", "a b", "$1", "../")).Problems.Count);
+
+    [Fact]
+    public void Request_OfAnyText_IsRefusedOrTouchesNothingThatExists()
+    {
+        var text = Gen.String[Gen.Char["*+.-$\\blogs"], 0, 4];
+        Gen.Select(text, text.Null()).Sample(
+            (indices, prefix) => Record.Exception(() => Assert.DoesNotContain(
+                new RestorePlan(RestoreRequest.Read(indices: indices, prefix: prefix), Taken, Site("books")).Indices,
+                index => index.As is "books" or ".security-7")) is null or StageException,
+            seed: "0000000000a1", iter: 500, threads: 1);
+    }
+
+    private static string Refusal(RestoreRequest request, SnapshotContent snapshot, RestoreSite site) =>
+        Assert.Throws<StageException>(() => new RestorePlan(request, snapshot, site)).Message;
+
+    private static RestoreSite Site(string has = "", string version = "8.17.2", string role = "data", int room = 9, long created = 0)
+    {
+        string[] nodes = ["a", "b", "c"], names = has.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var settings = new Dictionary<string, string> { ["index.creation_date"] = $"{created}" };
+        return new(
+            [.. nodes.Select(name => new NodeInfo { Id = name, Name = name, Version = version, Roles = [role], Settings = settings })],
+            names.ToDictionary(name => name, name => new IndexSettings(name, settings)),
+            names.ToHashSet(),
+            nodes.ToDictionary(name => name, _ => room * GiB));
+    }
+}
