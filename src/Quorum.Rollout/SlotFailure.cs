@@ -79,7 +79,7 @@ internal static partial class SlotFailure
                 : $"(3) wipe and rebuild: every shard has a started copy outside {name}: "
                     + $"./build.sh WipeSlot --slot-to-wipe {name}",
             "(4) restore the snapshot taken before the roll, without the writes since: deploy the earlier version as a second cluster "
-                + $"with the profile {second}, then ./build.sh Restore --profile {second} --restore-from {view.Goal.ClusterName} "
+                + $"with the profile {second}, then ./build.sh RestoreData --profile {second} --restore-from {view.Goal.ClusterName} "
                 + $"--restore-snapshot quorum-before-{view.Goal.Slots[slot].Version}");
     }
 }

@@ -54,9 +54,10 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
         Assert.Contains("a new or empty folder", (await desk.TryAsync("quorum", $"./build.sh New --new-folder ../{team}")).All);
 
         desk.Edit($"{team}/build/Build.cs", WithItsExample);
+        desk.Edit($"{team}/build/Build.cs", text => text.Replace("// Add ", "Target Restore => _ => _; // as in most Nuke builds. Add "));
         desk.Edit($"{team}/infra/Program.cs", WithItsExample);
         Assert.Matches(@"\+.* audit", await desk.RunAsync(team, "./build.sh Plan"));
-        Assert.Matches("own:\n  Announce *\n\nOptions", await desk.RunAsync(team, "./build.sh --help"));
+        Assert.Matches("own:\n(  (Announce|Restore) *\n){2}\nOptions", await desk.RunAsync(team, "./build.sh --help"));
         Assert.Contains("shop-search-local is deployed", await RollAsync(team));
         Assert.Contains("/quorum/shop-search-local/audit", File.ReadAllText(desk.At($"{team}/.nuke/temp/local/local/applied-graph.json")));
 

@@ -51,7 +51,7 @@ internal static class RestoreTests
         return new(whole.Summary);
 
         Task<StageOutcome> RunAsync(RestoreRequest request, SynchronousProgress<StageProgress>? progress = null) =>
-            new Restore(context, cluster, request, Console.WriteLine).RunAsync(progress ?? Quiet, cancellation);
+            new RestoreData(context, cluster, request, Console.WriteLine).RunAsync(progress ?? Quiet, cancellation);
     }
 
     private static async Task<Sight> WipeAsync(TestLab lab, CancellationToken cancellation)

@@ -16,15 +16,6 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// </summary>
 public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
 {
-    /// <summary>A simulated node starts faster than a Java process: nothing of interest happens in between.</summary>
-    public static readonly ElasticsearchOptions LocalOptions = new()
-    {
-        StartupMin = TimeSpan.FromMilliseconds(600),
-        StartupMax = TimeSpan.FromMilliseconds(1200),
-        StopMin = TimeSpan.FromMilliseconds(100),
-        StopMax = TimeSpan.FromMilliseconds(300),
-    };
-
     private readonly World _world;
     private readonly Dictionary<string, Run> _runs = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Volume> _volumes = new(StringComparer.Ordinal);
@@ -34,10 +25,10 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
     private readonly Rest _rest;
     private readonly NodeListeners _listeners;
 
-    public SimulatedNodes(World world, ElasticsearchOptions? options = null)
+    public SimulatedNodes(World world, ElasticsearchOptions options)
     {
         _world = world;
-        Model = new ClusterModel(world.Queue, world.Random, options ?? LocalOptions);
+        Model = new ClusterModel(world.Queue, world.Random, options);
         _store = new VolumeStore(Model);
         var files = new SnapshotFiles(node => Find(node)?.Launch, BucketOf, () => world.UtcNow);
         _rest = new Rest(world, Model, _securities, files);

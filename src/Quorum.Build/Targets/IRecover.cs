@@ -8,30 +8,31 @@ namespace Quorum.Build;
 /// <summary>Getting data back: from a snapshot, or from the other nodes.</summary>
 public interface IRecover : ILocalCloud
 {
-    [Parameter("Restore: the snapshot's name, or its beginning; when not given, the newest that holds what is asked for")]
+    [Parameter("RestoreData: the snapshot's name, or its beginning; when not given, the newest that holds what is asked for")]
     sealed string? RestoreSnapshot => TryGetValue(() => RestoreSnapshot);
 
-    [Parameter("Restore: indices and data streams, joined by +, e.g. books+logs-*")]
+    [Parameter("RestoreData: indices and data streams, joined by +, e.g. books+logs-*")]
     [ReadAs(ParameterKind.Names)]
     sealed string? RestoreIndices => TryGetValue(() => RestoreIndices);
 
-    [Parameter("Restore: feature states that replace the cluster's, joined by +, e.g. kibana+security+global-state")]
+    [Parameter("RestoreData: feature states that replace the cluster's, joined by +, e.g. kibana+security+global-state")]
     [ReadAs(ParameterKind.Names)]
     sealed string? RestoreFeatures => TryGetValue(() => RestoreFeatures);
 
-    [Parameter("Restore: put before each restored name, e.g. restored-")]
+    [Parameter("RestoreData: put before each restored name, e.g. restored-")]
     sealed string? RestorePrefix => TryGetValue(() => RestorePrefix);
 
-    [Parameter("Restore: another cluster's name or snapshot bucket, or a folder of this cluster's bucket, e.g. moved/")]
+    [Parameter("RestoreData: another cluster's name or snapshot bucket, or a folder of this cluster's bucket, e.g. moved/")]
     sealed string? RestoreFrom => TryGetValue(() => RestoreFrom);
 
     [Parameter("WipeSlot: the slot whose volume is emptied, e.g. es-a1")]
     sealed string? SlotToWipe => TryGetValue(() => SlotToWipe);
 
-    Target Restore => _ => _
+    // Not "Restore": most Nuke builds have a target of that name, for their packages.
+    Target RestoreData => _ => _
         .Description("Restores indices, feature states or a whole cluster from a snapshot: plan, restore, proof; overwrites no index")
         .Executes(() => RunStage(
-            nameof(Restore),
+            nameof(RestoreData),
             Changing((cluster, progress, cancellation) => Restoring(cluster).RunAsync(progress, cancellation)),
             Looking((cluster, _, cancellation) => Restoring(cluster).PreviewAsync(cancellation))));
 
@@ -43,7 +44,7 @@ public interface IRecover : ILocalCloud
                 new WipeSlot(Session.Context, cluster, SlotToWipe).RunAsync(progress, cancellation)),
             Looking((cluster, _, cancellation) => new WipeSlot(Session.Context, cluster, SlotToWipe).PreviewAsync(cancellation))));
 
-    private Restore Restoring(ProvisionedCluster cluster) => new(
+    private RestoreData Restoring(ProvisionedCluster cluster) => new(
         Session.Context, cluster, RestoreRequest.Read(RestoreSnapshot, RestoreIndices, RestoreFeatures, RestorePrefix, RestoreFrom), Say);
 
     // On a terminal, the cursor stands behind the line that shows the progress.

@@ -9,7 +9,7 @@ public interface ISnapshots : ILocalCloud
     [Parameter("RestoreDrill: name of the index to restore; the largest that can be read when not given")]
     sealed string? DrillIndex => TryGetValue(() => DrillIndex);
 
-    [Parameter("Snapshot: notes document counts and checksums in the snapshot, for Restore to compare with; stop the writers first")]
+    [Parameter("Snapshot: notes document counts and checksums in the snapshot, for RestoreData to compare with; stop the writers first")]
     sealed bool SnapshotChecksums => TryGetValue<bool?>(() => SnapshotChecksums) ?? false;
 
     Target Snapshot => _ => _

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Amazon.ECS;
 using Amazon.ECS.Model;
 using Quorum.Rollout;
@@ -12,6 +14,11 @@ namespace Quorum.Aws;
 public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
 {
     private const int ServicesPerCall = 10, TasksPerCall = 100, InstancesPerCall = 100;
+
+    /// <summary>By ARN. The stages of one run share a client, and so what it has read.</summary>
+    private static readonly ConditionalWeakTable<IAmazonECS, ConcurrentDictionary<string, TaskDefinition>> Revisions = [];
+
+    private readonly ConcurrentDictionary<string, TaskDefinition> _revisions = Revisions.GetOrCreateValue(ecs);
 
     /// <returns>All services; none when the cluster does not exist.</returns>
     public async Task<IReadOnlyList<Service>> ServicesAsync(CancellationToken cancellation)
@@ -69,14 +76,19 @@ public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
         answer => answer.ContainerInstances,
         cancellation);
 
+    /// <summary>A revision's content never changes, so it is read once. Its status may be out of date.</summary>
+    public async Task<TaskDefinition?> DefinitionAsync(string revision, CancellationToken cancellation) =>
+        _revisions.GetValueOrDefault(revision) ?? await FreshDefinitionAsync(revision, cancellation);
+
     /// <param name="name">A revision, or a family for its newest active revision.</param>
     /// <returns>Null when it does not exist, or no longer.</returns>
-    public async Task<TaskDefinition?> DefinitionAsync(string name, CancellationToken cancellation)
+    public async Task<TaskDefinition?> FreshDefinitionAsync(string name, CancellationToken cancellation)
     {
         try
         {
             var request = new DescribeTaskDefinitionRequest { TaskDefinition = name };
-            return (await AskAsync(() => ecs.DescribeTaskDefinitionAsync(request, cancellation), cancellation, $" {name}")).TaskDefinition;
+            var answer = await AskAsync(() => ecs.DescribeTaskDefinitionAsync(request, cancellation), cancellation, $" {name}");
+            return _revisions[answer.TaskDefinition.TaskDefinitionArn] = answer.TaskDefinition;
         }
         catch (RefusedPortException e) when (e.InnerException is ClientException)
         {
@@ -124,8 +136,7 @@ public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
         IEnumerable<string> names, int atOnce, Func<List<string>, Task<T>> read, Func<T, List<TItem>?> content,
         CancellationToken cancellation)
     {
-        var all = new List<TItem>();
-        foreach (var some in names.Chunk(atOnce)) all.AddRange(content(await AskAsync(() => read([.. some]), cancellation)) ?? []);
-        return all;
+        var answers = await SideBySide.ReadAsync(names.Chunk(atOnce), some => AskAsync(() => read([.. some]), cancellation), cancellation);
+        return [.. answers.SelectMany(answer => content(answer) ?? [])];
     }
 }

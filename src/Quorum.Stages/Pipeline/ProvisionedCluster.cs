@@ -33,6 +33,7 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
     private readonly QuorumSettings _settings = context.Settings;
     private readonly Dictionary<ClusterUse, ClusterLogin?> _logins = [];
     private readonly List<(ClusterLogin? Login, HttpMessageInvoker Http)> _http = [];
+    private bool _hasFormed;
 
     public InfraOutputs Infra { get; } = infra;
 
@@ -68,7 +69,7 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
 
     /// <summary>True once the cluster has elected its first master.</summary>
     public async Task<bool> HasFormedAsync(CancellationToken cancellation) =>
-        await Site.Store.ReadBootstrappedAsync(cancellation) is not null;
+        _hasFormed = _hasFormed || await Site.Store.ReadBootstrappedAsync(cancellation) is not null;
 
     /// <summary>
     /// Who we are to the cluster for this use; null when it has no security. Read once, until <see cref="ForgetLogins"/>.

@@ -171,7 +171,7 @@ public static class StatusView
     {
         var tiers = slot.Roles.Contains("data") ? ["data"] : slot.Roles.Where(role => role.StartsWith("data_", StringComparison.Ordinal));
         string[] main = [.. slot.Roles.Where(role => role == "master"), .. tiers.Select(tier => tier.Split('_')[^1])];
-        if (main.Length == 0) main = [.. slot.Roles.Take(1)];
+        if (main.Length == 0 && slot.InCluster) main = [slot.Roles.FirstOrDefault("coordinating")];
         return string.Join('+', wide ? main : main.Take(1));
     }
 

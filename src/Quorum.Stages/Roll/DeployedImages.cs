@@ -20,9 +20,6 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
     /// </summary>
     public const int RevisionsKept = 3;
 
-    /// <summary>Far below the rate that ECS allows an account.</summary>
-    private const int ReadsAtOnce = 8;
-
     private const string Rights = "ecs:ListServices, ecs:DescribeServices, ecs:DescribeTaskDefinition";
 
     private readonly EcsClusterReader _cluster = new(ecs, settings.EcsClusterName);
@@ -65,7 +62,7 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
         if (services.Count == 0) return [];
 
         var revisions = new HashSet<string>(services.SelectMany(Revisions), StringComparer.Ordinal);
-        foreach (var newest in await ForEachAsync(
+        foreach (var newest in await SideBySide.ReadAsync(
             services,
             service => _cluster.NewestRevisionsAsync(Family(service.TaskDefinition), RevisionsKept, cancellation),
             cancellation))
@@ -114,16 +111,7 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
     /// <summary>Elasticsearch's containers of these revisions. A deleted revision is left out: nothing can go back to it.</summary>
     private async Task<IReadOnlyList<ContainerDefinition>> ContainersAsync(IEnumerable<string> revisions, CancellationToken cancellation)
     {
-        var definitions = await ForEachAsync([.. revisions], revision => _cluster.DefinitionAsync(revision, cancellation), cancellation);
+        var definitions = await SideBySide.ReadAsync(revisions, revision => _cluster.DefinitionAsync(revision, cancellation), cancellation);
         return [.. definitions.Select(TaskDefinitionSpec.ContainerOf).OfType<ContainerDefinition>()];
-    }
-
-    private static async Task<TRead[]> ForEachAsync<T, TRead>(
-        IReadOnlyList<T> all, Func<T, Task<TRead>> read, CancellationToken cancellation)
-    {
-        var results = new TRead[all.Count];
-        var options = new ParallelOptions { MaxDegreeOfParallelism = ReadsAtOnce, CancellationToken = cancellation };
-        await Parallel.ForAsync(0, all.Count, options, async (i, _) => results[i] = await read(all[i]));
-        return results;
     }
 }

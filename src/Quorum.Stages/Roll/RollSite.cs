@@ -58,14 +58,17 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
         var current = await CurrentAsync(cancellation);
         var addresses = settings.Cloud == CloudKind.Local ? await AddressesAsync(cancellation) : [];
         var instances = await TypesAsync(cancellation);
-        var slots = new List<RollSlot>();
-        foreach (var slot in infra.Slots.Where(slot => !slot.Leaving))
+        var revisions = await SideBySide.ReadAsync(infra.Slots.Where(slot => !slot.Leaving), async slot =>
         {
             // A changed instance type comes with the next instance: until then the task must fit the present one, afterwards the next.
             var type = TaskDefinitionSpec.Smallest(instances[slot.Name].Append(slot.InstanceType));
             var wanted = spec.For(slot with { InstanceType = type }, slot.Address ?? addresses.GetValueOrDefault(slot.Name));
-            var arn = await _definitions.FindAsync(wanted, current.GetValueOrDefault(slot.Name), cancellation)
-                ?? (register ? await _definitions.RegisterAsync(wanted, cancellation) : $"{wanted.Family}:(new revision)");
+            return (slot, wanted, await _definitions.FindAsync(wanted, current.GetValueOrDefault(slot.Name), cancellation));
+        }, cancellation);
+        var slots = new List<RollSlot>();
+        foreach (var (slot, wanted, found) in revisions)
+        {
+            var arn = found ?? (register ? await _definitions.RegisterAsync(wanted, cancellation) : $"{wanted.Family}:(new revision)");
             slots.Add(
                 new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), arn, image.Digest, parsed) { IsBalanced = slot.Balanced });
         }

@@ -16,7 +16,7 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
         // The service's own first: after a rollback the newest revision of the family is the bad one.
         foreach (var candidate in new[] { current, wanted.Family }.OfType<string>())
         {
-            var found = await cluster.DefinitionAsync(candidate, cancellation);
+            var found = await cluster.FreshDefinitionAsync(candidate, cancellation);
             if (found is not null && found.Status?.Value == TaskDefinitionStatus.ACTIVE.Value && TaskDefinitionContent.Of(found) == content)
                 return found.TaskDefinitionArn;
         }

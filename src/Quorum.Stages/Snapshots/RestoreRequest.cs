@@ -5,7 +5,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Snapshots;
 
-/// <summary>What a person asks of <c>Restore</c>.</summary>
+/// <summary>What a person asks of <c>RestoreData</c>.</summary>
 /// <param name="Snapshot">Its name, or how it begins; null: the newest that holds what is asked for.</param>
 /// <param name="Indices">Indices and data streams, with <c>*</c>.</param>
 /// <param name="Prefix">Put before each restored name; empty keeps the names.</param>

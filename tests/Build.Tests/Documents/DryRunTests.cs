@@ -19,7 +19,7 @@ public sealed class DryRunTests(Ward ward)
     private static readonly string[] Telling =
     [
         "BuildImage", "Deploy", "Destroy", "Drill", "LocalDown", "LocalUp", "PinAmi", "ProvisionInfra", "PushToEcr", "RefreshInstances",
-        "RestoreDrill", "RollService", "RotateSecrets", "Smoke", "SmokeTestCluster", "Snapshot", "Application", "Reader", "Restore",
+        "RestoreDrill", "RollService", "RotateSecrets", "Smoke", "SmokeTestCluster", "Snapshot", "Application", "Reader", "RestoreData",
     ];
 
     /// <summary>These ask the base image's registry.</summary>

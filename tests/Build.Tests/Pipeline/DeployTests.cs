@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using Amazon.SimpleSystemsManagement.Model;
 using Build.Tests;
+using Build.Tests.Aws;
 using Build.Tests.Documents;
 using Quorum.Aws;
 using Quorum.Foundation;
@@ -28,7 +29,10 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
         var tasks = await deployment.TasksAsync();
         Assert.Equal(6, tasks.Count);
 
+        using var sent = new SentRequests(deployment.Settings.LocalEndpoint);
         var (again, _) = await deployment.DeployAsync();
+        // Once for all stages, and once more to see that it is still active.
+        Assert.Equal(2 * tasks.Count, sent.All.Count(call => call.Operation == "DescribeTaskDefinition"));
         Assert.All(again.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
         Assert.Equal(
             "hold: execution-role, image, secrets, log-stream; not checked: kms-key, bastion", Fact(again["RollService"], Conditions));

@@ -61,7 +61,7 @@ public sealed class FirstYearTests
         var moved = Directory.CreateDirectory(Path.Combine(next.Copy.LocalFolder, "snapshots", "moved")).FullName;
         foreach (var file in Directory.GetFiles(Path.Combine(old.Copy.LocalFolder, "snapshots")))
             File.Copy(file, Path.Combine(moved, Path.GetFileName(file)));
-        var restored = await next.RestoreAsync(_page.Take("./build.sh Restore --profile prod --restore-from moved/"));
+        var restored = await next.RestoreAsync(_page.Take("./build.sh RestoreData --profile prod --restore-from moved/"));
 
         Assert.Contains("1 with the original's checksum", restored.Summary);
         Assert.Contains("shop-books", await CurlAsync(next, Indices));

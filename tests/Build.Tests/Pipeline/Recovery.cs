@@ -6,7 +6,7 @@ using Quorum.Snapshots;
 
 namespace Quorum.Pipeline.Tests;
 
-/// <summary>Restore and WipeSlot in this process.</summary>
+/// <summary>RestoreData and WipeSlot in this process.</summary>
 internal static class Recovery
 {
     /// <summary>Ends the run when it reports this step.</summary>
@@ -20,7 +20,7 @@ internal static class Recovery
     {
         var request = RestoreRequest.Read(Given("Snapshot"), Given("Indices"), Given("Features"), Given("Prefix"), Given("From"));
         return deployment.OnClusterAsync(
-            (context, cluster) => new Restore(context, cluster, request, _ => { }).RunAsync(progress ?? Deployment.Quiet, default),
+            (context, cluster) => new RestoreData(context, cluster, request, _ => { }).RunAsync(progress ?? Deployment.Quiet, default),
             settings);
 
         string? Given(string name) => Page.Given(arguments, $"Restore{name}");

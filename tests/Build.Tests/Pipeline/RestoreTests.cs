@@ -19,10 +19,10 @@ public sealed class RestoreTests(DeployedCluster shared) : IClassFixture<Deploye
     {
         var (books, client) = (await _deployment.FillAsync("books"), await _deployment.ClientAsync());
         await SnapshotAsync();
-        var command = _page.Take("./build.sh Restore --profile prod --restore-indices books");
+        var command = _page.Take("./build.sh RestoreData --profile prod --restore-indices books");
 
         var advice = (await RefusedAsync("these exist: books", _deployment.RestoreAsync(command))).Commands(command)[0];
-        Assert.Equal(_page.Take("./build.sh Restore --profile prod --restore-indices books --restore-prefix restored-"), advice);
+        Assert.Equal(_page.Take("./build.sh RestoreData --profile prod --restore-indices books --restore-prefix restored-"), advice);
         var throughSsm = await _deployment.RestoreAsync(advice, _deployment.By(["--cluster-access", "ssm"]));
         Assert.EndsWith("12 documents; indices: 1 with the original's checksum", throughSsm.Summary);
 
@@ -73,7 +73,7 @@ public sealed class RestoreTests(DeployedCluster shared) : IClassFixture<Deploye
         await SnapshotAsync();
         await SetAsync(Buckets, "8");
         await SetAsync(Allocation, null);
-        var command = _page.Take("./build.sh Restore --profile prod --restore-features global-state");
+        var command = _page.Take("./build.sh RestoreData --profile prod --restore-features global-state");
 
         await InterruptedAsync(command, "global-state");
         Assert.Equal(("7", "primaries"), await SettingsAsync());
@@ -96,7 +96,7 @@ public sealed class RestoreTests(DeployedCluster shared) : IClassFixture<Deploye
         using var aws = new AwsClients(_deployment.Settings);
         var store = new SecretStore(aws.Ssm, new Redaction());
         var names = new SecretNames(_deployment.Settings.ParameterPath, _deployment.Settings.ClusterName);
-        var command = _page.Take("./build.sh Restore --profile prod --restore-features security");
+        var command = _page.Take("./build.sh RestoreData --profile prod --restore-features security");
         await RotateAsync();
         await (await _deployment.ClientAsync()).PutUserAsync(new("ann", ["viewer"], []), new("unused", "a-long-password"), default);
         await SnapshotAsync();

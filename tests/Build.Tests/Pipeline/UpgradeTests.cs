@@ -91,13 +91,13 @@ public sealed class UpgradeTests
             var second = older with { Profile = "restored", ClusterName = "quorum-restored", LocalPort = RepositoryCopy.FreePort() };
             page.Take("./build.sh Deploy --profile restored");
             var command = page.Take(
-                "./build.sh Restore --profile restored --restore-from quorum-prod --restore-snapshot quorum-before-8.17.2");
-            Assert.Equal(command.Select(word => word.Replace("prod", "test")), printed.Single(each => each[0] == "Restore"));
+                "./build.sh RestoreData --profile restored --restore-from quorum-prod --restore-snapshot quorum-before-8.17.2");
+            Assert.Equal(command.Select(word => word.Replace("prod", "test")), printed.Single(each => each[0] == "RestoreData"));
             try
             {
                 await File.WriteAllTextAsync(deployment.ConfigFile, good);
                 await deployment.DeployAsync(second);
-                await deployment.RestoreAsync(printed.Single(each => each[0] == "Restore"), second);
+                await deployment.RestoreAsync(printed.Single(each => each[0] == "RestoreData"), second);
                 await deployment.SmokeAsync(second);
                 Assert.Equal(kept, await deployment.DigestAsync("kept", second));
             }

@@ -9,6 +9,15 @@ namespace Quorum.LocalCloud.Tests.Elasticsearch;
 /// <summary>Simulated nodes with real HTTP on loopback addresses of their own.</summary>
 public sealed class SimulatedCluster : INodeController, ITaskEvents
 {
+    /// <summary>A simulated node starts faster than a Java process: nothing of interest happens in between.</summary>
+    public static readonly ElasticsearchOptions Timings = new()
+    {
+        StartupMin = TimeSpan.FromMilliseconds(600),
+        StartupMax = TimeSpan.FromMilliseconds(1200),
+        StopMin = TimeSpan.FromMilliseconds(100),
+        StopMax = TimeSpan.FromMilliseconds(300),
+    };
+
     private static int _networks;
     private readonly Dictionary<string, string> _tasks = [];
     private readonly Dictionary<string, TaskCompletionSource<int>> _exits = [];
@@ -24,7 +33,7 @@ public sealed class SimulatedCluster : INodeController, ITaskEvents
             .StartAsync(new HostOptions(Folder, 0, "simulated", TimeSpan.FromHours(1), false, 7), (_, _, _) => { })
             .GetAwaiter()
             .GetResult();
-        Runtime = new SimulatedNodes(World, options);
+        Runtime = new SimulatedNodes(World, options ?? Timings);
         Runtime.Model.NodeEnded += node => { if (node.ExitMessage is { } why) Reasons.Add(why); };
         Names = names ?? ["es-a1", "es-b1", "es-c1"];
         Nodes = Names.ToDictionary(n => n, n => new Uri($"http://{Address(n)}:9200/"));

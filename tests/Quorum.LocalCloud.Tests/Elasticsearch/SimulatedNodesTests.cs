@@ -43,7 +43,7 @@ public sealed class SimulatedNodesTests
     public async Task EmptyVolumes_WithoutBootstrap_HaveNothing()
     {
         await using var cluster = new SimulatedCluster(
-            options: LocalCloud.Elasticsearch.SimulatedNodes.LocalOptions with
+            options: SimulatedCluster.Timings with
             {
                 InitialStateTimeout = TimeSpan.FromSeconds(1),
             })

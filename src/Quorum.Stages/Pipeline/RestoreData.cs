@@ -10,7 +10,7 @@ namespace Quorum.Pipeline;
 
 /// <summary>Restores from a snapshot: plan, cluster state, indices, proof. The same command continues an interrupted run.</summary>
 /// <param name="say">Gets the lines of the plan and of the proof.</param>
-public sealed class Restore(StageContext context, ProvisionedCluster cluster, RestoreRequest request, Action<string> say)
+public sealed class RestoreData(StageContext context, ProvisionedCluster cluster, RestoreRequest request, Action<string> say)
 {
     private readonly RestoreSource? _source = request.From is null ? null : new(request.From, context.Settings);
     private readonly List<KeyValuePair<string, string>> _facts = [];
@@ -33,7 +33,7 @@ public sealed class Restore(StageContext context, ProvisionedCluster cluster, Re
 
     /// <summary>The plan alone. Another cluster's repository is registered while it is read.</summary>
     public Task<StageOutcome> PreviewAsync(CancellationToken cancellation) => WithPlanAsync(
-        changes: false, plan => Task.FromResult(StageOutcome.Planned(nameof(Restore), $"would restore {plan}")), cancellation);
+        changes: false, plan => Task.FromResult(StageOutcome.Planned(nameof(RestoreData), $"would restore {plan}")), cancellation);
 
     private async Task<StageOutcome> WithPlanAsync(bool changes, Func<RestorePlan, Task<StageOutcome>> then, CancellationToken cancellation)
     {
@@ -110,7 +110,7 @@ public sealed class Restore(StageContext context, ProvisionedCluster cluster, Re
                 "unless a client has written to them already, do not rely on this snapshot: restore another one under new names");
         if (record.Undo is not null) say($"The replaced state is kept in snapshot {record.Undo}");
         var summary = $"restored {plan}{(proofs.Count == 0 ? "" : $": {RestoreProof.Summary(proofs)}")}";
-        return StageOutcome.Changed(nameof(Restore), summary, ("Snapshot", record.Snapshot))
+        return StageOutcome.Changed(nameof(RestoreData), summary, ("Snapshot", record.Snapshot))
             .With([.. proofs.Select(proof => KeyValuePair.Create($"Index {proof.Index}", $"{proof}")), .. _facts]);
     }
 
