@@ -2,7 +2,9 @@ using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Roll;
+using Quorum.Secrets;
 using Quorum.Settings;
+using Quorum.Smoke;
 
 namespace Quorum.Pipeline;
 
@@ -46,6 +48,7 @@ internal sealed class LeavingSlots(StageContext context)
         var emptied = Names(cluster.Infra);
         progress.Report(new("reshape", $"update infra/{(emptied.Count > 0 ? $" without {string.Join(", ", emptied)}" : "")}"));
         await SlotGuard.LiftExclusionAsync(cluster, emptied, cancellation);
+        await WriterProof.RemoveAbandonedAsync(await cluster.ClientAsync(ClusterUse.Deploy, cancellation), cancellation);
         var result = await new ProvisionInfra(context).UpdateStackAsync(new SlotGuard(context), ReleaseAsync, progress, cancellation);
         return new ProvisionedCluster(context, result.Outputs);
 

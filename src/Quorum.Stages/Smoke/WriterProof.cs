@@ -83,6 +83,14 @@ public sealed class WriterProof : IAsyncDisposable
         }
     }
 
+    /// <summary>Removes the indices of killed proofs. An index that was kept as evidence is blocked for writes and stays.</summary>
+    public static async Task RemoveAbandonedAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        foreach (var index in await client.IndexSettingsAsync(cancellation))
+            if (index.Name.StartsWith(IndexPrefix, StringComparison.Ordinal) && index["index.blocks.write"] != "true")
+                await client.DeleteIndexAsync(index.Name, cancellation);
+    }
+
     /// <summary>Acknowledged writes so far.</summary>
     public int Acknowledged => _writers.Sum(writer => writer.Acknowledged);
 
@@ -175,10 +183,7 @@ public sealed class WriterProof : IAsyncDisposable
 
     private async Task StartAsync(CancellationToken cancellation)
     {
-        // Removes indices of killed proofs. An index that was kept as evidence is blocked for writes and stays.
-        foreach (var index in await _client.IndexSettingsAsync(cancellation))
-            if (index.Name.StartsWith(IndexPrefix, StringComparison.Ordinal) && index["index.blocks.write"] != "true")
-                await _client.DeleteIndexAsync(index.Name, cancellation);
+        await RemoveAbandonedAsync(_client, cancellation);
         foreach (var index in _indices)
         {
             await _client.CreateIndexAsync(index, shards: 1, replicas: 1, cancellation);

@@ -22,6 +22,7 @@ public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : IAs
         await ReshapeAsync(clients, Tiers(warm: 1), handovers: 1, "es-?0", "es-hot-?1", "es-warm-?1");
         var copies = await (await _deployment.ClientAsync()).ShardsAsync(default);
         Assert.All(copies, copy => Assert.StartsWith(copy.Index == "old" ? "es-warm-" : "es-hot-", copy.NodeName));
+        Assert.DoesNotContain(copies, copy => copy.Index.StartsWith(Smoke.WriterProof.IndexPrefix, StringComparison.Ordinal));
 
         var tasks = await _deployment.TasksAsync();
         await ReshapeAsync(clients, Tiers(warm: 2), handovers: 0, "es-?0", "es-hot-?1", "es-warm-?1", "es-warm-?2");

@@ -32,6 +32,11 @@ public sealed class SlipTests : IAsyncDisposable
         await TakenBackHalfWayAsync(client);
         Assert.Equal(tasks, await _deployment.TasksAsync());
 
+        await client.DeleteIndexAsync("wide", default);
+        await ExcludeAsync(client, "es-*1");
+        await UntilOnlyOnAsync(client, '2');
+        var primary = (await client.ShardsAsync(default))[0];
+        Assert.Matches(@"not to es-.1: .*es-\*1", await client.WhyStuckAsync(Index, 0, primary: true, primary.NodeName!, default));
         // As people emptied slots before Deploy did it.
         await ExcludeAsync(client, "es-c2");
         var shrunk = await _deployment.RunAsync(Fewer);
@@ -47,6 +52,8 @@ public sealed class SlipTests : IAsyncDisposable
         await client.RefreshAsync(Index, default);
         Assert.Equal(Documents, await client.CountAsync(Index, default));
         Assert.Equal(election, await ElectionAsync());
+        var next = await _deployment.RunAsync("Deploy", "--dry-run", "--node-groups", """{"other":{"Roles":"master data","PerZone":1}}""");
+        Assert.Matches(@"(?s)drain es-a1, es-b1, es-c1: 2 copies.*last\s+time", next.Output);
     }
 
     private async Task PlansAsync()
