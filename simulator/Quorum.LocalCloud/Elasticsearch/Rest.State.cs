@@ -87,13 +87,15 @@ public sealed partial class Rest
 
     private object Explain(RestCall call, ClusterState state)
     {
-        var json = call.Json("index", "shard", "primary");
+        var json = call.Json("index", "shard", "primary", "current_node");
         ShardCopy? copy;
         if (json["index"] is { } named)
         {
             var shard = (int)(json["shard"] ?? throw RestError.Argument("shard must be specified"))!;
             var primary = (bool)(json["primary"] ?? throw RestError.Argument("primary must be specified"))!;
-            copy = Copies(state, $"{named}").Where(c => c.Group.Number == shard && c.Primary == primary).MinBy(c => c.Node is null ? 0 : 1)
+            var on = (string?)json["current_node"];
+            copy = Copies(state, $"{named}").Where(c => c.Group.Number == shard && c.Primary == primary)
+                .Where(c => on is null || on == c.Node?.Name || on == c.Node?.Id).MinBy(c => c.Node is null ? 0 : 1)
                 ?? throw RestError.Argument($"No shard routing found for [{named}][{shard}]");
         }
         else

@@ -36,7 +36,7 @@ public sealed class SlipTests : IAsyncDisposable
         await ExcludeAsync(client, "es-*1");
         await UntilOnlyOnAsync(client, '2');
         var primary = (await client.ShardsAsync(default))[0];
-        Assert.Matches(@"not to es-.1: .*es-\*1", await client.WhyStuckAsync(Index, 0, primary: true, primary.NodeName!, default));
+        Assert.Matches("not to es-.1: [^;]*filters", await client.WhyStuckAsync(Index, 0, primary: true, primary.NodeName!, default));
         // As people emptied slots before Deploy did it.
         await ExcludeAsync(client, "es-c2");
         var shrunk = await _deployment.RunAsync(Fewer);
