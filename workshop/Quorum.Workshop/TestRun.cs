@@ -10,16 +10,16 @@ internal sealed record TestCounts(int Passed, int Failed, int Skipped)
 }
 
 /// <summary>
-/// Builds the solution and runs every test program, three at a time. Output and times of each test go to files; what failed is shown.
+/// Builds the solution and runs every test program, two at a time. Output and times of each test go to files; what failed is shown.
 /// </summary>
 internal static class TestRun
 {
-    private const int AtOnce = 3, FailureLines = 400, LastLines = 20;
+    private const int AtOnce = 2, FailureLines = 400, LastLines = 20;
 
     /// <summary>A test that has run this long is named in the output, so that one that never ends has a name.</summary>
     private const string LongRunningSeconds = "120";
 
-    /// <summary>These begin first. They wait a lot, so the others can use the processor meanwhile.</summary>
+    /// <summary>These begin first: one that begins last would run alone at the end.</summary>
     private static readonly string[] Longest = ["Build.Tests", "Team.Tests"];
 
     /// <exception cref="StageException">The solution does not compile, no test program was found.</exception>

@@ -2,8 +2,8 @@ using Quorum.Models.Ecs;
 using Quorum.Models.Elasticsearch;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rollout;
-using RollVersion = Quorum.Rollout.ElasticsearchVersion;
 using ModelHealth = Quorum.Models.Elasticsearch.HealthStatus;
+using RollVersion = Quorum.Rollout.ElasticsearchVersion;
 
 namespace Quorum.Rehearsal.World;
 

@@ -1,5 +1,4 @@
 using Quorum.Models.Ecs;
-using Quorum.Models.Elasticsearch;
 using Quorum.Rollout;
 
 namespace Quorum.Rehearsal.World;

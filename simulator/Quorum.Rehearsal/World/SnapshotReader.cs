@@ -3,9 +3,9 @@ using Quorum.Models.Elasticsearch;
 using Quorum.Rollout;
 using AllocationEnable = Quorum.Rollout.AllocationEnable;
 using CopyState = Quorum.Rollout.CopyState;
-using ShutdownRecord = Quorum.Rollout.ShutdownRecord;
-using ModelHealth = Quorum.Models.Elasticsearch.HealthStatus;
 using HealthStatus = Quorum.Rollout.HealthStatus;
+using ModelHealth = Quorum.Models.Elasticsearch.HealthStatus;
+using ShutdownRecord = Quorum.Rollout.ShutdownRecord;
 
 namespace Quorum.Rehearsal.World;
 

@@ -32,7 +32,8 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         Assert.Contains("blocked now by", plan.Roll, StringComparison.Ordinal);
         Assert.Contains("es-c1", plan.Roll, StringComparison.Ordinal);
 
-        var stopped = await _deployment.Copy.RunWithAsync(null, deploy, ("users: ", ProcessRun.InterruptAsync));
+        // This check comes before the roll, whether the cluster answers or not.
+        var stopped = await _deployment.Copy.RunWithAsync(null, deploy, ("log-stream: ", ProcessRun.InterruptAsync));
 
         const int endedBySigInt = 130;
         Assert.Equal(endedBySigInt, stopped.ExitCode);

@@ -4,15 +4,12 @@ using Amazon.ECS.Model;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Foundation;
-using Quorum.Images;
-using Quorum.Infra.Components;
 using Quorum.Roll;
-using Quorum.Rollout.Versions;
 using Quorum.Rollout;
-using Quorum.Verification;
+using Quorum.Rollout.Versions;
+using Quorum.Tests.Access;
 using EcsTask = Amazon.ECS.Model.Task;
 using Task = System.Threading.Tasks.Task;
-using Quorum.Tests.Access;
 
 namespace Quorum.Tests.Rollout;
 
@@ -196,13 +193,14 @@ public sealed class DeployedImagesTests
         }
         if (!revisions.TryGetValue(name, out var found))
             throw new ClientException(
-                "Unable to describe task definition.") { ErrorCode = "ClientException", StatusCode = HttpStatusCode.BadRequest };
+                "Unable to describe task definition.")
+            { ErrorCode = "ClientException", StatusCode = HttpStatusCode.BadRequest };
         var container = new ContainerDefinition
         {
             Name = TaskDefinitionSpec.ContainerName,
             Image = found.Image,
             DockerLabels = new() { [TaskDefinitionSpec.VersionLabel] = found.Version },
         };
-        return new() { TaskDefinition = new TaskDefinition { ContainerDefinitions = [container] } };
+        return new() { TaskDefinition = new TaskDefinition { TaskDefinitionArn = name, ContainerDefinitions = [container] } };
     }
 }

@@ -14,8 +14,8 @@ internal static class MembershipChecks
                 + "(./build.sh RotateSecrets)",
             (seen, _) => Answers(seen.Roots)),
         new("one-cluster-uuid",
-            "A node with another UUID formed a cluster of its own on an empty data path. Stop it (ECS service desired 0), look at its "
-                + "volume, and if nothing there is needed: ./build.sh WipeSlot --slot-to-wipe SLOT",
+            "Start a node that does not answer. Stop one with another UUID: it has formed a cluster of its own. "
+                + "See ./build.sh Docs slot-will-not-start",
             (seen, _) => OneUuid(seen.Roots)),
         new("expected-nodes",
             "Look at the slot's ECS service events and its log stream, then ./build.sh Status; a node that belongs to no slot must be "
