@@ -67,7 +67,7 @@ public static class InputReader
             try
             {
                 if (sources.ReadFile(Path.Combine(root, name)) is { } text) files.Add(new(name, text));
-                else if (profile is not null)
+                else if (profile is not null && ParameterFile.For(profile) != ParameterFile.Common)
                     problems.Add(profiles!.Parameter.Problem(profile, $"a profile with a file: there is no {name}", profiles.Place));
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -21,6 +21,16 @@ public sealed class InputReaderTests
     }
 
     [Theory]
+    [InlineData("Status --profile local", "")]
+    [InlineData("Status", "NUKE_PROFILE=local")]
+    public void Profile_Local_IsTheDefaultAndNeedsNoFile(string line, string variables)
+    {
+        var input = Given.Read(line, variables);
+        Assert.Empty(input.Problems);
+        Assert.Equal(("local", "quorum-local"), (input.Profile, input.Text("ClusterName")));
+    }
+
+    [Theory]
     [InlineData("--dry-run BuildImage", "", "BuildImage")]
     [InlineData("--dry-run true build-image", "", "BuildImage")]
     [InlineData("--json Status", "", "Status")]
