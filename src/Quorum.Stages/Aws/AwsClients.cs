@@ -58,7 +58,8 @@ public sealed class AwsClients : IDisposable
         config.AuthenticationRegion = _settings.Region;
         if (_settings.Cloud == CloudKind.Local)
             (config.ServiceURL, config.DefaultAWSCredentials) = (_settings.LocalEndpoint, LocalCredentials);
-        else config.RegionEndpoint = RegionEndpoint.GetBySystemName(_settings.Region);
+        else
+            (config.RegionEndpoint, config.DefaultAWSCredentials) = (RegionEndpoint.GetBySystemName(_settings.Region), new UserCredentials());
         if (role is not null) config.DefaultAWSCredentials = role;
         return config;
     }

@@ -79,11 +79,6 @@ internal static class AwsFailures
         : "there was no answer in time: check the network (for the embedded AWS its log, .nuke/temp/local/PROFILE/log.txt) and run "
             + "again: it continues where it stopped";
 
-    /// <summary>The SDK has no type for this. The second message comes from its last resort, the role of an instance.</summary>
-    public static bool LacksCredentials(Exception e) => e is AmazonClientException or AmazonServiceException
-        && (e.Message.StartsWith("Failed to resolve AWS credentials", StringComparison.Ordinal)
-            || e.Message.StartsWith("Unable to get IAM security credentials", StringComparison.Ordinal));
-
     /// <summary>Whether asking again may help: the service throttles, is out of order, or is not consistent yet.</summary>
     public static bool IsTransient(AmazonServiceException e) =>
         e.StatusCode == 0

@@ -2,7 +2,6 @@ using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using Amazon;
 using Amazon.Runtime;
-using Amazon.Runtime.Credentials;
 using Quorum.Settings;
 
 namespace Quorum.Aws;
@@ -25,8 +24,7 @@ internal static class FiringAlarms
     {
         using var http = settings.Cloud == CloudKind.Local
             ? new LocalAccessKey(settings.LocalKeyFile).Client(settings.Region, Service)
-            : new HttpClient(new SigningHandler(
-                await DefaultAWSCredentialsIdentityResolver.GetCredentialsAsync(), settings.Region, Service)
+            : new HttpClient(new SigningHandler(new UserCredentials(), settings.Region, Service)
             {
                 InnerHandler = new SocketsHttpHandler(),
             });

@@ -19,12 +19,15 @@ public static class MissingAccess
     {
         // A roll that ended must say in which state it left the cluster.
         null or RollEndedException => null,
-        _ when AwsFailures.LacksCredentials(error) => LogIn("There are no AWS credentials.", error),
+        NoCredentialsException => LogIn($"AWS was not called: {error.Message}.", error),
         AmazonServiceException { ErrorCode: "ExpiredToken" or "ExpiredTokenException" } =>
             LogIn("The AWS credentials have expired.", error),
         _ => ToAws(error.InnerException),
     };
 
-    private static StageException LogIn(string what, Exception cause) =>
-        new(what, $"log in with aws sso login, or set AWS_PROFILE or AWS_ACCESS_KEY_ID\nthen: {StageException.SameCommand}", cause);
+    private static StageException LogIn(string what, Exception cause) => new(
+        what,
+        $"log in with aws sso login, or set AWS_PROFILE or AWS_ACCESS_KEY_ID\n{NoCredentialsException.Export}\n"
+            + $"then: {StageException.SameCommand}",
+        cause);
 }

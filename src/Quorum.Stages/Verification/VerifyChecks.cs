@@ -1,3 +1,4 @@
+using Quorum.Aws;
 using Quorum.Infra;
 using Quorum.Smoke;
 using static Quorum.Smoke.Finding;
@@ -19,7 +20,7 @@ public static class VerifyChecks
     [
         new("account", Account,
             "Use credentials of the account in DeployAccount (aws sso login, AWS_PROFILE or AWS_ACCESS_KEY_ID; aws sts get-caller-identity "
-                + "shows whose they are), or correct DeployAccount",
+                + $"shows whose they are), or correct DeployAccount; {NoCredentialsException.Export}",
             facts => facts.Caller.Judge(account => account == facts.AccountId
                 ? Pass($"the credentials are of {account}")
                 : Fail($"the credentials are of {account}, DeployAccount is {facts.AccountId}"))),

@@ -230,11 +230,6 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
         {
             return await read();
         }
-        catch (Exception e) when (AwsFailures.LacksCredentials(Cause(e)))
-        {
-            // The original message has a line for each provider of credentials.
-            return new Failed("there are no AWS credentials: none in the environment, in a profile, by web identity or of an instance");
-        }
         catch (Exception e) when (Cause(e) is AmazonServiceException refusal)
         {
             return refusal.Message.Contains("not modelled by the embedded AWS", StringComparison.Ordinal)

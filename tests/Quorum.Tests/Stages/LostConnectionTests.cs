@@ -12,6 +12,9 @@ namespace Quorum.Tests.Stages;
 
 public sealed class LostConnectionTests
 {
+    private const string NoCredentials =
+        "AWS was not called: there are no AWS credentials: none in the environment, in a profile, by web identity or of an instance.";
+
     private static readonly QuorumSettings Local = TaskDefinitionTests.Settings(CloudKind.Local) with { Profile = "local" };
 
     public static TheoryData<Exception> Gone =>
@@ -69,12 +72,18 @@ public sealed class LostConnectionTests
     }
 
     [Theory]
-    [InlineData("Failed to resolve AWS credentials. The credential providers used …", null, "There are no AWS credentials.")]
-    [InlineData("Unable to get IAM security credentials from EC2 Instance Metadata Service.", null, "There are no AWS credentials.")]
+    [InlineData("Failed to resolve AWS credentials. The credential providers used …", null, NoCredentials)]
+    [InlineData("Unable to get IAM security credentials from EC2 Instance Metadata Service.", null, NoCredentials)]
+    [InlineData(
+        "SSO Token has expired and can not be refreshed", null,
+        "AWS was not called: there are no AWS credentials that can be used. The AWS SDK says: SSO Token has expired and can not be "
+            + "refreshed.")]
     [InlineData("The security token included in the request is expired", "ExpiredTokenException", "The AWS credentials have expired.")]
     public async Task Credentials_MissingOrExpired_AreNotBlamedOnTheNetwork(string message, string? code, string expected)
     {
-        var cause = new AmazonServiceException(message) { ErrorCode = code };
+        Exception cause = code is null
+            ? new NoCredentialsException(new AmazonClientException(message))
+            : new AmazonServiceException(message) { ErrorCode = code };
         var error = await Assert.ThrowsAsync<StageException>(
             () => AwsFailures.Told("Not read", "ssm:GetParameter", () => AwsFailures.Sorted<int>("ssm", () => throw cause, default)));
 
@@ -82,6 +91,7 @@ public sealed class LostConnectionTests
 
         Assert.Equal(expected, told.Message);
         Assert.StartsWith("log in", told.WayOut, StringComparison.Ordinal);
+        Assert.Contains("aws configure export-credentials", told.WayOut, StringComparison.Ordinal);
     }
 
     [Fact]

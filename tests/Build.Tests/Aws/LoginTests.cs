@@ -1,0 +1,115 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Build.Tests.BadInput;
+
+namespace Build.Tests.Aws;
+
+/// <summary>The built program on a desk where the AWS CLI has logged in. One server on loopback answers for SSO, its OIDC and STS.</summary>
+public sealed class LoginTests : IAsyncDisposable
+{
+    private const string Session = "company", Key = "ASIAOFTHESSOROLE", Account = "222222222222", Renewed = "renewed-token";
+
+    private const string Sso = $"""
+        sso_session = {Session}
+        sso_account_id = {Account}
+        sso_role_name = Administrator
+        [sso-session {Session}]
+        sso_region = us-east-1
+        sso_start_url = https://company.example/start
+        """;
+
+    private readonly RepositoryCopy _copy = new();
+    private readonly ConcurrentQueue<string> _calls = new();
+    private readonly LoopbackServer _aws;
+
+    public LoginTests() => _aws = new(AnswerAsync);
+
+    /// <summary>The token of <c>aws sso login</c> lasts an hour, so the usual run must renew it first.</summary>
+    [Fact]
+    public async Task Command_AfterAwsSsoLogin_RenewsTheTokenAndSignsWithTheRolesKey()
+    {
+        LogIn("old-token", DateTime.UtcNow.AddHours(-1));
+
+        var run = await RunAsync(Sso);
+
+        // The profile names another account, so the run ends after its first call.
+        BadInputProcessTests.Refused(run, $"the credentials are of {Account}, DeployAccount is 111111111111");
+        Assert.Equal(["/token", "/federation/credentials", "/"], _calls);
+        Assert.DoesNotContain(Renewed, run.All, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("login_session = arn:aws:iam::222222222222:user/ada", "AWSSDK.Signin")]
+    [InlineData(Sso, "Session token not found or invalid")]
+    public async Task Command_WithALoginThatTheSdkCannotUse_SaysWhyAndHowToExportTheCredentials(string profile, string why)
+    {
+        LogIn("revoked-token", DateTime.UtcNow.AddHours(1));
+
+        var run = await RunAsync(profile);
+
+        BadInputProcessTests.Refused(run, why);
+        Assert.Contains("aws configure export-credentials", run.All, StringComparison.Ordinal);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _aws.DisposeAsync();
+        await _copy.DisposeAsync();
+    }
+
+    [System.Diagnostics.CodeAnalysis.SuppressMessage("Security", "CA5350", Justification = "The AWS CLI names its file so.")]
+    private void LogIn(string accessToken, DateTime until) => _copy.Write(
+        $"home/.aws/sso/cache/{Convert.ToHexStringLower(SHA1.HashData(Encoding.UTF8.GetBytes(Session)))}.json",
+        JsonSerializer.Serialize(new
+        {
+            startUrl = "https://company.example/start",
+            region = "us-east-1",
+            accessToken,
+            expiresAt = $"{until:s}Z",
+            clientId = "client",
+            clientSecret = "secret",
+            registrationExpiresAt = $"{DateTime.UtcNow.AddDays(30):s}Z",
+            refreshToken = "refresh",
+        }));
+
+    private Task<ProcessResult> RunAsync(string profile)
+    {
+        _copy.Write("home/.aws/config", $"[default]\nregion = us-east-1\n{profile}\n");
+        _copy.Write(
+            ".nuke/parameters.staging.json",
+            """{ "Cloud": "aws", "ClusterName": "quorum-staging", "DeployAccount": "111111111111", "ClusterAccess": "ssm" }""");
+        var environment = new Dictionary<string, string?>
+        {
+            ["HOME"] = _copy.At("home"),
+            ["AWS_ENDPOINT_URL"] = $"http://127.0.0.1:{_aws.Port}",
+            ["AWS_EC2_METADATA_DISABLED"] = "true",
+        };
+        return _copy.RunWithAsync(environment, ["Snapshot", "--profile", "staging"]);
+    }
+
+    private Task AnswerAsync(HttpListenerContext context)
+    {
+        var (path, headers) = (context.Request.Url!.AbsolutePath, context.Request.Headers);
+        _calls.Enqueue(path);
+        var expiration = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds();
+        var body = path switch
+        {
+            "/token" => JsonSerializer.Serialize(new { accessToken = Renewed, expiresIn = 3600, tokenType = "Bearer" }),
+            "/federation/credentials" when headers["x-amz-sso_bearer_token"] == Renewed => JsonSerializer.Serialize(
+                new { roleCredentials = new { accessKeyId = Key, secretAccessKey = "secret", sessionToken = "session", expiration } }),
+            "/" when $"{headers["Authorization"]}".Contains($"Credential={Key}/", StringComparison.Ordinal) =>
+                $"<GetCallerIdentityResponse><GetCallerIdentityResult><Account>{Account}</Account></GetCallerIdentityResult>"
+                    + "</GetCallerIdentityResponse>",
+            _ => null,
+        };
+        if (body is null)
+        {
+            context.Response.StatusCode = (int)HttpStatusCode.Unauthorized;
+            context.Response.Headers["x-amzn-ErrorType"] = "UnauthorizedException";
+        }
+        return LoopbackServer.EndAsync(context, Encoding.UTF8.GetBytes(body ?? """{ "message": "Session token not found or invalid" }"""));
+    }
+}
