@@ -21,7 +21,7 @@ public interface IClusterParameters : INukeBuild
     [Parameter("The 12 digits of the AWS account to deploy into; any other account is refused")]
     sealed string? DeployAccount => TryGetValue(() => DeployAccount);
 
-    [Parameter("Port of the embedded AWS on 127.0.0.1")]
+    [Parameter("Port of the embedded AWS on 127.0.0.1; if it is taken, the next free one")]
     sealed string? LocalPort => TryGetValue(() => LocalPort);
 
     [Parameter("What runs the tasks of the embedded AWS: 'auto', 'containers' (a Docker engine) or 'simulated'")]

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Quorum.LocalCloud.Foundation;
 using Quorum.Models.Ecs;
 using Quorum.Models.Elasticsearch;
 
@@ -81,7 +82,7 @@ public sealed class SnapshotFiles(
         var path = PathOf(node, repository, snapshot);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         File.WriteAllText(path + ".new", JsonSerializer.Serialize(content, Json));
-        File.Move(path + ".new", path, overwrite: true);
+        OwnFile.Replace(path + ".new", path);
         File.WriteAllText(path + StateExtension, JsonSerializer.Serialize(state with { StartedMillis = now().ToUnixTimeMilliseconds() }));
         // Hashes of passwords are in it.
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path + StateExtension, UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -147,12 +148,21 @@ public sealed class SnapshotFiles(
         var mount = launch.Mounts.Where(each => Within(full, each.ContainerPath)).MaxBy(each => each.ContainerPath.Length);
         return mount is null || launch.HostFolder(mount) is not { } host
             ? null
-            : Path.Combine(host, Path.GetRelativePath(mount.ContainerPath, full));
+            : Path.Join(host, full[mount.ContainerPath.TrimEnd('/').Length..]);
     }
 
-    // A relative location is below the first folder of path.repo.
-    private static string FullPath(string location, string[] roots) =>
-        Path.GetFullPath(Path.IsPathRooted(location) || roots.Length == 0 ? location : Path.Combine(roots[0], location));
+    // A relative location is below the first folder of path.repo. It is a path in a Linux container: on Windows, Path would add a drive.
+    private static string FullPath(string location, string[] roots)
+    {
+        var whole = location.StartsWith('/') || roots.Length == 0 ? location : $"{roots[0]}/{location}";
+        var parts = new Stack<string>();
+        foreach (var part in whole.Split(['/', Path.DirectorySeparatorChar], StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (part == "..") parts.TryPop(out _);
+            else if (part != ".") parts.Push(part);
+        }
+        return $"/{string.Join('/', parts.Reverse())}";
+    }
 
     private static string[] Roots(ElasticsearchNode node) =>
         (node.Start.Settings.GetValueOrDefault("path.repo") ?? "")

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Quorum.LocalCloud.Foundation;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
@@ -99,7 +100,7 @@ internal sealed class VolumeStore : IDisposable
                 path,
                 copy.Documents.Count <= 1 ? FileMode.Create : FileMode.Append,
                 FileAccess.Write,
-                FileShare.ReadWrite,
+                FileShare.ReadWrite | FileShare.Delete,
                 bufferSize: 0);
             // An incomplete last line would swallow the next one.
             if (log.Position > 0) log.WriteByte((byte)'\n');
@@ -165,7 +166,7 @@ internal sealed class VolumeStore : IDisposable
         File.WriteAllBytes(temporary, json);
         // Hashes of passwords are in it.
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(temporary, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        File.Move(temporary, path, overwrite: true);
+        OwnFile.Replace(temporary, path);
     }
 
     private sealed record NodeImage(

@@ -28,7 +28,7 @@ public sealed class HostLog : IDisposable
             _writer.WriteLine(DateTime.UtcNow.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z' ", CultureInfo.InvariantCulture) + line);
             if (_writer.BaseStream.Length < MaxBytes) return;
             _writer.Dispose();
-            File.Move(_path!, _path + ".1", overwrite: true);
+            OwnFile.Replace(_path!, _path + ".1");
             _writer = Open(_path!);
         }
     }

@@ -5,7 +5,7 @@ namespace Quorum.LocalCloud.Foundation;
 /// <param name="Port">Port on 127.0.0.1; 0 takes any free one (tests).</param>
 /// <param name="Runtime">What runs the tasks: <c>auto</c>, <c>containers</c> or <c>simulated</c>.</param>
 /// <param name="IdleTimeout">Ends itself after this long without a request.</param>
-/// <param name="Background">Ignores SIGINT and SIGHUP: Ctrl+C in the terminal that started a build must not end the cluster.</param>
+/// <param name="Background">Leaves the terminal, and ignores SIGINT and SIGHUP: Ctrl+C in a build must not end the cluster.</param>
 /// <param name="Seed">Seed of all random numbers.</param>
 public sealed record HostOptions(string Folder, int Port, string Runtime, TimeSpan IdleTimeout, bool Background, ulong Seed)
 {

@@ -61,7 +61,7 @@ internal sealed class Journal(string path) : IDisposable
         }
         _length = at;
         _cut = at < bytes.Length;
-        _file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.Read | FileShare.Delete);
+        _file = OpenToAppend();
     }
 
     /// <summary>Adds a line. When it fails, the file is as it was before: the next line takes its place.</summary>
@@ -88,11 +88,14 @@ internal sealed class Journal(string path) : IDisposable
         {
             if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             RandomAccess.Write(file, line, 0);
-            File.Move(fresh, path, overwrite: true);
+            // Windows does not replace a file that is open.
+            if (OperatingSystem.IsWindows()) _file?.Dispose();
+            OwnFile.Replace(fresh, path);
         }
         catch
         {
             file.Dispose();
+            if (_file is { IsClosed: true }) _file = OpenToAppend();
             throw;
         }
         _file?.Dispose();
@@ -121,6 +124,8 @@ internal sealed class Journal(string path) : IDisposable
         }
         return Path.GetFileName(aside);
     }
+
+    private SafeFileHandle OpenToAppend() => File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.Read | FileShare.Delete);
 
     private static void Seal(Span<byte> line, ReadOnlySpan<byte> before)
     {

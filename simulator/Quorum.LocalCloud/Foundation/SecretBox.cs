@@ -6,6 +6,9 @@ namespace Quorum.LocalCloud.Foundation;
 /// <summary>Files that only this user may read.</summary>
 internal static class OwnFile
 {
+    private const int WindowsTries = 50;
+    private static readonly TimeSpan WindowsPause = TimeSpan.FromMilliseconds(20);
+
     /// <summary>Takes the place of an older one when it is whole.</summary>
     public static void Write(string path, byte[] content, bool executable = false)
     {
@@ -15,7 +18,25 @@ internal static class OwnFile
         var fresh = $"{path}.{Guid.NewGuid():N}";
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         using (var file = new FileStream(fresh, options)) file.Write(content);
-        File.Move(fresh, path, overwrite: true);
+        Replace(fresh, path);
+    }
+
+    /// <summary>Windows refuses to replace a file while anybody reads it, and its virus scanner reads every new file for a moment.</summary>
+    public static void Replace(string fresh, string path)
+    {
+        for (var tries = 1; ; tries++)
+        {
+            try
+            {
+                File.Move(fresh, path, overwrite: true);
+                return;
+            }
+            catch (Exception busy) when (OperatingSystem.IsWindows() && tries < WindowsTries
+                && busy is IOException or UnauthorizedAccessException)
+            {
+                Thread.Sleep(WindowsPause);
+            }
+        }
     }
 }
 

@@ -86,7 +86,8 @@ internal sealed class CommandStore(World world, BastionShell shell) : IAsyncDisp
         }
         catch (Exception e) when (e is Win32Exception or IOException or UnauthorizedAccessException)
         {
-            world.Do(() => End(invocation, "Failed", 1, "", $"the embedded bastion has no shell on this machine: {e.Message}"));
+            var why = $"the embedded bastion has no shell on this machine, so use --cluster-access direct: {e.Message}";
+            world.Do(() => End(invocation, "Failed", 1, "", why));
         }
     }
 

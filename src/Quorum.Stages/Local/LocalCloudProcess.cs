@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
@@ -23,37 +24,50 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30), StopLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5), FirstPoll = TimeSpan.FromMilliseconds(20);
-    private const int LogLines = 5, TakenCode = 3, DamagedCode = 4, FolderCode = 5, PortsTried = 20;
+    private const int LogLines = 5, TakenCode = 3, DamagedCode = 4, FolderCode = 5;
     private readonly LocalCloudFolder _folder = new(settings);
 
     /// <summary>
     /// The settings with the port that this folder's embedded AWS really has, so that no command needs to name it: it may have been started
     /// with another, or have moved on because the configured one was taken.
     /// </summary>
-    public static QuorumSettings Locate(QuorumSettings settings)
-    {
-        // Written by the embedded AWS itself: its process id and its port.
-        var file = Path.Combine(settings.LocalFolder, "pid");
-        if (settings.Cloud != CloudKind.Local || !File.Exists(file)) return settings;
-        return File.ReadAllLines(file) is [var pid, var port, ..] && int.TryParse(pid, out var id) && IsAlive(id)
-            && int.TryParse(port, out var found)
-            ? settings with { LocalPort = found }
-            : settings;
-    }
+    public static QuorumSettings Locate(QuorumSettings settings) =>
+        settings.Cloud == CloudKind.Local && PortInUse(settings) is { } port ? settings with { LocalPort = port } : settings;
 
-    /// <summary>The settings with the first port from the configured one on that no other checkout's embedded AWS has.</summary>
+    /// <summary>The settings with the port of this folder's embedded AWS, or else with a free one, which is remembered.</summary>
     public static async Task<QuorumSettings> OnFreePortAsync(QuorumSettings settings, IClock clock, CancellationToken cancellation)
     {
-        for (var port = settings.LocalPort; port < Math.Min(settings.LocalPort + PortsTried, Limits.MaxPort); port++)
+        var ports = new LocalPorts(settings);
+        var own = new LocalCloudProcess(Locate(settings with { LocalPort = ports.Remembered }), clock);
+        if (own._folder.IsLocked() || await own.FindAsync(cancellation) is not null) return settings with { LocalPort = own.Port };
+        own._folder.RequireWritable();
+        var free = ports.FirstFree();
+        ports.Remember(free);
+        return settings with { LocalPort = free };
+    }
+
+    private int Port => settings.LocalPort;
+
+    // The embedded AWS writes its process id and its port when it listens, and deletes them when it ends.
+    private static int? PortInUse(QuorumSettings settings)
+    {
+        var file = Path.Combine(settings.LocalFolder, "pid");
+        try
         {
-            var here = settings with { LocalPort = port };
-            if (!(await new LocalCloudProcess(here, clock).AskAsync(cancellation)).IsOthers) return here;
+            return File.Exists(file) && File.ReadAllLines(file) is [var pid, var port, ..] && int.TryParse(pid, out var id) && IsAlive(id)
+                && int.TryParse(port, out var found)
+                ? found
+                : null;
         }
-        throw new LocalCloudProcess(settings, clock).PortTaken("by the embedded AWS of another checkout, and so are the next ones");
+        catch (IOException)
+        {
+            // It is being deleted, or, on Windows, written.
+            return null;
+        }
     }
 
     /// <summary>Starts it unless it runs. An outdated one is ended first, and the new one goes on with its state.</summary>
-    /// <exception cref="StageException">Another process has the port, the program is not built, or it did not answer in time.</exception>
+    /// <exception cref="StageException">The program is not built, it ended, or it did not answer in time.</exception>
     public async Task<(LocalCloudHealth Health, bool Started)> EnsureStartedAsync(string programFile, CancellationToken cancellation)
     {
         var running = await FindSettledAsync(cancellation);
@@ -77,7 +91,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             }
             catch (StageException) when (!process.HasExited)
             {
-                // On a busy machine it listens for a while before it answers. Where the port is taken, it ends by itself.
+                // On a busy machine it listens for a while before it answers.
             }
 
             if (process.HasExited) break;
@@ -96,7 +110,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     // The exit code tells the cause; the process's own message names the file, folder or port.
     private string WayOut(int exitCode) => exitCode switch
     {
-        TakenCode => $"{StageException.SameCommand} --local-port {settings.LocalPort + 1}",
+        TakenCode => $"{StageException.SameCommand}: it takes the next free port",
         DamagedCode => $"{StageException.SameCommand}: the damaged part starts empty, everything else is kept",
         FolderCode => $"make {Path.GetRelativePath(settings.Root, settings.LocalFolder)} writable for this user and run again",
         _ => "fix the cause above and run again",
@@ -171,9 +185,10 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     }
 
     /// <summary>The embedded AWS of this folder; null when it does not run.</summary>
-    public async Task<LocalCloudHealth?> FindAsync(CancellationToken cancellation) => (await AskAsync(cancellation)).Health;
+    public async Task<LocalCloudHealth?> FindAsync(CancellationToken cancellation) =>
+        PortInUse(settings) == Port ? await AskAsync(cancellation) : null;
 
-    private async Task<(LocalCloudHealth? Health, bool IsOthers)> AskAsync(CancellationToken cancellation, bool again = true)
+    private async Task<LocalCloudHealth?> AskAsync(CancellationToken cancellation, bool again = true)
     {
         try
         {
@@ -181,16 +196,13 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             var health = await http.GetFromJsonAsync<LocalCloudHealth>(
                 $"{settings.LocalEndpoint}/_quorum/health?baseImages={Uri.EscapeDataString(string.Join(',', settings.BaseImages))}",
                 cancellation);
-            return health?.Folder is { } served && _folder.IsCopyOf(served) ? (null, true) : (health, false);
+            return health?.Folder is { } served && !_folder.IsCopyOf(served) ? health : null;
         }
-        catch (HttpRequestException refused) when (refused.HttpRequestError is HttpRequestError.ConnectionError)
+        // It knows the keys of its own folder only: one that refuses ours is of another checkout, profile or user.
+        catch (HttpRequestException refused)
+            when (refused.HttpRequestError is HttpRequestError.ConnectionError || refused.StatusCode is HttpStatusCode.Forbidden)
         {
-            return (null, false);
-        }
-        // It knows the keys of its own folder only: this one is of another checkout, profile or user.
-        catch (HttpRequestException refused) when (refused.StatusCode is HttpStatusCode.Forbidden)
-        {
-            return (null, true);
+            return null;
         }
         // A process that is ending drops its connections.
         catch (HttpRequestException dropped) when (again && dropped.StatusCode is null)
@@ -201,13 +213,13 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             when (other is HttpRequestException or System.Text.Json.JsonException or TaskCanceledException
                 && !cancellation.IsCancellationRequested)
         {
-            throw PortTaken("by a program that is not the embedded AWS");
+            // After a restart of the machine, other programs may have both the process id and the port.
+            if (!_folder.IsLocked()) return null;
+            throw new StageException(
+                $"The embedded AWS runs, but does not answer on {settings.LocalEndpoint}.{LastLog()}",
+                $"run again; if it stays silent, end the process in {Path.GetRelativePath(settings.Root, settings.LocalFolder)}/pid first");
         }
     }
-
-    private StageException PortTaken(string by) => new(
-        $"LocalPort = {settings.LocalPort}: the port is taken {by}.",
-        $"{StageException.SameCommand} --local-port {settings.LocalPort + 1}");
 
     // The server must outlive this build and must not receive its Ctrl+C.
     private Process Start(string programFile, string runtime)
@@ -215,15 +227,15 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         string[] command =
         [
             Environment.ProcessPath is { } self && Path.GetFileNameWithoutExtension(self) == "dotnet" ? self : "dotnet",
-            programFile, "serve", "--folder", settings.LocalFolder, "--port", $"{settings.LocalPort}", "--runtime", runtime,
-            "--base-images", string.Join(',', settings.BaseImages),
+            OperatingSystem.IsWindows() ? WindowsStart.CopyOf(programFile, Path.Combine(settings.LocalFolder, "program")) : programFile,
+            "serve", "--folder", settings.LocalFolder, "--port", $"{Port}", "--runtime", runtime,
+            "--base-images", string.Join(',', settings.BaseImages), "--background",
         ];
-        // setsid, if installed, keeps the terminal's SIGINT and SIGHUP away from the server.
-        if (File.Exists("/usr/bin/setsid")) command = ["/usr/bin/setsid", .. command];
         var start = new ProcessStartInfo(command[0], command[1..])
         {
             WorkingDirectory = settings.LocalFolder,
-            UseShellExecute = false,
+            // On Windows it gets a hidden console of its own, and so it survives the terminal.
+            CreateNoWindow = true,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -233,7 +245,8 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         // Simulated nodes trust the cluster's own CA only, and OpenSSL takes long to read the system's.
         if (runtime == "simulated" && OperatingSystem.IsLinux())
             start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
-        var process = Process.Start(start) ?? throw new StageException("The embedded AWS could not be started.", "Is dotnet on PATH?");
+        var process = (OperatingSystem.IsWindows() ? WindowsStart.WithoutOurStreams(start) : Process.Start(start))
+            ?? throw new StageException("The embedded AWS could not be started.", "Is dotnet on PATH?");
         process.StandardInput.Close();
         return process;
     }
@@ -253,7 +266,8 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             using var process = Process.GetProcessById(pid);
             return !process.HasExited;
         }
-        catch (ArgumentException)
+        // Windows refuses the question about a process of another user, which cannot be ours.
+        catch (Exception gone) when (gone is ArgumentException or Win32Exception)
         {
             return false;
         }

@@ -52,7 +52,7 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
         ];
         var where = here.LocalPort == settings.LocalPort
             ? here.LocalEndpoint
-            : $"{here.LocalEndpoint} ({settings.LocalPort} belongs to another checkout or profile)";
+            : $"{here.LocalEndpoint} ({settings.LocalPort} was taken)";
         var outcome = started
             ? StageOutcome.Changed(nameof(LocalUp), $"started on {where}, {health.RuntimeReason}", facts)
             : StageOutcome.Unchanged(nameof(LocalUp), $"running on {where}, {health.RuntimeReason}", facts);
@@ -62,7 +62,7 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
     /// <summary>Starts nothing. One that runs is asked for the settings, as in a real run.</summary>
     public async Task<StageRun<QuorumSettings>> PreviewAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
         await IsDownAsync(cancellation)
-            ? new(StageOutcome.Planned(nameof(LocalUp), $"would start on {settings.LocalEndpoint}"), settings)
+            ? new(StageOutcome.Planned(nameof(LocalUp), $"would start on {settings.LocalEndpoint}, or on the next free port"), settings)
             : await RunAsync(progress, cancellation);
 
     /// <summary>True when the embedded AWS is meant and would have to be started: none runs, or an outdated one.</summary>

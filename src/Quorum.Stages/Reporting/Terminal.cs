@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Spectre.Console;
 
 namespace Quorum.Reporting;
@@ -46,6 +47,8 @@ public static class Terminal
     /// </summary>
     public static void TellEngine(bool redirected)
     {
+        // The engine switches a Windows console to UTF-8 later. A writer that was taken before would keep the old code page.
+        if (OperatingSystem.IsWindows()) Console.OutputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
         if (redirected || !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR")))
             Environment.SetEnvironmentVariable("TERM", "dumb");
     }

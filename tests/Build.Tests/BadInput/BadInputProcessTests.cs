@@ -116,23 +116,6 @@ public sealed class BadInputProcessTests
         Refused(await copy.RunWithAsync(environment, ["Deploy", "--infra-options", "natGateways=one"]), $"{wrong}: an AMI id");
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Port_OfAForeignProgram_IsSaidAndLeftAlone(bool answers)
-    {
-        await using var copy = new RepositoryCopy();
-        using var foreign = new TcpListener(IPAddress.Loopback, copy.Port);
-        foreign.Start();
-        var serving = answers ? ServeAsync(foreign) : Task.CompletedTask;
-
-        Refused(await copy.RunAsync("Deploy"), $"LocalPort = {copy.Port}: the port is taken by a program that is not the embedded AWS");
-
-        foreign.Stop();
-        await serving;
-        Assert.Null(copy.CloudPid);
-    }
-
     [Fact]
     public async Task Folder_ThatIsAFile_IsSaidAndARerunHeals()
     {

@@ -76,7 +76,7 @@ public sealed class MainFlowTests(Ward ward)
 
         var up = await other.RunWithAsync(null, ["LocalUp", .. port]);
         Assert.True(up.ExitCode == 0, up.All);
-        Assert.Contains($"({_copy.Port} belongs to another checkout or profile)", up.Output, StringComparison.Ordinal);
+        Assert.Contains($"({_copy.Port} was taken)", up.Output, StringComparison.Ordinal);
         // Found where it is, whatever port the command names.
         Assert.Equal(0, (await other.RunWithAsync(null, ["LocalDown", .. port])).ExitCode);
         Assert.Null(other.CloudPid);

@@ -1,0 +1,57 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using Quorum.Foundation;
+using Quorum.Settings;
+
+namespace Quorum.Local;
+
+/// <summary>Chooses the port of the embedded AWS. It sends nothing to the programs that have the other ports.</summary>
+internal sealed class LocalPorts(QuorumSettings settings)
+{
+    private const int PortsTried = 20;
+
+    // Two lines: the configured port, and the one that was taken in its place.
+    private string Note => Path.Combine(settings.LocalFolder, "port");
+
+    /// <summary>The port of the last start, unless <c>LocalPort</c> has changed since.</summary>
+    public int Remembered =>
+        File.Exists(Note) && File.ReadAllLines(Note) is [var configured, var taken] && configured == $"{settings.LocalPort}"
+        && ushort.TryParse(taken, out var port) && port > 0
+            ? port
+            : settings.LocalPort;
+
+    /// <summary>The remembered port if it is free, or else the first free one from the configured one on.</summary>
+    /// <exception cref="StageException">None of them is free.</exception>
+    public int FirstFree()
+    {
+        var last = Math.Min(settings.LocalPort + PortsTried - 1, Limits.MaxPort);
+        foreach (var port in Enumerable.Range(settings.LocalPort, last - settings.LocalPort + 1).Prepend(Remembered))
+            if (IsFree(port)) return port;
+        throw new StageException(
+            $"LocalPort = {settings.LocalPort}: no port from {settings.LocalPort} to {last} is free on 127.0.0.1.",
+            $"{StageException.SameCommand} --local-port {(last < Limits.MaxPort ? last + 1 : settings.LocalPort - PortsTried)}");
+    }
+
+    public void Remember(int port)
+    {
+        if (port != Remembered) File.WriteAllText(Note, $"{settings.LocalPort}\n{port}\n");
+    }
+
+    private static bool IsFree(int port)
+    {
+        try
+        {
+            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+
+        // macOS and Windows let us bind 127.0.0.1 beside a program that listens on all addresses. We would get its local traffic.
+        return OperatingSystem.IsLinux()
+            || IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().All(listener => listener.Port != port);
+    }
+}
