@@ -68,3 +68,22 @@ jobs:
         with:
           name: containers
           path: artifacts
+
+  # The README's first steps on other desks. Deployments and releases, which call this file, do not wait for them.
+  desks:
+    if: github.workflow == 'ci'
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [macos-15, windows-2025]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 30
+    permissions:
+      contents: read # to check the code out
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - run: .github/scripts/first-run.sh
+        shell: bash

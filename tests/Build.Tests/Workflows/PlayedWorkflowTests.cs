@@ -23,7 +23,7 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
 
         var jobs = await _repository.PlayAsync("deploy.yml");
 
-        Assert.All(jobs, job => Assert.True(job.Result == "success", $"{job.Name}: {string.Join('\n', job.Steps)}"));
+        Assert.All(jobs, job => Assert.True(job.Result == Expected(job), $"{job.Name}: {string.Join('\n', job.Steps)}"));
         Assert.Equal(
             ["staging / deploy", "production / deploy"],
             jobs.Select(job => job.Name).Where(name => !name.StartsWith("test / ", StringComparison.Ordinal)));
@@ -38,6 +38,9 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
                 Fits(job.Runner, profile),
                 $"{profile}'s ImagePlatform is not the one of {job.Runner}: with a RUN in the Dockerfile, its image cannot be built there (deploy.yml, runner)");
     }
+
+    // A deployment does not wait for macOS and Windows.
+    private static string Expected(PlayedJob job) => job.Name == "test / desks" ? "skipped" : "success";
 
     private static bool Fits(string runner, string profile) => Given.Read($"--profile {profile}").Items("ImagePlatform")
         .Contains(runner.EndsWith("-arm", StringComparison.Ordinal) ? "linux/arm64" : "linux/amd64");
@@ -87,7 +90,7 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
 
         var jobs = await _repository.PlayAsync(workflow);
 
-        Assert.All(jobs, each => Assert.True(each.Result == "success", $"{each.Name}: {string.Join('\n', each.Steps)}"));
+        Assert.All(jobs, each => Assert.True(each.Result == Expected(each), $"{each.Name}: {string.Join('\n', each.Steps)}"));
         var skipped = jobs.First(each => each.Name == job);
         Assert.StartsWith(
             $"::notice title={said}",

@@ -18,6 +18,7 @@ public sealed partial class WorkflowTests
         ["ci.yml: lint"] = Read,
         ["ci.yml: test"] = Read,
         ["ci.yml: containers"] = Read,
+        ["ci.yml: desks"] = Read,
         ["deploy.yml: test"] = Read,
         ["deploy.yml: staging"] = Role,
         ["deploy.yml: production"] = Role,
@@ -78,6 +79,16 @@ public sealed partial class WorkflowTests
         var reached = Jobs.SelectMany(job => job.Targets).ToHashSet();
         Assert.Empty(reached.Except(BuildSchema.Targets));
         Assert.Empty(expected.Except(reached));
+    }
+
+    [Fact]
+    public void FirstCommand_OfTheReadme_RunsOnMacOsAndWindows()
+    {
+        var job = Jobs.Single(job => job.At == "ci.yml: desks");
+        Assert.Equal(["macos", "windows"], job.Body["strategy"]["matrix"]["system"].Items.Select(system => system.Text!.Split('-')[0]));
+        Assert.Equal($"github.workflow == '{job.File.Root["name"].Text}'", job.Body["if"].Text);
+        var first = Regex.Match(File.ReadAllText(Path.Combine(ProcessRun.Repository, "README.md")), @"\./build\.sh (.+)").Groups[1].Value;
+        Assert.Equal(2, Files[Assert.Single(job.Runs)].Split('\n').Count(line => line == $"build {first}"));
     }
 
     /// <summary>An AMI that nobody looks after falls behind without a word.</summary>

@@ -1,0 +1,27 @@
+#!/usr/bin/env bash
+# The README's first steps, as people type them on this system: a first Deploy, a changed one, and the end.
+set -euo pipefail
+
+said=$(mktemp)
+build() {
+  case $OSTYPE in
+    # Git Bash would take /c and /_cat/nodes for paths, and rewrite them.
+    msys* | cygwin*) MSYS_NO_PATHCONV=1 cmd /c '.\build.cmd' "$@" ;;
+    *) ./build.sh "$@" ;;
+  esac | tee "$said"
+}
+expect() { grep -qE "$1" "$said" || { echo "::error::The run did not print: $1" && exit 1; }; }
+
+build Deploy
+expect 'slots started, the cluster is green'
+build Curl /_cat/nodes
+expect es-a1
+
+echo 'indices.recovery.max_bytes_per_sec: 60mb' >>images/elasticsearch/config/elasticsearch.yml
+# The build is compiled again while the embedded AWS runs, as after a change to a team's own targets.
+echo '// changed' >>build/Build.cs
+build Deploy
+expect '6 slots rolled'
+
+build LocalDown --forget
+expect 'ended; its state and data are deleted'
