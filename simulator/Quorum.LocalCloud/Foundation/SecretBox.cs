@@ -21,7 +21,7 @@ internal static class OwnFile
         Replace(fresh, path);
     }
 
-    /// <summary>Windows refuses to replace a file while anybody reads it, and its virus scanner reads every new file for a moment.</summary>
+    /// <summary>Windows replaces no file while anybody reads it, and its virus scanner reads every new file for a moment.</summary>
     public static void Replace(string fresh, string path)
     {
         for (var tries = 1; ; tries++)

@@ -19,6 +19,7 @@ public sealed class AwsClients : IDisposable
 {
     private readonly List<IDisposable> _made = [];
     private readonly Lock _lock = new();
+    private readonly UserCredentials _user = new();
     private readonly QuorumSettings _settings;
     private IAmazonECS? _ecs;
     private IAmazonECR? _ecr;
@@ -58,8 +59,7 @@ public sealed class AwsClients : IDisposable
         config.AuthenticationRegion = _settings.Region;
         if (_settings.Cloud == CloudKind.Local)
             (config.ServiceURL, config.DefaultAWSCredentials) = (_settings.LocalEndpoint, LocalCredentials);
-        else
-            (config.RegionEndpoint, config.DefaultAWSCredentials) = (RegionEndpoint.GetBySystemName(_settings.Region), new UserCredentials());
+        else (config.RegionEndpoint, config.DefaultAWSCredentials) = (RegionEndpoint.GetBySystemName(_settings.Region), _user);
         if (role is not null) config.DefaultAWSCredentials = role;
         return config;
     }
