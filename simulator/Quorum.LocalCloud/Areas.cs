@@ -19,6 +19,7 @@ public static class Areas
         CloudWatch.AlarmArea.Map(world, operations);
         Ecs.EcsArea.Map(world, operations);
         Apply.ApplyArea.Map(app, world);
+        Network.PublishedPort.Map(app, world);
         Ec2.Ec2Area.Map(world, operations);
         Oci.RegistryArea.Map(app, world);
         Ecr.EcrArea.Map(app, world, operations);

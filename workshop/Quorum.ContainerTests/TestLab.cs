@@ -170,15 +170,9 @@ internal sealed class TestLab : IAsyncDisposable
 
     public async Task<ElasticsearchClient> ClientAsync()
     {
-        using var aws = new AwsClients(Settings);
-        var instances = await aws.Ec2.DescribeInstancesAsync(
-            new Amazon.EC2.Model.DescribeInstancesRequest { Filters = [new Amazon.EC2.Model.Filter("tag-key", ["quorum:slot"])] });
-        var nodes = instances
-            .Reservations.SelectMany(reservation => reservation.Instances)
-            .Where(instance => instance.State.Name == "running")
-            .Select(instance => new Uri($"http://{instance.PrivateIpAddress}:9200"))
-            .ToList();
-        return new ElasticsearchClient(new HttpMessageInvoker(new SocketsHttpHandler { UseProxy = false }), nodes);
+        using var context = new StageContext(Settings, SystemClock.Instance);
+        var cluster = await context.ReadClusterAsync(CancellationToken.None);
+        return cluster.Connect(login: null, await cluster.NodesAsync(CancellationToken.None));
     }
 
     /// <summary>A client of the load balancer; null without one.</summary>

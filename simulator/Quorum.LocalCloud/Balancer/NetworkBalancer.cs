@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Quorum.LocalCloud.Containers;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Network;
 using Quorum.LocalCloud.Resources;
 
 namespace Quorum.LocalCloud.Balancer;
@@ -13,8 +14,6 @@ namespace Quorum.LocalCloud.Balancer;
 /// </summary>
 internal sealed class NetworkBalancer(World world, Inventory inventory) : IAsyncDisposable
 {
-    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(3);
-
     /// <summary>By instance id.</summary>
     private readonly Dictionary<string, TargetHealth> _targets = new(StringComparer.Ordinal);
 
@@ -34,7 +33,7 @@ internal sealed class NetworkBalancer(World world, Inventory inventory) : IAsync
         _work = Task.Run(async () =>
         {
             await before;
-            await Task.WhenAll(ListenAsync(balancer, stop), CheckAsync(balancer, stop));
+            await RunAsync(balancer, stop);
         });
     }
 
@@ -45,44 +44,13 @@ internal sealed class NetworkBalancer(World world, Inventory inventory) : IAsync
         _stop.Dispose();
     }
 
-    private async Task ListenAsync(InventoryBalancer balancer, CancellationToken stop)
+    private async Task RunAsync(InventoryBalancer balancer, CancellationToken stop)
     {
-        using var listener = new TcpListener(IPAddress.Parse(inventory.BalancerAddress), balancer.Port);
-        try
-        {
-            listener.Start();
-            while (true) _ = PassOnAsync(await listener.AcceptTcpClientAsync(stop), balancer, stop);
-        }
-        catch (OperationCanceledException)
-        {
-            // The end of this balancer.
-        }
-        catch (SocketException failed)
-        {
-            world.Log.Write($"load balancer on {inventory.BalancerAddress}:{balancer.Port}: {failed.Message}");
-        }
-    }
-
-    private async Task PassOnAsync(TcpClient client, InventoryBalancer balancer, CancellationToken stop)
-    {
-        using var _ = client;
-        try
-        {
-            using var target = await ConnectAsync(Choose(), balancer.TargetPort, stop);
-            var (here, there) = (client.GetStream(), target.GetStream());
-            await Task.WhenAll(PumpAsync(here, there, target), PumpAsync(there, here, client));
-        }
-        catch (Exception broken) when (broken is SocketException or IOException or OperationCanceledException)
-        {
-            // The client sees a reset, as when the target itself refuses it.
-            client.LingerState = new LingerOption(true, 0);
-        }
-
-        async Task PumpAsync(NetworkStream from, NetworkStream to, TcpClient receiver)
-        {
-            await from.CopyToAsync(to, stop);
-            receiver.Client.Shutdown(SocketShutdown.Send);
-        }
+        var network = world.Get<PrivateNetwork>();
+        using var route = network.Open(
+            new(IPAddress.Parse(inventory.BalancerAddress), balancer.Port),
+            async cancellation => await network.ConnectAsync(new(IPAddress.Parse(Choose()), balancer.TargetPort), cancellation));
+        await CheckAsync(balancer, stop);
     }
 
     /// <summary>One of the targets that get connections. When none is healthy, all do: AWS calls that "fail open".</summary>
@@ -120,16 +88,9 @@ internal sealed class NetworkBalancer(World world, Inventory inventory) : IAsync
     private async Task<bool> IsReadyAsync(InventoryInstance target, InventoryBalancer balancer, CancellationToken stop)
     {
         // With kept state the first check may come before there is any runtime.
-        if (world.Find<ContainerRuntime>() is null) return world.Find<SimulatedNodes>()?.IsReady(target.Slot, balancer.CheckPort) == true;
-        try
-        {
-            using var answered = await ConnectAsync(target.Address, ContainerSpec.ReadinessPort(target.Address), stop);
-            return true;
-        }
-        catch (Exception refused) when (refused is SocketException or OperationCanceledException && !stop.IsCancellationRequested)
-        {
-            return false;
-        }
+        return world.Find<ContainerNetwork>() is { } containers
+            ? await containers.AcceptsAsync(new(IPAddress.Parse(target.Address), ContainerSpec.ReadinessPort(target.Address)), stop)
+            : world.Find<SimulatedNodes>()?.IsReady(target.Slot, balancer.CheckPort) == true;
     }
 
     private IEnumerable<(InventoryInstance Instance, TargetHealth Health)> Targets()
@@ -140,23 +101,6 @@ internal sealed class NetworkBalancer(World world, Inventory inventory) : IAsync
             if (!_targets.TryGetValue(instance.Id, out var health))
                 _targets.Add(instance.Id, health = new TargetHealth(instance.LaunchedAt, _running!.Threshold));
             yield return (instance, health);
-        }
-    }
-
-    private static async Task<TcpClient> ConnectAsync(string address, int port, CancellationToken stop)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(ConnectLimit);
-        var client = new TcpClient();
-        try
-        {
-            await client.ConnectAsync(address, port, limit.Token);
-            return client;
-        }
-        catch
-        {
-            client.Dispose();
-            throw;
         }
     }
 }

@@ -8,17 +8,15 @@ using Quorum.LocalCloud.Resources;
 namespace Quorum.LocalCloud.Containers;
 
 /// <summary>Strikes real nodes without going through ECS.</summary>
-internal sealed class ContainerFaults(World world, IDockerClient engine, string worldId) : INodeFaults
+internal sealed class ContainerFaults(World world, IDockerClient engine, string worldId, NetworkCut cut) : INodeFaults
 {
-    private readonly NetworkCut _cut = new(worldId);
-
     public async Task StrikeAsync(string slot, NodeFault fault, CancellationToken cancellation)
     {
         try
         {
             switch (fault)
             {
-                case NodeFault.Heal: await _cut.HealAsync(slot); return;
+                case NodeFault.Heal: await cut.HealAsync(slot); return;
                 case NodeFault.Free: SlotVolume.Free(VolumeOf(slot)); return;
                 case NodeFault.Fill: await SlotVolume.FillAsync(VolumeOf(slot), cancellation); return;
                 case NodeFault.Resume: await ResumeAsync(slot, cancellation); return;
@@ -34,7 +32,7 @@ internal sealed class ContainerFaults(World world, IDockerClient engine, string 
                     await engine.Containers.PauseContainerAsync(id, cancellation);
                     break;
                 default:
-                    await _cut.CutAsync(slot, AddressOf(slot), await ProcessesAsync(id, cancellation), cancellation);
+                    await cut.CutAsync(slot, AddressOf(slot), await ProcessesAsync(id, cancellation), cancellation);
                     break;
             }
         }

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
+using System.Net;
 using Docker.DotNet;
 using Docker.DotNet.Models;
+using Quorum.LocalCloud.Faults;
 using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Network;
 using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Containers;
@@ -12,18 +14,17 @@ namespace Quorum.LocalCloud.Containers;
 /// engine is asked outside the world's lock; what it answers is told inside it. After a restart of this process a launch finds its
 /// container again by label and goes on with it.
 /// </summary>
-public sealed class ContainerRuntime(
+internal sealed class ContainerRuntime(
     World world,
     IDockerClient engine,
     Podman? podman,
     string worldId,
+    ContainerNetwork network,
     Func<IReadOnlyDictionary<string, string>> privateNames,
-    Func<AuthConfig> registryLogin,
     Func<string, int> volumeGiB
 ) : ITaskRuntime, IAsyncDisposable
 {
     private static readonly TimeSpan HealthPoll = TimeSpan.FromSeconds(1),
-        PullLimit = TimeSpan.FromMinutes(10),
         EngineLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan EndStop = TimeSpan.FromSeconds(20),
         LastWords = TimeSpan.FromSeconds(5);
@@ -32,6 +33,9 @@ public sealed class ContainerRuntime(
     private readonly ConcurrentDictionary<string, bool> _forbidden = new();
     // Docker is unreliable when it disconnects and removes containers in parallel. Starting two at a time is enough for two processors.
     private readonly SemaphoreSlim _starts = new(2);
+    private readonly SemaphoreSlim _networkStart = new(1);
+    private readonly ImageLoader _images = new(world, engine);
+    private readonly Dictionary<IPEndPoint, IDisposable> _routes = [];
     private readonly CancellationTokenSource _ending = new();
     private volatile bool _closing;
 
@@ -40,6 +44,7 @@ public sealed class ContainerRuntime(
         if (_closing) return;
         var container = new RunningContainer(launch, events);
         if (_running.TryAdd(launch.TaskArn, container)) container.Work = Task.Run(() => RunAsync(container));
+        ArrangeRoutes();
     }
 
     public void Stop(string taskArn, TimeSpan stopTimeout)
@@ -62,22 +67,50 @@ public sealed class ContainerRuntime(
         await Task.WhenAll(_running.Values.Select(container => container.Work));
         await RemoveStraysAsync(keep: null);
         await SlotVolume.UnmountAllAsync(VolumesFolder, world.Log.Write);
-        await new NetworkCut(worldId).HealAllAsync();
         await _ending.CancelAsync();
         engine.Dispose();
     }
 
     private string VolumesFolder => Path.Combine(world.Folder, "volumes");
 
-    /// <summary>Cleans up after a killed process: removes containers of unknown tasks and heals cut networks.</summary>
-    public async Task ReconcileAsync(Func<IReadOnlySet<string>> liveTasks)
+    public static bool IsEngineFailure(Exception e) =>
+        e is DockerApiException or HttpRequestException or IOException or TimeoutException or OperationCanceledException;
+
+    /// <summary>Starts the containers' network unless it runs. Containers of an earlier one could reach nobody, so they go.</summary>
+    public async Task EnsureNetworkAsync()
     {
-        await new NetworkCut(worldId).HealAllAsync();
-        await RemoveStraysAsync(liveTasks);
+        await _networkStart.WaitAsync(_ending.Token);
+        try
+        {
+            if (await network.FindAsync(Limited()) is not null) return;
+            await RemoveStraysAsync(keep: null);
+            await network.StartAsync(Limited());
+        }
+        finally
+        {
+            _networkStart.Release();
+        }
     }
 
-    // Removes containers of this world that belong to no task: a process was killed before it recorded them, or while it was ending.
-    private async Task RemoveStraysAsync(Func<IReadOnlySet<string>>? keep)
+    /// <summary>Opens the way to each node that has a task. A slot may have two for a while: one that ends, and one that waits.</summary>
+    private void ArrangeRoutes() => world.Do(() =>
+    {
+        var wanted = _running.Values.Select(container => HttpAddressOf(container.Launch)).OfType<IPEndPoint>().ToHashSet();
+        foreach (var address in _routes.Keys.Except(wanted).ToList())
+            if (_routes.Remove(address, out var route)) route.Dispose();
+        foreach (var address in wanted.Except(_routes.Keys).ToList())
+            _routes[address] = world.Get<PrivateNetwork>().Open(address, cancellation => network.DialAsync(address, cancellation));
+    });
+
+    private static IPEndPoint? HttpAddressOf(TaskLaunch launch) =>
+        launch.EntryPoint.Count == 0
+        && IPEndPoint.TryParse($"{launch.Address}:{launch.Environment.GetValueOrDefault("http.port", "9200")}", out var address)
+            ? address
+            : null;
+
+    /// <summary>Removes this world's containers that belong to no task, such as those that a killed process left.</summary>
+    /// <param name="keep">Null removes all.</param>
+    public async Task RemoveStraysAsync(Func<IReadOnlySet<string>>? keep)
     {
         try
         {
@@ -90,7 +123,7 @@ public sealed class ContainerRuntime(
                 await RemoveAsync(stray.ID);
             }
         }
-        catch (Exception gone) when (gone is DockerApiException or HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception gone) when (IsEngineFailure(gone))
         {
             world.Log.Write($"containers left over: {gone.Message}");
         }
@@ -123,15 +156,14 @@ public sealed class ContainerRuntime(
         {
             // this process ends; the container is adopted by the next one
         }
-        catch (Exception failed)
-            when (failed is DockerApiException or HttpRequestException or IOException or TimeoutException or OperationCanceledException
-                or UnauthorizedAccessException or ContainerException)
+        catch (Exception failed) when (IsEngineFailure(failed) || failed is UnauthorizedAccessException or ContainerException)
         {
             world.Log.Write($"{launch.Slot}: {failed.Message}");
             _running.TryRemove(launch.TaskArn, out _);
             var reason = failed is ContainerException ? failed.Message : $"CannotStartContainerError: {failed.Message}";
             Tell(events => events.StartFailed(launch.TaskArn, reason), container);
         }
+        ArrangeRoutes();
     }
 
     /// <summary>This world's containers; another checkout's are never touched.</summary>
@@ -154,13 +186,15 @@ public sealed class ContainerRuntime(
         await _starts.WaitAsync(_ending.Token);
         try
         {
-            await PullAsync(launch.Image);
+            await EnsureNetworkAsync();
+            launch = launch with { Image = await _images.PullAsync(launch.Image, _ending.Token) };
             await PrepareVolumeAsync(launch.VolumePath, launch.VolumeId);
             foreach (var folder in launch.Mounts.Select(launch.HostFolder).Where(folder => folder != launch.VolumePath).Distinct())
                 await OwnAsync(folder);
             while (true)
             {
-                var spec = ContainerSpec.For(launch, worldId, Environment.MachineName, privateNames(), _forbidden.Keys.ToHashSet());
+                var hosts = network.Hosts(privateNames());
+                var spec = ContainerSpec.For(launch, worldId, network.Container, hosts, _forbidden.Keys.ToHashSet());
                 var created = await engine.Containers.CreateContainerAsync(spec, Limited());
                 try
                 {
@@ -190,38 +224,6 @@ public sealed class ContainerRuntime(
         }
     }
 
-    private async Task PullAsync(string image)
-    {
-        try
-        {
-            await engine.Images.InspectImageAsync(image, Limited());
-            return;
-        }
-        catch (DockerImageNotFoundException)
-        {
-            // pulled below
-        }
-
-        var error = "";
-        var sink = new Sink(message => { if (message.Error is not null) error = message.Error.Message; });
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_ending.Token);
-        limit.CancelAfter(PullLimit);
-        try
-        {
-            var login = registryLogin();
-            if (podman is not null && image.StartsWith($"{login.ServerAddress}/", StringComparison.Ordinal))
-                error = await podman.PullAsync(image, login, limit.Token);
-            else
-                await engine.Images.CreateImageAsync(new ImagesCreateParameters { FromImage = image }, login, sink, limit.Token);
-        }
-        catch (DockerApiException refused)
-        {
-            throw new ContainerException($"CannotPullContainerError: {image}: {refused.Message}");
-        }
-
-        if (error.Length > 0) throw new ContainerException($"CannotPullContainerError: {image}: {error}");
-    }
-
     // Like the instance's user data: the image's user must own the folder.
     private async Task PrepareVolumeAsync(string? folder, string volumeId)
     {
@@ -234,10 +236,9 @@ public sealed class ContainerRuntime(
     {
         if (folder is null) return;
         Directory.CreateDirectory(folder);
-        using var chown = Process.Start(new ProcessStartInfo("chown", ["1000:0", folder]) { RedirectStandardError = true });
-        if (chown is not null) await chown.WaitForExitAsync();
-        if (!OperatingSystem.IsWindows() && chown is not { ExitCode: 0 })
-            File.SetUnixFileMode(folder, (UnixFileMode)0b111_111_111);
+        if (OperatingSystem.IsWindows()) return;
+        var (exit, _) = await Tool.TryAsync("chown", ["1000:0", folder], CancellationToken.None);
+        if (exit != 0) File.SetUnixFileMode(folder, (UnixFileMode)0b111_111_111);
     }
 
     private async Task WatchHealthAsync(RunningContainer container, CancellationToken ended)
@@ -321,11 +322,4 @@ public sealed class ContainerRuntime(
         public string Id { get; set; } = "";
         public Task Work { get; set; } = Task.CompletedTask;
     }
-
-    private sealed class Sink(Action<JSONMessage> take) : IProgress<JSONMessage>
-    {
-        public void Report(JSONMessage value) => take(value);
-    }
-
-    private sealed class ContainerException(string message) : Exception(message);
 }

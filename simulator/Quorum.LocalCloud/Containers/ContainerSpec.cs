@@ -19,15 +19,13 @@ public static class ContainerSpec
     ];
 
     /// <param name="world">Identity of this embedded AWS (a hash of its folder): another checkout's containers are never touched.</param>
-    /// <param name="privateNames">Name → address of the private zone; with host networking the engine's DNS does not know it.</param>
-    /// <param name="machineName">
-    /// This machine's name, which containers on its network bear: the JVM wants its own name to resolve, as an instance's does in its VPC.
-    /// </param>
+    /// <param name="network">The container whose network stands in for the instance's.</param>
+    /// <param name="hosts">The file with the names of the private zone.</param>
     public static CreateContainerParameters For(
         TaskLaunch launch,
         string world,
-        string machineName,
-        IReadOnlyDictionary<string, string> privateNames,
+        string network,
+        Mount hosts,
         IReadOnlySet<string> forbiddenUlimits)
     {
         var mounts = launch.Mounts.Where(mount => launch.VolumePath is not null)
@@ -49,13 +47,17 @@ public static class ContainerSpec
             Healthcheck = launch.HealthCheck is { } check
                 ? new HealthcheckConfig
                 {
-                    Test = [.. check.Command], Interval = check.Interval, Timeout = check.Timeout, Retries = check.Retries,
+                    Test = [.. check.Command],
+                    Interval = check.Interval,
+                    Timeout = check.Timeout,
+                    Retries = check.Retries,
                     StartPeriod = check.StartPeriod,
                 }
                 : null,
             HostConfig = new HostConfig
             {
-                NetworkMode = "host",
+                NetworkMode = $"container:{network}",
+                Mounts = [hosts],
                 Binds = [.. mounts],
                 // Memory stays unlimited: on one machine many "instances" share what there is.
                 CPUShares = launch.CpuUnits,
@@ -65,11 +67,6 @@ public static class ContainerSpec
                     .. launch
                         .Ulimits.Where(limit => !forbiddenUlimits.Contains(limit.Name))
                         .Select(limit => new Ulimit { Name = limit.Name, Soft = limit.Soft, Hard = limit.Hard }),
-                ],
-                ExtraHosts =
-                [
-                    $"{machineName}:{(launch.Address.Length > 0 ? launch.Address : "127.0.0.1")}",
-                    .. privateNames.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => $"{pair.Key}:{pair.Value}"),
                 ],
                 RestartPolicy = new RestartPolicy { Name = RestartPolicyKind.No },
             },

@@ -5,46 +5,56 @@ using Quorum.LocalCloud.Foundation;
 namespace Quorum.LocalCloud.Containers;
 
 /// <summary>
-/// Cuts a node with host networking off from the others: the packet filter drops what goes to and from its transport port, and, by its
+/// Cuts a node off from the others: the packet filter of their network drops what goes to and from its transport port, and, by its
 /// control group, what it sends to theirs (all nodes' outgoing connections come from 127.0.0.1, so the address does not tell them apart).
 /// </summary>
-/// <param name="world">Part of the chains' names: another embedded AWS's cuts are never touched.</param>
-internal sealed class NetworkCut(string world)
+internal sealed class NetworkCut(ContainerNetwork network)
 {
     private const string TransportPort = "9300", NetClass = "/sys/fs/cgroup/net_cls";
     private const int FirstClass = 0x51_0000;
 
     // Chain names have at most 28 characters.
-    private string Chain(string slot) => $"QRM-{world}-{slot}";
+    private static string Chain(string slot) => $"QRM-{slot}";
 
     public async Task CutAsync(string slot, string address, IReadOnlyList<int> processes, CancellationToken cancellation)
     {
-        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
-            throw new RefusedException("cutting a node off needs root and the packet filter of Linux (iptables)");
+        if (await IptablesAsync(cancellation) is not { } iptables)
+            throw new RefusedException("cutting a node off needs root, iptables and an engine that runs on this Linux machine");
         var group = await GroupMatchAsync(slot, processes, cancellation);
         var chain = Chain(slot);
-        await IptablesAsync(cancellation, "-N", chain);
-        await IptablesAsync(cancellation, "-A", chain, "-p", "tcp", "-s", address, "--sport", TransportPort, "-j", "DROP");
-        await IptablesAsync(cancellation, "-A", chain, "-p", "tcp", "-d", address, "--dport", TransportPort, "-j", "DROP");
-        await IptablesAsync(cancellation, ["-A", chain, "-p", "tcp", "--dport", TransportPort, "-m", "cgroup", .. group, "-j", "DROP"]);
-        await IptablesAsync(cancellation, "-I", "OUTPUT", "-j", chain);
+        string[][] rules =
+        [
+            ["-N", chain],
+            ["-A", chain, "-p", "tcp", "-s", address, "--sport", TransportPort, "-j", "DROP"],
+            ["-A", chain, "-p", "tcp", "-d", address, "--dport", TransportPort, "-j", "DROP"],
+            ["-A", chain, "-p", "tcp", "--dport", TransportPort, "-m", "cgroup", .. group, "-j", "DROP"],
+            ["-I", "OUTPUT", "-j", chain],
+        ];
+        foreach (var rule in rules) await Tool.RunAsync("nsenter", [.. iptables, .. rule], cancellation);
     }
 
-    public async Task HealAsync(string slot)
+    public async Task HealAsync(string slot) =>
+        await TryAsync(["-D", "OUTPUT", "-j", Chain(slot)], ["-F", Chain(slot)], ["-X", Chain(slot)]);
+
+    /// <summary>What a killed process left behind. The network has no other rules than ours.</summary>
+    public async Task HealAllAsync() => await TryAsync(["-F"], ["-X"]);
+
+    private async Task TryAsync(params string[][] commands)
     {
-        foreach (var arguments in (string[][])[["-D", "OUTPUT", "-j", Chain(slot)], ["-F", Chain(slot)], ["-X", Chain(slot)]])
-            await Tool.TryAsync("iptables", ["-w", .. arguments], CancellationToken.None);
+        if (await IptablesAsync(CancellationToken.None) is not { } iptables) return;
+        foreach (var command in commands) await Tool.TryAsync("nsenter", [.. iptables, .. command], CancellationToken.None);
     }
 
-    /// <summary>What a killed process left behind.</summary>
-    public async Task HealAllAsync()
+    /// <returns>The arguments with which nsenter runs iptables in the nodes' network; null when this process cannot enter it.</returns>
+    private async Task<string[]?> IptablesAsync(CancellationToken cancellation)
     {
-        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess) return;
-        var (exit, rules) = await Tool.TryAsync("iptables", ["-w", "-S"], CancellationToken.None);
-        if (exit != 0) return;
-        var prefix = $"-N {Chain("")}";
-        foreach (var line in rules.Split('\n').Where(line => line.StartsWith(prefix, StringComparison.Ordinal)))
-            await HealAsync(line[prefix.Length..].Trim());
+        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess) return null;
+        if (await network.FindAsync(cancellation) is not var (id, pid)) return null;
+        // The number may be one of a virtual machine, and mean another process here.
+        var groups = $"/proc/{pid}/cgroup";
+        return File.Exists(groups) && (await File.ReadAllTextAsync(groups, cancellation)).Contains(id, StringComparison.Ordinal)
+            ? [$"--net=/proc/{pid}/ns/net", "iptables", "-w"]
+            : null;
     }
 
     // The unified hierarchy knows each container by its path; the older one by a class that a group of our own gets.
@@ -70,7 +80,4 @@ internal sealed class NetworkCut(string world)
             await File.WriteAllTextAsync(Path.Combine(group, "cgroup.procs"), process.ToString(CultureInfo.InvariantCulture), cancellation);
         return ["--cgroup", number];
     }
-
-    private static Task IptablesAsync(CancellationToken cancellation, params string[] arguments) =>
-        Tool.RunAsync("iptables", ["-w", .. arguments], cancellation);
 }

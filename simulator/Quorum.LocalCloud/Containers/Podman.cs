@@ -1,11 +1,9 @@
 using System.Net.Sockets;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using Docker.DotNet.Models;
 
 namespace Quorum.LocalCloud.Containers;
 
-/// <summary>The two calls of Podman's own API for which its Docker API is not enough.</summary>
+/// <summary>The call of Podman's own API for which its Docker API is not enough.</summary>
 public sealed class Podman(string socketPath)
 {
     public const string Note = "Podman runs no health checks without systemd, so the embedded AWS starts those that are overdue";
@@ -13,20 +11,6 @@ public sealed class Podman(string socketPath)
     /// <returns>Null for another engine.</returns>
     public static Podman? Of(VersionResponse version, Uri endpoint) =>
         endpoint.Scheme == "unix" && (version.Components ?? []).Any(part => part.Name == "Podman Engine") ? new(endpoint.LocalPath) : null;
-
-    /// <summary>Pulls from the embedded registry. Its Docker API cannot be told to accept plain HTTP.</summary>
-    /// <returns>Why it failed; empty when it did not.</returns>
-    public async Task<string> PullAsync(string image, AuthConfig login, CancellationToken cancellation)
-    {
-        using var http = Client();
-        var credentials = Convert.ToBase64String(JsonSerializer.SerializeToUtf8Bytes(login));
-        http.DefaultRequestHeaders.Add("X-Registry-Auth", credentials.Replace('+', '-').Replace('/', '_'));
-        using var answer = await http.PostAsync($"images/pull?reference={Uri.EscapeDataString(image)}&tlsVerify=false", null, cancellation);
-        var said = await answer.Content.ReadAsStringAsync(cancellation);
-        return answer.IsSuccessStatusCode
-            ? string.Concat(said.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => $"{JsonNode.Parse(line)?["error"]}"))
-            : $"{(int)answer.StatusCode} {said.Trim()}";
-    }
 
     /// <summary>Runs the container's health check if Podman has not done so in time. The result shows in the container's state.</summary>
     public async Task CheckIfOverdueAsync(string id, Health? health, TimeSpan interval, DateTimeOffset now, CancellationToken cancellation)

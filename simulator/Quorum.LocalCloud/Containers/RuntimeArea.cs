@@ -1,11 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
 using Docker.DotNet;
-using Docker.DotNet.Models;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.LocalCloud.Faults;
 using Quorum.LocalCloud.Foundation;
-using Quorum.LocalCloud.Oci;
 using Quorum.LocalCloud.Resources;
 using Quorum.Models.Ecs;
 
@@ -25,54 +23,109 @@ public sealed record RuntimeChoice(string Name, string Reason, string BaseImage 
 }
 
 /// <summary>
-/// Chooses what runs the tasks, once, before the first task is started or taken up again: containers when an engine answers and has a base
-/// image; simulated nodes otherwise. Containers that were asked for by name must be had.
+/// Chooses what runs the tasks, once, before the first task is started or taken up again: containers when an engine can serve, simulated
+/// nodes otherwise. Containers that were asked for by name must be had, and a cluster stays with the runtime that wrote its data.
 /// </summary>
 internal static class RuntimeArea
 {
+    private const string Simulated = "simulated", Containers = "containers", SimulatedBecause = "simulated nodes: ";
     private const int IdBytes = 6;
-    private static readonly TimeSpan EngineLimit = TimeSpan.FromSeconds(3);
+
+    /// <summary>For the six nodes of the default cluster. With less, the engine's machine kills them one after the other.</summary>
+    private const double NeededGiB = 3, BytesPerGiB = 1 << 30;
+
+    /// <summary>A missing engine refuses at once. One whose virtual machine sleeps needs some seconds.</summary>
+    private static readonly TimeSpan EngineLimit = TimeSpan.FromSeconds(10);
 
     public static void Map(World world)
     {
-        var engine = world.Options.Runtime == "simulated" ? null : new DockerClientBuilder().Build();
-        var choice = engine is null
-            ? new("simulated", "simulated nodes: as asked for (LocalRuntime = simulated)")
-            : FindAsync(world.Options.BaseImages, engine).GetAwaiter().GetResult();
+        var kept = world.Options.Runtime == "auto" ? KeptRuntime(world.Folder) : null;
+        var wanted = kept ?? world.Options.Runtime;
+        var choice = wanted == Simulated
+            ? Without(kept is null ? "as asked for (LocalRuntime = simulated)" : "this cluster began with them")
+            : TryContainersAsync(world, insists: wanted == Containers).GetAwaiter().GetResult();
         world.Set(choice);
         world.Log.Write($"runtime: {choice.Reason}");
-        if (choice.FirstOfAsync is null)
+        if (choice.Name == Containers) return;
+        if (wanted == Containers)
+            throw new HostStartException(
+                ExitCodes.BadInput,
+                $"{(kept is null ? "LocalRuntime = containers" : "This cluster has real nodes")}, but "
+                    + $"{choice.Reason[SimulatedBecause.Length..]}. Start a Docker engine and pull or make "
+                    + $"{string.Join(" or ", world.Options.BaseImages)}, or "
+                    + (kept is null ? "use LocalRuntime = simulated" : "delete the cluster with its data: ./build.sh LocalDown --forget"));
+        var nodes = world.Get<SimulatedNodes>();
+        world.Set<ITaskRuntime>(nodes);
+        world.Set<INodeFaults>(new SimulatedFaults(world, nodes));
+    }
+
+    private static RuntimeChoice Without(string why) => new(Simulated, SimulatedBecause + why);
+
+    /// <returns>Null when no node has written anything yet.</returns>
+    private static string? KeptRuntime(string folder)
+    {
+        var volumes = new DirectoryInfo(Path.Combine(folder, "volumes"));
+        if (!volumes.Exists) return null;
+        var slots = volumes.GetDirectories();
+        return slots.Any(slot => SlotVolume.WasUsed(slot.FullName)) ? Containers
+            : slots.Any(slot => slot.EnumerateFileSystemInfos().Any()) ? Simulated
+            : null;
+    }
+
+    /// <param name="insists">An engine with little memory is taken as well.</param>
+    private static async Task<RuntimeChoice> TryContainersAsync(World world, bool insists)
+    {
+        var engine = new DockerClientBuilder().Build();
+        var choice = await FindAsync(world.Options.BaseImages, engine, insists);
+        try
         {
-            engine?.Dispose();
-            if (world.Options.Runtime == "containers")
-                throw new HostStartException(
-                    ExitCodes.BadInput,
-                    $"LocalRuntime = containers, but {choice.Reason["simulated nodes: ".Length..]}. Start a Docker engine and pull or make "
-                        + $"{string.Join(" or ", world.Options.BaseImages)}, or use LocalRuntime = simulated");
-            var nodes = world.Get<SimulatedNodes>();
-            world.Set<ITaskRuntime>(nodes);
-            world.Set<INodeFaults>(new SimulatedFaults(world, nodes));
-            return;
+            if (choice.Name == Containers) await StartAsync(world, engine, choice);
         }
+        catch (Exception failed) when (ContainerRuntime.IsEngineFailure(failed))
+        {
+            var said = ((failed as DockerApiException)?.ResponseBody ?? failed.Message).Split("\"message\":")[^1].Trim('"', '}', ' ', '\n');
+            choice = Without(said.Contains("bind source path does not exist", StringComparison.Ordinal)
+                ? $"the Docker engine does not see {world.Folder}; share that folder with its virtual machine"
+                : $"the Docker engine cannot run {choice.BaseImage}: {said}");
+        }
+        if (choice.Name != Containers) engine.Dispose();
+        return choice;
+    }
+
+    private static async Task StartAsync(World world, DockerClient engine, RuntimeChoice choice)
+    {
+        var id = IdOf(world.Folder);
+        var network = new ContainerNetwork(engine, id, world.Folder, choice.BaseImage);
         // A process that was killed before its folder was moved has left its containers on these volumes.
         foreach (var former in (world.State.Relocation?.FormerFolders ?? []).Where(folder => !Directory.Exists(folder)))
-            RuntimeOf(IdOf(former)).ReconcileAsync(() => new HashSet<string>()).GetAwaiter().GetResult();
-        var id = IdOf(world.Folder);
+            await RuntimeOf(IdOf(former)).RemoveStraysAsync(keep: null);
         var runtime = RuntimeOf(id);
-        runtime.ReconcileAsync(() => LiveTasks(world)).GetAwaiter().GetResult();
+        var cut = new NetworkCut(network);
+        await cut.HealAllAsync();
+        await runtime.RemoveStraysAsync(() => LiveTasks(world));
+        try
+        {
+            await runtime.EnsureNetworkAsync();
+        }
+        catch (DockerApiException)
+        {
+            await runtime.RemoveStraysAsync(keep: null);
+            throw;
+        }
+        world.Set(network);
         world.Set(runtime);
         world.Set<ITaskRuntime>(runtime);
-        world.Set<INodeFaults>(new ContainerFaults(world, engine!, id));
+        world.Set<INodeFaults>(new ContainerFaults(world, engine, id, cut));
 
         ContainerRuntime RuntimeOf(string worldId) =>
-            new(world, engine!, choice.Podman, worldId, () => PrivateNames(world), () => Login(world), volume => VolumeGiB(world, volume));
+            new(world, engine, choice.Podman, worldId, network, () => PrivateNames(world), volume => VolumeGiB(world, volume));
     }
 
     // The folder tells two checkouts and two profiles apart; the hash keeps its path out of labels.
     private static string IdOf(string folder) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(folder)).AsSpan(0, IdBytes));
 
-    private static async Task<RuntimeChoice> FindAsync(IReadOnlyList<string> baseImages, DockerClient engine)
+    private static async Task<RuntimeChoice> FindAsync(IReadOnlyList<string> baseImages, DockerClient engine, bool insists)
     {
         string why;
         try
@@ -81,20 +134,27 @@ internal static class RuntimeArea
             var version = await engine.System.GetVersionAsync(limit.Token);
             if (await FirstAsync(baseImages) is { } image)
             {
+                if (!insists && await MemoryAsync() is > 0 and < NeededGiB and var memory)
+                    return Without($"the Docker engine has {memory:0.0} GiB of memory, and real nodes need {NeededGiB} GiB");
                 var podman = Podman.Of(version, engine.Options.Endpoint);
                 var reason = podman is null
                     ? $"the Docker engine {version.Version} has {image}"
                     : $"Podman {version.Version} has {image} ({Podman.Note})";
-                return new("containers", $"containers: {reason}", image) { FirstOfAsync = FirstAsync, Podman = podman };
+                return new(Containers, $"containers: {reason}", image) { FirstOfAsync = FirstAsync, Podman = podman };
             }
             why = baseImages.Count == 0 ? "no base image was named" : $"the Docker engine has none of {string.Join(", ", baseImages)}";
         }
-        catch (Exception gone)
-            when (gone is HttpRequestException or IOException or OperationCanceledException or TimeoutException or DockerApiException)
+        catch (Exception gone) when (ContainerRuntime.IsEngineFailure(gone))
         {
             why = "no Docker engine answers";
         }
-        return new("simulated", $"simulated nodes: {why}");
+        return Without(why);
+
+        async Task<double> MemoryAsync()
+        {
+            using var limit = new CancellationTokenSource(EngineLimit);
+            return (await engine.System.GetSystemInfoAsync(limit.Token)).MemTotal / BytesPerGiB;
+        }
 
         async Task<string?> FirstAsync(IReadOnlyList<string> images)
         {
@@ -126,15 +186,9 @@ internal static class RuntimeArea
         .SelectMany(cluster => cluster.Tasks.Values)
         .Where(task => task.LastStatus != EcsTaskStatus.Stopped)
         .Select(task => task.Arn)
+        .Append(ContainerNetwork.NoTask)
         .ToHashSet());
 
     private static int VolumeGiB(World world, string volume) =>
         world.Do(() => world.Get<Inventory>().Volumes.Find(each => each.Id == volume)?.SizeGiB ?? 0);
-
-    private static AuthConfig Login(World world) => new()
-    {
-        Username = RegistryTokens.UserName,
-        Password = world.Get<RegistryTokens>().Issue().Password,
-        ServerAddress = $"127.0.0.1:{world.Port}",
-    };
 }

@@ -14,6 +14,9 @@ internal static class SlotVolume
 
     private static string ImageOf(string folder) => folder.TrimEnd('/') + ".img";
 
+    /// <summary>True when a real node has had this volume: it has a disk, or the mark of the entry point.</summary>
+    public static bool WasUsed(string folder) => File.Exists(ImageOf(folder)) || File.Exists(Path.Combine(folder, ".quorum-slot"));
+
     /// <summary>Makes the folder ready. A folder that has data of its own stays as it is.</summary>
     public static async Task PrepareAsync(string folder, int sizeGiB, Action<string> log, CancellationToken cancellation)
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -8,12 +9,18 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Quorum.LocalCloud.Elasticsearch.Security;
 using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Network;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-/// <summary>One HTTP listener per node whose port is open. A closed one refuses connections, as a stopped process does.</summary>
-internal sealed class NodeListeners(World world, Rest rest, NodeSecurities securities) : IAsyncDisposable
+/// <summary>
+/// One HTTP listener per node whose port is open, on any free port of 127.0.0.1; the private network leads there from the node's address.
+/// A closed one refuses connections, as a stopped process does.
+/// </summary>
+/// <param name="cannotListen">Told why, under the world's lock.</param>
+internal sealed class NodeListeners(World world, Rest rest, NodeSecurities securities, Action<ElasticsearchNode, string> cannotListen)
+    : IAsyncDisposable
 {
     private static readonly JsonSerializerOptions Compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     private static readonly JsonSerializerOptions Indented = new(Compact) { WriteIndented = true };
@@ -23,18 +30,26 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
 
     private readonly Lock _gate = new();
     private readonly Dictionary<ElasticsearchNode, Listener> _open = [];
-
-    // Opening and closing on one endpoint happen one after the other: a restarted node needs the port its predecessor held.
-    private readonly Dictionary<(string, int), Task> _last = [];
+    private readonly List<Task> _closing = [];
 
     public void Open(ElasticsearchNode node)
     {
         lock (_gate)
         {
             if (_open.ContainsKey(node)) return;
-            var listener = new Listener();
-            _open[node] = listener;
-            Chain(node, () => StartAsync(node, listener));
+            var listener = _open[node] = new Listener();
+            // Asked now: a node that ends at once must not be served without its certificate.
+            var security = securities.Find(node);
+            listener.Port = Task.Run(() => StartAsync(node, security, listener));
+            try
+            {
+                var address = new IPEndPoint(IPAddress.Parse(node.Address), node.Start.HttpPort);
+                listener.Route = world.Get<PrivateNetwork>().Open(address, listener.DialAsync);
+            }
+            catch (Exception e) when (e is SocketException or FormatException or ArgumentException)
+            {
+                Fail(node, e);
+            }
         }
     }
 
@@ -43,8 +58,10 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
         lock (_gate)
         {
             if (!_open.Remove(node, out var listener)) return;
+            listener.Route?.Dispose();
             listener.Cut.Cancel();
-            Chain(node, () => StopAsync(listener));
+            _closing.RemoveAll(task => task.IsCompleted);
+            _closing.Add(Task.Run(() => StopAsync(listener)));
         }
     }
 
@@ -54,36 +71,39 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
         lock (_gate)
         {
             foreach (var node in _open.Keys.ToArray()) Close(node);
-            all = [.. _last.Values];
+            all = [.. _closing];
         }
         await Task.WhenAll(all);
     }
 
-    private void Chain(ElasticsearchNode node, Func<Task> step)
+    private void Fail(ElasticsearchNode node, Exception why) => world.Do(() => world.Queue.After(
+        TimeSpan.Zero, () => cannotListen(node, $"Failed to bind to {node.Address}:{node.Start.HttpPort}: {why.Message}")));
+
+    private async Task<int?> StartAsync(ElasticsearchNode node, NodeSecurity? security, Listener listener)
     {
-        var key = (node.Address, node.Start.HttpPort);
-        var before = _last.GetValueOrDefault(key) ?? Task.CompletedTask;
-        _last[key] = Task.Run(async () =>
+        try
         {
-            await before;
-            try { await step(); }
-            catch (Exception e) when (e is IOException or InvalidOperationException or System.Net.Sockets.SocketException)
-            {
-                world.Log.Write($"node {node.Name}: http on {key.Address}:{key.HttpPort} failed: {e.Message}");
-            }
-        });
+            var app = listener.App = Build(node, security, listener);
+            await app.StartAsync();
+            return new Uri(app.Urls.First()).Port;
+        }
+        catch (Exception e)
+        {
+            // Whatever it is: a task that goes on running without a port keeps everybody waiting.
+            Fail(node, e);
+            return null;
+        }
     }
 
-    private async Task StartAsync(ElasticsearchNode node, Listener listener)
+    private WebApplication Build(ElasticsearchNode node, NodeSecurity? security, Listener listener)
     {
-        if (listener.Cut.IsCancellationRequested) return;
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
         {
-            kestrel.Listen(IPAddress.Parse(node.Address), node.Start.HttpPort, listen =>
+            kestrel.Listen(IPAddress.Loopback, 0, listen =>
             {
                 listen.Protocols = HttpProtocols.Http1;
-                if (securities.Find(node) is not { } security) return;
+                if (security is null) return;
                 listen.UseHttps(security.Own, https => https.OnAuthenticate = (_, tls) =>
                     tls.ServerCertificateContext = security.Https ?? tls.ServerCertificateContext);
             });
@@ -93,12 +113,12 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
         var app = builder.Build();
         app.RefuseWebPages();
         app.Run(context => ServeAsync(node, listener, context));
-        await app.StartAsync();
-        listener.App = app;
+        return app;
     }
 
     private static async Task StopAsync(Listener listener)
     {
+        await listener.Port;
         if (listener.App is not { } app) return;
         // Already cancelled: open connections are reset at once, as when the process ends.
         await app.StopAsync(new CancellationToken(canceled: true));
@@ -153,5 +173,13 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
     {
         public CancellationTokenSource Cut { get; } = new();
         public WebApplication? App { get; set; }
+        public IDisposable? Route { get; set; }
+
+        /// <summary>Null when it could not start.</summary>
+        public Task<int?> Port { get; set; } = Task.FromResult<int?>(null);
+
+        public async Task<Stream> DialAsync(CancellationToken cancellation) => await Port is { } port && !Cut.IsCancellationRequested
+            ? await PrivateNetwork.DialLoopbackAsync(port, cancellation)
+            : throw new SocketException((int)SocketError.ConnectionRefused);
     }
 }

@@ -11,7 +11,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 /// <summary>
-/// Runs Elasticsearch tasks as nodes of the model: each with an HTTP listener on its own address while its port is open, its data on the
+/// Runs Elasticsearch tasks as nodes of the model: each with an HTTP listener while its port is open, its data on the
 /// slot's volume folder. All calls happen under the world's lock.
 /// </summary>
 public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
@@ -34,7 +34,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         _rest = new Rest(world, Model, _securities, files);
         var schedule = new SlmSchedule(world, Model, files);
         Model.MetadataChanged += schedule.Arm;
-        _listeners = new NodeListeners(world, _rest, _securities);
+        _listeners = new NodeListeners(world, _rest, _securities, Model.FailNode);
         Model.Changed += _rest.Wake;
         Model.HttpOpened += OnHttpOpened;
         Model.NodeEnded += OnEnded;

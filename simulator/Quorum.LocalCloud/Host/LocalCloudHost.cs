@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Network;
 using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.Host;
@@ -47,9 +48,10 @@ public sealed class LocalCloudHost : IAsyncDisposable
         {
             // the empty builder: no configuration files of the current folder, no log providers, quick to start
             var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = options.Folder });
+            var network = new PrivateNetwork();
             builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
             {
-                kestrel.Listen(IPAddress.Loopback, options.Port);
+                kestrel.Listen(IPAddress.Loopback, options.Port, port => port.Use(http => new SocksGateway(network, http).HandleAsync));
                 kestrel.Limits.MaxRequestBodySize = null;
                 kestrel.Limits.MinRequestBodyDataRate = null;
                 kestrel.AddServerHeader = false;
@@ -59,6 +61,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
             app = builder.Build();
             world = new World(options, new HostLog(Path.Combine(options.Folder, "log.txt"))) { Port = options.Port };
             world.Hold();
+            world.Set(network);
             var host = new LocalCloudHost(app, world, folderLock);
             world.Touch();
             var operations = new AwsOperations();

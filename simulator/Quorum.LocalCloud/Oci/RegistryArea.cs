@@ -23,7 +23,8 @@ internal sealed class RegistryArea(World world, RegistryStore store, RegistryTok
         world.Set(blobs);
         world.Set(store);
         world.Set(tokens);
-        world.Set<IImageLookup>(new RegistryImages(world, store));
+        world.Set(new RegistryImages(world, store));
+        world.Set<IImageLookup>(world.Get<RegistryImages>());
         app.Map("/v2/{**path}", new RegistryArea(world, store, tokens).HandleAsync);
         var removed = blobs.RemoveOrphans(store.Referenced());
         if (removed > 0) world.Log.Write($"{removed} blobs that nothing refers to were removed");
@@ -226,7 +227,10 @@ internal sealed class RegistryArea(World world, RegistryStore store, RegistryTok
             mediaType = Manifest.OciIndex,
             manifests = found.Select(image => new
             {
-                mediaType = image.MediaType, digest = image.Digest, size = image.ManifestSize, artifactType = image.ArtifactType,
+                mediaType = image.MediaType,
+                digest = image.Digest,
+                size = image.ManifestSize,
+                artifactType = image.ArtifactType,
             }),
         });
     }

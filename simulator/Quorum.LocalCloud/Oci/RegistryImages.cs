@@ -40,10 +40,7 @@ internal sealed partial class RegistryImages(World world, RegistryStore store) :
         var name = Reference.Match(reference);
         if (!name.Success) return CannotPull($"invalid reference format: {reference}");
         if (name.Groups["host"].Value != $"127.0.0.1:{world.Port}") return new ImageLookup(null, null);
-        var repository = store.Repositories.GetValueOrDefault(name.Groups["path"].Value);
-        var wanted = name.Groups["digest"].Success ? name.Groups["digest"] : name.Groups["tag"];
-        var named = repository?.Resolve(wanted.Success ? wanted.Value : "latest");
-        var image = named is null ? null : Runnable(repository!, named);
+        var (named, image) = Resolve(name);
         if (named is null || image is null) return CannotPull($"failed to resolve ref {reference}: {reference}: not found");
         try
         {
@@ -57,6 +54,26 @@ internal sealed partial class RegistryImages(World world, RegistryStore store) :
         {
             return CannotPull($"{reference}: {e.Message}");
         }
+    }
+
+    /// <summary>The files of an image: its configuration, then its layers. Under the world's lock.</summary>
+    /// <returns>Null for an image of another registry.</returns>
+    /// <exception cref="OciException">This registry does not have it.</exception>
+    public IReadOnlyList<string>? FilesOf(string reference)
+    {
+        var name = Reference.Match(reference);
+        if (name.Groups["host"].Value != $"127.0.0.1:{world.Port}") return null;
+        var image = Resolve(name).Runnable ?? throw OciException.BlobUnknown();
+        var manifest = Manifest.Parse(store.Blobs.ReadSmall(image.Digest), image.MediaType);
+        return [.. manifest.Layers!.Prepend(manifest.Config!).Select(blob => store.Blobs.PathOf(blob.Digest))];
+    }
+
+    private (Image? Named, Image? Runnable) Resolve(Match name)
+    {
+        var repository = store.Repositories.GetValueOrDefault(name.Groups["path"].Value);
+        var wanted = name.Groups["digest"].Success ? name.Groups["digest"] : name.Groups["tag"];
+        var named = repository?.Resolve(wanted.Success ? wanted.Value : "latest");
+        return (named, named is null ? null : Runnable(repository!, named));
     }
 
     private static ImageLookup CannotPull(string why) => new(null, $"CannotPullContainerError: {why}");

@@ -8,8 +8,8 @@ namespace Quorum.LocalCloud.Ssm;
 
 /// <summary>
 /// Runs a command as the bastion, or as a slot in its place: a real shell with real curl in a home of its own. Two things of AWS are
-/// played: the private zone (a .curlrc that resolves the slots' names to their loopback addresses) and the AWS CLI (a program that asks
-/// this process, with the instance's role).
+/// played: the VPC (a .curlrc that resolves the slots' names, and names this process as the proxy) and the AWS CLI (a program
+/// that asks this process, with the instance's role).
 /// </summary>
 internal sealed class BastionShell(World world)
 {
@@ -60,7 +60,7 @@ internal sealed class BastionShell(World world)
         using var kill = stop.Register(() => End(shell));
         var output = shell.StandardOutput.ReadToEndAsync(CancellationToken.None);
         var error = shell.StandardError.ReadToEndAsync(CancellationToken.None);
-        await shell.StandardInput.WriteAsync((world.Do(() => OwnBalancer(instanceId)) + script).AsMemory(), CancellationToken.None);
+        await shell.StandardInput.WriteAsync((world.Do(() => Curl(instanceId)) + script).AsMemory(), CancellationToken.None);
         shell.StandardInput.Close();
         await shell.WaitForExitAsync(CancellationToken.None);
         stop.ThrowIfCancellationRequested();
@@ -68,18 +68,22 @@ internal sealed class BastionShell(World world)
     }
 
     /// <summary>
-    /// On AWS a target's connection hangs whenever the load balancer picks that same target. Here it always does, and times out at once.
+    /// A node that refuses is exit code 7, as without a proxy. On AWS a target's connection hangs whenever the load balancer picks that
+    /// same target. Here it always does, and times out at once.
     /// </summary>
-    private string OwnBalancer(string instanceId)
+    private string Curl(string instanceId)
     {
         var inventory = world.Get<Inventory>();
-        if (inventory.Balancer?.Slots.Any(slot => inventory.InstanceOf(slot)?.Id == instanceId) != true) return "";
+        var isTarget = inventory.Balancer?.Slots.Any(slot => inventory.InstanceOf(slot)?.Id == instanceId) == true;
         return $$"""
             curl() {
-              case ${q_url#*://} in elasticsearch.*|{{inventory.BalancerAddress}}:*)
+              {{(isTarget ? "true" : "false")}} && case ${q_url#*://} in elasticsearch.*|{{inventory.BalancerAddress}}:*)
                 printf '000 '; echo 'Connection timed out' >&2; return 28;;
               esac
-              command curl "$@"
+              { said=$(command curl "$@" 2>&1 >&3); code=$?; } 3>&1
+              [ "$code" != 97 ] || { code=7; said='curl: (7) Failed to connect: Connection refused'; }
+              printf %s "$said" >&2
+              return "$code"
             }
 
             """;
@@ -101,7 +105,8 @@ internal sealed class BastionShell(World world)
     {
         Directory.CreateDirectory(Path.Combine(Home, "tmp"));
         var resolve = nodes.Select(node => $"resolve = \"{node.Name}:{BastionCommand.HttpPort}:{node.Address}\"\n");
-        OwnFile.Write(Path.Combine(Home, ".curlrc"), Encoding.UTF8.GetBytes(string.Concat(resolve)));
+        var proxy = $"proxy = \"socks4://127.0.0.1:{world.Port}\"\n";
+        OwnFile.Write(Path.Combine(Home, ".curlrc"), Encoding.UTF8.GetBytes(string.Concat(resolve) + proxy));
         OwnFile.Write(Path.Combine(Home, "bin", "aws"), Encoding.UTF8.GetBytes(AwsCli), executable: true);
     }
 

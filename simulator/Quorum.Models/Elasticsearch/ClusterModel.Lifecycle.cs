@@ -38,6 +38,14 @@ public sealed partial class ClusterModel
         if (was == NodeProcess.Running) Disconnected(node, silent ? Options.SilenceDetection : Options.ResetDetection);
     }
 
+    /// <summary>The process ends by itself, with a fatal error.</summary>
+    public void FailNode(ElasticsearchNode node, string message)
+    {
+        var was = node.Process;
+        End(node, ExitStartError, message);
+        if (was == NodeProcess.Running) Disconnected(node, Options.ResetDetection);
+    }
+
     /// <summary>Stalls the process (SIGSTOP, a stuck disk) or lets it go on; peers notice a stall after 30 s.</summary>
     public void PauseNode(ElasticsearchNode node, bool paused)
     {

@@ -8,7 +8,7 @@ namespace Quorum.Build;
 /// <summary>Upkeep between deployments: secrets, rights, access, instances, and the way back.</summary>
 public interface IOperate : ISmokeTestCluster
 {
-    [Parameter("Connect: the port on 127.0.0.1; 9200 when not given")]
+    [Parameter("Connect: the port on 127.0.0.1; when not given, 9200 or any free one")]
     sealed string? ConnectPort => TryGetValue(() => ConnectPort);
 
     [Parameter("Connect: the application or person to act as; without it, a user who sees the cluster's state and no documents")]

@@ -27,12 +27,18 @@ public static class DirectAccess
     /// <param name="connectsAnew">Each request has a connection of its own, as a new client's.</param>
     /// <exception cref="StageException"><paramref name="caPem"/> is not a certificate.</exception>
     public static HttpMessageHandler Create(
-        string? caPem, ClusterCredentials? credentials, Redaction redaction, bool connectsAnew = false)
+        string? caPem, ClusterCredentials? credentials, Redaction redaction, bool connectsAnew = false) =>
+        Create(null, caPem, credentials, redaction, connectsAnew);
+
+    /// <param name="network">Null on AWS.</param>
+    internal static HttpMessageHandler Create(
+        EmbeddedNetwork? network, string? caPem, ClusterCredentials? credentials, Redaction redaction, bool connectsAnew)
     {
         var handler = new SocketsHttpHandler
         {
             ConnectTimeout = ConnectTimeout,
             PooledConnectionLifetime = connectsAnew ? TimeSpan.Zero : ConnectionLifetime,
+            ConnectCallback = network is null ? null : network.ConnectAsync,
             AllowAutoRedirect = false,
             UseCookies = false,
             // A proxy from the environment is for the internet, not for the cluster.

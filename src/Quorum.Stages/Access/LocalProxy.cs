@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Quorum.Foundation;
@@ -25,6 +27,18 @@ public sealed class LocalProxy(HttpMessageInvoker http, IReadOnlyList<Uri> nodes
 
     /// <summary>Number of requests forwarded so far.</summary>
     public int Passed => Volatile.Read(ref _passed);
+
+    /// <summary>The usual port, or any free one when another program has it.</summary>
+    internal static int FreePort(int usual)
+    {
+        // Trying is not enough: macOS and Windows would give us 127.0.0.1, and with it the clients of a program that has every address.
+        var isTaken = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(each => each.Port == usual
+            && (each.Address.Equals(IPAddress.Loopback) || each.Address.Equals(IPAddress.Any) || each.Address.Equals(IPAddress.IPv6Any)));
+        if (!isTaken) return usual;
+        using var any = new TcpListener(IPAddress.Loopback, 0);
+        any.Start();
+        return ((IPEndPoint)any.LocalEndpoint).Port;
+    }
 
     /// <exception cref="StageException">The port is taken.</exception>
     public void Start()

@@ -1,3 +1,4 @@
+using Quorum.Access;
 using Quorum.Applications;
 using Quorum.Foundation;
 using Quorum.Secrets;
@@ -89,6 +90,7 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
         var address = endpoint ?? (await cluster.NodesAsync(cancellation) is [var node, ..]
             ? node
             : throw new StageException("No slot has an instance.", "./build.sh Deploy"));
+        address = await EmbeddedNetwork.PublishAsync(context.Settings, address, cancellation);
         var handout = new Handout(context.Settings, cluster.Infra, name, address, caPem);
         await handout.WriteAsync(cancellation);
         foreach (var line in handout.Lines()) say(line);

@@ -15,12 +15,12 @@ public sealed class Connect
     private readonly int _port;
     private readonly string? _account;
 
-    /// <param name="port">As given; null for 9200.</param>
+    /// <param name="port">As given; null for 9200, or any free one when that is taken.</param>
     /// <param name="account">The application or person to act as; null for the user who only looks.</param>
     /// <param name="say">Shown at once, not at the end.</param>
     public Connect(StageContext context, ProvisionedCluster cluster, string? port, string? account, Action<string> say)
     {
-        (_context, _cluster, _say, _account, _port) = (context, cluster, say, account, TaskDefinitionSpec.HttpPort);
+        (_context, _cluster, _say, _account, _port) = (context, cluster, say, account, LocalProxy.FreePort(TaskDefinitionSpec.HttpPort));
         var problems = new List<InputProblem>();
         if (port is not null && !(int.TryParse(port, out _port) && _port is >= Limits.MinPort and <= Limits.MaxPort))
             problems.Add(new("ConnectPort", port, $"a number from {Limits.MinPort} to {Limits.MaxPort}"));
@@ -42,6 +42,7 @@ public sealed class Connect
             return await ThroughPluginAsync(nodes[0], login, cancellation) ?? await ThroughProxyAsync(nodes, login, cancellation);
         if (_account is not null) return await ThroughProxyAsync(nodes, login, cancellation);
         var address = await _cluster.Site.EndpointAsync(cancellation) ?? nodes[0];
+        address = await EmbeddedNetwork.PublishAsync(_context.Settings, address, cancellation);
         return StageOutcome.Unchanged(nameof(Connect), $"the cluster is reached directly, at {address}") with
         {
             Next = [Curl.Example, $"to write and search documents: {Application.Example}"],

@@ -233,7 +233,8 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
     /// <summary>The direct way carries the CA and the password itself; the bastion reads the parameters of these names.</summary>
     internal HttpMessageHandler Reach(ClusterLogin? login, bool toBalancer = false)
     {
-        if (!ThroughSsm) return DirectAccess.Create(login?.CaPem, login?.Credentials, Redaction.Shared, connectsAnew: toBalancer);
+        if (!ThroughSsm)
+            return DirectAccess.Create(EmbeddedNetwork.Of(_settings), login?.CaPem, login?.Credentials, Redaction.Shared, toBalancer);
         var looksOnly = login is not null && SmokeDocument.Users.Contains(login.User);
         var options = new SsmAccessOptions(login?.User, login?.PasswordParameter, login?.CaParameter)
         {

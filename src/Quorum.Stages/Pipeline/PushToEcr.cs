@@ -78,6 +78,8 @@ public sealed class PushToEcr(StageContext context, BuiltImage built)
             if (await _repository.ImageAsync(part.Tag, cancellation) is not null) continue;
             var result = engine is null
                 ? await registry.PushAsync(built.Packed!, part, cancellation)
+                : await SavedImage.IsNeededAsync(engine, uri, cancellation)
+                ? await SavedImage.PushAsync(engine, part, uri, _login, progress, cancellation)
                 : await new ImagePusher(engine, _login, context.Clock).PushAsync(part.Name, uri, part.Tag, progress, cancellation);
             await ConfirmAsync(part.Tag, result.Digest);
             done.Add($"{(built.Parts.Count > 1 ? $"{part.Platform}: " : "")}{result.Describe()}");

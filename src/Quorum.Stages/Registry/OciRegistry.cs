@@ -10,7 +10,7 @@ using Quorum.Images;
 namespace Quorum.Registry;
 
 /// <summary>
-/// The calls of the OCI distribution API that push a packed context, an index over platforms, and a document about an image.
+/// The calls of the OCI distribution API that push an image without an engine, an index over platforms, and a document about an image.
 /// </summary>
 /// <param name="repository">Its address, without scheme.</param>
 public sealed class OciRegistry(string repository, RegistryLogin login) : IDisposable
@@ -40,6 +40,9 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
 
     private readonly HttpClient _http = new() { BaseAddress = Endpoint(repository), Timeout = CallLimit };
 
+    /// <summary>For one call.</summary>
+    internal TimeSpan Limit { init => _http.Timeout = value; }
+
     /// <summary>The manifest as an entry of an index or as a subject, with media type, digest and size; null when there is none.</summary>
     /// <param name="reference">Tag or digest.</param>
     public async Task<JsonObject?> DescribeAsync(string reference, CancellationToken cancellation)
@@ -68,26 +71,32 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
 
     /// <summary>Pushes a packed context, without a Docker engine.</summary>
     /// <returns>No digest when another run has pushed the tag meanwhile: tags are immutable.</returns>
-    public async Task<PushResult> PushAsync(PackedContext packed, ImagePart part, CancellationToken cancellation)
+    public Task<PushResult> PushAsync(PackedContext packed, ImagePart part, CancellationToken cancellation) =>
+        PushAsync(new(Bytes(packed.Configuration(part.Architecture, packed.Layer.Digest))), [packed.Layer], part.Tag, cancellation);
+
+    /// <param name="layers">Tar archives, plain or with gzip.</param>
+    internal async Task<PushResult> PushAsync(
+        FileContent configuration, IReadOnlyList<FileContent> layers, string tag, CancellationToken cancellation)
     {
-        var configuration = Bytes(packed.Configuration(part.Architecture, packed.Layer.Digest));
         var manifest = new JsonObject
         {
             ["schemaVersion"] = 2,
             ["mediaType"] = MediaTypes.Manifest,
             ["config"] = Descriptor(MediaTypes.Configuration, configuration),
-            ["layers"] = new JsonArray(Descriptor(MediaTypes.Layer, packed.Layer)),
+            ["layers"] = new JsonArray(
+                [.. layers.Select(layer => Descriptor(MediaTypes.Layer + (layer.StartsWith([0x1f, 0x8b]) ? "+gzip" : ""), layer))]),
         };
-        var uploaded = await PutBlobAsync(packed.Layer, cancellation) ? 1 : 0;
-        await PutBlobAsync(new(configuration), cancellation);
+        var uploaded = 0;
+        foreach (var layer in layers) uploaded += await PutBlobAsync(layer, cancellation) ? 1 : 0;
+        await PutBlobAsync(configuration, cancellation);
         try
         {
-            return new(await PutManifestAsync(part.Tag, manifest, cancellation), uploaded, 1 - uploaded);
+            return new(await PutManifestAsync(tag, manifest, cancellation), uploaded, layers.Count - uploaded);
         }
         catch (StageException)
         {
-            if (await DescribeAsync(part.Tag, cancellation) is null) throw;
-            return new(null, uploaded, 1 - uploaded);
+            if (await DescribeAsync(tag, cancellation) is null) throw;
+            return new(null, uploaded, layers.Count - uploaded);
         }
     }
 

@@ -1,14 +1,13 @@
 using Docker.DotNet.Models;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
 using Quorum.LocalCloud.Containers;
 
 namespace Quorum.LocalCloud.Tests.Containers;
 
 public sealed class PodmanTests
 {
-    private static async Task<List<string>> RequestsAsync(Func<Podman, Task> act, int status = 200, string answer = "")
+    private static async Task<List<string>> RequestsAsync(Func<Podman, Task> act)
     {
         var requests = new List<string>();
         var socket = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
@@ -18,8 +17,7 @@ public sealed class PodmanTests
         app.Run(context =>
         {
             requests.Add($"{context.Request.Method} {context.Request.Path}{context.Request.QueryString}");
-            context.Response.StatusCode = status;
-            return context.Response.WriteAsync(answer);
+            return Task.CompletedTask;
         });
         await app.StartAsync();
         await act(new(socket));
@@ -31,18 +29,6 @@ public sealed class PodmanTests
     [InlineData("Engine", false)]
     public void Of_AnEngine_KnowsPodmanByItsComponent(string name, bool isPodman) =>
         Assert.Equal(isPodman, Podman.Of(new() { Components = [new() { Name = name }] }, new("unix:///engine.sock")) is not null);
-
-    [Theory]
-    [InlineData(200, "{\"stream\":\"Copying\"}\n{\"id\":\"1\"}\n", "")]
-    [InlineData(200, "{\"stream\":\"Trying\"}\n{\"error\":\"manifest unknown\"}\n", "manifest unknown")]
-    [InlineData(404, "Not Found\n", "404 Not Found")]
-    public async Task Pull_FromTheEmbeddedRegistry_AllowsPlainHttpAndReturnsTheError(int status, string answer, string error)
-    {
-        var requests = await RequestsAsync(
-            async podman => Assert.Equal(error, await podman.PullAsync("r/es", new(), default)), status, answer);
-
-        Assert.Equal(["POST /v4.0.0/libpod/images/pull?reference=r%2Fes&tlsVerify=false"], requests);
-    }
 
     [Theory]
     [InlineData(null, true)]

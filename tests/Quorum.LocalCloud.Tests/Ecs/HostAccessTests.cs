@@ -48,7 +48,7 @@ public sealed class HostAccessTests
         var launch = Assert.Single(ecs.Runtime.Launches);
         IList<string> Binds(params IEnumerable<LaunchMount> mounts) =>
             ContainerSpec.For(
-                launch with { Mounts = [.. mounts] }, "world", "machine", new Dictionary<string, string>(), new HashSet<string>())
+                launch with { Mounts = [.. mounts] }, "world", "network", hosts: new(), new HashSet<string>())
                 .HostConfig!.Binds!;
         Assert.Equal(
             [$"{ecs.Cloud.Folder}/volumes/es-a1:/usr/share/elasticsearch/data", $"{snapshots}:/snapshots:ro"],

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Network;
 using Quorum.LocalCloud.Resources;
 using Quorum.LocalCloud.Tests.Host;
 
@@ -28,6 +29,9 @@ internal sealed class BastionFixture : IAsyncDisposable
 
     public AmazonSimpleSystemsManagementClient Ssm { get; }
 
+    /// <summary>Without it the node refuses connections.</summary>
+    public required IDisposable Route { get; init; }
+
     /// <summary>Instance id.</summary>
     public string Bastion { get; }
 
@@ -44,10 +48,14 @@ internal sealed class BastionFixture : IAsyncDisposable
         Assert.SkipWhen(System.OperatingSystem.IsWindows(), "the embedded bastion needs a POSIX shell");
         var cloud = await TestCloud.StartAsync();
         var report = await Graphs.ApplyAsync(cloud, Graph(parameters));
-        var node = new TcpListener(IPAddress.Parse((string)report["instances"]![0]!["address"]!), 9200);
+        var node = new TcpListener(IPAddress.Loopback, 0);
         node.Start();
+        var port = ((IPEndPoint)node.LocalEndpoint).Port;
+        var route = cloud.World.Get<PrivateNetwork>().Open(
+            new(IPAddress.Parse((string)report["instances"]![0]!["address"]!), 9200),
+            cancellation => PrivateNetwork.DialLoopbackAsync(port, cancellation));
         var bastion = cloud.World.Do(() => cloud.World.Get<Inventory>().Instances.Single(i => i.Slot.Length == 0).Id);
-        var fixture = new BastionFixture(cloud, bastion, node);
+        var fixture = new BastionFixture(cloud, bastion, node) { Route = route };
         await AgentAsync(fixture.Ssm, bastion);
         return fixture;
     }
@@ -66,8 +74,17 @@ internal sealed class BastionFixture : IAsyncDisposable
     {
         var all = new Dictionary<string, string>
         {
-            ["do"] = "ask", ["id"] = Guid.NewGuid().ToString("N"), ["method"] = "GET", ["url"] = $"http://es-a1.{Zone}:9200/x",
-            ["seconds"] = "20", ["type"] = "", ["body"] = "", ["user"] = "", ["password"] = "", ["ca"] = "", ["from"] = "0",
+            ["do"] = "ask",
+            ["id"] = Guid.NewGuid().ToString("N"),
+            ["method"] = "GET",
+            ["url"] = $"http://es-a1.{Zone}:9200/x",
+            ["seconds"] = "20",
+            ["type"] = "",
+            ["body"] = "",
+            ["user"] = "",
+            ["password"] = "",
+            ["ca"] = "",
+            ["from"] = "0",
             ["most"] = "20000",
         };
         foreach (var (name, value) in values) all[name] = value;
@@ -79,7 +96,9 @@ internal sealed class BastionFixture : IAsyncDisposable
         string script, string? instance = null, string document = "AWS-RunShellScript", int executionSeconds = 60) =>
         (await Ssm.SendCommandAsync(new()
         {
-            DocumentName = document, InstanceIds = [instance ?? Bastion], Comment = "test",
+            DocumentName = document,
+            InstanceIds = [instance ?? Bastion],
+            Comment = "test",
             Parameters = new() { ["commands"] = [script], ["executionTimeout"] = [$"{executionSeconds}"] },
         })).Command.CommandId;
 
@@ -103,6 +122,7 @@ internal sealed class BastionFixture : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        Route.Dispose();
         _node.Stop();
         _end.TrySetResult();
         Ssm.Dispose();

@@ -1,0 +1,90 @@
+using System.Formats.Tar;
+using System.Text.Json;
+using Docker.DotNet;
+using Docker.DotNet.Models;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Oci;
+
+namespace Quorum.LocalCloud.Containers;
+
+/// <summary>
+/// Gets a task's image into the engine. An engine in a virtual machine cannot reach the embedded registry, so that registry's images are
+/// handed over through the engine's socket.
+/// </summary>
+internal sealed class ImageLoader(World world, IDockerClient engine)
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+
+    /// <summary>Slots start side by side, with the same image.</summary>
+    private readonly SemaphoreSlim _oneAtATime = new(1);
+
+    /// <returns>Its name in the engine.</returns>
+    /// <exception cref="ContainerException">The engine cannot get it.</exception>
+    public async Task<string> PullAsync(string image, CancellationToken cancellation)
+    {
+        await _oneAtATime.WaitAsync(cancellation);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(Limit);
+        try
+        {
+            if (await HasAsync(image, limit.Token)) return image;
+            var errors = new Errors();
+            var files = world.Do(() => world.Get<RegistryImages>().FilesOf(image));
+            var name = files is null ? image : $"quorum.local/task:{Path.GetFileName(files[0])}";
+            if (files is null) await engine.Images.CreateImageAsync(new() { FromImage = image }, null, errors, limit.Token);
+            else if (!await HasAsync(name, limit.Token)) await LoadAsync(name, files, errors, limit.Token);
+            return errors.Last is { } error ? throw new ContainerException($"CannotPullContainerError: {image}: {error}") : name;
+        }
+        catch (Exception refused) when (refused is DockerApiException or OciException)
+        {
+            throw new ContainerException($"CannotPullContainerError: {image}: {refused.Message}");
+        }
+        finally
+        {
+            _oneAtATime.Release();
+        }
+    }
+
+    private async Task<bool> HasAsync(string image, CancellationToken cancellation)
+    {
+        try
+        {
+            await engine.Images.InspectImageAsync(image, cancellation);
+            return true;
+        }
+        catch (DockerImageNotFoundException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Sends an archive in the format of <c>docker save</c>.</summary>
+    private async Task LoadAsync(string name, IReadOnlyList<string> files, Errors errors, CancellationToken cancellation)
+    {
+        await using var archive = new FileStream(
+            Path.Combine(world.Folder, "image.tar"),
+            new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose });
+        await using (var writer = new TarWriter(archive, leaveOpen: true))
+        {
+            foreach (var file in files.Distinct()) await writer.WriteEntryAsync(file, Path.GetFileName(file), cancellation);
+            var image = new
+            {
+                Config = Path.GetFileName(files[0]),
+                RepoTags = new[] { name },
+                Layers = files.Skip(1).Select(Path.GetFileName),
+            };
+            using var manifest = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(new[] { image }));
+            var entry = new PaxTarEntry(TarEntryType.RegularFile, "manifest.json") { DataStream = manifest };
+            await writer.WriteEntryAsync(entry, cancellation);
+        }
+        archive.Position = 0;
+        await engine.Images.LoadImageAsync(new() { Quiet = true }, archive, errors, cancellation);
+    }
+
+    private sealed class Errors : IProgress<JSONMessage>
+    {
+        public string? Last { get; private set; }
+
+        public void Report(JSONMessage value) => Last = value.Error?.Message ?? Last;
+    }
+}

@@ -1,0 +1,72 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Quorum.LocalCloud.Network;
+
+/// <summary>A port of this machine that passes its connections on. Those that are open outlive it: their server ends them.</summary>
+internal sealed class PortForward : IDisposable
+{
+    private readonly TcpListener _listener;
+    private readonly Dial _dial;
+
+    private PortForward(TcpListener listener, Dial dial)
+    {
+        (_listener, _dial, Address) = (listener, dial, (IPEndPoint)listener.LocalEndpoint);
+        _ = Task.Run(AcceptAsync);
+    }
+
+    public IPEndPoint Address { get; }
+
+    /// <returns>Null when this machine lacks the address, or another program has the port.</returns>
+    public static PortForward? TryOpen(IPEndPoint address, Dial dial)
+    {
+        var listener = new TcpListener(address);
+        try
+        {
+            listener.Start();
+            return new PortForward(listener, dial);
+        }
+        catch (SocketException)
+        {
+            listener.Dispose();
+            return null;
+        }
+    }
+
+    public void Dispose() => _listener.Dispose();
+
+    private async Task AcceptAsync()
+    {
+        while (true)
+        {
+            try
+            {
+                _ = PassOnAsync(await _listener.AcceptSocketAsync());
+            }
+            catch (SocketException gone) when (gone.SocketErrorCode is SocketError.ConnectionAborted or SocketError.ConnectionReset)
+            {
+                // A client gave up while it waited.
+            }
+            catch (Exception closed) when (closed is SocketException or InvalidOperationException)
+            {
+                return;
+            }
+        }
+    }
+
+    private async Task PassOnAsync(Socket client)
+    {
+        using var _ = client;
+        try
+        {
+            client.NoDelay = true;
+            await using var stream = new NetworkStream(client);
+            if (await Relay.RunAsync(stream, stream, await _dial(CancellationToken.None), CancellationToken.None)) return;
+        }
+        catch (Exception refused) when (refused is SocketException or IOException)
+        {
+            // The reset tells the client.
+        }
+        client.Close(timeout: 0);
+    }
+}

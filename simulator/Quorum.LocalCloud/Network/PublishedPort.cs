@@ -1,0 +1,81 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Resources;
+using Quorum.LocalCloud.Ssm;
+
+namespace Quorum.LocalCloud.Network;
+
+/// <summary>
+/// The cluster's address for programs that know no proxy: curl, applications. Where a private address does not answer on this machine, a
+/// port on 127.0.0.1 stands in for it. The port is kept, because people have it in their files.
+/// </summary>
+internal sealed class PublishedPort(World world, Inventory inventory, PrivateNetwork network) : IStatePart, IAsyncDisposable
+{
+    private PortForward? _forward;
+    private int _port;
+
+    public string Name => "published";
+
+    /// <summary><c>POST /_quorum/publish?address=127.A.B.C:9200</c> answers with the address to use in its place.</summary>
+    public static void Map(WebApplication app, World world)
+    {
+        var published = new PublishedPort(world, world.Get<Inventory>(), world.Get<PrivateNetwork>());
+        world.Set(published);
+        world.State.Add(published);
+        world.Queue.After(TimeSpan.Zero, published.Reopen);
+        app.MapOwn("POST", "publish", context =>
+        {
+            var asked = IPEndPoint.Parse($"{context.Request.Query["address"]}");
+            return Task.FromResult<object>(new { address = $"{world.Do(() => published.For(asked))}" });
+        });
+    }
+
+    public void Write(Utf8JsonWriter writer) => JsonSerializer.Serialize(writer, new { port = _port });
+
+    public void Read(JsonElement json) => _port = json.GetProperty("port").GetInt32();
+
+    public ValueTask DisposeAsync()
+    {
+        _forward?.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    private void Reopen()
+    {
+        if (_port != 0) _forward ??= Open(_port);
+    }
+
+    private IPEndPoint For(IPEndPoint address)
+    {
+        if (network.IsOnThisMachine(address)) return address;
+        _forward ??= Open(_port) ?? Open(0) ?? throw new RefusedException("no port on 127.0.0.1 is free");
+        _port = _forward.Address.Port;
+        world.State.Changed(Name);
+        return _forward.Address;
+    }
+
+    private PortForward? Open(int port) => PortForward.TryOpen(new(IPAddress.Loopback, port), DialAsync);
+
+    /// <summary>Leads to the load balancer. Without one, to the first node that accepts.</summary>
+    private async Task<Stream> DialAsync(CancellationToken cancellation)
+    {
+        var addresses = world.Do<string[]>(() => inventory.Balancer is null
+            ? [.. inventory.Instances.Where(each => each.Slot.Length > 0 && each.Runs).Select(each => each.Address)]
+            : [inventory.BalancerAddress]);
+        foreach (var address in addresses)
+        {
+            try
+            {
+                return await network.ConnectAsync(new(IPAddress.Parse(address), BastionCommand.HttpPort), cancellation);
+            }
+            catch (SocketException)
+            {
+                // Try the next node.
+            }
+        }
+        throw new SocketException((int)SocketError.ConnectionRefused);
+    }
+}

@@ -1,0 +1,31 @@
+namespace Quorum.LocalCloud.Network;
+
+/// <summary>Copies bytes between a client and a server.</summary>
+internal static class Relay
+{
+    /// <summary>Runs until either side ends, and closes the server's side.</summary>
+    /// <returns>False when a side broke off: the client should then see a reset.</returns>
+    public static async Task<bool> RunAsync(Stream fromClient, Stream toClient, Stream server, CancellationToken cancellation)
+    {
+        await using var _ = server;
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task<bool>[] directions = [CopyAsync(fromClient, server, ended.Token), CopyAsync(server, toClient, ended.Token)];
+        var first = await Task.WhenAny(directions);
+        await ended.CancelAsync();
+        await Task.WhenAll(directions);
+        return await first;
+    }
+
+    private static async Task<bool> CopyAsync(Stream from, Stream to, CancellationToken cancellation)
+    {
+        try
+        {
+            await from.CopyToAsync(to, cancellation);
+            return true;
+        }
+        catch (Exception broken) when (broken is IOException or OperationCanceledException or ObjectDisposedException)
+        {
+            return false;
+        }
+    }
+}

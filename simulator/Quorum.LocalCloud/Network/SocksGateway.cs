@@ -1,0 +1,67 @@
+using System.Buffers.Binary;
+using System.IO.Pipelines;
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+
+namespace Quorum.LocalCloud.Network;
+
+/// <summary>
+/// Makes the port of the embedded AWS a SOCKS4 proxy as well, which leads into its private network and nowhere else. The first byte tells
+/// the protocols apart. Unlike a forwarded port, a proxy can say that a node refuses the connection, so a client knows it sent nothing.
+/// </summary>
+internal sealed class SocksGateway(PrivateNetwork network, ConnectionDelegate http)
+{
+    private const byte Version = 4, Connect = 1, Granted = 90, Refused = 91;
+
+    /// <summary>Version, command, port, address, and the zero that ends an empty user name.</summary>
+    private const int RequestBytes = 9;
+
+    public async Task HandleAsync(ConnectionContext connection)
+    {
+        var closing = connection.Features.Get<IConnectionLifetimeNotificationFeature>()!.ConnectionClosedRequested;
+        try
+        {
+            if (!await IsSocksAsync(connection.Transport.Input, closing)) await http(connection);
+            else if (!await PassOnAsync(connection.Transport, closing)) connection.Abort();
+        }
+        catch (Exception gone) when (gone is IOException or OperationCanceledException)
+        {
+            connection.Abort();
+        }
+    }
+
+    private static async Task<bool> IsSocksAsync(PipeReader input, CancellationToken cancellation)
+    {
+        var first = (await input.ReadAsync(cancellation)).Buffer;
+        var isSocks = first.FirstSpan is [Version, ..];
+        input.AdvanceTo(first.Start);
+        return isSocks;
+    }
+
+    private async Task<bool> PassOnAsync(IDuplexPipe client, CancellationToken cancellation)
+    {
+        var (input, output) = (client.Input.AsStream(leaveOpen: true), client.Output.AsStream(leaveOpen: true));
+        var request = new byte[RequestBytes];
+        await input.ReadExactlyAsync(request, cancellation);
+        var server = await DialAsync(request, cancellation);
+        // A pipe takes these few bytes without waiting.
+        await output.WriteAsync(new byte[] { 0, server is null ? Refused : Granted, 0, 0, 0, 0, 0, 0 }, CancellationToken.None);
+        return server is null || await Relay.RunAsync(input, output, server, cancellation);
+    }
+
+    private async Task<Stream?> DialAsync(byte[] request, CancellationToken cancellation)
+    {
+        if (request is not [Version, Connect, .., 0]) return null;
+        var address = new IPEndPoint(new IPAddress(request.AsSpan(4, 4)), BinaryPrimitives.ReadUInt16BigEndian(request.AsSpan(2)));
+        try
+        {
+            return await network.ConnectAsync(address, cancellation);
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
+}

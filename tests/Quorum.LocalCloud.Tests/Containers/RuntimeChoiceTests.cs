@@ -1,0 +1,66 @@
+using System.Diagnostics;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Quorum.LocalCloud.Foundation;
+
+namespace Quorum.LocalCloud.Tests.Containers;
+
+/// <summary>What <c>auto</c> makes of an engine. The program runs as a process, because it finds the engine by its environment.</summary>
+public sealed class RuntimeChoiceTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("quorum-auto-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData(8, "", "containers: the Docker engine 28.0 has base")]
+    [InlineData(2, "", "simulated nodes: the Docker engine has 2.0 GiB of memory, and real nodes need 3 GiB")]
+    [InlineData(8, "bind source path does not exist: /x", "; share that folder with its virtual machine")]
+    [InlineData(8, "exec format error", "simulated nodes: the Docker engine cannot run base: exec format error")]
+    public async Task Auto_WithAnEngine_TakesItOnlyIfItCanServe(long gibibytes, string refusal, string said) =>
+        Assert.Contains(said, await StartAsync(gibibytes, refusal));
+
+    [Theory]
+    [InlineData("quorum/node.json", "", "simulated nodes: this cluster began with them")]
+    [InlineData(".quorum-slot", "exec format error", "This cluster has real nodes, but the Docker engine cannot run base")]
+    public async Task Auto_WithKeptData_NeverGivesItToTheOtherRuntime(string file, string refusal, string said)
+    {
+        var path = Path.Combine(_folder, "volumes", "es-a1", file);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        await File.WriteAllTextAsync(path, "");
+
+        Assert.Contains(said, await StartAsync(8, refusal));
+    }
+
+    /// <returns>The program's errors, or its log if it started.</returns>
+    private async Task<string> StartAsync(long gibibytes, string refusal)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(server => server.Listen(System.Net.IPAddress.Loopback, 0));
+        await using var engine = builder.Build();
+        engine.Run(context =>
+        {
+            (context.Response.StatusCode, var body) = context.Request.Path.Value!.Split('/') switch
+            {
+                [.., "version"] => (200, """{"Version":"28.0"}"""),
+                [.., "info"] => (200, $$"""{"MemTotal":{{gibibytes << 30}}}"""),
+                [.., "containers", "json"] => (200, "[]"),
+                [.., "containers", _, "json"] => (404, "{}"),
+                [.., "create"] when refusal.Length > 0 => (400, $$"""{"message":"{{refusal}}"}"""),
+                _ => (200, "{}"),
+            };
+            return context.Response.WriteAsync(body);
+        });
+        await engine.StartAsync();
+        string[] arguments = [typeof(World).Assembly.Location, "serve", "--folder", _folder, "--port", "0", "--base-images", "base"];
+        var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        start.Environment["DOCKER_HOST"] = engine.Urls.First().Replace("http:", "tcp:", StringComparison.Ordinal);
+        start.Environment["NO_PROXY"] = start.Environment["no_proxy"] = "127.0.0.1";
+        using var process = Process.Start(start)!;
+        if (await process.StandardOutput.ReadLineAsync() is null) return await process.StandardError.ReadToEndAsync();
+        process.Kill();
+        await process.WaitForExitAsync();
+        return await File.ReadAllTextAsync(Path.Combine(_folder, "log.txt"));
+    }
+}

@@ -1,0 +1,113 @@
+using System.Net;
+using System.Net.Sockets;
+using Quorum.Foundation;
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.LocalCloud.Network;
+using Quorum.LocalCloud.Resources;
+using Quorum.LocalCloud.Tests.Host;
+using Quorum.LocalCloud.Tests.Ssm;
+using Quorum.Pipeline;
+using Quorum.Settings;
+
+namespace Quorum.LocalCloud.Tests.Network;
+
+/// <summary>Whole machines without the addresses or the ports are played by <c>tests/desks</c>.</summary>
+public sealed class PrivateNetworkTests : IAsyncLifetime
+{
+    private static readonly string[] Slots = ["es-a1", "es-b1", "es-c1"];
+    private readonly string _root = Directory.CreateTempSubdirectory("quorum-desk-").FullName;
+    private TestCloud? _cloud;
+
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_cloud is not null) await _cloud.DisposeAsync();
+        Directory.Delete(_root, recursive: true);
+    }
+
+    [Fact]
+    public async Task Deploy_AnotherProgramHasTheNodesPorts_IsGreenAndLeavesItAlone()
+    {
+        Assert.SkipWhen(OperatingSystem.IsMacOS(), "nobody can listen on these addresses");
+        var (settings, addresses) = await StartAsync();
+        var others = addresses.ConvertAll(address => new TcpListener(address));
+        try
+        {
+            others.ForEach(other => other.Start());
+
+            await DeployAsync(settings);
+
+            Assert.DoesNotContain(others, other => other.Pending());
+            using var context = new StageContext(settings, SystemClock.Instance);
+            var cluster = await context.ReadClusterAsync(default);
+            Assert.Equal(Rollout.HealthStatus.Green, (await cluster.StatusAsync(default)).Health);
+        }
+        finally
+        {
+            others.ForEach(other => other.Dispose());
+        }
+    }
+
+    [Fact]
+    public async Task Deploy_ANodeCannotListen_EndsItsTaskAndSaysWhy()
+    {
+        var (settings, addresses) = await StartAsync();
+        using var taken = _cloud!.World.Get<PrivateNetwork>().Open(addresses[1], _ => throw new SocketException());
+
+        var failed = await Assert.ThrowsAnyAsync<StageException>(() => DeployAsync(settings));
+
+        Assert.Contains($"Failed to bind to {addresses[1]}", failed.Message);
+        await TestCloud.UntilAsync(() => Task.FromResult(_cloud.World.Get<SimulatedNodes>().Node(Slots[1]) is null), "the node's end");
+    }
+
+    [Fact]
+    public async Task Gateway_AskedForAnotherPortOfThisMachine_Refuses()
+    {
+        _cloud = await TestCloud.StartAsync();
+        using var other = new TcpListener(IPAddress.Loopback, 0);
+        other.Start();
+        using var http = new HttpClient(new SocketsHttpHandler { Proxy = new WebProxy($"socks4://127.0.0.1:{_cloud.World.Port}") });
+
+        var failed = await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync($"http://{other.LocalEndpoint}/"));
+
+        Assert.Equal((HttpRequestError.ProxyTunnelError, false), (failed.HttpRequestError, other.Pending()));
+    }
+
+    /// <summary>Only with this exit code does the pipeline send a write to the next node.</summary>
+    [Fact]
+    public async Task Bastion_ANodeThatIsDown_ReportsARefusedConnection()
+    {
+        await using var bastion = await BastionFixture.StartAsync();
+        bastion.Route.Dispose();
+
+        var seen = await bastion.EndAsync(await bastion.SendAsync(BastionFixture.Script()));
+
+        Assert.Matches("^quorum [0-9a-f]{32} 7 ", seen.StandardOutputContent);
+    }
+
+    private static Task DeployAsync(QuorumSettings settings) =>
+        new Deployment(settings, SystemClock.Instance, _ => { }).RunAsync(new SynchronousProgress<StageProgress>(_ => { }), default);
+
+    /// <summary>This repository's cluster, with its embedded AWS in this process.</summary>
+    private async Task<(QuorumSettings Settings, List<IPEndPoint> Addresses)> StartAsync()
+    {
+        var repository = new DirectoryInfo(AppContext.BaseDirectory);
+        while (!File.Exists(Path.Combine(repository.FullName, "Quorum.slnx"))) repository = repository.Parent!;
+        var profile = Path.Combine(repository.FullName, ".nuke", "parameters.json");
+        var images = Directory.GetFiles(Path.Combine(repository.FullName, "images"), "*", SearchOption.AllDirectories);
+        foreach (var file in images.Append(profile))
+        {
+            var copy = Path.Combine(_root, Path.GetRelativePath(repository.FullName, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+        }
+        _cloud = await TestCloud.StartAsync(folder: Path.Combine(_root, ".nuke", "temp", "local", "local"));
+        var parameters = System.Text.Json.Nodes.JsonNode.Parse(await File.ReadAllTextAsync(profile))!;
+        (parameters["LocalPort"], parameters["SlotsPerZone"]) = ($"{_cloud.World.Port}", "1");
+        var inventory = _cloud.World.Get<Inventory>();
+        return (
+            SettingsReader.Read(_root, "local", name => (string?)parameters[name]),
+            _cloud.World.Do(() => Slots.Select(slot => IPEndPoint.Parse($"{inventory.AddressOf(slot)}:9200")).ToList()));
+    }
+}
