@@ -27,6 +27,10 @@ public interface IElasticsearchPort
     /// <returns>A snapshot with <see cref="ClusterSnapshot.Unread"/> set when it cannot be read.</returns>
     ValueTask<ClusterSnapshot> ReadAsync(Goal goal, EcsSnapshot ecs, CancellationToken cancellation);
 
+    /// <summary>Asks the slot's node itself, and no other.</summary>
+    /// <returns>The uuid of the cluster whose elected master it follows; null when it follows none, or does not tell.</returns>
+    ValueTask<string?> ClusterOfAsync(Goal goal, int slot, CancellationToken cancellation) => default;
+
     ValueTask PutRestartRecordAsync(string nodeId, string reason, TimeSpan allocationDelay, CancellationToken cancellation);
 
     /// <summary>Deleting one that is not there is success.</summary>

@@ -98,6 +98,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
                 Memory = Memory with { PreparedAt = Memory.PreparedAt ?? now, FlushedAt = isFlushDue ? now : Memory.FlushedAt };
                 break;
             case DecisionKind.Stop:
+                await RequireOutAsync(observation, slots);
                 foreach (var slot in slots)
                 {
                     RequireFresh(observation);
@@ -157,6 +158,19 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
         var age = world.Clock.Now - observation.At;
         if (age > policy.MaxReadAge || age > policy.Lock.Expiry / 2)
             throw new TransientPortException($"{age.TotalSeconds:0} s passed between the decision and its call: looking again");
+    }
+
+    /// <summary>No rule protects a slot that is stopped as out of the cluster, so its node has the last word on whether it is.</summary>
+    private async ValueTask RequireOutAsync(Observation observation, SlotSet slots)
+    {
+        var takenForOut = (slots - observation.Cluster.Joined) | (slots & new RollView(observation, Goal, policy).OutOfCluster);
+        var running = takenForOut.Where(slot => observation.Ecs.Slots[slot].Task is { Phase: TaskPhase.Running });
+        await Task.WhenAll(running.AsEnumerable().Select(async slot =>
+        {
+            var cluster = await world.Elasticsearch.ClusterOfAsync(Goal, slot, CancellationToken.None);
+            if (cluster is not null && cluster == (_bootstrapped ?? cluster))
+                throw new TransientPortException($"{Goal.Slots[slot].Name} seemed out of the cluster, but says that it is a member");
+        }));
     }
 
     private async ValueTask ReplaceAsync(Observation observation, SlotSet slots)

@@ -119,6 +119,8 @@ public sealed partial class RollView
         if (!IsEcsBelieved) return false;
         if (service.Task is not { Phase: TaskPhase.Running } task) return true;
         if (!ClusterRead) return service.FailedTasks > 0 && task.Health != TaskHealth.Healthy;
+        // Another cluster cannot tell who is in ours.
+        if (Rules.ClusterRules.SameCluster(this, SlotSet.Empty) is not null) return false;
         return service.FailedTasks > 0 || Now - (task.StartedAt ?? service.DeploymentStarted) > Policy.JoinBudget;
     }
 

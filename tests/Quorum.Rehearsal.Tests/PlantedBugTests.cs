@@ -25,6 +25,20 @@ public sealed class PlantedBugTests
         Docs.Checks.AssertSame("planted bugs", table.ToString());
     }
 
+    /// <summary>A node has not joined, and the others have run for longer than joining may take.</summary>
+    [Fact]
+    public void Outsider_TakenForTheCluster_CostsTheQuorumOnlyWithThePlantedBug()
+    {
+        const int seeds = 40;
+        var only = new HashSet<FaultKind> { FaultKind.NotJoined };
+        var scenarios = Enumerable.Range(1, seeds).Select(seed => ScenarioGenerator.Make((ulong)seed, small: true, only)).ToList();
+        var plant = PlantedBugs.All.Single(bug => bug.Name == "mix answers").Plant;
+
+        Assert.DoesNotContain(scenarios, scenario => Rehearse.Run(scenario).Failed);
+        Assert.Contains(scenarios, scenario => Rehearse.Run(scenario, trace: false, runner => runner.Hooks = plant(runner))
+            .Violations.Any(violation => violation.Invariant == "voters"));
+    }
+
     /// <summary>The first seed that breaks a promise; only when there is none, the first that got stuck.</summary>
     private static (int Seed, string By) Hunt(int bug)
     {

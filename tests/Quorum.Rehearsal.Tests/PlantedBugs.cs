@@ -76,6 +76,9 @@ internal static class PlantedBugs
         ("replace after resume", runner => runner.Number > 1 ? ForgetsReplaced() : Hooks.None),
         ("end the next", _ => EndsTheNext()),
         ("believe replaced", _ => BelievesReplaced()),
+        // Takes the node list of a node that has not joined for the cluster's, and asks nobody who seems out.
+        ("mix answers", _ => new Hooks { Disagreement = _ => null, OwnWord = _ => null }),
+        ("believe the first 401", _ => new Hooks { BlamesLogin = survey => survey.Answers[0].RefusesLogin }),
     ];
 
     private static Hooks StoppingIsGone => new()

@@ -7,6 +7,19 @@ public sealed partial class Rest
 {
     private static readonly string[] StateMetrics = ["master_node", "version", "nodes", "metadata", "routing_table"];
 
+    private Task<RestReply> StateAsync(RestCall call) =>
+        (call.Flag("local") && call.Node.Cluster is null ? Here(StateBeforeJoining) : FromState(State))(call);
+
+    /// <summary>A node that has not joined since its start knows only itself.</summary>
+    private static object StateBeforeJoining(RestCall call) => new
+    {
+        cluster_name = call.Node.Start.ClusterName,
+        cluster_uuid = call.Node.Volume.ClusterUuid ?? "_na_",
+        nodes = Wanted(call, call["metric"], StateMetrics)("nodes")
+            ? new[] { call.Node }.ToDictionary(node => node.Id, node => new { name = node.Name })
+            : null,
+    };
+
     private object State(RestCall call, ClusterState state)
     {
         var wants = Wanted(call, call["metric"], StateMetrics);

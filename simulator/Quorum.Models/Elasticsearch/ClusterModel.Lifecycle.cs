@@ -88,7 +88,8 @@ public sealed partial class ClusterModel
         VolumeOpened?.Invoke(volume);
         ScheduleDiscovery();
         if (Unconfigured(node)) _queue.After(Options.UnconfiguredBootstrap, ScheduleDiscovery);
-        _queue.After(Options.InitialStateTimeout, () => OpenHttp(node));
+        var patience = TimeValue.Parse(node.Start.Settings.GetValueOrDefault("discovery.initial_state_timeout"));
+        _queue.After(patience >= TimeSpan.Zero ? patience.Value : Options.InitialStateTimeout, () => OpenHttp(node));
         Touch();
     }
 

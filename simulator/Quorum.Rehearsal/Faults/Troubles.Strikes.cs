@@ -42,6 +42,7 @@ internal sealed partial class Troubles
             FaultKind.BlackHole => Cut([slot], true),
             FaultKind.JvmStall => Stall(slot, true),
             FaultKind.HealthCheckFlap => Flap(slot),
+            FaultKind.NotJoined or FaultKind.NotJoinedWith401 => GiveAnotherState(slot),
             FaultKind.DiskOverWatermark => Fill(slot, DiskHigh + DiskRange * fault.Amount),
             FaultKind.SnapshotRunning => Snapshot(fault),
             FaultKind.IndexCreated => Create(fault),
@@ -71,6 +72,7 @@ internal sealed partial class Troubles
             case FaultKind.BlackHole: Cut([slot], false); break;
             case FaultKind.JvmStall: Stall(slot, false); break;
             case FaultKind.HealthCheckFlap: _world.Nodes.Health(slot, true); break;
+            case FaultKind.NotJoined or FaultKind.NotJoinedWith401: GiveOwnStateBack(slot); break;
             case FaultKind.DiskOverWatermark: Fill(slot, 0); break;
             case FaultKind.PendingTasks: Pend(0); break;
             case FaultKind.ForeignSetting or FaultKind.ForeignExclusion or FaultKind.ForeignRecord: Tidy(); break;

@@ -16,6 +16,14 @@ internal sealed record Hooks
     /// <summary>Only for what could be read.</summary>
     public Func<ClusterSnapshot, Goal, ClusterSnapshot> Cluster { get; init; } = (seen, _) => seen;
 
+    /// <summary>Why answers make no observation; null when they do.</summary>
+    public Func<ClusterAnswers, string?> Disagreement { get; init; } = answers => answers.Disagreement;
+
+    /// <summary>Given the cluster that a slot's node says it follows.</summary>
+    public Func<string?, string?> OwnWord { get; init; } = uuid => uuid;
+
+    public Func<NodeSurvey, bool> BlamesLogin { get; init; } = survey => survey.RefusesLogin;
+
     public Func<InstanceSnapshot, Goal, InstanceSnapshot> Instances { get; init; } = (seen, _) => seen;
 
     public Func<RollRecord?, RollRecord?> Record { get; init; } = seen => seen;

@@ -100,7 +100,7 @@ internal sealed class SimEcs(WatchedWorld watched, SimRunner runner, SlotMap? ma
     private static string? Short(string? definition) => definition?[(definition.LastIndexOf('/') + 1)..];
 }
 
-/// <summary>Asks any node that answers and has a master, as the real client does.</summary>
+/// <summary>Asks a node that has a master, as the real client does. Single requests go astray to nodes that have none.</summary>
 internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, SlotMap? map = null) : IElasticsearchPort
 {
     private const string AllocationEnableName = "cluster.routing.allocation.enable";
@@ -122,6 +122,10 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
         }
     }
 
+    public async ValueTask<string?> ClusterOfAsync(Goal goal, int slot, CancellationToken cancellation) =>
+        runner.Hooks.OwnWord(await runner.CallAsync(CallKind.Search, "", () =>
+            _search.Node(goal.Slots[slot].Name) is { } node && Answers(node) && _search.HasMaster(node) ? node.Cluster!.Uuid : null));
+
     public ValueTask PutRestartRecordAsync(string nodeId, string reason, TimeSpan allocationDelay, CancellationToken cancellation) =>
         Write($"PUT shutdown {nodeId}", via => _search.PutShutdown(via, nodeId, ShutdownType.Restart, reason, allocationDelay));
 
@@ -139,10 +143,25 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
         if (watched.Trouble.Strikes(FaultKind.ClusterUnreadable, certain: true))
             return ClusterSnapshot.Unreachable(at, "no node answers", slots);
         if (watched.Trouble.StaleCluster(at) is { } stale) return stale;
-        return Via() is { } via
-            ? _reader.Read(via.Cluster!, at)
-            : ClusterSnapshot.Unreachable(at, "no node that answers has a master", slots);
+        if (Via() is not { Cluster: { } state } via) return ClusterSnapshot.Unreachable(at, "no node that answers has a master", slots);
+        if (watched.Trouble.AskedOutsider(FaultKind.NotJoinedWith401) is { } refusing && runner.Hooks.BlamesLogin(Survey(refusing)))
+            watched.Checks.Fail("right-blame", $"the password is blamed for the 401 of {refusing.Name}, and {via.Name} accepts it");
+        if (watched.Trouble.AskedOutsider(FaultKind.NotJoined) is not { } outsider) return _reader.Read(state, at);
+        // It lists itself alone. The other requests need a master, so a member answers them.
+        var answers = new ClusterAnswers([state.Uuid], state.Master!.Id, [outsider.Id], [1, state.Nodes.Count]);
+        return runner.Hooks.Disagreement(answers) is { } why
+            ? ClusterSnapshot.Unreachable(at, why, slots)
+            : _reader.Read(state, [outsider], at);
     }
+
+    /// <summary>With security, every node without the cluster's state answers 401.</summary>
+    private NodeSurvey Survey(ElasticsearchNode first) => new(
+        watched.World.Scenario.Slots.Length,
+        [
+            .. _search.Nodes.Where(Answers).OrderBy(node => node != first).Select((node, number) => node.Cluster is { } state
+                ? new NodeAnswer(number, state.Uuid, _search.HasMaster(node), state.Nodes.Count)
+                : new NodeAnswer(number) { Trouble = "401", RefusesLogin = true }),
+        ]);
 
     public async ValueTask Write(string what, Func<ElasticsearchNode, UpdateOutcome> change)
     {
@@ -155,12 +174,13 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
     }
 
     /// <summary>The runner stands on the majority's side of a cut network.</summary>
+    private static bool Answers(ElasticsearchNode node) => node is { HttpOpen: true, Side: 0, Paused: false };
+
     private ElasticsearchNode? Via()
     {
         foreach (var node in _search.Nodes)
         {
-            var answers = node is { HttpOpen: true, Side: 0, Paused: false };
-            if (answers && _search.HasMaster(node) && _search.CanCommit(node.Cluster!)) return node;
+            if (Answers(node) && _search.HasMaster(node) && _search.CanCommit(node.Cluster!)) return node;
         }
         return null;
     }

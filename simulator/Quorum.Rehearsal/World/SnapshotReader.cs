@@ -35,15 +35,16 @@ internal sealed class SnapshotReader(SimWorld world)
         var now = (world.Search.Revision, world.DiskRevision, state.PendingTasks);
         if (_seen is { } seen && _seenAt == now) return seen with { At = at };
         _seenAt = now;
-        return _seen = ReadAnew(state, at);
+        return _seen = Read(state, state.Nodes, at);
     }
 
-    private ClusterSnapshot ReadAnew(ClusterState state, DateTimeOffset at)
+    /// <param name="listed">The answer to the request for the nodes, which may come from another node than the rest.</param>
+    public ClusterSnapshot Read(ClusterState state, IReadOnlyList<ElasticsearchNode> listed, DateTimeOffset at)
     {
         var count = world.Scenario.Slots.Length;
         var views = new NodeView?[count];
         var joined = SlotSet.Empty;
-        foreach (var node in state.Nodes)
+        foreach (var node in listed)
         {
             var slot = world.SlotOf(node.Name);
             _slotOfId[node.Id] = slot;

@@ -69,6 +69,9 @@ internal static class InnerRoll
         public async ValueTask<ClusterSnapshot> ReadAsync(Goal goal, EcsSnapshot ecs, CancellationToken cancellation) =>
             new Marks(await port.ReadAsync(goal, ecs, cancellation), goal).Hidden(leaving);
 
+        public ValueTask<string?> ClusterOfAsync(Goal goal, int slot, CancellationToken cancellation) =>
+            port.ClusterOfAsync(goal, slot, cancellation);
+
         public ValueTask PutRestartRecordAsync(string nodeId, string reason, TimeSpan allocationDelay, CancellationToken cancellation) =>
             port.PutRestartRecordAsync(nodeId, reason, allocationDelay, cancellation);
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Quorum.Rollout;
 
 namespace Quorum.Elasticsearch;
@@ -21,10 +22,13 @@ public sealed partial class ElasticsearchClient
             $"/_cluster/health{(index is null ? "" : $"/{Escape(index)}")}?timeout={Span(time)}&{until}",
             cancellation, time, HttpStatusCode.RequestTimeout);
 
-    public async Task<IReadOnlyList<NodeInfo>> NodesAsync(CancellationToken cancellation)
+    public async Task<IReadOnlyList<NodeInfo>> NodesAsync(CancellationToken cancellation) => (await NodeListAsync(cancellation)).Nodes;
+
+    /// <returns>The members that described themselves, and the number of all members.</returns>
+    internal async Task<(IReadOnlyList<NodeInfo> Nodes, int Total)> NodeListAsync(CancellationToken cancellation)
     {
         var wire = await GetAsync<WireNodes<WireNode>>("/_nodes/settings,process,jvm?flat_settings=true", cancellation);
-        return
+        IReadOnlyList<NodeInfo> nodes =
         [
             .. from node in wire.Nodes
                orderby node.Value.Name
@@ -41,6 +45,7 @@ public sealed partial class ElasticsearchClient
                    Settings = Flat(node.Value.Settings),
                },
         ];
+        return (nodes, wire.Header?.Total ?? nodes.Count);
     }
 
     public async Task<IReadOnlyList<NodeStats>> StatsAsync(CancellationToken cancellation)
@@ -131,35 +136,14 @@ public sealed partial class ElasticsearchClient
     /// <returns>What is wrong, in words; null when some node knows one.</returns>
     public async Task<string?> WhyAwayAsync(CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(ShortTime);
-        var answers = await Task.WhenAll(Nodes.Select(node => Only(node).AskForMasterAsync(limit.Token)));
-        cancellation.ThrowIfCancellationRequested();
-        if (answers.Any(answer => answer.HasMaster)) return null;
-        var silent = answers.Where(answer => answer.Trouble.Length > 0).ToList();
-        var others = Nodes.Count - silent.Count;
-        var why = silent.Count == 0 ? "" : $" ({silent[0].Trouble})";
-        return others == 0
-            ? $"none of {Nodes.Count} nodes answers{why}"
-            : $"there is no elected master: {others} of {Nodes.Count} nodes answer, and none knows one{why}";
+        var survey = await _transport.Members.SurveyAsync(doubted: null, headStart: TimeSpan.Zero, cancellation);
+        // A wrong password is no trouble of the cluster.
+        return survey.RefusesLogin ? throw _transport.Members.Refusal("GET /_cluster/state", survey) : survey.WhyAway;
     }
 
-    private async Task<(bool HasMaster, string Trouble)> AskForMasterAsync(CancellationToken limit)
-    {
-        try
-        {
-            return ((await GetAsync<WireView>("/_cluster/state/master_node?local=true&filter_path=master_node", limit)).HasMaster, "");
-        }
-        // A wrong password is no trouble of the cluster.
-        catch (ElasticsearchException e) when (e.Status != HttpStatusCode.Unauthorized)
-        {
-            return (false, e.Message);
-        }
-        catch (OperationCanceledException)
-        {
-            return (false, $"{Nodes[0].Authority} does not answer in time");
-        }
-    }
+    /// <returns>The uuid of the cluster whose elected master this node follows; null when it follows none, or does not tell soon.</returns>
+    internal async Task<string?> ClusterOfAsync(Uri node, CancellationToken cancellation) =>
+        (await _transport.Only(node).Members.SurveyAsync(doubted: null, headStart: TimeSpan.Zero, cancellation)).Member?.ClusterUuid;
 
     public async Task<LocalView> LocalViewAsync(CancellationToken cancellation)
     {
@@ -208,7 +192,9 @@ public sealed partial class ElasticsearchClient
     /// <summary>Flushes the translogs, so that recovery after a restart has little to replay.</summary>
     public Task FlushAsync(CancellationToken cancellation) => ChangeAsync(HttpMethod.Post, "/_flush", null, cancellation);
 
-    private sealed record WireNodes<T>(Dictionary<string, T> Nodes);
+    private sealed record WireNodes<T>(Dictionary<string, T> Nodes, [property: JsonPropertyName("_nodes")] WireCount? Header = null);
+
+    private sealed record WireCount(int Total);
 
     private sealed record WireNode(
         string Name, string? Ip = null, string? Version = null, List<string>? Roles = null, Dictionary<string, string>? Attributes = null,

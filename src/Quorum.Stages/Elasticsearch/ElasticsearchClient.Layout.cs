@@ -10,7 +10,13 @@ namespace Quorum.Elasticsearch;
 /// <param name="Indices">With only the store type and the number of copies that a write waits for.</param>
 public sealed record ClusterLayout(
     string? StateUuid, string? Master, Coordination Voting, IReadOnlyList<ShardCopy> Copies, IReadOnlyList<InSyncShard> InSync,
-    IReadOnlyList<IndexSettings> Indices);
+    IReadOnlyList<IndexSettings> Indices)
+{
+    /// <summary>Unlike its name, no node of another cluster has it.</summary>
+    internal string? MasterId { get; init; }
+
+    internal int NumberOfNodes { get; init; }
+}
 
 // The cluster state, read so that a large one costs the master little. _cat/shards would also collect statistics from every shard.
 public sealed partial class ElasticsearchClient
@@ -62,7 +68,11 @@ public sealed partial class ElasticsearchClient
         }
         return new(
             state.StateUuid, NameOf(state.MasterNode), Voting(state), copies, inSync,
-            [.. indices.Select(index => new IndexSettings(index.Key, Pick(index.Value.Settings, StoreType, WaitForActive)))]);
+            [.. indices.Select(index => new IndexSettings(index.Key, Pick(index.Value.Settings, StoreType, WaitForActive)))])
+        {
+            MasterId = state.MasterNode,
+            NumberOfNodes = state.Nodes?.Count ?? 0,
+        };
 
         string? NameOf(string? id) => id is null ? null : state.Nodes?.GetValueOrDefault(id)?.Name ?? id;
 

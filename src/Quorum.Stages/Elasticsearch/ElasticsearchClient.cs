@@ -10,13 +10,13 @@ namespace Quorum.Elasticsearch;
 
 /// <summary>
 /// A typed REST client for the calls that the pipeline needs, for Elasticsearch 7.17 to 9.x. The injected handler decides how a request
-/// reaches a node: directly or through SSM, with which credentials and CA. When a node does not answer, reads try the next one.
+/// reaches a node: directly or through SSM, with which credentials and CA. Calls go to a node that has an elected master.
 /// </summary>
 /// <exception cref="ElasticsearchException">Thrown by every call, with status, type, reason and the node that was asked.</exception>
 public sealed partial class ElasticsearchClient
 {
     // _cat answers give every number as text, the other calls as numbers.
-    private static readonly JsonSerializerOptions Format = new()
+    internal static readonly JsonSerializerOptions Format = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         NumberHandling = JsonNumberHandling.AllowReadingFromString,
@@ -37,10 +37,20 @@ public sealed partial class ElasticsearchClient
     public IReadOnlyList<Uri> Nodes => _transport.Nodes;
 
     /// <summary>An answer that takes longer is not what a healthy cluster gives, whichever way leads to it.</summary>
-    public TimeSpan ShortTime => _transport.AttemptTimeout / 4;
+    public TimeSpan ShortTime => _transport.ShortTime;
 
     /// <summary>The same client, but it asks only this node.</summary>
     public ElasticsearchClient Only(Uri node) => new(_transport.Only(node));
+
+    /// <summary>Of the member that calls go to; null when none was looked for or found.</summary>
+    internal string? MembersCluster => _transport.Members.Last?.ClusterUuid;
+
+    /// <summary>Further calls go to another member, if there is one.</summary>
+    internal Task TurnToAnotherAsync(CancellationToken cancellation) =>
+        _transport.Members.FindAsync(_transport.Members.Last?.Node, cancellation);
+
+    /// <summary>The nodes in the order in which a call tries them, for requests that go past this client.</summary>
+    internal IAsyncEnumerable<Uri> InTurnAsync(string call, CancellationToken cancellation) => _transport.InTurnAsync(call, cancellation);
 
     private Task<T> GetAsync<T>(
         string path, CancellationToken cancellation, TimeSpan waits = default, params IReadOnlyList<HttpStatusCode> accepts) =>

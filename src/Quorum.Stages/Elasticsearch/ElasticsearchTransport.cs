@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using Quorum.Foundation;
@@ -22,18 +23,20 @@ public sealed record ElasticsearchClientOptions
 }
 
 /// <summary>
-/// Sends a call to one of several nodes. When a node does not answer or is temporarily unable to, a repeatable call tries the next node.
-/// Any other call does so only when there was no connection.
+/// Sends a call to one of several nodes: to a member of the cluster, as long as there is one. When a node does not answer or is
+/// temporarily unable to, a repeatable call tries the next node. Any other call does so only when it was not let in at all.
 /// </summary>
 internal sealed class ElasticsearchTransport(
     HttpMessageInvoker http, IReadOnlyList<Uri> nodes, ElasticsearchClientOptions options, IClock clock)
 {
-    private int _preferred;
-
     internal IReadOnlyList<Uri> Nodes { get; } =
         nodes.Count > 0 ? nodes : throw new ArgumentException("At least one node address.", nameof(nodes));
 
     internal TimeSpan AttemptTimeout => options.AttemptTimeout;
+
+    internal TimeSpan ShortTime => AttemptTimeout / 4;
+
+    internal MemberFinder Members => LazyInitializer.EnsureInitialized(ref field, () => new(this, clock));
 
     internal ElasticsearchTransport Only(Uri node) => new(http, [node], options, clock);
 
@@ -46,15 +49,16 @@ internal sealed class ElasticsearchTransport(
         for (var round = 0; round < rounds; round++)
         {
             if (round > 0) await clock.Delay(options.RoundPause, cancellation);
-            var first = Volatile.Read(ref _preferred);
-            for (var i = 0; i < Nodes.Count; i++)
+            await foreach (var node in InTurnAsync(call.Name, cancellation))
             {
-                var index = (first + i) % Nodes.Count;
                 try
                 {
-                    var answer = await AttemptAsync(call, Nodes[index], cancellation);
-                    Volatile.Write(ref _preferred, index);
-                    return answer;
+                    return await AttemptAsync(call, node, cancellation);
+                }
+                catch (ElasticsearchException e) when (e.Status == HttpStatusCode.Unauthorized && Nodes.Count > 1)
+                {
+                    // Perhaps it only lacks the cluster's state. What went wrong at another node says more.
+                    last ??= e;
                 }
                 catch (ElasticsearchException e) when (MayTryAnother(call, e))
                 {
@@ -63,6 +67,30 @@ internal sealed class ElasticsearchTransport(
             }
         }
         throw last!;
+    }
+
+    /// <summary>The nodes to try, each once: one member after the other, or while there is none, whoever may still be of use.</summary>
+    /// <exception cref="ElasticsearchException">The cluster refuses the login.</exception>
+    internal async IAsyncEnumerable<Uri> InTurnAsync(string call, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        if (Nodes is [var only])
+        {
+            yield return only;
+            yield break;
+        }
+        var tried = new HashSet<int>();
+        var survey = await Members.FindAsync(doubted: null, cancellation);
+        while (survey.Member is { } member)
+        {
+            if (!tried.Add(member.Node)) yield break;
+            yield return Nodes[member.Node];
+            survey = await Members.FindAsync(doubted: member.Node, cancellation);
+        }
+        if (survey.RefusesLogin) throw Members.Refusal(call, survey);
+        // Here a node with a master is one of another cluster. One that was only slow may be a member, unlike one that has no state.
+        var others = survey.Answers.Where(answer => !answer.HasMaster && !tried.Contains(answer.Node));
+        foreach (var other in others.OrderBy(answer => (answer.RefusesLogin || answer.Knows == 1, -answer.Knows)))
+            yield return Nodes[other.Node];
     }
 
     private static bool MayTryAnother(ElasticsearchCall call, ElasticsearchException e) =>

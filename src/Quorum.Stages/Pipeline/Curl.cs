@@ -17,7 +17,9 @@ public sealed class Curl(ProvisionedCluster cluster)
     {
         using var http = new HttpClient(cluster.Reach(await cluster.LoginAsync(ClusterUse.Smoke, cancellation)));
         var why = "no slot has an instance yet";
-        foreach (var node in await cluster.NodesAsync(cancellation))
+        if (await cluster.NodesAsync(cancellation) is []) throw new StageException($"No node answers: {why}", "./build.sh Status");
+        var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+        await foreach (var node in client.InTurnAsync($"GET {path}", cancellation))
         {
             try
             {
@@ -25,6 +27,8 @@ public sealed class Curl(ProvisionedCluster cluster)
                 if (answer.IsSuccessStatusCode) return await answer.Content.ReadAsStringAsync(cancellation);
                 var body = await answer.Content.ReadAsByteArrayAsync(cancellation);
                 var refusal = new ElasticsearchAnswer($"GET {path}", node, answer.StatusCode, body).Error();
+                why = refusal.Message;
+                if (answer.StatusCode == HttpStatusCode.Unauthorized && client.Nodes.Count > 1) continue;
                 throw answer.StatusCode == HttpStatusCode.Unauthorized
                     ? refusal
                     : new StageException(refusal.Message, $"{Example} is one that works; this user may only read", refusal);

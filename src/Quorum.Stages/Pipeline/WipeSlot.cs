@@ -2,6 +2,7 @@ using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Rollout;
+using Quorum.Secrets;
 using Quorum.Snapshots;
 
 namespace Quorum.Pipeline;
@@ -98,7 +99,9 @@ public sealed class WipeSlot(StageContext context, ProvisionedCluster cluster, s
         var (slot, seen) = (Slot, await cluster.ObserveAsync(cancellation));
         if (seen.Cluster.Unread is { } why) throw Refused($"it may hold a shard's only copy, and the cluster cannot tell: {why}", status);
         if (seen.Cluster.ClusterUuid != seen.Bootstrapped) throw Refused("the nodes that answer are not of the deployed cluster", status);
-        if (seen.Cluster.Joined.Contains(slot)) throw Refused("it is a working member of the cluster", status);
+        var nodes = cluster.Site.Elasticsearch(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation));
+        if (seen.Cluster.Joined.Contains(slot) || await nodes.ClusterOfAsync(_present, slot, cancellation) == seen.Bootstrapped)
+            throw Refused("it is a working member of the cluster", status);
         if (seen.Cluster.Shards.Where(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(slot))).ToList() is [_, ..] only)
             throw Refused(
                 $"it may hold the only copy of {RestoreSelection.Listed(only.Select(shard => $"{shard}"))}",

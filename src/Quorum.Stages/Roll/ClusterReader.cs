@@ -22,11 +22,23 @@ internal sealed class ClusterReader(
 
     private readonly List<string> _missing = [];
 
+    /// <returns>One cluster's view at one time, or a snapshot that says why there is none.</returns>
     public async Task<ClusterSnapshot> ReadAsync(CancellationToken cancellation)
     {
+        for (var tries = 1; ; tries++)
+        {
+            var snapshot = await ReadOnceAsync(cancellation);
+            if (snapshot.Unread is null || tries == ClusterAnswers.Tries) return snapshot;
+            await client.TurnToAnotherAsync(cancellation);
+        }
+    }
+
+    private async Task<ClusterSnapshot> ReadOnceAsync(CancellationToken cancellation)
+    {
+        _missing.Clear();
         // All at once, so that the answers describe nearly the same moment.
         var healthRead = client.HealthAsync(cancellation);
-        var nodesRead = client.NodesAsync(cancellation);
+        var nodesRead = client.NodeListAsync(cancellation);
         var tableRead = table.ReadAsync(client, goal, cancellation);
         var settingsRead = client.SettingsAsync(cancellation);
         var statsRead = Optional("disk", client.StatsAsync(cancellation)!);
@@ -34,8 +46,13 @@ internal sealed class ClusterReader(
         var snapshots = client.SnapshotsUnderWayAsync(cancellation);
         var lifecycle = Optional("index lifecycle", client.IlmStepsAsync(cancellation));
         await Task.WhenAll(healthRead, nodesRead, tableRead, settingsRead, statsRead, shutdownsRead, snapshots, lifecycle);
-        var (health, nodes, (layout, shards), settings) = (await healthRead, await nodesRead, await tableRead, await settingsRead);
+        var (health, (layout, shards), settings) = (await healthRead, await tableRead, await settingsRead);
+        var (nodes, total) = await nodesRead;
         var (voting, stats, shutdowns) = (layout.Voting, await statsRead, await shutdownsRead);
+        var answers = new ClusterAnswers(
+            [voting.ClusterUuid, client.MembersCluster], layout.MasterId, [.. nodes.Select(node => node.Id)],
+            [total, health.NumberOfNodes, layout.NumberOfNodes]);
+        if (answers.Disagreement is { } why) return ClusterSnapshot.Unreachable(at, why, goal.Slots.Length);
 
         var views = Views(nodes, stats, DiskWatermark.Low(settings));
         var (voters, foreign, absent) = Voters(voting.LastCommitted, views);

@@ -25,6 +25,9 @@ public sealed class ElasticsearchAdapter(
     /// <summary>Null for a plain roll.</summary>
     internal ShardNeeds? Needs { get; init; }
 
+    /// <summary>A slot's address by its name, null when it has none. Needed where the addresses are not exactly the goal's.</summary>
+    internal Func<string, CancellationToken, Task<Uri?>>? AddressOf { get; init; }
+
     public async ValueTask<ClusterSnapshot> ReadAsync(Goal goal, EcsSnapshot ecs, CancellationToken cancellation)
     {
         var at = clock.Now;
@@ -61,6 +64,14 @@ public sealed class ElasticsearchAdapter(
         {
             await stop.CancelAsync();
         }
+    }
+
+    public async ValueTask<string?> ClusterOfAsync(Goal goal, int slot, CancellationToken cancellation)
+    {
+        var node = AddressOf is null
+            ? (await addresses(cancellation)).ElementAtOrDefault(slot)
+            : await AddressOf(goal.Slots[slot].Name, cancellation);
+        return node is null ? null : await connect([node]).ClusterOfAsync(node, cancellation);
     }
 
     public ValueTask PutRestartRecordAsync(string nodeId, string reason, TimeSpan allocationDelay, CancellationToken cancellation) =>

@@ -40,7 +40,12 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
 
     /// <param name="shape">Null for a plain roll.</param>
     public ElasticsearchAdapter Elasticsearch(Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, Shape? shape = null) =>
-        new(NodesAsync, connect, clock) { Needs = shape is null ? null : new(shape) };
+        new(NodesAsync, connect, clock)
+        {
+            Needs = shape is null ? null : new(shape),
+            AddressOf = async (name, cancellation) =>
+                (await NodesAsync(infra.Slots.Where(slot => slot.Name == name), cancellation)).SingleOrDefault(),
+        };
 
     /// <param name="version">Of Elasticsearch, in the image.</param>
     /// <param name="register">False: writes nothing; a slot that needs a new revision gets a placeholder as its target.</param>
@@ -252,7 +257,9 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
         return (_tls == true ? "https" : "http", _tls == true && (settings.Cloud == CloudKind.Aws || settings.Access == "ssm"));
     }
 
-    public async ValueTask<IReadOnlyList<Uri>> NodesAsync(CancellationToken cancellation)
+    public ValueTask<IReadOnlyList<Uri>> NodesAsync(CancellationToken cancellation) => NodesAsync(infra.Slots, cancellation);
+
+    private async ValueTask<IReadOnlyList<Uri>> NodesAsync(IEnumerable<SlotOutputs> slots, CancellationToken cancellation)
     {
         var addresses = await AddressesAsync(cancellation);
         var (scheme, byName) = await WayAsync(cancellation);
@@ -260,7 +267,7 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
         // knows the names.
         return
         [
-            .. infra.Slots.Select(slot => (slot.HostName, Address: slot.Address ?? addresses.GetValueOrDefault(slot.Name)))
+            .. slots.Select(slot => (slot.HostName, Address: slot.Address ?? addresses.GetValueOrDefault(slot.Name)))
                 .Where(slot => slot.Address is not null)
                 .Select(slot => new Uri(
                     $"{scheme}://{(byName ? slot.HostName : slot.Address)}:{TaskDefinitionSpec.HttpPort}")),

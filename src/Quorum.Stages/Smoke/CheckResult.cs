@@ -23,6 +23,9 @@ public sealed record Finding(Verdict Verdict, string Evidence)
 /// <summary>A value that was read, the error when that failed, or the reason why there is none.</summary>
 public sealed record Reading<T>(T? Value, string? Error = null, string? NotRead = null) where T : class
 {
+    /// <summary>The node answered 401.</summary>
+    internal bool IsRefused { get; init; }
+
     public static implicit operator Reading<T>(T value) => new(value);
 
     public static implicit operator Reading<T>(Failed failed) => new(null, failed.Error);

@@ -14,7 +14,7 @@ public sealed record ClusterStatus(
     private static readonly string[] LeftoverChecks =
         ["no-leftover-settings", "no-shutdown-records", "no-voting-exclusions", "no-initial-master-nodes"];
 
-    /// <summary>ECS's remarks on running containers, e.g. limits that the machine refused.</summary>
+    /// <summary>Remarks on running containers, e.g. limits that the machine refused, or a node that has not joined.</summary>
     public IReadOnlyList<string> Remarks { get; init; } = [];
 
     /// <summary>A deployment is at work: what it set is not left over yet.</summary>
@@ -49,7 +49,8 @@ public sealed record ClusterStatus(
         return new(
             expected.ClusterName,
             seen.At,
-            seen.Roots.Values.Select(root => root.Value?.ClusterUuid).FirstOrDefault(uuid => uuid is not null) ?? "",
+            seen.Coordination.Value?.ClusterUuid
+                ?? seen.Roots.Values.Select(root => root.Value?.ClusterUuid).FirstOrDefault(uuid => uuid is not null) ?? "",
             seen.Health.Value?.Status ?? HealthStatus.Unavailable,
             seen.Master.Value ?? "",
             shards.Count,
@@ -75,7 +76,27 @@ public sealed record ClusterStatus(
                 .. tasks.Where(task => task.Reason.Length > 0)
                     .GroupBy(task => task.Reason, task => task.Slot)
                     .Select(same => $"{string.Join(", ", same.Order(StringComparer.Ordinal))}: {same.Key}"),
+                .. Outsiders(seen, tasks),
             ],
+        };
+    }
+
+    /// <summary>Slots whose task runs while the cluster does not list their node, each with what the node itself gives away.</summary>
+    private static IEnumerable<string> Outsiders(SmokeObservation seen, IReadOnlyList<RunningTask> tasks)
+    {
+        if (seen.Nodes.Value is not { } nodes) return [];
+        var running = tasks.Where(task => task.Status == "RUNNING").Select(task => task.Slot);
+        var slots = running.Except(nodes.Select(node => node.Name)).Order(StringComparer.Ordinal).ToList();
+        // A 401 does not name its node.
+        var allRefuse = seen.Roots.Values.Count(root => root.IsRefused) == slots.Count;
+        return slots.Select(slot => $"{slot} runs, but has not joined{Cause(slot)}: ./build.sh Logs --logs-of {slot}");
+
+        string Cause(string slot) => seen.Roots.Values.Select(root => root.Value).FirstOrDefault(root => root?.Name == slot) switch
+        {
+            { Formed: true } root when seen.Coordination.Value is { } ours && root.ClusterUuid != ours.ClusterUuid =>
+                $" (its data belongs to cluster {root.ClusterUuid})",
+            null when allRefuse => " (without the cluster's state it answers 401)",
+            _ => "",
         };
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Quorum.Elasticsearch;
+using ClusterAnswers = Quorum.Rollout.ClusterAnswers;
 
 namespace Quorum.Smoke;
 
@@ -47,14 +48,30 @@ public sealed record SmokeObservation
     public IReadOnlyDictionary<string, string> Zones =>
         (Nodes.Value ?? []).DistinctBy(node => node.Name).ToDictionary(node => node.Name, node => node.Zone ?? "", StringComparer.Ordinal);
 
+    /// <summary>Says nothing about the nodes unless the answers are one cluster's view at one time.</summary>
     public static async Task<SmokeObservation> ReadAsync(
         ElasticsearchClient client, bool tls, DateTimeOffset now, CancellationToken cancellation)
     {
+        for (var tries = 1; ; tries++)
+        {
+            var (seen, answers) = await ReadOnceAsync(client, tls, now, cancellation);
+            if (seen.Nodes.Error is not null || answers.Disagreement is not { } why) return seen;
+            if (answers.Master is null || tries == ClusterAnswers.Tries)
+                return seen with { Nodes = new Failed(seen.Master.Error ?? why), Stats = new Failed(seen.Master.Error ?? why) };
+            await client.TurnToAnotherAsync(cancellation);
+        }
+    }
+
+    private static async Task<(SmokeObservation Seen, ClusterAnswers Answers)> ReadOnceAsync(
+        ElasticsearchClient client, bool tls, DateTimeOffset now, CancellationToken cancellation)
+    {
+        List<int> counts = [];
         // All at once: through the bastion each takes a second or two.
-        var roots = client.Nodes.Select(async node => (node.Authority, Root: await TryAsync(client.Only(node).RootAsync(cancellation)!)));
+        var roots = client.Nodes.Select(async node =>
+            (node.Authority, Root: await OfOneNodeAsync(client.Only(node).RootAsync(cancellation)!)));
         var asked = Task.WhenAll(roots);
         var health = TryAsync(client.HealthAsync(cancellation)!);
-        var nodes = TryAsync(client.NodesAsync(cancellation)!);
+        var nodes = TryAsync(NodesAsync()!);
         var stats = TryAsync(client.StatsAsync(cancellation)!);
         var master = TryAsync(client.MasterAsync(cancellation));
         var coordination = TryAsync(client.CoordinationAsync(cancellation)!);
@@ -65,8 +82,8 @@ public sealed record SmokeObservation
         var report = TryAsync(client.HealthReportAsync(cancellation));
         var repositories = TryAsync(client.RepositoriesAsync(cancellation)!);
         var snapshots = TryAsync(SnapshotsAsync(client, cancellation)!);
-        var certificates = TryAsync(CertificatesAsync(client, tls, cancellation));
-        return new()
+        var certificates = OfOneNodeAsync(CertificatesAsync(client, tls, cancellation));
+        var seen = new SmokeObservation
         {
             At = now,
             Roots = (await asked).ToDictionary(each => each.Authority, each => each.Root, StringComparer.Ordinal),
@@ -85,6 +102,29 @@ public sealed record SmokeObservation
             Snapshots = await snapshots,
             Certificates = await certificates,
         };
+        if (seen.Health.Value is { } counted) counts.Add(counted.NumberOfNodes);
+        string[] names = [.. (seen.Nodes.Value ?? []).Select(node => node.Name)];
+        return (seen, new([seen.Coordination.Value?.ClusterUuid, client.MembersCluster], seen.Master.Value, names, counts));
+
+        async Task<IReadOnlyList<NodeInfo>> NodesAsync()
+        {
+            var list = await client.NodeListAsync(cancellation);
+            counts.Add(list.Total);
+            return list.Nodes;
+        }
+    }
+
+    /// <summary>One node's 401 is a finding about that node. A wrong password ends the calls that go to the cluster.</summary>
+    private static async Task<Reading<T>> OfOneNodeAsync<T>(Task<T?> read) where T : class
+    {
+        try
+        {
+            return await TryAsync(read);
+        }
+        catch (ElasticsearchException refusal)
+        {
+            return new(null, refusal.Message) { IsRefused = true };
+        }
     }
 
     private static async Task<Reading<T>> TryAsync<T>(Task<T?> read) where T : class

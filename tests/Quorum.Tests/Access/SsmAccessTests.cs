@@ -99,7 +99,7 @@ public sealed class SsmAccessTests : IDisposable
         using var node = new ScriptedNode(201, """{"_id":"1","result":"created"}""");
         var client = new ElasticsearchClient(_http, [ScriptedNode.Nobody(), node.Address], Slow, new ManualClock());
         await client.CreateDocumentAsync("i", "1", "{}", default);
-        Assert.Single(node.Requests);
+        Assert.Single(node.Requests, request => request.Method == "PUT");
     }
 
     [Fact]

@@ -14,6 +14,7 @@ public sealed class ClusterReadingTests : IDisposable
 {
     private const string Watermark = "cluster.routing.allocation.disk.watermark.", Nodes = "/_nodes/settings,process,jvm";
     private const string Layout = "/_cluster/state/version,master_node,nodes,metadata,routing_table", Latest = "/_cluster/state/version";
+    private const string Local = "local=true";
     private static readonly Goal Goal = Make.Goal(3, 1);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
@@ -22,7 +23,7 @@ public sealed class ClusterReadingTests : IDisposable
     private readonly ElasticsearchClient _client;
     private readonly Dictionary<string, object> _answers = new()
     {
-        ["/_cluster/health"] = new { status = "green" },
+        ["/_cluster/health"] = new { status = "green", number_of_nodes = 1 },
         ["/_cluster/settings"] = new { },
         ["/_cluster/state/metadata"] = new { },
         ["/_cat/master"] = new[] { new { node = "es-a1" } },
@@ -35,7 +36,7 @@ public sealed class ClusterReadingTests : IDisposable
 
     public ClusterReadingTests()
     {
-        _node = new(request => _answers.TryGetValue(request.Path.Split('?')[0], out var answer)
+        _node = new(request => AnswerTo(request.Path) is { } answer
             ? new(200, JsonSerializer.Serialize(answer))
             : new(400, """{"error":"no handler found"}"""));
         _client = new(_http, [_node.Address]);
@@ -117,6 +118,19 @@ public sealed class ClusterReadingTests : IDisposable
         Assert.Equal(SlotRoles.None, (await ReadAsync()).Nodes[0]!.Roles);
     }
 
+    [Theory]
+    [InlineData("n1", 1, "the elected master is not in the list of nodes")]
+    [InlineData("n0", 2, "they count 2 and 1 nodes")]
+    public async Task NodeList_OfAnotherViewThanTheRest_MakesNoObservation(string id, int total, string why)
+    {
+        var nodes = new Dictionary<string, object> { [id] = new { name = id == "n0" ? "es-a1" : "es-b1", version = "8.17.2" } };
+        _answers[Nodes] = new { _nodes = new { total }, nodes };
+
+        Assert.EndsWith(why, (await ReadAsync()).Unread, StringComparison.Ordinal);
+        var smoke = await SmokeObservation.ReadAsync(_client, tls: false, Make.Now, default);
+        Assert.EndsWith(why, smoke.Nodes.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Shards_StateUnchanged_AreReadOnce()
     {
@@ -137,7 +151,8 @@ public sealed class ClusterReadingTests : IDisposable
     public async Task Shards_StateChanged_ComeFromTheMasterOnlyWhenTheNodeLags(int version, string? master, string cluster, string reads)
     {
         await ReadAsync();
-        (_answers[Latest], _answers[Layout]) = (State(3), State(version, master, cluster, inSync: "gone"));
+        (_answers[Latest], _answers[Layout]) = (State(3), State(3, inSync: "gone"));
+        _answers[Layout + Local] = State(version, master, cluster, inSync: "gone");
 
         Assert.True(Assert.Single((await ReadAsync()).Shards).Started.IsEmpty);
         Assert.Equal(reads, LayoutReads());
@@ -156,6 +171,10 @@ public sealed class ClusterReadingTests : IDisposable
 
         Assert.Equal(("es-a1", red), (Assert.Single(view.Nodes), view.RedShards.Count));
     }
+
+    private object? AnswerTo(string path) =>
+        (path.Contains(Local) ? _answers.GetValueOrDefault(path.Split('?')[0] + Local) : null)
+        ?? _answers.GetValueOrDefault(path.Split('?')[0]);
 
     private string LayoutReads() => string.Join(' ', _node.Requests
         .Where(request => request.Path.StartsWith(Layout, StringComparison.Ordinal))

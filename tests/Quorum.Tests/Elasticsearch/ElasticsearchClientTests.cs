@@ -105,11 +105,23 @@ public sealed class ElasticsearchClientTests : IDisposable
     [Fact]
     public async Task Read_WithNodesGoneAndBusy_GoesOnToTheNextAndStaysThere()
     {
-        var (busy, good) = (Node(503, Answers.NoMaster), Node(200, Answers.Root));
-        var client = Client(ScriptedNode.Nobody(), busy.Address, good.Address);
+        var (busy, good) = (Member(new(503, Answers.NoMaster)), Member(new(200, Answers.Root)));
+        var client = Client(busy.Address, ScriptedNode.Nobody(), good.Address);
         await client.RootAsync(default);
         await client.RootAsync(default);
-        Assert.Equal((1, 2), (busy.Requests.Count, good.Requests.Count));
+        Assert.Equal((1, 2), (Calls(busy).Count, Calls(good).Count));
+    }
+
+    [Fact]
+    public async Task Login_RefusedBySomeNodes_IsBlamedOnlyWhenNoMemberTakesItAndMostRefuse()
+    {
+        Uri Refusing() => Node(401, Error("security_exception")).Address;
+        async Task<HttpStatusCode?> FailureAsync(params Uri[] nodes) =>
+            (await Assert.ThrowsAsync<ElasticsearchException>(() => Client(nodes).RootAsync(default))).Status;
+
+        Assert.True((await Client(Refusing(), Refusing(), Member(new(200, Answers.Root)).Address).RootAsync(default)).Formed);
+        Assert.Null(await FailureAsync(Refusing(), ScriptedNode.Nobody(), ScriptedNode.Nobody()));
+        Assert.Equal(HttpStatusCode.Unauthorized, await FailureAsync(Refusing(), Refusing(), ScriptedNode.Nobody()));
     }
 
     [Fact]
@@ -166,7 +178,7 @@ public sealed class ElasticsearchClientTests : IDisposable
         var (half, other) = (Node(_ => new Reply(201, "{", DeclaredBytes: 500)), Node(201, "{}"));
         var client = Client(half.Address, other.Address);
         var e = await Assert.ThrowsAsync<ElasticsearchException>(() => client.CreateDocumentAsync("i", "1", "{}", default));
-        Assert.Equal((1, 0, false), (half.Requests.Count, other.Requests.Count, e.HadNoEffect));
+        Assert.Equal((1, 0, false), (Calls(half).Count, Calls(other).Count, e.HadNoEffect));
     }
 
     [Fact]
@@ -174,7 +186,7 @@ public sealed class ElasticsearchClientTests : IDisposable
     {
         var other = Node(201, "{}");
         await Client(ScriptedNode.Nobody(), other.Address).CreateDocumentAsync("i", "a b/c", """{"x":1}""", default);
-        Assert.Equal("""PUT /i/_create/a%20b%2Fc {"x":1}""", $"{Assert.Single(other.Requests)}");
+        Assert.Equal("""PUT /i/_create/a%20b%2Fc {"x":1}""", $"{Assert.Single(Calls(other))}");
     }
 
     [Theory]
@@ -268,6 +280,14 @@ public sealed class ElasticsearchClientTests : IDisposable
         foreach (var node in _nodes) node.Dispose();
         _http.Dispose();
     }
+
+    private static bool IsSurvey(Request request) => request.Path.Contains("local=true", StringComparison.Ordinal);
+
+    private static List<Request> Calls(ScriptedNode node) => [.. node.Requests.Where(request => !IsSurvey(request))];
+
+    /// <summary>Says that it is in a cluster of two with a master, and gives this reply to all else.</summary>
+    private ScriptedNode Member(Reply reply) => Node(request =>
+        IsSurvey(request) ? new(200, """{"cluster_uuid":"ours","master_node":"b","nodes":{"b":{},"c":{}}}""") : reply);
 
     private ElasticsearchClient Client(params Uri[] nodes) => new(_http, nodes, Quick);
 

@@ -35,6 +35,9 @@ internal sealed class ObedientCluster : IEcsPort, IElasticsearchPort, IRollStore
     /// <summary>EC2 goes on listing an ended instance until the next pause.</summary>
     public bool ListsEnded { get; set; }
 
+    /// <summary>The cluster whose master each node says it follows.</summary>
+    public string? Follows { get; init; }
+
     public List<string> Told { get; } = [];
 
     /// <summary>Calls that something was done to, for what is done once.</summary>
@@ -70,7 +73,11 @@ internal sealed class ObedientCluster : IEcsPort, IElasticsearchPort, IRollStore
         {
             Ecs = Seen.Ecs.With(slot, service => service with
             {
-                Exists = true, Desired = desired, Deployment = deployment, DeploymentStarted = Now, LiveTasks = runs ? 1 : 0,
+                Exists = true,
+                Desired = desired,
+                Deployment = deployment,
+                DeploymentStarted = Now,
+                LiveTasks = runs ? 1 : 0,
                 TaskDefinition = target,
                 Task = runs ? new TaskView(deployment, target, "", TaskPhase.Running, TaskHealth.Healthy, Now, null) : null,
             }),
@@ -129,6 +136,8 @@ internal sealed class ObedientCluster : IEcsPort, IElasticsearchPort, IRollStore
         Before("read Elasticsearch");
         return new(Seen.Cluster with { At = Now });
     }
+
+    public ValueTask<string?> ClusterOfAsync(Goal goal, int slot, CancellationToken cancellation) => new(Follows);
 
     public ValueTask PutRestartRecordAsync(string nodeId, string reason, TimeSpan allocationDelay, CancellationToken cancellation)
     {

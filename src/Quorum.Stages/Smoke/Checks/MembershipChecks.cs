@@ -58,7 +58,9 @@ internal static class MembershipChecks
             .ToList();
         return Of(
             [
-                .. roots.Where(root => root.Value.Value is null).Select(root => $"{root.Key} does not answer: {root.Value.Error}"),
+                .. roots.Where(root => root.Value.Value is null).Select(root => root.Value.IsRefused
+                    ? $"{root.Key} answers 401, as a node does that has not joined"
+                    : $"{root.Key} does not answer: {root.Value.Error}"),
                 .. roots.Where(root => root.Value.Value is { Formed: false }).Select(root => $"{root.Key} has not joined a cluster"),
                 .. clusters.Where(_ => clusters.Count > 1)
                     .Select(cluster => $"cluster {cluster.Key}: {string.Join(", ", cluster.Select(root => root.Name))}"),

@@ -1,0 +1,70 @@
+using Quorum.Rollout;
+
+namespace Quorum.Tests.Rollout;
+
+/// <summary>Whose answers are believed when nodes disagree.</summary>
+public sealed class OneViewTests
+{
+    private static readonly Dictionary<string, NodeAnswer> Kinds = new()
+    {
+        ["member"] = new(0, "ours", HasMaster: true, Knows: 2),
+        ["leaderless"] = new(0, "ours", Knows: 3),
+        ["outsider"] = new(0, "another", Knows: 1),
+        ["own-master"] = new(0, "another", HasMaster: true, Knows: 1),
+        ["401"] = new(0) { Trouble = "401", RefusesLogin = true },
+        ["silent"] = new(0) { Trouble = "no answer" },
+    };
+
+    [Theory]
+    [InlineData("outsider member member", 1, false)]
+    [InlineData("own-master member member", 1, false)]
+    [InlineData("leaderless silent member", 2, false)]
+    [InlineData("401 401 member", 2, false)]
+    [InlineData("own-master leaderless silent", null, false)]
+    [InlineData("401 silent silent", null, false)]
+    [InlineData("401 401 silent silent", null, false)]
+    [InlineData("401 401 leaderless", null, false)]
+    [InlineData("401 401 silent", null, true)]
+    [InlineData("outsider 401 401", null, true)]
+    public void Survey_NodesDisagree_FindsTheMemberAndBlamesThePasswordLast(string nodes, int? member, bool refusesLogin)
+    {
+        var answers = nodes.Split(' ').Select((kind, node) => Kinds[kind] with { Node = node }).ToList();
+        var survey = new NodeSurvey(answers.Count, answers);
+        Assert.Equal((member, refusesLogin), (survey.Member?.Node, survey.RefusesLogin));
+    }
+
+    [Theory]
+    [InlineData("ours", "b", 2, null)]
+    [InlineData(null, "b", 2, null)]
+    [InlineData("another", "b", 2, "the answers come from different clusters: ours, another")]
+    [InlineData("ours", null, 2, "there is no elected master")]
+    [InlineData("ours", "a", 2, "the answers disagree: the elected master is not in the list of nodes")]
+    [InlineData("ours", "b", 3, "the answers disagree: they count 2 and 3 nodes")]
+    public void Answers_OfSeveralRequests_AreAnObservationOnlyWhenTheyAgree(string? uuid, string? master, int count, string? why) =>
+        Assert.Equal(why, new ClusterAnswers(["ours", uuid], master, ["b", "c"], [2, count]).Disagreement);
+
+    [Theory]
+    [InlineData("uuid-1", false)]
+    [InlineData("another", true)]
+    [InlineData(null, true)]
+    public void Slots_ThatSeemOut_AreStoppedOnlyWhenTheirNodesAgree(string? follows, bool areStopped)
+    {
+        var cluster = new ObedientCluster(Make.Goal(3, 1), seen => OnlyTheFirstIsIn(seen, "uuid-1")) { Follows = follows };
+        var result = cluster.Roll(Make.Quick);
+        Assert.Equal(areStopped, cluster.Told.Any(call => call.StartsWith("stop", StringComparison.Ordinal)));
+        Assert.Equal(!areStopped, result.Reason == "es-b1 seemed out of the cluster, but says that it is a member");
+    }
+
+    [Fact]
+    public void Slots_ThatAnotherClusterDoesNotList_AreNotOut()
+    {
+        var goal = Make.Goal(3, 1);
+        var decision = Decider.Decide(OnlyTheFirstIsIn(Make.Calm(goal), "another"), goal, Make.Quick);
+        Assert.Equal((DecisionKind.Halt, "same-cluster"), (decision.Kind, decision.Why?.Name));
+    }
+
+    private static Observation OnlyTheFirstIsIn(Observation seen, string uuid) => seen with
+    {
+        Cluster = seen.Cluster with { ClusterUuid = uuid, Joined = SlotSet.Of(0), Nodes = [seen.Cluster.Nodes[0], null, null] },
+    };
+}
