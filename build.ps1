@@ -252,6 +252,30 @@ function Show-Errors([string[]] $output) {
     foreach ($line in $lines) { [Console]::Error.WriteLine($line) }
 }
 
+function Show-OuterFiles {
+    for ($folder = $self.Directory.Parent; $folder; $folder = $folder.Parent) {
+        $files = @(Get-ChildItem -LiteralPath $folder.FullName -File -Force -ErrorAction SilentlyContinue)
+        foreach ($each in $files | Where-Object { $_.Name -in 'nuget.config', 'Directory.Build.rsp', '.editorconfig', '.globalconfig' }) {
+            [Console]::Error.WriteLine("This file of a parent folder also applies: $($each.FullName)")
+        }
+    }
+}
+
+function Stop-Compile([string[]] $output) {
+    Show-Errors $output
+    Show-OuterFiles
+    if ($output -match 'PackageSourceMapping is enabled.*[.]nuke.packages') {
+        Fail $unusable @('A nuget.config maps packages to sources, so NuGet skips .nuke/packages. Put this into nuget.config beside build.ps1:',
+            '  <configuration><packageSources><add key="quorum" value=".nuke/packages" /></packageSources>',
+            '  <packageSourceMapping><packageSource key="quorum"><package pattern="*" /></packageSource></packageSourceMapping></configuration>')
+    }
+    if ($output -match 'NU110[123].* Quorum[.]') {
+        Fail $unusable @('No feed has this version of Quorum. Correct QuorumVersion in Directory.Build.props,',
+            'add a feed that has it, or put its packages into .nuke/packages.')
+    }
+    Fail 1 @('The build does not compile.')
+}
+
 # ---- real packages, or stand-ins
 function Select-Packages {
     [Console]::Error.WriteLine('First run: fetching packages. With an empty cache this takes a few minutes ...')
@@ -334,13 +358,7 @@ function Update-Build {
             Update-Folder ([IO.Path]::Combine($root, 'build', 'bin', 'Debug'))
             if ([IO.File]::Exists($program)) { [IO.File]::Delete($program) }
             $compile = Invoke-Compile 'build' $mode
-            if ($compile.Code -ne 0) {
-                Show-Errors $compile.Output
-                if ($compile.Output -match 'NU110[123].* Quorum[.]') {
-                    Fail $unusable @('No feed has this version of Quorum. Add a feed that has it, or put its packages into .nuke/packages.')
-                }
-                Fail 1 @('The build does not compile.')
-            }
+            if ($compile.Code -ne 0) { Stop-Compile $compile.Output }
             if (-not [IO.File]::Exists($program)) {
                 Fail 1 @("The compiler did not write $program. Unset the variable or property that moves its output.")
             }

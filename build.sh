@@ -234,6 +234,30 @@ show_errors() {
   fi
 }
 
+# The SDK reads these in each parent folder, where nobody looks for the cause of an error.
+name_outer_files() {
+  local folder=$root each
+  while [ -n "$folder" ]; do
+    folder=${folder%/*}
+    for each in "$folder"/[Nn]u[Gg]et.[Cc]onfig "$folder"/{Directory.Build.rsp,.editorconfig,.globalconfig}; do
+      [ ! -f "$each" ] || echo "This file of a parent folder also applies: $each" >&2
+    done
+  done
+}
+
+explain_compile() { # log
+  show_errors "$1"
+  name_outer_files
+  ! grep -q 'PackageSourceMapping is enabled.*[.]nuke.packages' "$1" ||
+    fail "$unusable" "A nuget.config maps packages to sources, so NuGet skips .nuke/packages. Put this into nuget.config beside build.sh:" \
+      '  <configuration><packageSources><add key="quorum" value=".nuke/packages" /></packageSources>' \
+      '  <packageSourceMapping><packageSource key="quorum"><package pattern="*" /></packageSource></packageSourceMapping></configuration>'
+  ! grep -q 'NU110[123].* Quorum[.]' "$1" ||
+    fail "$unusable" "No feed has this version of Quorum. Correct QuorumVersion in Directory.Build.props," \
+      "add a feed that has it, or put its packages into .nuke/packages."
+  fail 1 "The build does not compile."
+}
+
 # The compiler overwrites files in place; a program that still runs from the folder keeps its own.
 renew() {
   [ -d "$1" ] || return 0
@@ -258,12 +282,7 @@ refresh() {
     rm -f "$state" "$state.ps1"
     renew "$root/build/bin/Debug"
     rm -f "$program" # so that old code never runs, wherever the compiler writes
-    if ! QUORUM_PACKAGES=$mode compile build "$temp/compile.log"; then
-      show_errors "$temp/compile.log"
-      ! grep -q 'NU110[123].* Quorum[.]' "$temp/compile.log" ||
-        fail "$unusable" "No feed has this version of Quorum. Add a feed that has it, or put its packages into .nuke/packages."
-      fail 1 "The build does not compile."
-    fi
+    QUORUM_PACKAGES=$mode compile build "$temp/compile.log" || explain_compile "$temp/compile.log"
     [ -f "$program" ] || fail 1 "The compiler did not write $program. Unset the variable or property that moves its output."
     printf '%s\n' "$sums" >"$content"
   fi

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # A pull request with what a target has written into a file; nothing when the file is as it was.
-# FILE: path from the root; BRANCH, TITLE, BODY of the pull request; BASE: the branch it is for; GH_TOKEN with contents: write and pull-requests: write.
+# FILE: path from the cluster's FOLDER; BRANCH, TITLE, BODY of the pull request; BASE: the branch it is for; GH_TOKEN with contents: write and pull-requests: write.
 set -euo pipefail
 : "${FILE:?}" "${BRANCH:?}" "${TITLE:?}" "${BODY:?}" "${BASE:?}"
+cd "${FOLDER:-.}"
 paths=("$FILE" ':!.quorum') # the workflow's checkout of Quorum is no change
 
 if [ -z "$(git status --porcelain -- "${paths[@]}")" ]; then

@@ -2,6 +2,11 @@
 name: check-clusters
 on:
   workflow_call:
+    inputs:
+      folder:
+        description: Folder of the calling repository that has the cluster's build.sh
+        type: string
+        default: .
     secrets:
       PULUMI_ACCESS_TOKEN:
         description: Only where Pulumi's own service keeps the state
@@ -29,6 +34,7 @@ jobs:
           path: .quorum
       - uses: ./.quorum/.github/actions/aws-role
         with:
+          folder: ${{ inputs.folder }}
           what: Smoke test of prod
           environment: nightly
           variable: NIGHTLY_ROLE_ARN
@@ -36,7 +42,8 @@ jobs:
           region: ${{ vars.AWS_REGION }}
           account: ${{ vars.AWS_ACCOUNT_ID }}
       - if: vars.NIGHTLY_ROLE_ARN != ''
-        run: ./build.sh Smoke --profile prod
+        run: bash build.sh Smoke --profile prod
+        working-directory: ${{ inputs.folder }}
         env:
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
@@ -45,7 +52,7 @@ jobs:
         if: always() && vars.NIGHTLY_ROLE_ARN != ''
         with:
           name: nightly
-          path: artifacts
+          path: ${{ inputs.folder }}/artifacts
 
   # Staging's newest snapshot, by the role that deploys there: reading what users wrote, as a drill must, is no right of production's nightly role.
   restore:
@@ -71,6 +78,7 @@ jobs:
           path: .quorum
       - uses: ./.quorum/.github/actions/aws-role
         with:
+          folder: ${{ inputs.folder }}
           what: Restore drill of staging
           environment: staging
           variable: DEPLOY_ROLE_ARN
@@ -78,7 +86,8 @@ jobs:
           region: ${{ vars.AWS_REGION }}
           account: ${{ vars.AWS_ACCOUNT_ID }}
       - if: vars.DEPLOY_ROLE_ARN != ''
-        run: ./build.sh RestoreDrill --profile staging
+        run: bash build.sh RestoreDrill --profile staging
+        working-directory: ${{ inputs.folder }}
         env:
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
@@ -87,7 +96,7 @@ jobs:
         if: always() && vars.DEPLOY_ROLE_ARN != ''
         with:
           name: restore-drill
-          path: artifacts
+          path: ${{ inputs.folder }}/artifacts
 
   # A job of its own: what may write issues has no AWS role, and the other way round.
   issue:

@@ -6,8 +6,8 @@
 #       permissions: { contents: read, id-token: write }
 #       with: { environment: production, profile: prod }
 #
-# It deploys the caller's cluster; .quorum is Quorum at this file's commit. A caller that lacks .nuke/parameters*.json or
-# images/elasticsearch/ holds no cluster, and gets the one of this file's repository and commit.
+# It deploys the cluster in the caller's folder; .quorum is Quorum at this file's commit. A caller that names no folder and has no
+# cluster in any folder gets the one of this file's repository and commit.
 # The environment (of the calling repository) has the variables DEPLOY_ROLE_ARN, AWS_REGION, AWS_ACCOUNT_ID, and the reviewers.
 # The role's trust is about the calling repository too: the token's subject is the caller's.
 name: deploy-environment
@@ -22,6 +22,10 @@ on:
         description: Profile of the build, .nuke/parameters.<profile>.json
         type: string
         required: true
+      folder:
+        description: Folder of the calling repository that has the cluster's build.sh
+        type: string
+        default: .
       runner:
         description: Label of a runner that has the profile's ImagePlatform
         type: string
@@ -66,14 +70,26 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          repository: ${{ job.workflow_repository }}
+          ref: ${{ job.workflow_sha }}
+          path: .quorum
+      - id: cluster
+        run: .quorum/.github/scripts/find-cluster.sh
+        env:
+          FOLDER: ${{ inputs.folder }}
       - name: The caller holds no cluster, so take the one beside this workflow
-        if: hashFiles('.nuke/parameters*.json') == '' || hashFiles('images/elasticsearch/*') == ''
+        if: steps.cluster.outputs.found == 'none'
         uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
           repository: ${{ job.workflow_repository }}
           ref: ${{ job.workflow_sha }}
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - name: That emptied the workspace, so take the scripts again
+        if: steps.cluster.outputs.found == 'none'
+        uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
           repository: ${{ job.workflow_repository }}
@@ -81,6 +97,7 @@ jobs:
           path: .quorum
       - uses: ./.quorum/.github/actions/aws-role
         with:
+          folder: ${{ inputs.folder }}
           what: Deployment of ${{ inputs.profile }}
           environment: ${{ inputs.environment }}
           variable: DEPLOY_ROLE_ARN
@@ -90,14 +107,16 @@ jobs:
           seconds: "21600" # must outlast the job, or the credentials end mid-roll
       - id: deploy
         if: vars.DEPLOY_ROLE_ARN != ''
-        run: ./build.sh Deploy --profile "$PROFILE"
+        run: bash build.sh Deploy --profile "$PROFILE"
+        working-directory: ${{ inputs.folder }}
         env:
           PROFILE: ${{ inputs.profile }}
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
       - if: inputs.refresh-instances && vars.DEPLOY_ROLE_ARN != ''
-        run: ./build.sh RefreshInstances --profile "$PROFILE"
+        run: bash build.sh RefreshInstances --profile "$PROFILE"
+        working-directory: ${{ inputs.folder }}
         env:
           PROFILE: ${{ inputs.profile }}
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
@@ -107,4 +126,4 @@ jobs:
         if: always() && vars.DEPLOY_ROLE_ARN != ''
         with:
           name: deploy-${{ inputs.environment }}
-          path: artifacts
+          path: ${{ inputs.folder }}/artifacts

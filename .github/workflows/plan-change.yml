@@ -2,6 +2,11 @@
 name: plan-change
 on:
   workflow_call:
+    inputs:
+      folder:
+        description: Folder of the calling repository that has the cluster's build.sh
+        type: string
+        default: .
     secrets:
       PULUMI_ACCESS_TOKEN:
         description: Only where Pulumi's own service keeps the state
@@ -32,8 +37,11 @@ jobs:
           ref: ${{ job.workflow_sha }}
           path: .quorum
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+        with:
+          global-json-file: ${{ inputs.folder }}/global.json
       - run: .quorum/.github/scripts/plan-change.sh
         env:
+          FOLDER: ${{ inputs.folder }}
           PROFILE: ${{ matrix.profile }}
 
   # Compared with what staging has, when the environment 'plan' names a role that can only read it. No fork's code gets one.
@@ -58,6 +66,7 @@ jobs:
       - if: vars.NIGHTLY_ROLE_ARN != ''
         uses: ./.quorum/.github/actions/aws-role
         with:
+          folder: ${{ inputs.folder }}
           what: Plan of staging
           environment: plan
           variable: NIGHTLY_ROLE_ARN
@@ -65,7 +74,8 @@ jobs:
           region: ${{ vars.AWS_REGION }}
           account: ${{ vars.AWS_ACCOUNT_ID }}
       - if: vars.NIGHTLY_ROLE_ARN != ''
-        run: ./build.sh Plan --profile staging
+        run: bash build.sh Plan --profile staging
+        working-directory: ${{ inputs.folder }}
         env:
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}

@@ -2,6 +2,11 @@
 name: refresh-pins
 on:
   workflow_call:
+    inputs:
+      folder:
+        description: Folder of the calling repository that has the cluster's build.sh
+        type: string
+        default: .
 
 permissions: {}
 
@@ -17,11 +22,14 @@ jobs:
         with:
           persist-credentials: false
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
-      - run: ./build.sh PinBaseImage
+        with:
+          global-json-file: ${{ inputs.folder }}/global.json
+      - run: bash build.sh PinBaseImage
+        working-directory: ${{ inputs.folder }}
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: base-image
-          path: images/elasticsearch/base.lock.json
+          path: ${{ inputs.folder }}/images/elasticsearch/base.lock.json
           if-no-files-found: error
 
   # A new minor or major is for a person to choose: it can need another version in between, and work on old indices.
@@ -35,13 +43,16 @@ jobs:
         with:
           persist-credentials: false
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
-      - run: ./build.sh NextPatch
+        with:
+          global-json-file: ${{ inputs.folder }}/global.json
+      - run: bash build.sh NextPatch
+        working-directory: ${{ inputs.folder }}
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: elasticsearch
           path: |
-            .nuke/parameters.json
-            images/elasticsearch/base.lock.json
+            ${{ inputs.folder }}/.nuke/parameters.json
+            ${{ inputs.folder }}/images/elasticsearch/base.lock.json
           include-hidden-files: true
           if-no-files-found: error
 
@@ -62,11 +73,15 @@ jobs:
           ref: ${{ job.workflow_sha }}
           path: .quorum
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+        with:
+          global-json-file: ${{ inputs.folder }}/global.json
       - run: .quorum/.github/scripts/lock-packages.sh
+        env:
+          FOLDER: ${{ inputs.folder }}
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: packages
-          path: "*/**/packages.lock.json"
+          path: ${{ inputs.folder }}/*/**/packages.lock.json
           if-no-files-found: error
 
   # Reads one public parameter of AWS, by the read-only role of the environment that has the profile's region: AMI ids are a region's own.
@@ -97,6 +112,7 @@ jobs:
           path: .quorum
       - uses: ./.quorum/.github/actions/aws-role
         with:
+          folder: ${{ inputs.folder }}
           what: AMI of ${{ matrix.profile }}
           environment: ${{ matrix.environment }}
           variable: NIGHTLY_ROLE_ARN
@@ -104,7 +120,8 @@ jobs:
           region: ${{ vars.AWS_REGION }}
           account: ${{ vars.AWS_ACCOUNT_ID }}
       - if: vars.NIGHTLY_ROLE_ARN != ''
-        run: ./build.sh PinAmi --profile "$PROFILE"
+        run: bash build.sh PinAmi --profile "$PROFILE"
+        working-directory: ${{ inputs.folder }}
         env:
           PROFILE: ${{ matrix.profile }}
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
@@ -113,7 +130,7 @@ jobs:
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: ami-${{ matrix.profile }}
-          path: infra/ami.lock.json
+          path: ${{ inputs.folder }}/infra/ami.lock.json
           if-no-files-found: ignore
 
   # One failure above does not keep the others from their pull request: without its artifact a file is as it was.
@@ -171,11 +188,12 @@ jobs:
         with:
           pattern: ${{ matrix.artifact }} # with 'name' it would fail when there is none
           merge-multiple: true
-          path: ${{ matrix.folder }}
+          path: ${{ inputs.folder }}/${{ matrix.folder }}
       - run: .quorum/.github/scripts/refresh-pull-request.sh
         env:
           GH_TOKEN: ${{ github.token }}
           BASE: ${{ github.event.repository.default_branch }}
+          FOLDER: ${{ inputs.folder }}
           FILE: ${{ matrix.file }}
           BRANCH: refresh/${{ matrix.artifact }}
           TITLE: ${{ matrix.title }}

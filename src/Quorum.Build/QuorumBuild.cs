@@ -23,6 +23,14 @@ public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IInspect, ISna
         .Description("Builds, pushes, provisions, rolls and smoke-tests whatever is not as it should be")
         .DependsOn<ISmokeTestCluster>(stage => stage.SmokeTestCluster);
 
+    /// <summary>After a change of <c>QuorumVersion</c>.</summary>
+    // In the class, because Nuke refuses a team's private target that has the name of an interface's.
+    public Target Update => _ => _
+        .Description("Brings build.sh, the project files and the workflows to the packages' version, and keeps your edits")
+        .Executes(() => ((IStage)this).RunStage(nameof(Update), Updater.RunAsync, Updater.PreviewAsync));
+
+    private static Updating.Update Updater => new(RootDirectory);
+
     /// <summary>For targets of your own, e.g. <c>Parameters.ClusterName</c> and <c>Parameters.DryRun</c>.</summary>
     protected IClusterParameters Parameters => this;
 

@@ -67,7 +67,9 @@ public sealed class Desk : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var folder in Directory.GetDirectories(_folder.Path).Where(folder => Directory.Exists($"{folder}/.nuke/temp/local")))
+        var threeDeep = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 };
+        var folders = Directory.GetDirectories(_folder.Path, "*", threeDeep);
+        foreach (var folder in folders.Where(folder => Directory.Exists($"{folder}/.nuke/temp/local")))
             await TryAsync(folder, "./build.sh LocalDown --forget");
         _folder.Dispose();
     }

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -8,7 +9,7 @@ namespace Team.Tests;
 /// <summary>What docs/your-repository.md and docs/upgrading.md promise, with real packages in a folder feed.</summary>
 public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
 {
-    private const int MostFiles = 24, Books = 20;
+    private const int MostFiles = 27, Books = 20;
     private const string Green = "6 slots started, the cluster is green";
 
     [Fact]
@@ -33,34 +34,62 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
         await RollAsync("search");
 
         desk.Edit("quorum/src/Quorum.Stages/Images/EntryPoint/quorum-entrypoint.sh", text => $"{text}# the next version\n");
+        desk.Edit("quorum/build.sh", text => $"{text}# the next version\n");
         var next = await PackAsync("1.0.1");
         desk.Edit("search/Directory.Build.props", text => text.Replace(first, next));
-        Assert.Contains("Deploy would change something", (await desk.TryAsync("search", "./build.sh Plan")).All);
+        desk.Edit("search/build.sh", text => text.Replace("unset CDPATH", "# ours\nunset CDPATH"));
+        Assert.Matches("(?s)Deploy would change something.*Run ./build.sh Update", (await desk.TryAsync("search", "./build.sh Plan")).All);
+        Assert.Matches("Update +Changed .*kept your edits in the new build.sh", await desk.RunAsync("search", "./build.sh Update"));
+        Assert.Matches("(?s)# ours.*# the next version", File.ReadAllText(desk.At("search/build.sh")));
         Assert.Matches("RollService +Changed", await desk.RunAsync("search", "./build.sh Deploy"));
         await AssertBooksAsync("search");
     }
 
     [Fact]
-    public async Task New_FromAClone_DeploysWithTheTeamsOwnTargetsAndResources()
+    public async Task New_InALargerRepository_DeploysInAColleaguesCloneWithTheTeamsOwnTargetsAndResources()
     {
-        const string team = "Shop_Search";
-        Assert.Contains(Green, await desk.TimeAsync("from New to a green cluster", "quorum", $"""
-            ./build.sh New --new-folder ../{team}
-            cd ../{team}
-            git init -q && git ls-files --others --exclude-standard >../files
-            ./build.sh Deploy
-            """));
-        Assert.InRange(File.ReadAllLines(desk.At("files")).Length, 1, MostFiles);
-        Assert.Contains("a new or empty folder", (await desk.TryAsync("quorum", $"./build.sh New --new-folder ../{team}")).All);
+        const string made = "company/ops/Shop_Search", team = "colleague/ops/Shop_Search";
+        await MakeCompanyAsync();
+        var said = await desk.RunAsync("quorum", $"./build.sh New --new-folder ../{made}");
+        Assert.Matches("commit .nuke/packages.* its workflows are in .*company/.github/workflows", said);
+        Assert.Contains("a new or empty folder", (await desk.TryAsync("quorum", $"./build.sh New --new-folder ../{made}")).All);
 
+        // As between two Windows machines. The colleague's cache has never seen these packages.
+        await desk.RunAsync("company", """
+            git ls-files --others --exclude-standard .github ops ':!*.nupkg' >../files
+            git add --chmod=-x -A
+            git -c user.name=t -c user.email=t@example.org commit -q --no-gpg-sign -m all
+            git clone -q -c core.autocrlf=true . ../colleague
+            """);
+        Assert.InRange(File.ReadAllLines(desk.At("files")).Length, 1, MostFiles);
+        Assert.True(File.Exists(desk.At($"{team}/build.cmd")));
+        const string deploy = "NUGET_PACKAGES=$NUGET_PACKAGES-colleague bash build.sh Deploy";
+        var refused = await desk.TryAsync(team, deploy);
+        Assert.Contains("colleague/nuget.config", refused.Error);
+        desk.Write($"{team}/nuget.config", Regex.Match(refused.Error, "(?s)<configuration>.*</configuration>").Value);
+        Assert.Contains(Green, await desk.TimeAsync("from a colleague's clone to a green cluster", team, deploy));
+        Assert.Equal("?? ops/Shop_Search/nuget.config\n", await desk.RunAsync(team, "git status --porcelain && chmod +x build.sh"));
+
+        desk.Write($"{team}/other.config", "<configuration />");
+        desk.Write($"{team}/build/Tools.cs", """
+            using Nuke.Common.Tools.DotNet;
+
+            partial class Build
+            {
+                Target Update => _ => _.Executes(() => DotNetTasks.DotNetNuGetAddSource(
+                    source => source.SetSource(RootDirectory).SetName("by-a-wrapper").SetConfigFile(RootDirectory / "other.config")));
+            }
+            """);
         desk.Edit($"{team}/build/Build.cs", WithItsExample);
         desk.Edit($"{team}/build/Build.cs", text => text.Replace("// Add ", "Target Restore => _ => _; // as in most Nuke builds. Add "));
         desk.Edit($"{team}/infra/Program.cs", WithItsExample);
         Assert.Matches(@"\+.* audit", await desk.RunAsync(team, "./build.sh Plan"));
-        Assert.Matches("own:\n(  (Announce|Restore) *\n){2}\nOptions", await desk.RunAsync(team, "./build.sh --help"));
+        Assert.Matches("own:\n(  (Announce|Restore|Update) *\n){3}\nOptions", await desk.RunAsync(team, "./build.sh --help"));
+        Assert.Contains("by-a-wrapper", await desk.RunAsync(team, "./build.sh Update >&2 && cat other.config"));
         Assert.Contains("shop-search-local is deployed", await RollAsync(team));
         Assert.Contains("/quorum/shop-search-local/audit", File.ReadAllText(desk.At($"{team}/.nuke/temp/local/local/applied-graph.json")));
 
+        File.Delete(desk.At($"{team}/build/Tools.cs"));
         desk.Write($"{team}/build/Build.cs", """
             class Build : NukeBuild, IRollService
             {
@@ -73,6 +102,10 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
 
         desk.Edit($"{team}/infra/Program.cs", text => text.Replace(", new() { Parent = cluster }", ""));
         Assert.Contains("audit would be missing from the plan", (await desk.TryAsync(team, "./build.sh")).All);
+
+        File.Delete(desk.At("company/nuget.config"));
+        await AssertNewestNukeAsync(made);
+        await AssertMissingVersionIsRefusedAsync(made);
 
         static string WithItsExample(string code) => Regex.Replace(code, "// (?!Add )", "");
     }
@@ -92,6 +125,45 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
         Assert.Matches("SmokeTestCluster +Unchanged", output);
         await AssertBooksAsync("fork");
         Assert.Equal("build/Build.cs\ninfra/Program.cs\n", await desk.RunAsync("fork", "git ls-files --others --exclude-standard '*.cs'"));
+    }
+
+    /// <summary>A repository whose files would each disturb a build in a subfolder.</summary>
+    private async Task MakeCompanyAsync()
+    {
+        var sources = await desk.RunAsync("company", "git init -q && dotnet nuget list source");
+        var mapped = Regex.Matches(sources, @"\d+\. +(.+) \[").Select(name => name.Groups[1].Value)
+            .Select(name => $"""<packageSource key="{name}"><package pattern="*" /></packageSource>""");
+        desk.Write(
+            "company/nuget.config", $"<configuration><packageSourceMapping>{string.Concat(mapped)}</packageSourceMapping></configuration>");
+        desk.Write("company/.gitignore", "*.nupkg\n**/packages/*\nbuild/\n");
+        desk.Write("company/Directory.Build.targets", """<Project><Import Project="only-for-the-shop.targets" /></Project>""");
+        desk.Write("company/Directory.Packages.props", """
+            <Project><PropertyGroup><ManagePackageVersionsCentrally>true</ManagePackageVersionsCentrally></PropertyGroup></Project>
+            """);
+    }
+
+    /// <summary>The packages are empty, and go into a cache of their own: this is only about NuGet's choice.</summary>
+    private async Task AssertNewestNukeAsync(string team)
+    {
+        foreach (var version in (string[])["10.1.0", "11.0.0"])
+        {
+            using var package = ZipFile.Open(desk.At($"{team}/.nuke/packages/Nuke.Common.{version}.nupkg"), ZipArchiveMode.Create);
+            using var nuspec = new StreamWriter(package.CreateEntry("Nuke.Common.nuspec").Open());
+            nuspec.Write($"<package><metadata><id>Nuke.Common</id><version>{version}</version></metadata></package>");
+        }
+
+        await desk.RunAsync(team, "NUGET_PACKAGES=$NUGET_PACKAGES-nuke dotnet restore build && rm .nuke/packages/Nuke.*");
+        Assert.Contains("\"Nuke.Common/10.1.0\"", File.ReadAllText(desk.At($"{team}/build/obj/project.assets.json")));
+    }
+
+    /// <summary>The second time with project files as the first template wrote them, which allow any higher version.</summary>
+    private async Task AssertMissingVersionIsRefusedAsync(string team)
+    {
+        desk.Edit($"{team}/Directory.Build.props", text => Regex.Replace(text, "(?<=<QuorumVersion>)[^<]+", "0.9.0-gone"));
+        Assert.Contains("No feed has this version of Quorum", (await desk.TryAsync(team, "./build.sh --help")).Error);
+        foreach (var project in (string[])["build/_build.csproj", "infra/Infra.csproj"])
+            desk.Edit($"{team}/{project}", text => text.Replace("[$(QuorumVersion)]", "$(QuorumVersion)"));
+        Assert.Matches("(?s)QuorumVersion is 0.9.0-gone, but .*No feed has", (await desk.TryAsync(team, "./build.sh --help")).Error);
     }
 
     private async Task<string> PackAsync(string release)

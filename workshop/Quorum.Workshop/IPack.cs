@@ -1,6 +1,7 @@
 using Nuke.Common;
 using Quorum.Build;
 using Quorum.Foundation;
+using Quorum.Updating;
 using Quorum.Workshop.Packing;
 
 namespace Quorum.Workshop;
@@ -33,7 +34,13 @@ public interface IPack : IStage
         {
             var repository = new NewRepository(RootDirectory, NewFolder);
             var version = await repository.CreateAsync(progress);
-            return Made(nameof(New), $"{NewFolder} on Quorum {version}", version) with
+            var summary = $"{NewFolder} on Quorum {version}. No feed has these packages, so commit .nuke/packages with the rest";
+            var workflows = new CallerWorkflows(repository.Folder);
+            var edits = workflows.Edits(source: null);
+            foreach (var edit in edits) edit.Apply();
+            if (edits.Count > 0) summary += $". It is part of a larger repository, so its workflows are in {workflows.WhereGitHubLooks}";
+            var outcome = Made(nameof(New), summary, version);
+            return workflows.Warnings.Aggregate(outcome, (all, warning) => all.With(StageOutcome.Warning, warning)) with
             {
                 Next = [$"cd '{NewFolder!.Replace("'", @"'\''", StringComparison.Ordinal)}' && ./build.sh Deploy"],
             };

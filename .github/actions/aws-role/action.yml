@@ -20,6 +20,9 @@ inputs:
   account:
     description: The environment's AWS_ACCOUNT_ID
     required: true
+  folder:
+    description: The folder with global.json
+    default: .
   seconds:
     description: How long the credentials last
     default: "3600"
@@ -35,6 +38,8 @@ runs:
         VARIABLE: ${{ inputs.variable }}
     - if: inputs.role != ''
       uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      with:
+        global-json-file: ${{ inputs.folder }}/global.json
     - if: inputs.role != ''
       uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
       with:

@@ -44,6 +44,8 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCre
             var settings = GivenSettings.Read(input);
             BadInput.CheckAgainst(executionPlan, input);
             BadInput.Warn(settings);
+            if (build is QuorumBuild && !input.Targets.Contains(nameof(QuorumBuild.Update)))
+                new Updating.Update(input.Root).Remind(Console.Error);
             if (build is QuorumBuild) JitProfile.Start(((INukeBuild)build).TemporaryDirectory, input);
             if (MeansThePresentCluster(executionPlan)) settings = LocalClusterName.Adopt(settings);
             _session = new BuildSession(LocalCloudProcess.Locate(settings), input.IsOn(nameof(IClusterParameters.DryRun)), everything);
@@ -70,6 +72,9 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCre
     {
         // build.sh says it too, but an IDE and dotnet run do not go through it.
         Environment.SetEnvironmentVariable("NUKE_TELEMETRY_OPTOUT", "1");
+        // The tool wrappers of Nuke 8 copy their settings with it.
+        if (typeof(NukeBuild).Assembly.GetName().Version is { Major: 8 })
+            AppContext.SetSwitch("System.Runtime.Serialization.EnableUnsafeBinaryFormatterSerialization", true);
         Reporting.Terminal.TellEngine(Console.IsOutputRedirected);
         LoopbackBypass.Install();
         // The one redaction point: nothing is written to the console but through it.

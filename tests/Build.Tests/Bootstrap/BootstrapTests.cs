@@ -142,6 +142,23 @@ public sealed class BootstrapTests
     }
 
     [Theory, MemberData(nameof(Scripts))]
+    public async Task SourceMapping_OfAParentFolder_IsNamedWithWhatToAdd(string script)
+    {
+        using var tree = Tree(script);
+        var parents = tree.Write("NuGet.config", "");
+        tree.Write(
+            "fake/compile.txt",
+            "error NU1101: Unable to find package Quorum.Build. PackageSourceMapping is enabled, not considered: /x/.nuke/packages.\n");
+
+        var result = await tree.RunAsync("Deploy");
+
+        Assert.Equal(Unusable, result.ExitCode);
+        Assert.Contains($"also applies: {parents}", result.Error, StringComparison.Ordinal);
+        Assert.Contains("<packageSourceMapping>", result.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("put its packages into", result.Error, StringComparison.Ordinal);
+    }
+
+    [Theory, MemberData(nameof(Scripts))]
     public async Task Sdk_ThatIsMissing_IsAskedForWithTheRemedy(string script)
     {
         using var tree = Tree(script);

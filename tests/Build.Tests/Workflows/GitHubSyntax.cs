@@ -13,7 +13,6 @@ internal sealed class GitHubSyntax : IDisposable
         import { register } from 'node:module';
         import { createInterface } from 'node:readline';
         import { readFileSync } from 'node:fs';
-        import { spawnSync } from 'node:child_process';
         register('data:text/javascript,' + encodeURIComponent(`
           import { readFile } from 'node:fs/promises';
           export const load = async (url, context, next) => url.endsWith('.json')
@@ -35,9 +34,6 @@ internal sealed class GitHubSyntax : IDisposable
         function evaluate({ expression, context, status }) {
           const functions = ['success', 'failure', 'cancelled', 'always'].map(name =>
             ({ name, minArgs: 0, maxArgs: 0, call: () => new data.BooleanData(name === 'always' || name === status) }));
-          // Only whether it is empty counts: the names do for a hash.
-          functions.push({ name: 'hashfiles', minArgs: 1, maxArgs: 1, call: ({ value }) => new data.StringData(
-            spawnSync('bash', ['-c', 'compgen -G "$0"', value], { cwd: context.github.workspace, encoding: 'utf8' }).stdout) });
           const tree = new Parser(new Lexer(expression).lex().tokens, Object.keys(context), functions).parse();
           const known = JSON.parse(JSON.stringify(context), data.reviver);
           return { value: JSON.parse(JSON.stringify(new Evaluator(tree, known, new Map(functions.map(each => [each.name, each]))).evaluate(), data.replacer)) };

@@ -38,6 +38,8 @@ internal sealed partial class PlayedRunner(
         var problem = action switch
         {
             "actions/checkout" => await CheckOutAsync(with),
+            "actions/setup-dotnet" =>
+                File.Exists(Path.Combine(Workspace, $"{with["global-json-file"] ?? "global.json"}")) ? "" : "no global.json",
             "pulumi/actions" => InstallPulumi(with),
             "aws-actions/configure-aws-credentials" => await AssumeRoleAsync(with),
             "actions/upload-artifact" => Upload(with),
@@ -48,7 +50,7 @@ internal sealed partial class PlayedRunner(
     }
 
     /// <summary>As the runner does it: bash -e, and outputs from a file.</summary>
-    public async Task<(string Outcome, JsonObject Outputs, string Said)> RunAsync(string command, JsonObject variables)
+    public async Task<(string Outcome, JsonObject Outputs, string Said)> RunAsync(string command, JsonObject variables, string folder = ".")
     {
         var outputs = _folder.Write("output", "");
         var path = _environment.GetValueOrDefault("PATH") ?? Environment.GetEnvironmentVariable("PATH");
@@ -63,7 +65,8 @@ internal sealed partial class PlayedRunner(
             ["PATH"] = $"{_folder.At("bin")}:{path}",
         };
         foreach (var (name, value) in variables) all[name] = value?.ToString() ?? "";
-        var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", Workspace, ["-e", _folder.Write("step.sh", command)], all));
+        string[] arguments = ["-e", _folder.Write("step.sh", command)];
+        var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", Path.GetFullPath(folder, Workspace), arguments, all));
         return (run.ExitCode == 0 ? "success" : "failure", Outputs(await File.ReadAllTextAsync(outputs)), run.Output + run.Error);
     }
 
@@ -139,23 +142,28 @@ internal sealed partial class PlayedRunner(
 
     private string Upload(JsonObject with)
     {
-        var paths = with["path"]!.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).SelectMany(Matching).ToArray();
-        var found = paths.Where(path => Path.Exists(Path.Combine(Workspace, path))).ToList();
+        var patterns = with["path"]!.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        if (patterns.Any(pattern => pattern.Split('/').Skip(1).Any(part => part is "." or ".."))) return "a path has . or .. in it";
+        var found = patterns.SelectMany(Matching).Where(Path.Exists).ToList();
         if (found.Count == 0)
             return with["if-no-files-found"]?.ToString() == "error" ? $"No files were found with the provided path: {with["path"]}" : "";
         var artifact = Directory.CreateDirectory(Path.Combine(outside, "artifacts", with["name"]!.ToString())).FullName;
-        // Several keep the folders below their common one, which is the root for all of ours.
-        foreach (var path in found.Where(path => File.Exists(Path.Combine(Workspace, path))))
-            Copy(Path.Combine(Workspace, path), Path.Combine(artifact, paths.Length == 1 ? Path.GetFileName(path) : path));
-        foreach (var folder in found.Select(path => Path.Combine(Workspace, path)).Where(Directory.Exists))
-            foreach (var file in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
-                Copy(file, Path.Combine(artifact, Path.GetRelativePath(folder, file)));
+        // Files keep their path below the folder that all patterns have in common.
+        var starts = patterns.Select(SearchPath).ToList();
+        var common = starts[0];
+        while (!Directory.Exists(common) || !starts.All(start => $"{start}/".StartsWith($"{common}/", StringComparison.Ordinal)))
+            common = Path.GetDirectoryName(common)!;
+        var files = found.SelectMany(path => File.Exists(path) ? [path] : Directory.GetFiles(path, "*", SearchOption.AllDirectories));
+        foreach (var file in files) Copy(file, Path.Combine(artifact, Path.GetRelativePath(common, file)));
         return "";
     }
 
-    private IEnumerable<string> Matching(string path) => !path.Contains('*', StringComparison.Ordinal) ? [path]
-        : Directory.EnumerateFiles(Workspace, Path.GetFileName(path), SearchOption.AllDirectories)
-            .Select(file => Path.GetRelativePath(Workspace, file)).Where(file => !file.StartsWith('.'));
+    private string SearchPath(string pattern) =>
+        Path.GetFullPath(pattern.Split('*')[0] is [_, ..] start ? start : ".", Workspace).TrimEnd('/');
+
+    private IEnumerable<string> Matching(string pattern) => !pattern.Contains('*', StringComparison.Ordinal) ? [SearchPath(pattern)]
+        : Directory.EnumerateFiles(SearchPath(pattern), Path.GetFileName(pattern), SearchOption.AllDirectories)
+            .Where(file => !Path.GetRelativePath(Workspace, file).StartsWith('.'));
 
     private string Download(JsonObject with)
     {

@@ -96,7 +96,7 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
             $"::notice title={said}",
             skipped.Steps.Single(step => step.What.EndsWith("/skip.sh", StringComparison.Ordinal)).Said,
             StringComparison.Ordinal);
-        Assert.DoesNotContain(skipped.Steps, step => step.What.StartsWith("./build.sh", StringComparison.Ordinal));
+        Assert.DoesNotContain(skipped.Steps, step => step.What.Contains("build.sh", StringComparison.Ordinal));
         Assert.Contains(_repository.Calls, line => line.Contains($"role/{setUp}", StringComparison.Ordinal));
     }
 

@@ -149,6 +149,22 @@ public sealed class ScriptTests
     }
 
     [Fact]
+    public async Task PlanChange_ThatAddsTheCluster_IsComparedWithNothing()
+    {
+        using var folder = Folder();
+        await GitAsync(folder.Path, "init", "-q", "-b", "main", "work");
+        string[] commit = ["-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "-q", "--allow-empty", "-m", "next"];
+        await GitAsync(folder.At("work"), commit);
+        folder.Write("work/ops/build.sh", "echo \"$*\"");
+        await GitAsync(folder.At("work"), "add", ".");
+        await GitAsync(folder.At("work"), commit);
+
+        var run = await RunAsync(folder, "plan-change.sh", folder.At("work"), new() { ["PROFILE"] = "prod", ["FOLDER"] = "ops" });
+
+        Assert.Equal((0, "Plan --profile prod\n"), (run.ExitCode, run.Output));
+    }
+
+    [Fact]
     public async Task Scripts_AsTheyAre_HaveNothingForShellcheck()
     {
         var shellcheck = ProcessRun.OnPath("shellcheck");

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Updating;
 using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Workflows;
@@ -8,30 +9,38 @@ public sealed class TeamWorkflowTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
-    [Fact]
-    public async Task Workflows_OfTheTemplate_RunTheTeamsBuildWithQuorumsScripts()
+    /// <summary>Both were committed on Windows: build.sh has no execute bit.</summary>
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("ops/search/", "ops-search-")]
+    public async Task Workflows_OfTheTemplate_RunTheTeamsBuildWithQuorumsScripts(string folder, string prefix)
     {
-        await NewAsync(new(PlayedRepository.Makers, await CommitAsync()));
-        _folder.Write("search/build.sh", PlayedRunner.BuildScript);
+        await NewAsync(new(PlayedRepository.Makers, await CommitAsync()), "--output", $"search/{folder}");
+        File.Delete(_folder.At($"search/{folder}build.sh"));
+        _folder.Write($"search/{folder}build.sh", PlayedRunner.BuildScript);
+        await SharedCheckout.GitAsync(_folder.At("search"), "init", "-q");
+        foreach (var edit in new CallerWorkflows(_folder.At($"search/{folder}")).Edits(source: null)) edit.Apply();
         using var team = await PushAsync();
         team.Secrets["PULUMI_ACCESS_TOKEN"] = "secret";
 
-        Assert.Equal(["Deploy --profile staging", "Deploy --profile prod"], await PlayAsync(team, "deploy.yml", "search"));
+        Assert.Equal(["Deploy --profile staging", "Deploy --profile prod"], await PlayAsync(team, $"{prefix}deploy.yml", "search"));
         Assert.All(team.Calls, call => Assert.EndsWith("token=secret", call, StringComparison.Ordinal));
 
-        Assert.Equal(["Smoke --profile prod", "RestoreDrill --profile staging"], await PlayAsync(team, "nightly.yml", "search"));
+        Assert.Equal(["Smoke --profile prod", "RestoreDrill --profile staging"], await PlayAsync(team, $"{prefix}nightly.yml", "search"));
         Assert.All(team.Calls[..2], call => Assert.EndsWith("token=secret", call, StringComparison.Ordinal));
 
         Assert.Equal(
             ["PinBaseImage", "NextPatch", "PinAmi --profile staging", "PinAmi --profile prod"],
-            await PlayAsync(team, "refresh.yml", "search"));
+            await PlayAsync(team, $"{prefix}refresh.yml", "search"));
         var branches = await team.BranchesAsync();
-        Assert.Contains("refresh/packages\n\nbuild/packages.lock.json\ninfra/packages.lock.json\n", branches, StringComparison.Ordinal);
+        Assert.Contains($"refresh/packages\n\n{folder}build/packages.lock.json\n{folder}infra/packages.lock.json\n", branches);
+        Assert.Contains($"refresh/base-image\n\n{folder}images/elasticsearch/base.lock.json\n", branches);
         Assert.DoesNotContain("refresh/elasticsearch", branches, StringComparison.Ordinal);
 
         team.EventName = "pull_request";
         team.Event["pull_request"] = JsonNode.Parse($$"""{ "head": { "repo": { "full_name": "{{PlayedCheckout.Own}}" } } }""");
-        Assert.Contains("Plan --profile prod --since base/artifacts/plan.json", await PlayAsync(team, "plan.yml", "search"));
+        Assert.Contains(
+            $"Plan --profile prod --since base/{folder}artifacts/plan.json", await PlayAsync(team, $"{prefix}plan.yml", "search"));
         Assert.EndsWith("role/plan account=123456789012 token=secret", team.Calls[^1], StringComparison.Ordinal);
     }
 
@@ -54,17 +63,26 @@ public sealed class TeamWorkflowTests : IDisposable
     public async Task DeployEnvironment_CallerWithoutACluster_DeploysTheCommitThatWasNamed(string file)
     {
         _folder.Write($"search/{file}", "");
-        _folder.Write("search/.github/workflows/ship.yml", $$"""
-            on: push
-            jobs:
-              deploy:
-                uses: {{PlayedRepository.Makers}}/.github/workflows/deploy-environment.yml@{{await CommitAsync()}}
-                permissions: { contents: read, id-token: write }
-                with: { environment: production, profile: prod }
-            """);
-        using var caller = await PushAsync();
+        using var caller = await PushCallerAsync("");
 
         Assert.Equal(["Deploy --profile prod"], await PlayAsync(caller, "ship.yml", "quorum"));
+    }
+
+    [Theory]
+    [InlineData("ops/search", "", "This repository has: 'folder: ops/search'")]
+    [InlineData(".", ", folder: ops", "This repository has: 'folder: .'")]
+    [InlineData(null, ", folder: ops", "correct 'folder:'")]
+    public async Task DeployEnvironment_ClusterNotInTheFolder_NeverDeploysTheSample(string? cluster, string input, string said)
+    {
+        string[] files = cluster is null ? [] : [".nuke/parameters.json", "images/elasticsearch/Dockerfile"];
+        foreach (var file in files) _folder.Write($"search/{cluster}/{file}", "");
+        using var caller = await PushCallerAsync(input);
+
+        var job = Assert.Single(await caller.PlayAsync("ship.yml"));
+
+        Assert.Empty(caller.Calls);
+        Assert.Contains(said, Assert.Single(job.Steps, step => step.Outcome == "failure").Said);
+        Assert.DoesNotContain(job.Steps, step => step.What.StartsWith("aws-actions/", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -93,7 +111,7 @@ public sealed class TeamWorkflowTests : IDisposable
         var jobs = await repository.PlayAsync(workflow);
         Assert.All(jobs, job => Assert.True(job.Result == "success", $"{job.Name}: {string.Join('\n', job.Steps)}"));
         Assert.All(
-            jobs.SelectMany(job => job.Steps).Where(step => step.What.StartsWith("./build.sh", StringComparison.Ordinal)),
+            jobs.SelectMany(job => job.Steps).Where(step => step.What.Contains("build.sh", StringComparison.Ordinal)),
             step => Assert.Contains($"\"{cluster}-local\"", step.Said, StringComparison.Ordinal));
         return repository.Calls.Select(call => call.Split(" as=")).Where(parts => parts.Length > 1).Select(parts => parts[0]);
     }
@@ -107,6 +125,19 @@ public sealed class TeamWorkflowTests : IDisposable
             var run = await ProcessRun.RunAsync(ProcessRun.Start(ProcessRun.OnPath("dotnet")!, _folder.Path, arguments, null));
             Assert.True(run.ExitCode == 0, run.All);
         }
+    }
+
+    private async Task<PlayedRepository> PushCallerAsync(string moreInputs)
+    {
+        _folder.Write("search/.github/workflows/ship.yml", $$"""
+            on: push
+            jobs:
+              deploy:
+                uses: {{PlayedRepository.Makers}}/.github/workflows/deploy-environment.yml@{{await CommitAsync()}}
+                permissions: { contents: read, id-token: write }
+                with: { environment: production, profile: prod{{moreInputs}} }
+            """);
+        return await PushAsync();
     }
 
     private async Task<PlayedRepository> PushAsync()

@@ -71,6 +71,6 @@ internal sealed partial class WorkflowFile(string path, string text)
         }
     }
 
-    [GeneratedRegex(@"\./build\.(sh|ps1)(?<rest>[^\n#;&|]*)")]
+    [GeneratedRegex(@"(\./|bash )build\.(sh|ps1)(?<rest>[^\n#;&|]*)")]
     private static partial Regex Call();
 }

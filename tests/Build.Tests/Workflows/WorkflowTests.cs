@@ -141,7 +141,8 @@ public sealed partial class WorkflowTests
     [Fact]
     public void Runs_OfEachStep_AreOneCommandWithoutExpressions()
     {
-        var runs = Running.SelectMany(job => job.Runs).Select(run => QuorumsFolder().Replace(run, ".github/")).ToList();
+        var runs = Running.SelectMany(job => job.Runs).Select(run => QuorumsFolder().Replace(run, ".github/"))
+            .Select(run => run.Replace("bash build.sh", "./build.sh", StringComparison.Ordinal)).ToList();
         Assert.NotEmpty(runs);
         // An expression would be pasted in before the shell sees it.
         Assert.All(runs, run => Assert.DoesNotContain("${{", run));

@@ -1,4 +1,7 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
 using System.Text.RegularExpressions;
+using Quorum.Updating;
 
 namespace Quorum.Workshop.Packing;
 
@@ -13,12 +16,22 @@ internal static partial class Template
 
     private static readonly string[] AsTheyAre =
     [
-        ".gitignore", "build.ps1", "build.sh", "global.json", "build/Build.cs", "build/_build.csproj",
+        "build.cmd", "build.ps1", "build.sh", "global.json", "build/Build.cs", "build/_build.csproj",
         "infra/Infra.csproj", "infra/Program.cs", "infra/Pulumi.yaml",
         "images/elasticsearch/.dockerignore", "images/elasticsearch/Dockerfile", "images/elasticsearch/base.lock.json",
         "images/elasticsearch/plugins.txt", "images/elasticsearch/config/elasticsearch.yml",
         "images/elasticsearch/config/jvm.options.d/quorum.options",
     ];
+
+    /// <summary><c>./build.sh Update</c> keeps these up to date. The others are the team's from the first day.</summary>
+    private static readonly string[] Updated =
+    [
+        ".gitattributes", ".gitignore", "Directory.Build.props", "build.cmd", "build.ps1", "build.sh", "global.json",
+        "build/_build.csproj", "infra/Infra.csproj",
+    ];
+
+    private static readonly JsonSerializerOptions Readable =
+        new() { WriteIndented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private static readonly string[] Profiles = [".nuke/parameters.json", ".nuke/parameters.staging.json", ".nuke/parameters.prod.json"];
 
@@ -38,6 +51,9 @@ internal static partial class Template
             files[Path.GetRelativePath(Path.Combine(root, OwnFiles), file)] = Read(file)
                 .Replace("{{packed-repository}}", source.Repository, StringComparison.Ordinal)
                 .Replace("{{packed-commit}}", source.Commit, StringComparison.Ordinal);
+        var texts = Updated.ToDictionary(path => path, path => files[path].ReplaceLineEndings("\n"));
+        var json = JsonSerializer.Serialize(new TemplateLock(source.Repository, source.Commit, texts), Readable);
+        files[TemplateLock.InRepository] = $"{json}\n";
         return files;
 
         string Read(string path) => File.ReadAllText(Path.Combine(root, path));

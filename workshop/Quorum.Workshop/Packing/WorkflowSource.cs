@@ -8,7 +8,7 @@ namespace Quorum.Workshop.Packing;
 /// <param name="Warning">Why GitHub will not find them, and what to do.</param>
 internal sealed partial record WorkflowSource(string Repository, string Commit, string? Warning = null)
 {
-    private const string NoRepository = "OWNER/REPOSITORY", NoCommit = "COMMIT";
+    private const string NoRepository = Updating.TemplateLock.NoRepository, NoCommit = Updating.TemplateLock.NoCommit;
 
     public static WorkflowSource Of(string root) => Of(root, Environment.GetEnvironmentVariable("GITHUB_REPOSITORY"));
 

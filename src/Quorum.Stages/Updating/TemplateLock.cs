@@ -1,0 +1,37 @@
+using System.Text.Json;
+using Quorum.Foundation;
+
+namespace Quorum.Updating;
+
+/// <summary>
+/// What one version of Quorum writes into a repository. The packages carry theirs, and a repository keeps the one that its files came from.
+/// So <see cref="Update"/> can tell the team's edits from Quorum's.
+/// </summary>
+/// <param name="Repository">Where the reusable workflows are on GitHub, as owner/name.</param>
+/// <param name="Commit">The commit of these workflows.</param>
+/// <param name="Files">Texts by path, with LF.</param>
+internal sealed record TemplateLock(string Repository, string Commit, Dictionary<string, string> Files)
+{
+    public const string InRepository = ".nuke/template.lock.json";
+
+    /// <summary>These stand in the workflows where Quorum was not packed from a clone of GitHub.</summary>
+    public const string NoRepository = "OWNER/REPOSITORY", NoCommit = "COMMIT";
+
+    private static readonly JsonSerializerOptions Strict =
+        new() { RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true };
+
+    /// <exception cref="StageException">The file is damaged.</exception>
+    public static TemplateLock Read(string file)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<TemplateLock>(File.ReadAllText(file), Strict) ?? throw new JsonException("It is empty.");
+        }
+        catch (JsonException error)
+        {
+            throw new StageException(
+                $"{file} cannot be read, so nothing was changed: {error.Message}",
+                $"restore the file from git, then {StageException.SameCommand}");
+        }
+    }
+}

@@ -1,0 +1,126 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+
+namespace Quorum.Updating;
+
+/// <summary>Brings the files that the template wrote to the packages' version, and keeps what the team has edited.</summary>
+/// <param name="packaged">The folder with the packages' lock files; null for the one beside the build.</param>
+internal sealed partial class Update(string root, string? packaged = null)
+{
+    private const string ConflictSuffix = ".merge";
+
+    private readonly string _packaged = packaged ?? Path.Combine(AppContext.BaseDirectory, "template");
+
+    private string PackagesLock => Path.Combine(_packaged, "template.lock.json");
+
+    /// <summary>The first repositories have no lock file. Their files came from this one.</summary>
+    private string FirstLock => Path.Combine(_packaged, "first.lock.json");
+
+    private string OwnLock => At(TemplateLock.InRepository);
+
+    private bool IsBehind => !File.Exists(OwnLock) || Read(OwnLock) != Read(PackagesLock);
+
+    /// <summary>For the start of each other command: says when this one has work to do.</summary>
+    public void Remind(TextWriter errors)
+    {
+        if (!File.Exists(PackagesLock)) return;
+        if (IsBehind)
+            errors.WriteLine("Warning: build.sh and the workflows are from another version of Quorum. Run ./build.sh Update now.");
+        else if (new CallerWorkflows(root).AreMisplaced)
+            errors.WriteLine("Warning: GitHub does not run the workflows of a subfolder. Run ./build.sh Update to move them.");
+    }
+
+    public Task<StageOutcome> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        Task.FromResult(Run(dryRun: false));
+
+    public Task<StageOutcome> PreviewAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        Task.FromResult(Run(dryRun: true));
+
+    public StageOutcome Run(bool dryRun)
+    {
+        if (!File.Exists(PackagesLock))
+            throw new StageException("This build runs on Quorum's sources, not on its packages.", "git pull updates a clone");
+        var next = TemplateLock.Read(PackagesLock);
+        var last = TemplateLock.Read(File.Exists(OwnLock) ? OwnLock : FirstLock);
+        var workflows = new CallerWorkflows(root);
+        List<FileEdit> edits =
+        [
+            .. next.Files.Select(file => Edit(file.Key, last.Files.GetValueOrDefault(file.Key), file.Value)).OfType<FileEdit>(),
+            .. workflows.Edits(next),
+        ];
+        // The lock file is last: a run that ends early can be repeated.
+        if (IsBehind) edits.Add(new(File.Exists(OwnLock) ? "updated" : "added", OwnLock, Read(PackagesLock)));
+        if (!dryRun) edits.ForEach(edit => edit.Apply());
+
+        var conflicts = next.Files.Keys.Where(path => IsInConflict(At(path) + ConflictSuffix)).Select(path =>
+            $"{path} is as you left it, because Quorum changed the same lines. "
+            + $"Resolve the marked lines in {path}{ConflictSuffix}, copy the result into {path}, and delete {path}{ConflictSuffix}.");
+        var warnings = conflicts.Concat(workflows.Warnings).Select(warning => KeyValuePair.Create(StageOutcome.Warning, warning));
+        return Outcome(edits, dryRun).With([.. warnings]);
+
+        bool IsInConflict(string merged) => File.Exists(merged) || edits.Any(edit => edit.File == merged);
+    }
+
+    private StageOutcome Outcome(List<FileEdit> edits, bool dryRun)
+    {
+        if (edits.Count == 0) return StageOutcome.Unchanged(nameof(Update), "there is nothing to update");
+        var lists = edits.GroupBy(edit => edit.Verb, edit => Path.GetRelativePath(root, edit.File).Replace('\\', '/'));
+        var summary = string.Join("; ", lists.Select(files => $"{files.Key} {string.Join(", ", files)}"));
+        return dryRun
+            ? StageOutcome.Planned(nameof(Update), $"would have {summary}")
+            : StageOutcome.Changed(nameof(Update), summary) with { Next = ["git diff shows each change; then ./build.sh Plan"] };
+    }
+
+    /// <param name="last">The text that the team's file came from; null for a file that is new in this version.</param>
+    private FileEdit? Edit(string path, string? last, string next)
+    {
+        var file = At(path);
+        // A file that the team has deleted stays deleted.
+        if (!File.Exists(file)) return last is null ? Written("added", file, next) : null;
+
+        var teams = Read(file);
+        // The version is always the team's choice, and must not count as an edit.
+        if (VersionElement().Match(teams) is { Success: true } version)
+            (last, next) = (VersionElement().Replace(last ?? "", _ => version.Value), VersionElement().Replace(next, _ => version.Value));
+        if (teams == next || last == next) return null;
+        if (teams == last) return Written("updated", file, next);
+
+        var (merged, isClean) = Merge(path, last ?? "", next, teams);
+        if (!isClean) return Written("wrote", file + ConflictSuffix, merged);
+        return merged == teams ? null : Written("kept your edits in the new", file, merged);
+
+        FileEdit Written(string verb, string to, string text) =>
+            new(verb, to, path.EndsWith(".ps1", StringComparison.Ordinal) ? text.ReplaceLineEndings("\r\n") : text);
+    }
+
+    private static (string Text, bool IsClean) Merge(string path, string last, string next, string teams)
+    {
+        var folder = Directory.CreateTempSubdirectory("quorum-update-").FullName;
+        try
+        {
+            File.WriteAllText(Path.Combine(folder, "quorum"), next);
+            File.WriteAllText(Path.Combine(folder, "before"), last);
+            File.WriteAllText(Path.Combine(folder, "yours"), teams);
+            // Git's own files are lists, so they can take the lines of both sides. The team's come last, and so they win.
+            string[] both = path.StartsWith(".git", StringComparison.Ordinal) ? ["--union"] : [];
+            var conflicts = Git.Run(folder, ["merge-file", .. both, "quorum", "before", "yours"]);
+            // Git's exit code counts the conflicts up to 127. Anything else is a failure.
+            if (conflicts is not (>= 0 and <= 127))
+                throw new StageException(
+                    $"git could not merge your edits of {path} with Quorum's, so nothing was changed.",
+                    $"check that git --version works, then {StageException.SameCommand}");
+            return (File.ReadAllText(Path.Combine(folder, "quorum")), conflicts == 0);
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private string At(string path) => Path.GetFullPath(path, root);
+
+    private static string Read(string file) => File.ReadAllText(file).Replace("\r\n", "\n", StringComparison.Ordinal);
+
+    [GeneratedRegex("<QuorumVersion>.*</QuorumVersion>")]
+    private static partial Regex VersionElement();
+}

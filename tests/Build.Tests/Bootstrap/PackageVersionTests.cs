@@ -1,0 +1,22 @@
+using System.Xml.Linq;
+
+namespace Build.Tests.Bootstrap;
+
+public sealed class PackageVersionTests
+{
+    /// <summary>A version reaches teams only if a project names its package.</summary>
+    [Fact]
+    public void Versions_OfTheProduct_AreNamedByAProjectOfTheProduct()
+    {
+        var product = XDocument.Load(Path.Combine(ProcessRun.Repository, "Directory.Packages.props")).Descendants("ItemGroup")
+            .Single(group => (string?)group.Attribute("Label") == "Product");
+        var named = Directory.GetDirectories(Path.Combine(ProcessRun.Repository, "src"))
+            .SelectMany(folder => Directory.GetFiles(folder, "*.csproj"))
+            .SelectMany(project => XDocument.Load(project).Descendants("PackageReference"));
+
+        Assert.NotEmpty(product.Elements());
+        Assert.Empty(Ids(product.Elements()).Except(Ids(named)));
+
+        static IEnumerable<string?> Ids(IEnumerable<XElement> items) => items.Select(item => (string?)item.Attribute("Include"));
+    }
+}

@@ -1,0 +1,160 @@
+using Quorum.Foundation;
+using Quorum.Updating;
+using Quorum.Workshop.Packing;
+
+namespace Build.Tests.Workflows;
+
+/// <summary><c>./build.sh Update</c> in a repository of the first template, with today's files as the packages'.</summary>
+public sealed class UpdateTests : IDisposable
+{
+    private const string Makers = "makers/quorum", Deploy = ".github/workflows/deploy.yml";
+
+    private static readonly string OldCommit = new('a', 40), NewCommit = new('b', 40);
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly SortedDictionary<string, string> _today = Template.Files(ProcessRun.Repository, new(Makers, NewCommit));
+    private readonly Update _update;
+
+    public UpdateTests()
+    {
+        Assert.SkipWhen(ProcessRun.OnPath("git") is null, "git is not on PATH.");
+        var first = File.ReadAllText(Path.Combine(ProcessRun.Repository, "workshop/Template/first.lock.json"));
+        _folder.Write("packaged/template.lock.json", _today[TemplateLock.InRepository].Replace(Template.Version, "2.0.0"));
+        foreach (var (path, text) in TemplateLock.Read(_folder.Write("packaged/first.lock.json", first)).Files)
+            Write(path, text.Replace(Template.Version, "2.0.0"));
+        foreach (var (path, text) in _today.Where(file => file.Key.StartsWith(".github", StringComparison.Ordinal)))
+            Write(path, text.Replace("{{repository}}", Makers).Replace("{{commit}}", OldCommit));
+        _update = new(At(""), _folder.At("packaged"));
+    }
+
+    [Fact]
+    public void Update_OfUntouchedFiles_WritesTodaysAndIsNoLongerAskedFor()
+    {
+        Assert.Contains("Run ./build.sh Update", Reminder());
+
+        var outcome = _update.Run(dryRun: false);
+
+        Assert.Matches("added [^;]*build.cmd", outcome.Summary);
+        Assert.Matches("updated [^;]*build.sh[^;]*deploy.yml", outcome.Summary);
+        Assert.All(Directory.GetFiles(At(""), "*", SearchOption.AllDirectories), file => Assert.Equal(
+            _today[Path.GetRelativePath(At(""), file)].Replace(Template.Version, "2.0.0")
+                .Replace("{{repository}}", Makers).Replace("{{commit}}", NewCommit).ReplaceLineEndings(),
+            File.ReadAllText(file).ReplaceLineEndings()));
+        Assert.Equal(("", StageResult.Unchanged), (Reminder(), _update.Run(dryRun: false).Result));
+    }
+
+    [Fact]
+    public void Update_OfEditedFiles_KeepsTheEdits()
+    {
+        const string proxy = "export OUR_PROXY=1\nunset CDPATH";
+        Write("build.sh", Read("build.sh").Replace("unset CDPATH", proxy).ReplaceLineEndings("\r\n"));
+        Write(".gitattributes", "*.jar binary\n");
+        Write(Deploy, Read(Deploy).Replace("[main]", "[trunk] # ours"));
+        File.Delete(At("build.ps1"));
+
+        var outcome = _update.Run(dryRun: false);
+
+        Assert.Matches("kept your edits in the new [^;]*build.sh", outcome.Summary);
+        Assert.Equal(_today["build.sh"].Replace("unset CDPATH", proxy), Read("build.sh"));
+        Assert.Equal($"{_today[".gitattributes"]}*.jar binary\n", Read(".gitattributes"));
+        Assert.Matches($@"(?s)\[trunk] # ours.*@{NewCommit}.*@{NewCommit}", Read(Deploy));
+        Assert.False(File.Exists(At("build.ps1")));
+        Assert.Empty(outcome.Facts);
+    }
+
+    [Fact]
+    public void Update_WhereBothChangedALine_LeavesTheFileAndSaysSoUntilItIsResolved()
+    {
+        var edited = Read("build.sh").Replace("No feed has this version of Quorum.", "Ask the platform team.");
+        Write("build.sh", edited);
+
+        StageOutcome[] outcomes = [_update.Run(dryRun: false), _update.Run(dryRun: false)];
+
+        Assert.Equal(edited, Read("build.sh"));
+        Assert.Matches("(?s)<<<<<<< quorum.*Ask the platform team.*>>>>>>> yours", Read("build.sh.merge"));
+        Assert.All(outcomes, outcome => Assert.Contains("marked lines in build.sh.merge", Assert.Single(outcome.Facts).Value));
+    }
+
+    [Theory]
+    [InlineData("our/fork", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
+    [InlineData(Makers, "v1")]
+    public void Update_OfWorkflowsThatCallAForkOrATag_KeepsThemAndSaysSo(string repository, string commit)
+    {
+        var edited = Read(Deploy).Replace(Makers, repository).Replace(OldCommit, commit);
+        Write(Deploy, edited);
+
+        var outcome = _update.Run(dryRun: false);
+
+        Assert.Equal(edited, Read(Deploy));
+        Assert.Contains($"still call {repository} at {commit}", Assert.Single(outcome.Facts).Value);
+    }
+
+    [Fact]
+    public void Update_AsADryRun_ChangesNothing()
+    {
+        var before = Read("build.sh") + Read(Deploy);
+
+        Assert.Matches("would have .*build.sh", _update.Run(dryRun: true).Summary);
+
+        Assert.Equal(before, Read("build.sh") + Read(Deploy));
+        Assert.False(File.Exists(At(TemplateLock.InRepository)));
+    }
+
+    [Fact]
+    public void Update_WithADamagedLockFile_NamesItAndChangesNothing()
+    {
+        var before = Read("build.sh");
+        Write(TemplateLock.InRepository, "{}");
+
+        Assert.Contains("template.lock.json cannot be read", Assert.Throws<StageException>(() => _update.Run(dryRun: false)).Message);
+
+        Assert.Equal(before, Read("build.sh"));
+    }
+
+    [Fact]
+    public async Task Update_InASubfolder_MovesTheWorkflowsAndLeavesThoseOfOthers()
+    {
+        _update.Run(dryRun: false);
+        await SharedCheckout.GitAsync(_folder.At("top"), "init", "-q");
+        var others = Read(Deploy).Replace(NewCommit, OldCommit).Replace("with:\n", "with:\n      folder: ops/logs\n");
+        var othersFile = _folder.Write($"top/{Deploy}", others);
+        Assert.Contains("workflows of a subfolder", Reminder());
+
+        _update.Run(dryRun: false);
+
+        var moved = Yaml.Parse(File.ReadAllText(_folder.At("top/.github/workflows/ops-search-plan.yml")));
+        Assert.Equal("ops/search", moved["jobs"]["plan"]["with"]["folder"].Text);
+        Assert.Equal("ops/search/**", Assert.Single(moved["on"]["pull_request"]["paths"].Items).Text);
+        Assert.StartsWith("ops-search-plan-", moved["concurrency"]["group"].Text);
+        Assert.Empty(Directory.GetFiles(At(".github/workflows")));
+        Assert.Equal(others, File.ReadAllText(othersFile));
+        Assert.Equal(("", StageResult.Unchanged), (Reminder(), _update.Run(dryRun: false).Result));
+    }
+
+    [Fact]
+    public async Task Update_BelowARepositoryThatIgnoresIt_LeavesTheWorkflowsWhereTheyAre()
+    {
+        await SharedCheckout.GitAsync(_folder.At("top"), "init", "-q");
+        _folder.Write("top/.gitignore", "*\n");
+
+        _update.Run(dryRun: false);
+
+        Assert.Contains(NewCommit, Read(Deploy));
+        Assert.False(Directory.Exists(_folder.At("top/.github")));
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private string At(string path) => _folder.At($"top/ops/search/{path}");
+
+    private string Read(string path) => File.ReadAllText(At(path));
+
+    private void Write(string path, string text) => _folder.Write($"top/ops/search/{path}", text);
+
+    private string Reminder()
+    {
+        using var errors = new StringWriter();
+        _update.Remind(errors);
+        return errors.ToString();
+    }
+}
