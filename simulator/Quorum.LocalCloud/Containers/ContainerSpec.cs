@@ -32,7 +32,8 @@ public static class ContainerSpec
             .Select(mount => $"{launch.HostFolder(mount)}:{mount.ContainerPath}{(mount.ReadOnly ? ":ro" : "")}");
         return new CreateContainerParameters
         {
-            Name = NameOf(launch.TaskArn, launch.Family),
+            // Two checkouts draw the same task ids, and may share an engine.
+            Name = $"{NameOf(launch.TaskArn, launch.Family)}-{world}",
             Image = launch.Image,
             Env =
             [

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Http.Headers;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Quorum.Foundation;
+using Quorum.Local;
 
 namespace Quorum.Access;
 
@@ -31,10 +31,7 @@ public sealed class LocalProxy(HttpMessageInvoker http, IReadOnlyList<Uri> nodes
     /// <summary>The usual port, or any free one when another program has it.</summary>
     internal static int FreePort(int usual)
     {
-        // Trying is not enough: macOS and Windows would give us 127.0.0.1, and with it the clients of a program that has every address.
-        var isTaken = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(each => each.Port == usual
-            && (each.Address.Equals(IPAddress.Loopback) || each.Address.Equals(IPAddress.Any) || each.Address.Equals(IPAddress.IPv6Any)));
-        if (!isTaken) return usual;
+        if (LocalPorts.IsFree(usual)) return usual;
         using var any = new TcpListener(IPAddress.Loopback, 0);
         any.Start();
         return ((IPEndPoint)any.LocalEndpoint).Port;

@@ -38,7 +38,7 @@ internal sealed class LocalPorts(QuorumSettings settings)
         if (port != Remembered) File.WriteAllText(Note, $"{settings.LocalPort}\n{port}\n");
     }
 
-    private static bool IsFree(int port)
+    public static bool IsFree(int port)
     {
         try
         {

@@ -30,7 +30,7 @@ public static class RunSummary
         redaction ??= Redaction.Shared;
         var output = console.Profile.Out.Writer;
         if (stages.Any(stage => stage.Facts.Any(fact => fact is { Key: "Runtime", Value: "simulated" })))
-            output.WriteLine("The nodes are simulated: no Elasticsearch runs. With a Docker engine, the same command starts the real one.");
+            output.WriteLine("The nodes are simulated: no Elasticsearch runs. With a Docker engine, a new cluster gets the real one.");
         foreach (var failed in stages.Where(stage => stage.Result == StageResult.Failed))
             output.WriteLine($"{failed.Stage} failed: {redaction.Apply(failed.Summary)}");
         foreach (var next in stages.SelectMany(stage => stage.Next).Distinct())

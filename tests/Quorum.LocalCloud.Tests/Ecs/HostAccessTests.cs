@@ -56,6 +56,21 @@ public sealed class HostAccessTests
         Assert.Throws<UnauthorizedAccessException>(() => Binds(new LaunchMount("/etc", "/etc", false)));
     }
 
+    [Fact]
+    public async Task Containers_OfTwoCheckouts_ShareNoNameAndNoNetwork()
+    {
+        await using var ecs = await EcsFixture.StartAsync("es-a1");
+        await ecs.CreateServiceAsync("es-a1");
+        await ecs.CompletedAsync("es-a1");
+        var launch = Assert.Single(ecs.Runtime.Launches);
+
+        var one = ContainerSpec.For(launch, "one", "network-one", hosts: new(), new HashSet<string>());
+        var other = ContainerSpec.For(launch, "other", "network-other", hosts: new(), new HashSet<string>());
+
+        Assert.NotEqual(one.Name, other.Name);
+        Assert.Equal("container:network-one", one.HostConfig!.NetworkMode);
+    }
+
     /// <summary>Of the container, but for the modes, which are the task's.</summary>
     [Theory]
     [InlineData("privileged", "true")]
