@@ -70,7 +70,7 @@ public sealed class Desk : IAsyncLifetime
         var threeDeep = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 };
         var folders = Directory.GetDirectories(_folder.Path, "*", threeDeep);
         foreach (var folder in folders.Where(folder => Directory.Exists($"{folder}/.nuke/temp/local")))
-            await TryAsync(folder, "./build.sh LocalDown --forget");
+            await TryAsync(folder, "bash build.sh LocalDown --forget");
         _folder.Dispose();
     }
 }
