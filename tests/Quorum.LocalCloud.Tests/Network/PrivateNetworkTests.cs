@@ -4,6 +4,7 @@ using Quorum.Foundation;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.LocalCloud.Network;
 using Quorum.LocalCloud.Resources;
+using Quorum.LocalCloud.Tests.Elasticsearch;
 using Quorum.LocalCloud.Tests.Host;
 using Quorum.LocalCloud.Tests.Ssm;
 using Quorum.Pipeline;
@@ -59,6 +60,17 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
 
         Assert.Contains($"Failed to bind to {addresses[1]}", failed.Message);
         await TestCloud.UntilAsync(() => Task.FromResult(_cloud.World.Get<SimulatedNodes>().Node(Slots[1]) is null), "the node's end");
+    }
+
+    [Fact]
+    public async Task Node_WithAPortThatDoesNotExist_EndsWithTheReason()
+    {
+        await using var cluster = new SimulatedCluster(["es-a1"]) { Config = "http.port: 70000" };
+
+        await cluster.StartAsync("es-a1");
+
+        Assert.Equal(1, await cluster.ExitAsync("es-a1"));
+        Assert.StartsWith($"Failed to bind to {cluster.Address("es-a1")}:70000", cluster.Reasons[0]);
     }
 
     [Fact]
