@@ -20,7 +20,8 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
     /// <summary>Stands in the label of the idle container, where others have their task.</summary>
     public const string NoTask = "network";
 
-    private const string HostName = "quorum";
+    public const string HostName = "quorum";
+
     private const int NameBytes = 8;
 
     /// <summary>Starting a shell is expensive, and most attempts go to nodes that are still starting.</summary>

@@ -195,6 +195,8 @@ internal sealed class ContainerRuntime(
             {
                 var hosts = network.Hosts(privateNames());
                 var spec = ContainerSpec.For(launch, worldId, network.Container, hosts, _forbidden.Keys.ToHashSet());
+                // Docker takes the host name from the network's container, and refuses another. Podman would invent one.
+                if (podman is not null) spec.Hostname = ContainerNetwork.HostName;
                 var created = await engine.Containers.CreateContainerAsync(spec, Limited());
                 try
                 {
