@@ -43,6 +43,8 @@ internal static class ProcessRun
         start.Environment["LANG"] = "C.UTF-8";
         start.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
         start.Environment["POWERSHELL_TELEMETRY_OPTOUT"] = "1";
+        // On a busy machine, the watcher of "dotnet new" reads its list of templates while the same process still writes it.
+        start.Environment["TEMPLATE_ENGINE_DISABLE_FILEWATCHER"] = "1";
         foreach (var (name, value) in environment ?? new Dictionary<string, string?>())
         {
             if (value == null) start.Environment.Remove(name);

@@ -43,18 +43,18 @@ public sealed class AwsProfileTests
         }
 
         Assert.Matches(
-            "3 slots rolled in 3 sets, 1 slot drained", await PlayAsync("deploy.yml", "staging / deploy", "./build.sh Deploy"));
+            "3 slots rolled in 3 sets, 1 slot drained", await PlayAsync("deploy.yml", "staging / deploy", "bash build.sh Deploy"));
         var called = await account.ActionsAsync($"{Role}-deploy");
         foreach (var action in (string[])["ecs:UpdateService", "ecr:DescribeImages", "ssm:SendCommand", "s3:PutObject", "kms:Decrypt"])
             Assert.Contains(action, called);
 
         Assert.Contains(
-            "nothing to restore", await PlayAsync("nightly.yml", "nightly / restore", "./build.sh RestoreDrill"), StringComparison.Ordinal);
+            "nothing to restore", await PlayAsync("nightly.yml", "nightly / restore", "bash build.sh RestoreDrill"), StringComparison.Ordinal);
 
         repository.EventName = "pull_request";
         repository.Event["pull_request"] = JsonNode.Parse(
             """{ "head": { "repo": { "full_name": "octo/quorum" } }, "user": { "login": "octo" } }""");
-        var plan = await PlayAsync("plan.yml", "plan / staging", "./build.sh Plan");
+        var plan = await PlayAsync("plan.yml", "plan / staging", "bash build.sh Plan");
         foreach (var said in (string[])["nothing to build or push", "\nnothing to change\n"])
             Assert.Contains(said, plan, StringComparison.Ordinal);
         Assert.DoesNotContain("s3:PutObject", await account.ActionsAsync($"{Role}-nightly"));

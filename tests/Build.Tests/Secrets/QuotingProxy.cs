@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
 
@@ -10,6 +11,9 @@ namespace Build.Tests.Secrets;
 /// </summary>
 internal sealed class QuotingProxy : IAsyncDisposable
 {
+    private const byte Socks4 = 4;
+
+    private readonly TcpListener _front = new(IPAddress.Loopback, 0);
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly LoopbackServer _server;
     private readonly int _behind;
@@ -21,14 +25,34 @@ internal sealed class QuotingProxy : IAsyncDisposable
     {
         (_behind, _part, _quoted) = (behind, part, quoted);
         _server = new LoopbackServer(PassAsync);
+        _front.Start();
+        _ = AcceptAsync();
     }
 
-    public int Port => _server.Port;
+    public int Port => ((IPEndPoint)_front.LocalEndpoint).Port;
 
     public async ValueTask DisposeAsync()
     {
+        _front.Dispose();
         await _server.DisposeAsync();
         _http.Dispose();
+    }
+
+    // It ends with an exception when the listener is disposed of.
+    private async Task AcceptAsync()
+    {
+        while (true) _ = RelayAsync(await _front.AcceptTcpClientAsync());
+    }
+
+    /// <summary>The embedded AWS's port also leads to the nodes. Those connections are not HTTP, and pass untouched.</summary>
+    private async Task RelayAsync(TcpClient client)
+    {
+        using var run = client;
+        using var next = new TcpClient { NoDelay = true };
+        var first = new byte[1];
+        await run.Client.ReceiveAsync(first, SocketFlags.Peek);
+        await next.ConnectAsync(IPAddress.Loopback, first[0] == Socks4 ? _behind : _server.Port);
+        await Task.WhenAny(run.GetStream().CopyToAsync(next.GetStream()), next.GetStream().CopyToAsync(run.GetStream()));
     }
 
     private async Task PassAsync(HttpListenerContext context)
