@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using Nuke.Common;
 using Nuke.Common.IO;
+using Quorum.Pipeline;
 
 namespace Quorum.Build;
 
@@ -27,9 +28,7 @@ public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IInspect, ISna
     // In the class, because Nuke refuses a team's private target that has the name of an interface's.
     public Target Update => _ => _
         .Description("Brings build.sh, the project files and the workflows to the packages' version, and keeps your edits")
-        .Executes(() => ((IStage)this).RunStage(nameof(Update), Updater.RunAsync, Updater.PreviewAsync));
-
-    private static Updating.Update Updater => new(RootDirectory);
+        .Executes(((IStage)this).RunAsync<UpdateCommand>);
 
     /// <summary>For targets of your own, e.g. <c>Parameters.ClusterName</c> and <c>Parameters.DryRun</c>.</summary>
     protected IClusterParameters Parameters => this;

@@ -32,8 +32,8 @@ public sealed class InputException(IReadOnlyList<InputProblem> problems)
     public IReadOnlyList<InputProblem> Problems { get; } = problems;
 
     private static string WayOutOf(IReadOnlyList<InputProblem> problems) => problems.All(problem => problem.Instead is not null)
-        ? SameCommand + string.Concat(problems.Select(problem => $" --{InputProblem.Kebab(problem.Parameter)} {problem.Instead}"))
-        : "correct it and run again; ./build.sh --help all says what each parameter is";
+        ? problems.Aggregate(Advice.Again, (again, problem) => again.With($"--{InputProblem.Kebab(problem.Parameter)}", problem.Instead))
+        : $"correct it and run again; {Advice.Help} says what each parameter is";
 }
 
 /// <param name="Parameter">Name without dashes, e.g. <c>ZoneCount</c>.</param>

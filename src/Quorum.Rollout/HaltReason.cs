@@ -1,3 +1,4 @@
+using Quorum.Foundation;
 using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout;
@@ -9,11 +10,11 @@ public static class HaltReason
     public const string LockLostName = "lock-lost", OldAmongNewName = "old-among-new";
 
     // No revision brings an AMI back: the launch template does.
-    private const string FormerAmi =
+    private static readonly string FormerAmi =
         "If the new AMI, instance type or user data is the cause: pin the former one in the profile (an AMI: amiId in InfraOptions), "
-        + "./build.sh ProvisionInfra, then ./build.sh RefreshInstances";
+        + $"{Advice.ProvisionInfra}, then {Advice.RefreshInstances}";
 
-    private static string LogsOf(RollView view, int slot) => $"its log: ./build.sh Logs --logs-of {view.NameOf(slot)}";
+    private static string LogsOf(RollView view, int slot) => $"its log: {Advice.Logs.With("--logs-of", view.NameOf(slot))}";
 
     // ---- what cannot be read or called -------------------------------------------------------------------------------------------------
 
@@ -26,7 +27,7 @@ public static class HaltReason
         "elasticsearch-unreadable",
         $"Elasticsearch cannot be read: {why}",
         "when only the way to it is broken: check how this machine reaches the cluster (--cluster-access direct or ssm) and run again. "
-            + "When the cluster itself is down since a roll: ./build.sh Rollback --ecs-alone, which does not ask Elasticsearch");
+            + $"When the cluster itself is down since a roll: {Advice.Rollback.With("--ecs-alone")}, which does not ask Elasticsearch");
 
     public static Finding InstancesUnreadable(string why) => new(
         "instances-unreadable",
@@ -34,7 +35,7 @@ public static class HaltReason
         "check the credentials' rights (ec2:DescribeInstances) and the network; run again");
 
     public static Finding Refused(string refusal) => new(
-        "call-refused", refusal, "./build.sh Verify says which right or quota is missing; then run again: the roll continues from there");
+        "call-refused", refusal, $"{Advice.Verify} says which right or quota is missing; then run again: the roll continues from there");
 
     // ---- others -------------------------------------------------------------------------------------------------------------------------
 
@@ -59,12 +60,12 @@ public static class HaltReason
         $"the task of {view.NameOf(slot)} is not STOPPED {Words.Span(view.Policy.StopTimeout + view.Policy.StopGrace)} after "
             + $"it was told to",
         $"look at the ECS agent of the slot's instance; when the container is gone, run again: {view.NameOf(slot)} is started first"
-            + "\nsee ./build.sh Docs stuck-roll");
+            + $"\nsee {Advice.Docs("stuck-roll")}");
 
     public static Finding SlotNotUp(RollView view, int slot) => new(
         "slot-not-up",
         $"{view.NameOf(slot)} is not in the cluster{SlotFailure.Why(view, slot)}. This roll did not touch it",
-        $"bring {view.NameOf(slot)} back, then run again; {LogsOf(view, slot)}\nsee ./build.sh Docs slot-will-not-start");
+        $"bring {view.NameOf(slot)} back, then run again; {LogsOf(view, slot)}\nsee {Advice.Docs("slot-will-not-start")}");
 
     /// <summary>
     /// On the way back: a slot that this roll did not touch is too old for what the others run by now. Only the way forward makes it newer.
@@ -73,7 +74,7 @@ public static class HaltReason
         OldAmongNewName,
         $"{view.NameOf(slot)} would join with Elasticsearch {view.Ecs.Slots[slot].Version}, "
             + "but every node of the cluster runs a newer version and refuses it: the rollback cannot finish",
-        $"./build.sh Deploy again: it goes forward from here and starts with {view.NameOf(slot)}");
+        $"{Advice.Deploy} again: it goes forward from here and starts with {view.NameOf(slot)}");
 
     /// <param name="slot">The first slot that is not in the cluster; -1 when all are.</param>
     public static Finding NotFormed(RollView view, int slot)
@@ -82,27 +83,27 @@ public static class HaltReason
         return new(
             "not-formed",
             $"the first deployment did not form a cluster{missing}{(view.Cluster.Unread is { } why ? $" ({why})" : "")}",
-            $"correct the cause and run again: there is no data yet, all slots start afresh; ./build.sh Logs says more"
-                + "\nsee ./build.sh Docs slot-will-not-start");
+            $"correct the cause and run again: there is no data yet, all slots start afresh; {Advice.Logs} says more"
+                + $"\nsee {Advice.Docs("slot-will-not-start")}");
     }
 
     public static Finding SlotFailed(RollView view, int slot) => new(
         "slot-failed",
         $"{view.NameOf(slot)} did not start with the new revision{SlotFailure.Why(view, slot)}",
-        $"./build.sh Rollback, or correct images/elasticsearch and run again; {LogsOf(view, slot)}"
-            + "\nsee ./build.sh Docs slot-will-not-start");
+        $"{Advice.Rollback}, or correct images/elasticsearch and run again; {LogsOf(view, slot)}"
+            + $"\nsee {Advice.Docs("slot-will-not-start")}");
 
     public static Finding NewSlotFailed(RollView view, int slot) => new(
         "new-slot-failed",
         $"{view.NameOf(slot)} is new and did not start{SlotFailure.Why(view, slot)}. It has no earlier revision to go back to",
-        $"correct the cause and run again, or take the slot out again; {LogsOf(view, slot)}\nsee ./build.sh Docs slot-will-not-start");
+        $"correct the cause and run again, or take the slot out again; {LogsOf(view, slot)}\nsee {Advice.Docs("slot-will-not-start")}");
 
     public static Finding BackFailed(RollView view, int slot) => new(
         "rollback-failed",
         $"{view.NameOf(slot)} did not start with the earlier revision either{SlotFailure.Why(view, slot)}",
         $"the cause is not the new revision but the slot's instance or volume: {LogsOf(view, slot)}"
-            + $"\nif its data is too new or damaged: ./build.sh WipeSlot --slot-to-wipe {view.NameOf(slot)}"
-            + "\nsee ./build.sh Docs slot-will-not-start");
+            + $"\nif its data is too new or damaged: {Advice.To("WipeSlot").With("--slot-to-wipe", view.NameOf(slot))}"
+            + $"\nsee {Advice.Docs("slot-will-not-start")}");
 
     /// <summary>The newer version has opened the data path.</summary>
     public static Finding VersionCannotGoBack(RollView view, int slot) => new(
@@ -110,7 +111,7 @@ public static class HaltReason
         $"{view.NameOf(slot)} did not start with Elasticsearch {view.Goal.Slots[slot].Version}{SlotFailure.Why(view, slot)}. "
             + $"It may have opened the data, and {view.Record.PreviousOf(slot)?.Version.ToString() ?? "the older version"} "
             + "refuses such data",
-        $"{SlotFailure.WaysOut(view, slot)}\nsee ./build.sh Docs class-b-failure");
+        $"{SlotFailure.WaysOut(view, slot)}\nsee {Advice.Docs("class-b-failure")}");
 
     public static Finding VotersMissing(int voters, int whole) => new(
         "voters-missing",
@@ -120,7 +121,7 @@ public static class HaltReason
     // ---- instances ----------------------------------------------------------------------------------------------------------------------
 
     public static Finding NotDeployed(string missing) => new(
-        "not-deployed", missing, "./build.sh Deploy; it starts on instances of the present launch template");
+        "not-deployed", missing, $"{Advice.Deploy}; it starts on instances of the present launch template");
 
     public static Finding InstanceLost(RollView view, int slot) => new(
         "instance-lost",
@@ -146,14 +147,14 @@ public static class HaltReason
             "instance-came-behind",
             $"{view.NameOf(slot)} got {came?.Id} of {came?.From} in the place of {view.Record.ReplacedOf(slot)}, "
                 + $"and {view.Goal.Slots[slot].Launch} is wanted: its Auto Scaling group does not use it",
-            "./build.sh ProvisionInfra brings the group to its launch template's version; then ./build.sh RefreshInstances");
+            $"{Advice.ProvisionInfra} brings the group to its launch template's version; then {Advice.RefreshInstances}");
     }
 
     /// <summary>No revision changed, so there is nothing that a way back could put right.</summary>
     public static Finding NewInstanceFailed(RollView view, int slot) => new(
         "new-instance-failed",
         $"{view.NameOf(slot)} did not come back on its new instance {view.Ecs.Slots[slot].ReadyInstance}{SlotFailure.Why(view, slot)}",
-        $"./build.sh Logs says what its node does; run again when it is fixed. {FormerAmi}");
+        $"{Advice.Logs} says what its node does; run again when it is fixed. {FormerAmi}");
 
     // ---- limits -------------------------------------------------------------------------------------------------------------------------
 
@@ -161,7 +162,7 @@ public static class HaltReason
         "no-progress",
         $"nothing could be done for {Words.Span(view.Policy.NoProgressBudget)} (waiting for {wait.For.ToString().ToLowerInvariant()}"
             + $"{(wait.Slots.IsEmpty ? "" : $" of {view.NameOf(wait.Slots.First)}")})",
-        "./build.sh Status shows where it stands; run again to continue\nsee ./build.sh Docs stuck-roll");
+        $"{Advice.Status} shows where it stands; run again to continue\nsee {Advice.Docs("stuck-roll")}");
 
     public static Finding RollBudget(TimeSpan limit) => new(
         "roll-budget", $"the roll took longer than {Words.Span(limit)}", "run again to continue from there");

@@ -68,7 +68,11 @@ public interface IRollStore
 
 /// <param name="Name">Who, for people: user, host, process or run, e.g. <c>ci@runner-7 run 4711</c>.</param>
 /// <param name="Token">Unique per run of the pipeline.</param>
-public sealed record LockOwner(string Name, string Token);
+public sealed record LockOwner(string Name, string Token)
+{
+    /// <summary>Somebody larger holds the lock under this token, and frees it.</summary>
+    internal bool IsLent { get; init; }
+}
 
 /// <param name="Held">True: the asking owner holds it.</param>
 /// <param name="Holder">Who holds it, for people.</param>

@@ -9,12 +9,17 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
 
     private DateTimeOffset _heartbeat;
 
+    /// <summary>Gets the other holder when a heartbeat during some work finds one.</summary>
+    internal Action<string>? WhenLost { get; init; }
+
     /// <exception cref="RollLockedException">Somebody who is alive holds it.</exception>
     public async ValueTask TakeAsync(string clusterName, CancellationToken cancellation)
     {
+        if (owner.IsLent) return;
         DateTimeOffset? firstSeen = null;
         var errors = 0;
-        while (true)
+        var what = $"the lock of {clusterName}, which expires {Durations.Text(policy.Lock.Expiry)} after its holder's last sign of life";
+        await foreach (var _ in new Wait(what, Wait.NoLimit, policy.Lock.HeartbeatEvery / 4, clock).LooksAsync(cancellation))
         {
             try
             {
@@ -39,7 +44,6 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
             {
                 throw new StageException($"the cluster's lock cannot be taken: {refusal.Message}", WayOut, refusal);
             }
-            await clock.Delay(policy.Lock.HeartbeatEvery / 4, cancellation);
         }
     }
 
@@ -66,7 +70,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
             await Task.WhenAny(work, clock.Delay(policy.Lock.HeartbeatEvery, CancellationToken.None));
             try
             {
-                await FindOtherHolderAsync(now: true);
+                if (await FindOtherHolderAsync(now: true) is { } holder) WhenLost?.Invoke(holder);
             }
             catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
             {
@@ -80,7 +84,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
     {
         try
         {
-            await store.ReleaseAsync(owner, CancellationToken.None);
+            if (!owner.IsLent) await store.ReleaseAsync(owner, CancellationToken.None);
         }
         catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
         {

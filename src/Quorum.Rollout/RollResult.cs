@@ -30,7 +30,7 @@ public sealed record RollResult(
 
     public string WayOut => End switch
     {
-        RollEnd.RolledBack => "correct images/elasticsearch, then ./build.sh Deploy\nsee ./build.sh Docs slot-will-not-start",
+        RollEnd.RolledBack => $"correct images/elasticsearch, then {Advice.Deploy}\nsee {Advice.Docs("slot-will-not-start")}",
         RollEnd.Completed => "",
         _ => Decision.Why?.WayOut ?? "",
     };

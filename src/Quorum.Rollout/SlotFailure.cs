@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Foundation;
 
 namespace Quorum.Rollout;
 
@@ -70,16 +71,17 @@ internal static partial class SlotFailure
         var onlyThere = !view.ClusterRead ? "perhaps a shard (the cluster cannot be read)" : lost is null ? null : $"shard {lost}";
         return string.Join(
             Environment.NewLine,
-            $"(1) forward: correct images/elasticsearch for {view.Goal.Slots[slot].Version}, then ./build.sh Deploy; {name} is "
+            $"(1) forward: correct images/elasticsearch for {view.Goal.Slots[slot].Version}, then {Advice.Deploy}; {name} is "
                 + "taken up first, no other slot is touched before it is back",
             "(2) back, if the new version failed before it opened the data: configure the earlier version again, then "
-                + "./build.sh Rollback --allow-versions downgrade; Elasticsearch itself refuses data that is too new",
+                + $"{Advice.Rollback.With("--allow-versions", "downgrade")}; Elasticsearch itself refuses data that is too new",
             onlyThere is not null
                 ? $"(3) wipe and rebuild is NOT safe now: {onlyThere} has no started copy outside {name}"
                 : $"(3) wipe and rebuild: every shard has a started copy outside {name}: "
-                    + $"./build.sh WipeSlot --slot-to-wipe {name}",
+                    + Advice.To("WipeSlot").With("--slot-to-wipe", name),
             "(4) restore the snapshot taken before the roll, without the writes since: deploy the earlier version as a second cluster "
-                + $"with the profile {second}, then ./build.sh RestoreData --profile {second} --restore-from {view.Goal.ClusterName} "
-                + $"--restore-snapshot quorum-before-{view.Goal.Slots[slot].Version}");
+                + $"with the profile {second}, then "
+                + Advice.To("RestoreData").With("--profile", second).With("--restore-from", view.Goal.ClusterName)
+                    .With("--restore-snapshot", $"quorum-before-{view.Goal.Slots[slot].Version}"));
     }
 }

@@ -22,7 +22,7 @@ public interface IBench : IStage
     Target Bench => _ => _
         .Description(
             "Measures the start, deployments, a roll and the embedded AWS beside other ways; artifacts/bench.md, bench.json")
-        .Executes(() => Session.ShowAsync(nameof(Bench), (_, _) =>
+        .Executes(() => Session.ShowAsync(nameof(Bench), _ =>
         {
             string?[] arguments = [BenchPoints, BenchRuns is null ? null : $"runs={BenchRuns}", BenchPublish ? "publish" : null];
             OwnProgram.Run(

@@ -17,7 +17,7 @@ public interface IMutate : IStage
 
     Target Mutate => _ => _
         .Description("Puts small faults into the decisions, one at a time, and counts those that no test notices; artifacts/mutation.md")
-        .Executes(() => Session.ShowAsync(nameof(Mutate), (_, _) =>
+        .Executes(() => Session.ShowAsync(nameof(Mutate), _ =>
         {
             OwnProgram.Run(
                 RootDirectory,

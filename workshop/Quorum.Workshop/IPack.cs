@@ -20,20 +20,20 @@ public interface IPack : IStage
 
     Target Pack => _ => _
         .Description("Writes Quorum's packages and its template into a folder that can serve as a feed")
-        .Executes(() => RunStage(nameof(Pack), async (progress, _) =>
+        .Executes(() => Session.MakeAsync(nameof(Pack), async run =>
         {
             var feed = Path.GetFullPath(PackFolder ?? Path.Combine(Session.Settings.ArtifactsFolder, "packages"));
-            progress.Report(new("packages", "packing"));
+            run.Progress.Report(new("packages", "packing"));
             var version = await new Packages(RootDirectory).PackAsync(feed, Release());
             return Made(nameof(Pack), $"Quorum {version} in {feed}", version);
         }));
 
     Target New => _ => _
         .Description("Makes a repository for your cluster, on this clone's packages; --new-folder ../search")
-        .Executes(() => RunStage(nameof(New), async (progress, _) =>
+        .Executes(() => Session.MakeAsync(nameof(New), async run =>
         {
             var repository = new NewRepository(RootDirectory, NewFolder);
-            var version = await repository.CreateAsync(progress);
+            var version = await repository.CreateAsync(run.Progress);
             var summary = $"{NewFolder} on Quorum {version}. No feed has these packages, so commit .nuke/packages with the rest";
             var workflows = new CallerWorkflows(repository.Folder);
             var edits = workflows.Edits(source: null);

@@ -28,15 +28,15 @@ public interface IRehearse : IStage
 
     Target Rehearse => _ => _
         .Description("Plays thousands of rolls with faults against the models; --seeds N, --seed N for one, --replay FILE, --from-live")
-        .Executes(() => Session.ShowAsync(nameof(Rehearse), async (_, cancellation) =>
+        .Executes(() => Session.ShowAsync(nameof(Rehearse), async run =>
         {
             var options = Options();
             if (FromLive)
             {
-                var cluster = await Session.ClusterAsync(cancellation);
-                options = options with { Live = LiveScenario.Mirror(await cluster.ObserveAsync(cancellation), cluster.PresentGoal) };
+                var cluster = await run.ClusterAsync();
+                options = options with { Live = LiveScenario.Mirror(await cluster.ObserveAsync(run.Cancellation), cluster.PresentGoal) };
             }
-            var report = await Session.ProgressAsync(progress => RehearsalRunner.RunAsync(options, progress, cancellation));
+            var report = await Session.ProgressAsync(progress => RehearsalRunner.RunAsync(options, progress, run.Cancellation));
             Console.WriteLine(string.Join(Environment.NewLine, (IEnumerable<string>)[.. report.Timeline, report.ToString()]));
             if (report.Passed) return;
             Session.ExitCode = report.ExitCode;

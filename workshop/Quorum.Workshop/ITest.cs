@@ -16,7 +16,7 @@ public interface ITest : IStage
 
     Target Test => _ => _
         .Description("Compiles everything and runs all tests")
-        .Executes(() => Session.ShowAsync(nameof(Test), async (_, _) =>
+        .Executes(() => Session.ShowAsync(nameof(Test), async _ =>
         {
             var counts = await TestRun.RunAsync(RootDirectory, TestProject, line => Log.Information("{Line}", line));
             Session.SayLast($"{counts.Passed} passed, {counts.Failed} failed, {counts.Skipped} skipped");
@@ -26,7 +26,7 @@ public interface ITest : IStage
 
     Target TestFormat => _ => _
         .Description("Checks the formatting and the using lines of the C# files that changed since the first release")
-        .Executes(() => Session.ShowAsync(nameof(TestFormat), async (_, _) =>
+        .Executes(() => Session.ShowAsync(nameof(TestFormat), async _ =>
         {
             var files = FormatCheck.ChangedFiles(RootDirectory);
             Log.Information("checking {Count} files", files.Count);

@@ -15,11 +15,11 @@ public interface ITestContainers : IStage
 
     Target TestContainers => _ => _
         .Description("Rolls, drills and failures on a real Elasticsearch in containers, as one table; --trials short, or names joined by +")
-        .Executes(() => Session.ShowAsync(nameof(TestContainers), async (console, cancellation) =>
+        .Executes(() => Session.ShowAsync(nameof(TestContainers), async run =>
         {
-            var rows = await Session.ProgressAsync(progress => ContainerTestRunner.RunAsync(Options(), Keep, progress, cancellation));
+            var rows = await Session.ProgressAsync(progress => ContainerTestRunner.RunAsync(Options(), Keep, progress, run.Cancellation));
             Keep(rows);
-            ContainerTestTable.Write(console, rows);
+            ContainerTestTable.Write(run.Screen, rows);
             int Count(Verdict verdict) => rows.Count(row => row.Verdict == verdict);
             Session.SayLast($"containers: {Count(Verdict.Held)} held, {Count(Verdict.Broken)} broken, {Count(Verdict.NotRun)} not run");
             if (Count(Verdict.Broken) > 0)

@@ -23,6 +23,7 @@ public static class ElasticsearchArea
             RecoveryBaseMax = TimeSpan.FromMilliseconds(60),
         });
         world.Set(nodes);
+        app.MapOwn("GET", "node-writes", _ => Task.FromResult<object>(nodes.Writes));
         new SlotTimer(world, nodes).Start();
         // The runtime unless another takes its place: containers, where an engine answers and was not refused.
         if (world.Find<ITaskRuntime>() is null) world.Set<ITaskRuntime>(nodes);

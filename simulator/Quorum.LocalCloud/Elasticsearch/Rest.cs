@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Quorum.LocalCloud.Elasticsearch.Security;
 using Quorum.LocalCloud.Foundation;
 using Quorum.Models.Elasticsearch;
@@ -17,6 +18,9 @@ public sealed partial class Rest(World world, ClusterModel model, NodeSecurities
     private readonly Guard _guard = new(world);
     private TaskCompletionSource _change = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>How often the nodes were asked to change something, by Elasticsearch's name of the action.</summary>
+    internal ConcurrentDictionary<string, int> Writes { get; } = new();
+
     /// <summary>Wakes what waits for a change; called under the world's lock.</summary>
     public void Wake()
     {
@@ -33,6 +37,8 @@ public sealed partial class Rest(World world, ClusterModel model, NodeSecurities
             if (securities.Find(call.Node) is { } security) call.Caller = _guard.Admit(security, call, route);
             if (route is null) throw RestError.NotModelled(call);
             call.Allow(route.Parameters);
+            foreach (var action in route.Actions.Where(action => call.Method is not ("GET" or "HEAD") && !IsReading(action)))
+                Writes.AddOrUpdate(action, 1, (_, count) => count + 1);
             var reply = await route.Answer(call);
             if (reply.Json is not null && call.Query("filter_path") is { Length: > 0 } filter)
                 reply = reply with { Json = FilterPath.Apply(reply.Json, filter) };
@@ -45,6 +51,8 @@ public sealed partial class Rest(World world, ClusterModel model, NodeSecurities
             return new RestReply(e.Status, e.Body, Pretty: call.Flag("pretty"));
         }
     }
+
+    private static bool IsReading(string action) => action.Contains(":monitor/") || action.Contains(":data/read/");
 
     /// <summary>An answer from what the node itself knows.</summary>
     private Func<RestCall, Task<RestReply>> Here(Func<RestCall, object> answer) =>

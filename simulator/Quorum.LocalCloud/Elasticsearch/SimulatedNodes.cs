@@ -25,6 +25,9 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
     private readonly Rest _rest;
     private readonly NodeListeners _listeners;
 
+    /// <inheritdoc cref="Rest.Writes"/>
+    internal IReadOnlyDictionary<string, int> Writes => _rest.Writes;
+
     public SimulatedNodes(World world, ElasticsearchOptions options)
     {
         _world = world;

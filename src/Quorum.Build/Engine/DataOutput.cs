@@ -1,4 +1,5 @@
 using Nuke.Common;
+using Quorum.Pipeline;
 using Quorum.Settings;
 using Spectre.Console;
 
@@ -18,11 +19,9 @@ internal static class DataOutput
     /// <summary>If the run asks for data, all else goes to the error output from now on. Actions reads its commands there too.</summary>
     public static void ReserveFor(BuildInput input)
     {
-        if (input.IsOn(BuildShape.Help) || input.IsOn(nameof(NukeBuild.Plan)) || !input.Targets.Any(PrintsData)) return;
+        if (input.IsOn(BuildShape.Help) || input.IsOn(nameof(NukeBuild.Plan))) return;
+        if (!input.Targets.Contains(nameof(IDocs.Docs)) && !Command.Of(input.Targets, input).Any(command => command.PrintsData)) return;
         _reserved = Console.Out;
         Console.SetOut(Console.Error);
-
-        bool PrintsData(string target) => target is nameof(IInspect.Curl) or nameof(IInspect.Logs) or nameof(IDocs.Docs)
-            || (target is nameof(IInspect.Status) && input.IsOn(nameof(IInspect.Json)));
     }
 }

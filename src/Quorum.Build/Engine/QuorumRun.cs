@@ -41,18 +41,21 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCre
         var everything = NukeBuild.Verbosity == Verbosity.Verbose || Environment.GetEnvironmentVariable("QUORUM_PROGRESS") == "all";
         try
         {
+            var commands = Command.Of(executionPlan.Select(target => target.Name).Except(input.Items(BuildShape.Skip)), input);
+            // A target of the team may have the name of a command that its build does not take.
+            var own = BuildMembers.TeamsPartOf(build.GetType()).Targets;
+            BadInput.CheckAgainst(executionPlan, commands.Where(command => !own.Contains(command.Name)), input);
             var settings = GivenSettings.Read(input);
-            BadInput.CheckAgainst(executionPlan, input);
             BadInput.Warn(settings);
             if (build is QuorumBuild && !input.Targets.Contains(nameof(QuorumBuild.Update)))
                 new Updating.Update(input.Root).Remind(Console.Error);
             if (build is QuorumBuild) JitProfile.Start(((INukeBuild)build).TemporaryDirectory, input);
             if (MeansThePresentCluster(executionPlan)) settings = LocalClusterName.Adopt(settings);
-            _session = new BuildSession(LocalCloudProcess.Locate(settings), input.IsOn(nameof(IClusterParameters.DryRun)), everything);
+            _session = new BuildSession(LocalCloudProcess.Locate(settings), input, commands, everything);
         }
         catch (StageException error)
         {
-            throw BadInput.Told(input, error);
+            throw BadInput.Report(input, error);
         }
     }
 
@@ -83,6 +86,8 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCre
         Console.SetError(new RedactingWriter(Console.Error, Redaction.Shared));
         var shape = BuildMembers.ShapeOf(build);
         var input = EngineInput.Read(shape);
+        var profile = input.Items(BuildShape.Profile) is [_, _, ..] several ? string.Join('+', several) : input.Profile;
+        Invocation.OfThisProcess = new(profile, Environment.GetCommandLineArgs()[1..], Setting.Options);
         DataOutput.ReserveFor(input);
         try
         {

@@ -16,35 +16,6 @@ internal sealed class RunReports(QuorumSettings settings, StageValues values, IA
 {
     private readonly ArtifactStore _artifacts = new(settings.ArtifactsFolder, Redaction.Shared);
 
-    public void Save(StageOutcome outcome) => _artifacts.Save(outcome);
-
-    /// <summary>Prints the plan, keeps its picture in artifacts/, and adds it to the job summary in Actions.</summary>
-    public void ShowPlan(DeploymentPlan plan)
-    {
-        (string, string)[] parts = [("Image", plan.Image), ("Infrastructure", plan.Infra), ("Roll", plan.Roll)];
-        if (plan.Declared.Length > 0) parts = [.. parts, ("cluster/", plan.Declared)];
-        foreach (var (title, text) in parts)
-            Console.WriteLine($"{title}\n{new string('─', title.Length)}\n{text}");
-        var refusal = plan.Refusal is null
-            ? ""
-            : NextCommand.For($"Deploy would say: {plan.Refusal}\n\n", settings.Profile, Environment.GetCommandLineArgs().Skip(1));
-        Console.Write(refusal);
-        _artifacts.WriteJson("plan.json", plan.Kept, PlanJson.Default.KeptPlan);
-        var picture = Path.GetRelativePath(settings.Root, _artifacts.WriteText("topology.mmd", plan.Mermaid));
-        Log.Information(
-            "{Verdict}; topology as Mermaid in {Picture}",
-            plan.Refusal is not null ? "Deploy would be refused"
-                : plan.Changes ? "Deploy would change something"
-                : "Deploy would change nothing",
-            picture);
-        var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
-        if (github.IsActive)
-            github.AppendSummary(
-                $"## Plan of {settings.Profile}\n\nImage: {plan.Image}\n\n```\n{refusal}{plan.Infra}\nRoll: {plan.Roll}\n```\n\n"
-                    + (plan.Declared.Length > 0 ? $"cluster/:\n\n```\n{plan.Declared}```\n\n" : "")
-                    + $"```mermaid\n{plan.Mermaid}\n```\n");
-    }
-
     /// <summary>Prints the preflight's tree and keeps it as JSON; nothing when it got no result.</summary>
     public void ShowVerify()
     {

@@ -1,5 +1,6 @@
 using Nuke.Common.Execution;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Settings;
 using Spectre.Console;
 
@@ -46,6 +47,8 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         {
             Section("Targets", Described(input.Targets));
             Section("Options", [.. Listed(BuildMembers.ShapeOf(build).Parameters.Where(IsOfNamedTarget)), .. Options]);
+            foreach (var command in Command.Of(input.Targets.Except(own.Targets), input).Where(command => command.Example.Length > 0))
+                Console.WriteLine($"\nExample: ./build.sh {command.Name} {command.Example}");
         }
         else
         {

@@ -1,5 +1,4 @@
 using Nuke.Common;
-using Quorum.Applications;
 using Quorum.Pipeline;
 using Quorum.Settings;
 
@@ -24,20 +23,10 @@ public interface IApplications : ISmokeTestCluster
     Target Application => _ => _
         .Description("Gives an application a login for its own indices, and prints what it needs; without a name, lists all logins")
         .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
-        .Executes(() => Manage(nameof(Application), () => AccountRequest.Read(AccountKind.Application, ApplicationName, LoginAction)));
+        .Executes(RunAsync<ApplicationCommand>);
 
     Target Reader => _ => _
         .Description("Gives a person a login that may read some indices, for Connect")
         .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
-        .Executes(() => Manage(nameof(Reader), () => AccountRequest.Read(AccountKind.Reader, ReaderName, LoginAction, ReaderIndices)));
-
-    private Task Manage(string stage, Func<AccountRequest> read) => RunStage(
-        stage,
-        async (progress, cancellation) =>
-        {
-            var request = read();
-            var cluster = await Session.ClusterToChangeAsync(progress, cancellation);
-            return await new Application(Session.Context, cluster, request, Console.WriteLine).RunAsync(cancellation);
-        },
-        (_, _) => Task.FromResult(Pipeline.Application.Preview(read())));
+        .Executes(RunAsync<ReaderCommand>);
 }

@@ -1,6 +1,4 @@
 using Nuke.Common;
-using Quorum.Foundation;
-using Quorum.Images;
 using Quorum.Pipeline;
 
 namespace Quorum.Build;
@@ -12,24 +10,13 @@ public interface IBuildImage : ILocalCloud
         .Description("Builds the image, unless the registry has this content already")
         .DependsOn<ILocalCloud>(local => local.LocalUp)
         .WhenSkipped(DependencyBehavior.Execute)
-        .Executes(() => RunStage(
-            nameof(BuildImage),
-            (progress, cancellation) => new BuildImage(Session.Context).RunAsync(progress, cancellation),
-            (_, cancellation) => Session.Image.PreviewAsync(cancellation)));
+        .Executes(RunAsync<BuildImageCommand>);
 
     Target PinBaseImage => _ => _
         .Description("Writes the base image's present digest into images/elasticsearch/base.lock.json")
-        .Executes(() => RunStage(
-            nameof(PinBaseImage),
-            (_, cancellation) => Pinner.RunAsync(Session.Settings, cancellation, write: true),
-            (_, cancellation) => Pinner.RunAsync(Session.Settings, cancellation, write: false)));
+        .Executes(RunAsync<PinBaseImageCommand>);
 
     Target NextPatch => _ => _
         .Description("Configures the newest patch of the present minor version that the registry has (weekly)")
-        .Executes(() => RunStage(
-            nameof(NextPatch),
-            (_, cancellation) => Pinner.NextPatchAsync(Session.Settings, cancellation),
-            (_, cancellation) => Pinner.NextPatchAsync(Session.Settings, cancellation, write: false)));
-
-    private static BasePinner Pinner => new(new HttpClient(), SystemClock.Instance);
+        .Executes(RunAsync<NextPatchCommand>);
 }

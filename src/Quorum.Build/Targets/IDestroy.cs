@@ -16,10 +16,5 @@ public interface IDestroy : ILocalCloud
 
     Target Destroy => _ => _
         .Description("Deletes the infrastructure after asking; data volumes, snapshots and keys stay unless --delete-data names them")
-        .Executes(() => RunStage(
-            nameof(Destroy),
-            (progress, cancellation) => Deletion.RunAsync(plan => Deletion.Confirmed(plan, Confirm), progress, cancellation),
-            (_, _) => Deletion.PreviewAsync()));
-
-    private Destroy Deletion => new(Session.Context, DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? []);
+        .Executes(RunAsync<DestroyCommand>);
 }

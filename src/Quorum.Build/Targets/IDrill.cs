@@ -16,10 +16,5 @@ public interface IDrill : ILocalCloud
         .Description(
             "Kills a node or an instance, loses a zone, stalls a node, fills a disk or cuts a node off, under a write proof; "
             + "--drill-kind, --drill-slot")
-        .Executes(() => RunStage(
-            nameof(Drill),
-            (progress, cancellation) => Changing(Damage.RunAsync)(progress, cancellation),
-            (_, _) => Task.FromResult(Damage.Preview())));
-
-    private Drill Damage => new(Session.Context, DrillKind, DrillSlot);
+        .Executes(RunAsync<DrillCommand>);
 }

@@ -33,29 +33,19 @@ public interface IInspect : ILocalCloud, IPlan
         .Description(
             "What each stage would do: image, infrastructure, what AWS bills, the roll's order with reasons; changes nothing")
         .DependsOn<ILocalCloud>(local => local.LocalUp)
-        .Executes(() => Session.ShowAsync("Plan", async (_, cancellation) =>
-            Session.Reports.ShowPlan(await new Plan(Session.Context).RunAsync(Since, cancellation))));
+        .Executes(RunAsync<PlanCommand>);
 
     Target Status => _ => _
         .Description(
             "Zones × slots: health, roles, master, version, digest, revision, disk, heap, uptime; --watch refreshes, --json for programs; "
             + "changes nothing")
-        .Executes(() => Session.ShowAsync(nameof(Status), async (_, cancellation) =>
-        {
-            if (Watch) Session.EndsByInterrupt();
-            await new Status(Session.Context, await Session.ClusterAsync(cancellation), Watch, Json)
-                .RunAsync(DataOutput.Screen, cancellation);
-        }));
+        .Executes(RunAsync<StatusCommand>);
 
     Target Logs => _ => _
         .Description("What the slots' containers wrote within the last hour, from CloudWatch Logs; --logs-of for one slot; changes nothing")
-        .Executes(() => Session.ShowAsync(nameof(Logs), async (_, cancellation) =>
-            await new RecentLogs(await Session.ClusterAsync(cancellation), LogsOf)
-                .RunAsync(DataOutput.Writer.WriteLine, Console.Error.WriteLine, cancellation)));
+        .Executes(RunAsync<LogsCommand>);
 
     Target Curl => _ => _
         .Description("Asks the cluster by hand, as a user who may only read, e.g. ./build.sh Curl /_cat/nodes")
-        .Executes(() => Session.ShowAsync(nameof(Curl), async (_, cancellation) =>
-            DataOutput.Writer.WriteLine(
-                (await new Curl(await Session.ClusterAsync(cancellation)).RunAsync(CurlPath, cancellation)).TrimEnd())));
+        .Executes(RunAsync<CurlCommand>);
 }

@@ -1,5 +1,4 @@
 using Nuke.Common;
-using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Settings;
 
@@ -15,26 +14,10 @@ public interface ILocalCloud : IDocs
     Target LocalUp => _ => QuorumRun.Join((NukeBuild)this, _)
         .Description("Starts the embedded AWS, unless it is running")
         .OnlyWhenDynamic(() => Session.Settings.Cloud == CloudKind.Local)
-        .Executes(() => RunStage(
-            nameof(LocalUp),
-            async (progress, cancellation) => Adopt(await Up.RunAsync(progress, cancellation)),
-            async (progress, cancellation) => Adopt(await Up.PreviewAsync(progress, cancellation))));
+        .Executes(RunAsync<LocalUpCommand>);
 
     Target LocalDown => _ => _
         .Description("Ends the embedded AWS; --forget deletes its state, images and volumes too")
         .OnlyWhenDynamic(() => Session.Settings.Cloud == CloudKind.Local)
-        .Executes(() => RunStage(
-            nameof(LocalDown),
-            (_, cancellation) => Down.RunAsync(cancellation),
-            (_, cancellation) => Down.PreviewAsync(cancellation)));
-
-    private LocalDown Down => new(Session.Settings, SystemClock.Instance, Forget);
-
-    private LocalUp Up => new(Session.Settings, SystemClock.Instance);
-
-    private StageOutcome Adopt(StageRun<QuorumSettings> up)
-    {
-        Session.Use(up.Value);
-        return up.Outcome;
-    }
+        .Executes(RunAsync<LocalDownCommand>);
 }

@@ -1,7 +1,5 @@
 using Nuke.Common;
-using Quorum.Foundation;
 using Quorum.Pipeline;
-using Quorum.Verification;
 
 namespace Quorum.Build;
 
@@ -19,54 +17,25 @@ public interface IOperate : ISmokeTestCluster
 
     Target RotateSecrets => _ => _
         .Description("New passwords, then new certificates of a new CA in two rolls; resumes an interrupted rotation")
-        .Executes(() => RunStage(
-            nameof(RotateSecrets),
-            Changing((cluster, progress, cancellation) => new RotateSecrets(Session.Context, cluster).RunAsync(progress, cancellation)),
-            Looking((cluster, _, cancellation) => new RotateSecrets(Session.Context, cluster).PreviewAsync(cancellation))));
+        .Executes(RunAsync<RotateSecretsCommand>);
 
     Target Verify => _ => _
         .Description(
             "Checks what a deployment needs, with the task execution role's own rights: a tree of [OK] [NG] [SKIP]; changes nothing")
-        .Executes(async () =>
-        {
-            try
-            {
-                await RunStage(nameof(Verify), Verifying(write: true), Session.Keeping(Verifying(write: false)));
-            }
-            finally
-            {
-                Session.Reports.ShowVerify();
-            }
-        });
+        .Executes(RunAsync<VerifyCommand>);
 
     Target Connect => _ => _
         .Description("A way to the private cluster: opens a port on 127.0.0.1 until Ctrl+C; --connect-as NAME for documents")
-        .Executes(() => RunStage(
-            nameof(Connect),
-            Looking((cluster, _, cancellation) =>
-            {
-                Session.EndsByInterrupt();
-                return new Connect(Session.Context, cluster, ConnectPort, ConnectAs, Console.WriteLine).RunAsync(cancellation);
-            })));
+        .Executes(RunAsync<ConnectCommand>);
 
     Target RefreshInstances => _ => _
         .Description(
             "Replaces instances of an earlier AMI, instance type or user data, slot by slot in a roll's order under its rules "
             + "and write proof")
-        .Executes(() => RunStage(
-            nameof(RefreshInstances),
-            Changing((cluster, progress, cancellation) => new RefreshInstances(Session.Context, cluster).RunAsync(progress, cancellation)),
-            Looking((cluster, _, cancellation) => new RefreshInstances(Session.Context, cluster).PreviewAsync(cancellation))));
+        .Executes(RunAsync<RefreshInstancesCommand>);
 
     Target Rollback => _ => _
         .Description("Rolls the slots back to what they ran before the last roll, under the same rules and write proof; then Smoke")
         .Triggers<ISmokeTestCluster>(test => test.Smoke)
-        .Executes(() => RunStage(
-            nameof(Rollback),
-            Changing((cluster, progress, cancellation) =>
-                new Rollback(Session.Context, cluster, EcsAlone).RunAsync(progress, cancellation)),
-            Looking((cluster, _, cancellation) => new Rollback(Session.Context, cluster).PreviewAsync(cancellation))));
-
-    private Func<IProgress<StageProgress>, CancellationToken, Task<StageRun<VerifyResult>>> Verifying(bool write) =>
-        Looking((cluster, progress, cancellation) => new Verify(Session.Context, cluster).RunAsync(write, progress, cancellation));
+        .Executes(RunAsync<RollbackCommand>);
 }

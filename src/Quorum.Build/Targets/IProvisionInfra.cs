@@ -11,13 +11,10 @@ public interface IProvisionInfra : ILocalCloud
         .DependsOn<ILocalCloud>(local => local.LocalUp)
         .TryAfter<IPushToEcr>(stage => stage.PushToEcr)
         .WhenSkipped(DependencyBehavior.Execute)
-        .Executes(() => RunStage(
-            nameof(ProvisionInfra),
-            (progress, cancellation) => new ProvisionInfra(Session.Context).RunAsync(progress, cancellation),
-            Session.Keeping(new ProvisionInfra(Session.Context).PreviewAsync)));
+        .Executes(RunAsync<ProvisionInfraCommand>);
 
     Target PinAmi => _ => _
         .Description("Writes the AMI that AWS recommends for the slots into infra/ami.lock.json")
         .DependsOn<ILocalCloud>(local => local.LocalUp)
-        .Executes(() => RunStage(nameof(PinAmi), new PinAmi(Session.Context).RunAsync, new PinAmi(Session.Context).PreviewAsync));
+        .Executes(RunAsync<PinAmiCommand>);
 }

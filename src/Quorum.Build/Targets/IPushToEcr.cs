@@ -1,5 +1,4 @@
 using Nuke.Common;
-using Quorum.Images;
 using Quorum.Pipeline;
 
 namespace Quorum.Build;
@@ -11,12 +10,5 @@ public interface IPushToEcr : IBuildImage
         .Description("Pushes the image to ECR and confirms its digest")
         .DependsOn<IBuildImage>(stage => stage.BuildImage)
         .WhenSkipped(DependencyBehavior.Execute)
-        .Executes(() => RunStage(
-            nameof(PushToEcr),
-            (progress, cancellation) =>
-            {
-                var image = Session.Values.From<BuiltImage>(nameof(IBuildImage.BuildImage));
-                return new PushToEcr(Session.Context, image).RunAsync(progress, cancellation);
-            },
-            (_, cancellation) => Pipeline.PushToEcr.PreviewAsync(Session.Context, Session.Image, cancellation)));
+        .Executes(RunAsync<PushToEcrCommand>);
 }

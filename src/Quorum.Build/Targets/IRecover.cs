@@ -1,7 +1,6 @@
 using Nuke.Common;
 using Quorum.Pipeline;
 using Quorum.Settings;
-using Quorum.Snapshots;
 
 namespace Quorum.Build;
 
@@ -31,22 +30,9 @@ public interface IRecover : ILocalCloud
     // Not "Restore": most Nuke builds have a target of that name, for their packages.
     Target RestoreData => _ => _
         .Description("Restores indices, feature states or a whole cluster from a snapshot: plan, restore, proof; overwrites no index")
-        .Executes(() => RunStage(
-            nameof(RestoreData),
-            Changing((cluster, progress, cancellation) => Restoring(cluster).RunAsync(progress, cancellation)),
-            Looking((cluster, _, cancellation) => Restoring(cluster).PreviewAsync(cancellation))));
+        .Executes(RunAsync<RestoreDataCommand>);
 
     Target WipeSlot => _ => _
         .Description("Empties the volume of a slot that cannot join and lets it replicate anew; never takes a shard's only copy")
-        .Executes(() => RunStage(
-            nameof(WipeSlot),
-            Changing((cluster, progress, cancellation) =>
-                new WipeSlot(Session.Context, cluster, SlotToWipe).RunAsync(progress, cancellation)),
-            Looking((cluster, _, cancellation) => new WipeSlot(Session.Context, cluster, SlotToWipe).PreviewAsync(cancellation))));
-
-    private RestoreData Restoring(ProvisionedCluster cluster) => new(
-        Session.Context, cluster, RestoreRequest.Read(RestoreSnapshot, RestoreIndices, RestoreFeatures, RestorePrefix, RestoreFrom), Say);
-
-    // On a terminal, the cursor stands behind the line that shows the progress.
-    private static void Say(string line) => Console.WriteLine(Reporting.Terminal.DrawsInPlace(DataOutput.Screen) ? $"\r\e[2K{line}" : line);
+        .Executes(RunAsync<WipeSlotCommand>);
 }

@@ -1,6 +1,5 @@
 using Nuke.Common;
 using Quorum.Pipeline;
-using Quorum.Registry;
 
 namespace Quorum.Build;
 
@@ -12,13 +11,5 @@ public interface IRollService : IPushToEcr, IProvisionInfra
         .DependsOn<IPushToEcr>(stage => stage.PushToEcr)
         .DependsOn<IProvisionInfra>(stage => stage.ProvisionInfra)
         .WhenSkipped(DependencyBehavior.Execute)
-        .Executes(() => RunStage(
-            nameof(RollService),
-            (progress, cancellation) =>
-            {
-                var infra = Session.Values.From<ProvisionedInfra>(nameof(IProvisionInfra.ProvisionInfra));
-                var image = Session.Values.From<PushedImage>(nameof(IPushToEcr.PushToEcr));
-                return new RollService(Session.Context, infra.Cluster, image).RunAsync(progress, cancellation);
-            },
-            (_, cancellation) => Pipeline.RollService.PreviewAsync(Session.Context, Session.Image, cancellation)));
+        .Executes(RunAsync<RollServiceCommand>);
 }

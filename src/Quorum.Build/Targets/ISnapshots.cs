@@ -14,18 +14,10 @@ public interface ISnapshots : ILocalCloud
 
     Target Snapshot => _ => _
         .Description("Registers and verifies the snapshot repository, takes a snapshot of everything and waits until it is complete")
-        .Executes(() => RunStage(
-            nameof(Snapshot),
-            Changing((cluster, progress, cancellation) =>
-                new Snapshot(Session.Context, cluster, SnapshotChecksums).RunAsync(progress, cancellation)),
-            (_, _) => Task.FromResult(Pipeline.Snapshot.Preview(Session.Context))));
+        .Executes(RunAsync<SnapshotCommand>);
 
     Target RestoreDrill => _ => _
         .Description(
             "Restores one index of the newest snapshot under another name, compares it with the original, removes it; --drill-index NAME")
-        .Executes(() => RunStage(
-            nameof(RestoreDrill),
-            Changing((cluster, progress, cancellation) =>
-                new RestoreDrill(Session.Context, cluster, DrillIndex).RunAsync(progress, cancellation)),
-            (_, _) => Task.FromResult(Pipeline.RestoreDrill.Preview(Session.Context))));
+        .Executes(RunAsync<RestoreDrillCommand>);
 }

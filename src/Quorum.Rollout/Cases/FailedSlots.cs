@@ -1,3 +1,5 @@
+using Quorum.Foundation;
+
 namespace Quorum.Rollout.Cases;
 
 /// <summary>A slot did not come back. There is a way back only if no newer version has opened its data path.</summary>
@@ -41,9 +43,9 @@ internal static class FailedSlots
     private static Finding RolesCannotGoBack(RollView view, int slot) => new(
         "roles-cannot-go-back",
         $"{view.NameOf(slot)} did not start{SlotFailure.Why(view, slot)}. A roll that changes roles does not go back by itself",
-        $"correct the cause and run again; its log: ./build.sh Logs --logs-of {view.NameOf(slot)}"
+        $"correct the cause and run again; its log: {Advice.Logs.With("--logs-of", view.NameOf(slot))}"
             + "\nif it has shard data but no data role: deploy the former roles, then the new ones again"
-            + "\nsee ./build.sh Docs slot-will-not-start");
+            + $"\nsee {Advice.Docs("slot-will-not-start")}");
 
     /// <summary>Elasticsearch lets no node join whose version is below the lowest in the cluster.</summary>
     private static bool IsOldAmongNew(RollView view, int slot)

@@ -1,3 +1,4 @@
+using Quorum.Foundation;
 using Quorum.Rollout.Rules;
 using static Quorum.Rollout.Rules.Words;
 
@@ -41,7 +42,7 @@ internal static class ReshapeRules
         var down = view.Shape.Staying - (view.Slots.Up | (view.Slots.Outdated - view.Slots.Away));
         return down.IsEmpty ? null : new(
             $"not every declared slot is in the cluster: {view.Goal.Names(down)}",
-            "./build.sh Status shows each slot's task and last exit code; then run again");
+            $"{Advice.Status} shows each slot's task and last exit code; then run again");
     }
 
     /// <summary>The cluster does not say what a node holds while it is away. Any shard that is missing may be there.</summary>

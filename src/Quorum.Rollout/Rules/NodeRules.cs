@@ -1,3 +1,4 @@
+using Quorum.Foundation;
 using Quorum.Rollout.Versions;
 using static Quorum.Rollout.Rules.Words;
 
@@ -17,7 +18,7 @@ internal static class NodeRules
         return new(
             $"{name} came back as node {view.Cluster.Nodes[slot]?.Id} and was {view.Record.NodeOf(slot)}… before: it is not "
                 + $"on the data that it had",
-            $"no other slot was touched. See whether path.data of {name} is its volume, and the right one. If not: ./build.sh Rollback, or "
+            $"no other slot was touched. See whether path.data of {name} is its volume, and the right one. If not: {Advice.Rollback}, or "
                 + $"Deploy what is corrected. If it is, perhaps emptied on purpose: {OrSkip("same-node")}");
     }
 
@@ -37,11 +38,11 @@ internal static class NodeRules
     public static Obstacle? PlannedRoles(RollView view, SlotSet set)
     {
         if (WithOtherRoles(view) is not { IsEmpty: false, First: var slot }) return null;
-        var back = view.MayGoBack ? "; or go back: ./build.sh Rollback" : "";
+        var back = view.MayGoBack ? $"; or go back: {Advice.Rollback}" : "";
         return new(
             $"{view.NameOf(slot)} came back as {Describe(view.Cluster.Nodes[slot]!.Roles)}, but is planned as "
                 + Describe(view.Goal.Slots[slot].Roles),
-            "remove what sets node.roles from images/elasticsearch, then ./build.sh Deploy" + back);
+            $"remove what sets node.roles from images/elasticsearch, then {Advice.Deploy}" + back);
 
         static string Kind(SlotRoles roles) => Duties(roles).HoldsData ? "a data node" : "a node without data";
 

@@ -1,3 +1,4 @@
+using Quorum.Foundation;
 using static Quorum.Rollout.Rules.Words;
 
 namespace Quorum.Rollout.Rules;
@@ -23,7 +24,7 @@ internal static class TopologyRules
         var other = view.Goal.Slots[others.First];
         return new(
             $"{other.Name} in zone {other.Zone} is down or in the set together with zone {view.Goal.Zones[zone]}",
-            $"bring {other.Name} back first (./build.sh Status shows its task and last exit code); {OrSkip("one-zone")}");
+            $"bring {other.Name} back first ({Advice.Status} shows its task and last exit code); {OrSkip("one-zone")}");
     }
 
     /// <summary>Without a majority of the voting configuration there is no master, and without a master no write.</summary>

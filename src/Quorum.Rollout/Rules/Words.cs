@@ -1,3 +1,5 @@
+using Quorum.Foundation;
+
 namespace Quorum.Rollout.Rules;
 
 /// <summary>What sentences of several reasons have in common.</summary>
@@ -18,7 +20,7 @@ internal static class Words
     };
 
     /// <summary>How to run the pipeline with a rule off.</summary>
-    public static string OrSkip(string rule) => $"or continue without this rule: {Finding.RunAgainWith} --skip-rules {rule}";
+    public static string OrSkip(string rule) => $"or continue without this rule: {Advice.Again.With("--skip-rules", rule)}";
 
     /// <summary>The call with which Elasticsearch says why a copy is not where it should be.</summary>
     public static string ExplainAllocation(ShardView shard, bool primary) =>

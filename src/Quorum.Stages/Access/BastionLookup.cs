@@ -78,16 +78,14 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
     /// <exception cref="StageException">Nobody did in time.</exception>
     public async Task AwaitAsync(bool first, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var until = clock.Now + FirstWithin;
-        for (var looks = 1; !(await ReadAsync(cancellation)).Any(way => way.IsOnline && (way.Slot.Length == 0 || !first)); looks++)
-        {
-            if (clock.Now >= until)
-                throw new StageException(
-                    $"The bastion has not answered to Systems Manager for {FirstWithin.TotalMinutes:0} minutes.",
-                    $"see the activity of the Auto Scaling group {clusterName}-bastion in the AWS console, then ./build.sh Deploy");
-            if (looks == 1) progress.Report(new("bastion", $"waiting for its agent, at most {FirstWithin.TotalMinutes:0} minutes"));
-            await clock.Delay(Pause, cancellation);
-        }
+        if (await AnswersAsync()) return;
+        progress.Report(new("bastion", $"waiting for its agent, at most {FirstWithin.TotalMinutes:0} minutes"));
+        if (!await new Wait("the bastion's agent", FirstWithin, Pause, clock).UntilAsync(AnswersAsync, cancellation))
+            throw new StageException(
+                $"The bastion has not answered to Systems Manager for {FirstWithin.TotalMinutes:0} minutes.",
+                $"see the activity of the Auto Scaling group {clusterName}-bastion in the AWS console, then {Advice.Deploy}");
+
+        async Task<bool> AnswersAsync() => (await ReadAsync(cancellation)).Any(way => way.IsOnline && (way.Slot.Length == 0 || !first));
     }
 
     /// <returns>The best first: the bastion, and when it does not answer the slots too.</returns>
@@ -131,5 +129,5 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
 
     private static HttpRequestException Gone(string clusterName) => new(HttpRequestError.ConnectionError,
         $"neither the bastion of {clusterName} nor a slot answers to Systems Manager: ClusterAccess = ssm needs one (infra option "
-            + "bastion=true, ./build.sh ProvisionInfra), or ClusterAccess = direct from inside the VPC");
+            + $"bastion=true, {Advice.ProvisionInfra}), or ClusterAccess = direct from inside the VPC");
 }

@@ -64,7 +64,7 @@ public static class DirectAccess
         static StageException Bad(Exception? e) =>
             new(
                 "The cluster's CA is not a PEM certificate.",
-                "delete the SSM parameter /quorum/<cluster>/ca-certificate, then ./build.sh ProvisionInfra writes it again",
+                $"delete the SSM parameter /quorum/<cluster>/ca-certificate, then {Advice.ProvisionInfra} writes it again",
                 e);
     }
 

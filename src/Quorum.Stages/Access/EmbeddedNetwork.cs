@@ -58,6 +58,7 @@ internal sealed class EmbeddedNetwork(QuorumSettings settings)
         return answer.IsSuccessStatusCode
             ? new Uri($"{address.Scheme}://{said?["address"]}")
             : throw new StageException(
-                $"The embedded AWS cannot open a port for {address}: {said?["message"]}", "./build.sh LocalDown, then ./build.sh LocalUp");
+                $"The embedded AWS cannot open a port for {address}: {said?["message"]}",
+                $"{Advice.To("LocalDown")}, then {Advice.To("LocalUp")}");
     }
 }

@@ -48,7 +48,9 @@ public sealed class LocalProxy(HttpMessageInvoker http, IReadOnlyList<Uri> nodes
         catch (HttpListenerException e)
         {
             throw new StageException(
-                $"The port {port} on 127.0.0.1 cannot be opened: {e.Message}", "./build.sh Connect --connect-port N with a free one", e);
+                $"The port {port} on 127.0.0.1 cannot be opened: {e.Message}",
+                $"{Advice.To("Connect").With("--connect-port", "N")} with a free one",
+                e);
         }
     }
 

@@ -26,22 +26,16 @@ internal sealed class RunCommand(
         var instanceId = await instance(cancellation);
         var commandId = await SendAsync(instanceId, call, comment, cancellation);
         var sent = clock.Now;
-        var deadline = sent + timeout;
-        var pause = _pace.First;
-        for (var looks = 1; ; looks++)
+        await clock.Delay(_pace.First, cancellation);
+        await foreach (var _ in new Wait($"a command on {instanceId}", timeout, _pace.Next, clock).LooksAsync(cancellation))
         {
-            await clock.Delay(pause, cancellation);
-            if (await LookAsync(instanceId, commandId, sent, cancellation) is { } output)
-            {
-                _pace.Took(clock.Now - sent);
-                return output;
-            }
-            pause = _pace.Next(looks);
-            if (clock.Now < deadline) continue;
-            silent(instanceId);
-            throw new HttpRequestException(
-                HttpRequestError.ResponseEnded, $"command {commandId} on {instanceId} did not end within {timeout.TotalSeconds:0} s");
+            if (await LookAsync(instanceId, commandId, sent, cancellation) is not { } output) continue;
+            _pace.Took(clock.Now - sent);
+            return output;
         }
+        silent(instanceId);
+        throw new HttpRequestException(
+            HttpRequestError.ResponseEnded, $"command {commandId} on {instanceId} did not end within {timeout.TotalSeconds:0} s");
     }
 
     private async Task<string> SendAsync(string instanceId, DocumentCall call, string comment, CancellationToken cancellation)
@@ -68,7 +62,7 @@ internal sealed class RunCommand(
         catch (InvalidDocumentException e)
         {
             throw NotSent(
-                $"there is no SSM document {call.Document} to ask the cluster with: ./build.sh ProvisionInfra makes it, with a person's "
+                $"there is no SSM document {call.Document} to ask the cluster with: {Advice.ProvisionInfra} makes it, with a person's "
                     + "rights",
                 e);
         }

@@ -35,8 +35,11 @@ public sealed partial record AccountRequest(AccountKind Kind, string? Name, Logi
     }
 
     /// <summary>The command that does something else with the same account.</summary>
-    public string Command(LoginAction action) => $"./build.sh {Kind} "
-        + $"--{Kind}-name {Name}{(action == LoginAction.Create ? "" : $" --login-action {action}")}".ToLowerInvariant();
+    public string Command(LoginAction action) => action == LoginAction.Create
+        ? Named
+        : Named.With("--login-action", $"{action}".ToLowerInvariant());
+
+    private Advice Named => Advice.To($"{Kind}").With($"--{Kind}-name".ToLowerInvariant(), Name?.ToLowerInvariant());
 
     [GeneratedRegex("""^(?![-_+])[^\p{Lu}\p{C}\s\\/"<>|,#:]{1,255}\z""")]
     private static partial Regex IndexPattern();

@@ -5,7 +5,7 @@ using Quorum.Rollout;
 
 namespace Quorum.Aws;
 
-/// <summary>Sorts failures of AWS clients: those that may pass when the call is repeated, and those that will not.</summary>
+/// <summary>Classifies failures of AWS clients: those that may pass when the call is repeated, and those that will not.</summary>
 internal static class AwsFailures
 {
     /// <summary>Somebody else writes the same parameter at this moment.</summary>
@@ -20,7 +20,7 @@ internal static class AwsFailures
     /// <summary>
     /// Runs a call and turns its failures into <see cref="TransientPortException"/> or <see cref="RefusedPortException"/>.
     /// </summary>
-    public static async Task<T> Sorted<T>(string what, Func<Task<T>> call, CancellationToken cancellation)
+    public static async Task<T> Classify<T>(string what, Func<Task<T>> call, CancellationToken cancellation)
     {
         try
         {
@@ -42,11 +42,11 @@ internal static class AwsFailures
         }
     }
 
-    /// <summary>Runs some calls; a sorted failure of one becomes what a person can act on.</summary>
+    /// <summary>Runs some calls; a classified failure of one becomes what a person can act on.</summary>
     /// <param name="what">What could not be done.</param>
     /// <param name="rights">The calls that were needed, as a policy names them.</param>
     /// <exception cref="StageException">A call failed.</exception>
-    public static async Task<T> Told<T>(string what, string rights, Func<Task<T>> calls)
+    public static async Task<T> Explain<T>(string what, string rights, Func<Task<T>> calls)
     {
         try
         {
@@ -59,7 +59,7 @@ internal static class AwsFailures
     }
 
     /// <summary>Runs some calls whose answer nothing depends on.</summary>
-    /// <returns>What <paramref name="otherwise"/> makes of a sorted failure.</returns>
+    /// <returns>What <paramref name="otherwise"/> makes of a classified failure.</returns>
     public static async Task<T> OrElse<T>(Func<Exception, T> otherwise, Func<Task<T>> calls)
     {
         try
@@ -72,9 +72,9 @@ internal static class AwsFailures
         }
     }
 
-    /// <summary>What to do about a sorted failure. Mentions rights only when the service refused the call.</summary>
+    /// <summary>What to do about a classified failure. Mentions rights only when the service refused the call.</summary>
     /// <param name="rights">The calls that were needed, as a policy names them.</param>
-    public static string WayOut(Exception sorted, string rights) => sorted is RefusedPortException
+    public static string WayOut(Exception classified, string rights) => classified is RefusedPortException
         ? $"check the role's rights ({rights}) and run again: it continues where it stopped"
         : "there was no answer in time: check the network (for the embedded AWS its log, .nuke/temp/local/PROFILE/log.txt) and run "
             + "again: it continues where it stopped";

@@ -116,7 +116,7 @@ public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
 
     /// <param name="about">Behind the call's name in a failure.</param>
     private static Task<T> AskAsync<T>(Func<Task<T>> call, CancellationToken cancellation, string about = "") =>
-        AwsFailures.Sorted($"ecs:{typeof(T).Name.Replace("Response", "", StringComparison.Ordinal)}{about}", call, cancellation);
+        AwsFailures.Classify($"ecs:{typeof(T).Name.Replace("Response", "", StringComparison.Ordinal)}{about}", call, cancellation);
 
     private static async Task<List<string>> PagesAsync<T>(
         Func<string?, Task<T>> read, Func<T, (List<string>? Arns, string? Next)> content, CancellationToken cancellation)

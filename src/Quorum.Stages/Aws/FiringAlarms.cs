@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using Amazon;
 using Amazon.Runtime;
+using Quorum.Foundation;
 using Quorum.Settings;
 
 namespace Quorum.Aws;
@@ -20,7 +21,7 @@ internal static class FiringAlarms
 
     /// <returns>The first line of each, which names the page that helps; empty when none fires.</returns>
     public static Task<IReadOnlyList<string>> ReadAsync(QuorumSettings settings, CancellationToken cancellation) =>
-        AwsFailures.Sorted<IReadOnlyList<string>>("cloudwatch:DescribeAlarms", async () =>
+        AwsFailures.Classify<IReadOnlyList<string>>("cloudwatch:DescribeAlarms", async () =>
     {
         using var http = settings.Cloud == CloudKind.Local
             ? new LocalAccessKey(settings.LocalKeyFile).Client(settings.Region, Service)
@@ -52,7 +53,7 @@ internal static class FiringAlarms
     // Who is silent raises all of its alarms, and nothing of what they say is known then.
     private static string Say(JsonNode alarm) =>
         $"{alarm["StateReason"]}".Contains("no datapoints were received", StringComparison.Ordinal)
-            ? $"{$"{alarm["AlarmName"]}".Split('/')[^2]} is silent: ./build.sh Docs alarms"
+            ? $"{$"{alarm["AlarmName"]}".Split('/')[^2]} is silent: {Advice.Docs("alarms")}"
             : $"{alarm["AlarmDescription"]}".Split('\n')[0];
 
     private static string Endpoint(QuorumSettings settings)

@@ -11,7 +11,7 @@ internal static class SsmParameters
     {
         try
         {
-            var answer = await AwsFailures.Sorted(
+            var answer = await AwsFailures.Classify(
                 $"ssm:GetParameter {name}", () => ssm.GetParameterAsync(new() { Name = name }, cancellation), cancellation);
             return answer.Parameter;
         }
@@ -29,7 +29,7 @@ internal static class SsmParameters
         try
         {
             var request = new PutParameterRequest { Name = name, Value = value, Type = ParameterType.String, Overwrite = overwrite };
-            var answer = await AwsFailures.Sorted(
+            var answer = await AwsFailures.Classify(
                 $"ssm:PutParameter {name}", () => ssm.PutParameterAsync(request, cancellation), cancellation);
             return answer.Version;
         }

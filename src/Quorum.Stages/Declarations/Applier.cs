@@ -24,7 +24,7 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         await AllOrNoneAsync(steps[true], puts, cancellation);
         foreach (var step in steps[false])
             if (await TryAsync(step, cancellation) is { } refusal)
-                throw new StageException(refusal, $"the changes before it were applied; correct this, then {StageException.SameCommand}");
+                throw new StageException(refusal, $"the changes before it were applied; correct this, then {Advice.Again}");
 
         var now = await ClusterContent.ReadAsync(deploy, [.. puts.Select(change => change.Wanted!)], cancellation);
         await NoteAsync(changes, Done, cancellation);

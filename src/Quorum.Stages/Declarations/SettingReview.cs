@@ -1,5 +1,6 @@
 using System.IO.Enumeration;
 using System.Text.Json.Nodes;
+using Quorum.Foundation;
 using Quorum.Images.Config;
 using Quorum.Rollout;
 
@@ -20,7 +21,7 @@ internal sealed class SettingReview(SourceFile file, ElasticsearchVersion versio
         ($"cluster.blocks.* {Allocation}.disk.threshold_enabled", "is for emergencies, and fails the smoke test", "delete it"),
         ("indices.recovery.max_bytes_per_sec", "counts as left over from a repair, and fails the smoke test", InTheImage),
         ("*password *secret_key *access_key *_token *.credentials *.secure_* *.Authorization",
-            "is a secret", "keep it in SSM as a secure setting: ./build.sh Docs secrets"),
+            "is a secret", $"keep it in SSM as a secure setting: {Advice.Docs("secrets")}"),
         ("node.* path.* bootstrap.* discovery.seed_* thread_pool.*size cluster.name network.host http.port http.max_* http.cors.*",
             "cannot change while a node runs", InTheImage),
         ("index.*", "is a setting of indices", "move it to an index template"),
@@ -44,7 +45,7 @@ internal sealed class SettingReview(SourceFile file, ElasticsearchVersion versio
         foreach (var (patterns, problem, remedy) in Refused)
             if (patterns.Split(' ').Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name))) return (problem, remedy);
         if (value is null) return ("has no value", "delete it to get the default back");
-        if (Review.IsReference(value)) return (Review.WouldBeShown, "keep it as a secure setting: ./build.sh Docs secrets");
+        if (Review.IsReference(value)) return (Review.WouldBeShown, $"keep it as a secure setting: {Advice.Docs("secrets")}");
         if (_known.Has(name) || (_known.Version != new Version(version.Major, version.Minor) && _known.IsPlausible(name))) return null;
         return ($"is no setting of Elasticsearch {version}", _known.Nearest(name) is { } near ? $"did you mean {near}?" : "delete it");
     }

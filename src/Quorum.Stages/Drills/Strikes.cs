@@ -59,7 +59,7 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
             throw new StageException(
                 $"{kind.Name()}: a {kind.Name()} drill works inside an instance, which no ECS or EC2 call can do; on AWS choose the drill "
                     + "instance or zone.",
-                $"to terminate the slot's instance instead: {StageException.SameCommand} --drill-kind instance");
+                $"to terminate the slot's instance instead: {Advice.Again.With("--drill-kind", "instance")}");
     }
 
     /// <exception cref="StageException">The damage could not be done, or only in part.</exception>
@@ -78,7 +78,7 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
             if (running.Count != slots.Count)
                 throw new StageException(
                     $"{string.Join(", ", slots)} should have {slots.Count} running instances, but {running.Count} run.",
-                    "./build.sh Status");
+                    Advice.Status);
             await ec2.TerminateInstancesAsync(
                 new TerminateInstancesRequest([.. running.Select(instance => instance.InstanceId)]), cancellation);
         }

@@ -26,7 +26,7 @@ public sealed partial record BaseLock(Dictionary<string, LockedBase> Images)
         return locked?.Digest is null && requirePinned
             ? throw new StageException(
                 $"BaseImage {reference} has no digest in {FileName} ({locked?.Why ?? "it is not there"}).",
-                $"./build.sh {Pin} --base-image {reference}")
+                Advice.To(Pin).With("--base-image", reference))
             : locked?.Digest;
     }
 

@@ -27,7 +27,7 @@ public sealed partial class BuildMessages(IProgress<StageProgress> progress) : E
         ("COPY failed|ADD failed|build context|compute cache key", "A path in COPY or ADD is not in the context: look at .dockerignore."),
         (
             "manifest unknown|manifest for|pull access denied|repository does not exist|resolve source metadata",
-            "The base image does not exist: correct BaseImage, or refresh base.lock.json with ./build.sh PinBaseImage"),
+            $"The base image does not exist: correct BaseImage, or refresh base.lock.json with {Advice.To("PinBaseImage")}"),
     ];
 
     private readonly List<string> _lines = [];

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
@@ -23,7 +22,8 @@ public sealed record ProgramModule(string Name, Guid Id);
 public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30), StopLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5), FirstPoll = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5);
+    private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(100));
     private const int LogLines = 5, TakenCode = 3, DamagedCode = 4, FolderCode = 5;
     private readonly LocalCloudFolder _folder = new(settings);
 
@@ -49,13 +49,14 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     private int Port => settings.LocalPort;
 
     // The embedded AWS writes its process id and its port when it listens, and deletes them when it ends.
+    // A command in a container does not see that process, but it sees the lock on the folder.
     private static int? PortInUse(QuorumSettings settings)
     {
         var file = Path.Combine(settings.LocalFolder, "pid");
         try
         {
-            return File.Exists(file) && File.ReadAllLines(file) is [var pid, var port, ..] && int.TryParse(pid, out var id) && IsAlive(id)
-                && int.TryParse(port, out var found)
+            return File.Exists(file) && File.ReadAllLines(file) is [var pid, var port, ..] && int.TryParse(pid, out var id)
+                && (Processes.IsAlive(id) || new LocalCloudFolder(settings).IsLocked()) && int.TryParse(port, out var found)
                 ? found
                 : null;
         }
@@ -76,15 +77,13 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         if (!File.Exists(programFile))
             throw new StageException(
                 $"The embedded AWS is not built: {Path.GetRelativePath(settings.Root, programFile)} is missing.",
-                "./build.sh --help builds everything");
+                $"{Advice.To("--help")} builds everything");
 
         if (running is not null) await ShutDownAsync(running, forget: false, cancellation);
         // A cluster does not move between runtimes, whatever "auto" would choose today.
         using var process = Start(programFile, running?.Runtime ?? settings.LocalRuntime);
-        var deadline = clock.Now + StartLimit;
-        for (var wait = FirstPoll; clock.Now < deadline; wait = wait * 1.5)
+        await foreach (var _ in new Wait("the embedded AWS to start", StartLimit, Pauses, clock).LooksAsync(cancellation))
         {
-            await clock.Delay(wait, cancellation);
             try
             {
                 if (await FindAsync(cancellation) is { } started) return (started, true);
@@ -110,8 +109,8 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     // The exit code tells the cause; the process's own message names the file, folder or port.
     private string WayOut(int exitCode) => exitCode switch
     {
-        TakenCode => $"{StageException.SameCommand}: it takes the next free port",
-        DamagedCode => $"{StageException.SameCommand}: the damaged part starts empty, everything else is kept",
+        TakenCode => $"{Advice.Again}: it takes the next free port",
+        DamagedCode => $"{Advice.Again}: the damaged part starts empty, everything else is kept",
         FolderCode => $"make {Path.GetRelativePath(settings.Root, settings.LocalFolder)} writable for this user and run again",
         _ => "fix the cause above and run again",
     };
@@ -163,25 +162,18 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 
     private async Task UntilEndedAsync(int pid, CancellationToken cancellation)
     {
-        var deadline = clock.Now + StopLimit;
-        for (var wait = FirstPoll; IsAlive(pid); wait = wait * 1.3)
-        {
-            if (clock.Now > deadline)
-                throw new StageException($"The embedded AWS (pid {pid}) did not end within {StopLimit.TotalSeconds:0} s.", $"kill {pid}");
-            await clock.Delay(wait, cancellation);
-        }
+        var wait = new Wait("the embedded AWS to end", StopLimit, Pauses, clock);
+        if (!await wait.UntilAsync(() => Task.FromResult(!Processes.IsAlive(pid)), cancellation))
+            throw new StageException($"The embedded AWS (pid {pid}) did not end within {StopLimit.TotalSeconds:0} s.", $"kill {pid}");
     }
 
     // A process that holds the folder and does not answer is starting or ending.
     private async Task<LocalCloudHealth?> FindSettledAsync(CancellationToken cancellation)
     {
-        var deadline = clock.Now + StopLimit;
-        for (var wait = FirstPoll; ; wait = wait * 1.3)
-        {
-            var running = await FindAsync(cancellation);
-            if (running is not null || !_folder.IsLocked() || clock.Now > deadline) return running;
-            await clock.Delay(wait, cancellation);
-        }
+        LocalCloudHealth? running = null;
+        await new Wait("the embedded AWS to answer or end", StopLimit, Pauses, clock).UntilAsync(
+            async () => (running = await FindAsync(cancellation)) is not null || !_folder.IsLocked(), cancellation);
+        return running;
     }
 
     /// <summary>The embedded AWS of this folder; null when it does not run.</summary>
@@ -257,20 +249,6 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         if (!File.Exists(log)) return "";
         try { return $" The end of its log: {string.Join(" | ", File.ReadLines(log).TakeLast(LogLines))}"; }
         catch (IOException) { return ""; }
-    }
-
-    private static bool IsAlive(int pid)
-    {
-        try
-        {
-            using var process = Process.GetProcessById(pid);
-            return !process.HasExited;
-        }
-        // Windows refuses the question about a process of another user, which cannot be ours.
-        catch (Exception gone) when (gone is ArgumentException or Win32Exception)
-        {
-            return false;
-        }
     }
 
     private HttpClient Client()

@@ -30,7 +30,7 @@ internal sealed class LocalPorts(QuorumSettings settings)
             if (IsFree(port)) return port;
         throw new StageException(
             $"LocalPort = {settings.LocalPort}: no port from {settings.LocalPort} to {last} is free on 127.0.0.1.",
-            $"{StageException.SameCommand} --local-port {(last < Limits.MaxPort ? last + 1 : settings.LocalPort - PortsTried)}");
+            Advice.Again.With("--local-port", (last < Limits.MaxPort ? last + 1 : settings.LocalPort - PortsTried)));
     }
 
     public void Remember(int port)

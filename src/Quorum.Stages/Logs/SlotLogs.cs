@@ -24,7 +24,7 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
         var request = new GetLogEventsRequest { LogGroupName = group, LogStreamName = stream, Limit = TailLines };
         for (var page = 0; page < MaxPages && lines.Count < TailLines; page++)
         {
-            var answer = await AwsFailures.Sorted("logs:GetLogEvents", () => logs.GetLogEventsAsync(request, cancellation), cancellation);
+            var answer = await AwsFailures.Classify("logs:GetLogEvents", () => logs.GetLogEventsAsync(request, cancellation), cancellation);
             lines.InsertRange(0, (answer.Events ?? []).Select(each => each.Message));
             // Any page may be empty. At the stream's beginning the token stays the same.
             if (answer.NextBackwardToken == request.NextToken) break;
@@ -68,7 +68,7 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
         {
             throw new StageException(
                 $"The log group {group} could not be read: {refused.Message}",
-                "check the rights (logs:FilterLogEvents); if the group does not exist: ./build.sh ProvisionInfra",
+                $"check the rights (logs:FilterLogEvents); if the group does not exist: {Advice.ProvisionInfra}",
                 refused);
         }
         return [.. found];

@@ -6,11 +6,45 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Gives an application a login for its own indices. Without a name, it lists the logins.</summary>
+internal sealed record ApplicationCommand(string? ApplicationName, string? LoginAction) : LoginCommand
+{
+    public override string Example => "--application-name shop";
+
+    public override Effect Effect => ApplicationName is null ? Effect.Reads : Effect.ChangesCluster;
+
+    protected override AccountRequest Read() => AccountRequest.Read(AccountKind.Application, ApplicationName, LoginAction);
+}
+
+/// <summary>Gives a person a login that may read some indices. Without a name, it lists the logins.</summary>
+internal sealed record ReaderCommand(string? ReaderName, string? ReaderIndices, string? LoginAction) : LoginCommand
+{
+    public override string Example => "--reader-name ann --reader-indices shop-books";
+
+    public override Effect Effect => ReaderName is null ? Effect.Reads : Effect.ChangesCluster;
+
+    protected override AccountRequest Read() => AccountRequest.Read(AccountKind.Reader, ReaderName, LoginAction, ReaderIndices);
+}
+
+internal abstract record LoginCommand : Command
+{
+    public override void Check() => Read();
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Application.Preview(Read()));
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        await new Application(run.Context, await run.ClusterAsync(), Read(), run.Say).RunAsync(run.Cancellation);
+
+    protected abstract AccountRequest Read();
+}
+
 /// <summary>Lets an application or a reader into the cluster, changes its password, or shuts it out.</summary>
 /// <param name="say">Shown at once, not at the end.</param>
 public sealed class Application(StageContext context, ProvisionedCluster cluster, AccountRequest request, Action<string> say)
 {
     public const string Example = "./build.sh Application --application-name shop";
+
+    internal static Advice FirstOne => Advice.To(nameof(Application)).With("--application-name", "shop");
 
     private readonly string _stage = $"{request.Kind}";
 
@@ -25,7 +59,7 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
 
     public async Task<StageOutcome> RunAsync(CancellationToken cancellation)
     {
-        if (!await cluster.HasFormedAsync(cancellation)) throw new StageException("The cluster has not formed yet.", "./build.sh Deploy");
+        if (!await cluster.HasFormedAsync(cancellation)) throw new StageException("The cluster has not formed yet.", Advice.Deploy);
         var admin = await cluster.LoginAsync(ClusterUse.Admin, cancellation);
         var outcome = admin is null
             ? StageOutcome.Unchanged(_stage, "this cluster has no security: anybody may use any index, without a login")
@@ -37,25 +71,26 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
 
     private async Task<StageOutcome> ManageAsync(CancellationToken cancellation)
     {
-        var accounts = new ClusterAccounts(cluster.Secrets, cluster.SecretNames, await cluster.ClientAsync(ClusterUse.Admin, cancellation));
+        var accounts = new ClusterAccounts(
+            cluster.Secrets.Store, cluster.Secrets.Names, await cluster.ClientAsync(ClusterUse.Admin, cancellation));
         if (request.Name is { } name) return await context.LockedAsync(() => ChangeAsync(accounts, name, cancellation), cancellation);
         var all = await accounts.ListAsync(cancellation);
         foreach (var account in all) say($"{account.Name,-20} {string.Join(", ", account.Roles)}{(account.Declared ? " (declared)" : "")}");
-        return Outcome(false, Durations.Count(all.Count, "login"), all.Count == 0 ? [Example] : []);
+        return Outcome(false, Durations.Count(all.Count, "login"), all.Count == 0 ? [FirstOne] : []);
     }
 
     private async Task<StageOutcome> ChangeAsync(ClusterAccounts accounts, string name, CancellationToken cancellation)
     {
         var present = (await accounts.ListAsync(cancellation)).FirstOrDefault(account => account.Name == name);
         if (present is { Declared: true } && (request.Action == LoginAction.Remove || request.Indices.Count > 0))
-            throw new StageException($"{name} is declared in cluster/users.yml.", "change it there, then ./build.sh Deploy");
+            throw new StageException($"{name} is declared in cluster/users.yml.", $"change it there, then {Advice.Deploy}");
         var wanted = request.Kind == AccountKind.Application ? Account.Application(name) : Account.Reader(name, request.Indices);
         if (present is not null && IsApplication(present) != IsApplication(wanted))
             throw new StageException(
                 $"The name {name} belongs to {(IsApplication(present) ? "an application" : "a person")}.",
-                $"choose another name; ./build.sh {_stage} lists those in use");
+                $"choose another name; {Advice.To(_stage)} lists those in use");
         if (request.Action == LoginAction.Create) return await CreateAsync(accounts, wanted, present, cancellation);
-        if (present is null) throw new StageException($"{name} has no login.", $"./build.sh {_stage} lists those that exist");
+        if (present is null) throw new StageException($"{name} has no login.", $"{Advice.To(_stage)} lists those that exist");
 
         var retire = $"restart what uses {name}, then {request.Command(LoginAction.Retire)}";
         switch (request.Action)
@@ -81,7 +116,7 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
         return Outcome(
             await accounts.EnsureAsync(keepsRights ? present! : wanted, cancellation),
             keepsRights ? $"{wanted.Name} has a login" : $"{wanted.Name} may {(IsApplication(wanted) ? "use" : "read")} {indices}",
-            $"./build.sh Connect --connect-as {wanted.Name}");
+            Advice.To("Connect").With("--connect-as", wanted.Name));
     }
 
     private async Task<StageOutcome> HandOutAsync(StageOutcome outcome, string name, string? caPem, CancellationToken cancellation)
@@ -89,7 +124,7 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
         var endpoint = await cluster.Site.EndpointAsync(cancellation);
         var address = endpoint ?? (await cluster.NodesAsync(cancellation) is [var node, ..]
             ? node
-            : throw new StageException("No slot has an instance.", "./build.sh Deploy"));
+            : throw new StageException("No slot has an instance.", Advice.Deploy));
         address = await EmbeddedNetwork.PublishAsync(context.Settings, address, cancellation);
         var handout = new Handout(context.Settings, cluster.Infra, name, address, caPem);
         await handout.WriteAsync(cancellation);

@@ -7,6 +7,17 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
+/// <summary>The first stage. The image stays on this machine until PushToEcr.</summary>
+internal sealed record BuildImageCommand : Command
+{
+    public override Effect Effect => Effect.ChangesThisMachine;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => BuildImage.Of(run).PreviewAsync(run.Cancellation);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        run.Keep(await BuildImage.Of(run).RunAsync(run.Progress, run.Cancellation));
+}
+
 /// <summary>Builds the image, unless the registry has this content already: its tag is a hash of what goes into it.</summary>
 public sealed class BuildImage(StageContext context)
 {
@@ -122,6 +133,9 @@ public sealed class BuildImage(StageContext context)
         engine?.Dispose();
         return image.Tag;
     }
+
+    /// <summary>The previews of three stages share one, so that the image's folder is read once.</summary>
+    internal static BuildImage Of(CommandRun run) => run.Values.Find<BuildImage>() ?? run.Values.Keep(new BuildImage(run.Context));
 
     internal static ImageSource ReadSource(QuorumSettings settings)
     {

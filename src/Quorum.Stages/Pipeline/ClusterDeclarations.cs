@@ -66,6 +66,7 @@ internal sealed class ClusterDeclarations(StageContext context)
         }
     }
 
+    /// <summary>The caller holds the cluster's lock.</summary>
     /// <returns>The roll's outcome, with what was done here.</returns>
     public async Task<StageOutcome> ApplyAsync(
         ProvisionedCluster cluster, StageOutcome outcome, IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -80,8 +81,12 @@ internal sealed class ClusterDeclarations(StageContext context)
             // Without the folder there are at most leftovers, and the next run removes them.
             return outcome;
         }
-        if (set is { Acts: true }) set = await context.LockedAsync(() => ChangeAsync(cluster, cancellation), cancellation);
         if (set is null) return outcome;
+        if (set.Acts)
+            await new Applier(
+                await cluster.ClientAsync(ClusterUse.Deploy, cancellation),
+                await cluster.ClientAsync(ClusterUse.Admin, cancellation),
+                await UsersAsync(cluster, cancellation)).ApplyAsync(set, cancellation);
         var done = set.Changes.Where(change => change.Acts).ToList();
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
         outcome = outcome.With(Title, done.Count == 0 ? "nothing to change" : string.Join("; ", done));
@@ -89,18 +94,6 @@ internal sealed class ClusterDeclarations(StageContext context)
         outcome = outcome.With([.. set.Changes.Except(done).Select(change => KeyValuePair.Create(StageOutcome.Warning, $"{change}"))]);
         var summary = $"{outcome.Summary}; {Durations.Count(done.Count, "change")} from {Title}";
         return done.Count == 0 ? outcome : outcome with { Result = StageResult.Changed, Summary = summary };
-    }
-
-    // Reads again: another run may have ended before this one got the lock.
-    private async Task<ChangeSet?> ChangeAsync(ProvisionedCluster cluster, CancellationToken cancellation)
-    {
-        if (await ChangesAsync(cluster, cancellation) is not { } set) return null;
-        var applier = new Applier(
-            await cluster.ClientAsync(ClusterUse.Deploy, cancellation),
-            await cluster.ClientAsync(ClusterUse.Admin, cancellation),
-            await UsersAsync(cluster, cancellation));
-        await applier.ApplyAsync(set, cancellation);
-        return set;
     }
 
     private async Task<ChangeSet?> ChangesAsync(ProvisionedCluster cluster, CancellationToken cancellation)
@@ -115,7 +108,7 @@ internal sealed class ClusterDeclarations(StageContext context)
         await ClusterContent.ReadAsync(await cluster.ClientAsync(use, cancellation), _declared, cancellation);
 
     private static async Task<DeclaredUsers> UsersAsync(ProvisionedCluster cluster, CancellationToken cancellation) =>
-        new(cluster.Secrets, cluster.SecretNames, await cluster.ClientAsync(ClusterUse.Admin, cancellation));
+        new(cluster.Secrets.Store, cluster.Secrets.Names, await cluster.ClientAsync(ClusterUse.Admin, cancellation));
 
     private static string Text(IEnumerable<string> lines) => string.Concat(lines.Select(line => $"{line}\n"));
 }

@@ -6,71 +6,83 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
-/// <summary>A way to the private cluster for people: opens a port on 127.0.0.1 until it is interrupted.</summary>
-public sealed class Connect
+/// <summary>Opens a way to the cluster until Ctrl+C.</summary>
+internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : Command
 {
-    private readonly StageContext _context;
-    private readonly ProvisionedCluster _cluster;
-    private readonly Action<string> _say;
-    private readonly int _port;
-    private readonly string? _account;
+    public override Effect Effect => Effect.Reads;
 
-    /// <param name="port">As given; null for 9200, or any free one when that is taken.</param>
-    /// <param name="account">The application or person to act as; null for the user who only looks.</param>
-    /// <param name="say">Shown at once, not at the end.</param>
-    public Connect(StageContext context, ProvisionedCluster cluster, string? port, string? account, Action<string> say)
+    public override bool RunsUntilInterrupted => true;
+
+    public override void Check() => Connect.ReadPort(ConnectPort, ConnectAs);
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        throw new StageException("Connect has no dry run; nothing was changed.", "without --dry-run it opens the port");
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        await new Connect(run.Context, await run.ClusterAsync(), ConnectPort, ConnectAs, run.Say).RunAsync(run.Cancellation);
+}
+
+/// <summary>A way to the private cluster for people: opens a port on 127.0.0.1 until it is interrupted.</summary>
+/// <param name="port">As given; null for 9200, or any free one when that is taken.</param>
+/// <param name="account">The application or person to act as; null for the user who only looks.</param>
+/// <param name="say">Shown at once, not at the end.</param>
+public sealed class Connect(StageContext context, ProvisionedCluster cluster, string? port, string? account, Action<string> say)
+{
+    private readonly int _port = ReadPort(port, account);
+
+    /// <exception cref="InputException">The port or the account's name is wrong.</exception>
+    internal static int ReadPort(string? port, string? account)
     {
-        (_context, _cluster, _say, _account, _port) = (context, cluster, say, account, LocalProxy.FreePort(TaskDefinitionSpec.HttpPort));
-        var problems = new List<InputProblem>();
-        if (port is not null && !(int.TryParse(port, out _port) && _port is >= Limits.MinPort and <= Limits.MaxPort))
+        var (number, problems) = (LocalProxy.FreePort(TaskDefinitionSpec.HttpPort), new List<InputProblem>());
+        if (port is not null && !(int.TryParse(port, out number) && number is >= Limits.MinPort and <= Limits.MaxPort))
             problems.Add(new("ConnectPort", port, $"a number from {Limits.MinPort} to {Limits.MaxPort}"));
-        if (account is not null && Account.NameProblem(account) is { } right) problems.Add(new("ConnectAs", account, right));
-        if (problems.Count > 0) throw new InputException(problems);
+        if (account is not null && Account.NameProblem(account) is { } expected) problems.Add(new("ConnectAs", account, expected));
+        return problems.Count == 0 ? number : throw new InputException(problems);
     }
 
     /// <summary>A first request that this user may send.</summary>
-    private string Example => _account is null ? "_cluster/health?pretty" : "_search?pretty";
+    private string Example => account is null ? "cluster/health?pretty" : "_search?pretty";
 
     public async Task<StageOutcome> RunAsync(CancellationToken cancellation)
     {
-        var login = _account is null
-            ? await _cluster.LoginAsync(ClusterUse.Smoke, cancellation)
-            : await LoginAsync(_account, cancellation);
-        var nodes = await _cluster.NodesAsync(cancellation);
-        if (nodes.Count == 0) throw new StageException("No slot has an instance yet.", "./build.sh Deploy");
-        if (_cluster.ThroughSsm)
+        var login = account is null
+            ? await cluster.LoginAsync(ClusterUse.Smoke, cancellation)
+            : await LoginAsync(account, cancellation);
+        var nodes = await cluster.NodesAsync(cancellation);
+        if (nodes.Count == 0) throw new StageException("No slot has an instance yet.", Advice.Deploy);
+        if (cluster.ThroughSsm)
             return await ThroughPluginAsync(nodes[0], login, cancellation) ?? await ThroughProxyAsync(nodes, login, cancellation);
-        if (_account is not null) return await ThroughProxyAsync(nodes, login, cancellation);
-        var address = await _cluster.Site.EndpointAsync(cancellation) ?? nodes[0];
-        address = await EmbeddedNetwork.PublishAsync(_context.Settings, address, cancellation);
+        if (account is not null) return await ThroughProxyAsync(nodes, login, cancellation);
+        var address = await cluster.Site.EndpointAsync(cancellation) ?? nodes[0];
+        address = await EmbeddedNetwork.PublishAsync(context.Settings, address, cancellation);
         return StageOutcome.Unchanged(nameof(Connect), $"the cluster is reached directly, at {address}") with
         {
-            Next = [Curl.Example, $"to write and search documents: {Application.Example}"],
+            Next = [Advice.ListNodes, $"to write and search documents: {Application.FirstOne}"],
         };
     }
 
     /// <returns>Null when the cluster has no security.</returns>
-    private async Task<ClusterLogin?> LoginAsync(string account, CancellationToken cancellation)
+    private async Task<ClusterLogin?> LoginAsync(string name, CancellationToken cancellation)
     {
-        var (store, names) = (_cluster.Secrets, _cluster.SecretNames);
-        if (await store.ReadAsync(names.TrustedCas, cancellation) is not { } cas) return null;
-        var (user, password) = await new LoginReader(store, names).CredentialsAsync(account, cancellation)
-            ?? throw new StageException($"{account} has no login.", "./build.sh Application lists those that exist");
+        var names = cluster.Secrets.Names;
+        if (await cluster.Secrets.Store.ReadAsync(names.TrustedCas, cancellation) is not { } cas) return null;
+        var (user, password) = await cluster.Secrets.Logins.CredentialsAsync(name, cancellation)
+            ?? throw new StageException($"{name} has no login.", $"{Advice.To("Application")} lists those that exist");
         return new(user, names.UserPassword(user), names.TrustedCas, cas, password);
     }
 
     private async Task<StageOutcome> ThroughProxyAsync(IReadOnlyList<Uri> nodes, ClusterLogin? login, CancellationToken cancellation)
     {
-        using var http = new HttpMessageInvoker(_cluster.Reach(login));
+        using var http = new HttpMessageInvoker(cluster.Connections.Reach(login));
         using var proxy = new LocalProxy(http, nodes, _port);
         proxy.Start();
         var file = await WriteTokenAsync(proxy.Token, cancellation);
         try
         {
-            var way = _cluster.ThroughSsm ? "through the bastion" : "directly";
-            _say($"Connected {way} as {login?.User ?? "nobody (the cluster has no security)"}. In another terminal:");
-            _say($"  curl -K {Path.GetRelativePath(_context.Settings.Root, file)} '{proxy.Address}{Example}'");
-            _say("Ctrl+C ends it.");
+            var way = cluster.ThroughSsm ? "through the bastion" : "directly";
+            say($"Connected {way} as {login?.User ?? "nobody (the cluster has no security)"}. In another terminal:");
+            say($"  curl -K {Path.GetRelativePath(context.Settings.Root, file)} '{proxy.Address}{Example}'");
+            say("Ctrl+C ends it.");
             await proxy.RunAsync(cancellation);
         }
         finally
@@ -89,13 +101,13 @@ public sealed class Connect
         var why = await plugin.RefusalAsync(cancellation);
         if (why is null)
         {
-            var settings = _context.Settings;
+            var settings = context.Settings;
             var url = new Uri(node, Example);
             var line = login is null
                 ? $"curl --noproxy '*' --connect-to {node.Authority}:127.0.0.1:{_port} '{url}'"
-                : login.Curl(url, await _cluster.WriteCaAsync(login, cancellation), settings.Region, _port);
-            var bastion = await _cluster.Bastion.FindAsync(cancellation);
-            var tunnel = new SessionTunnel(_context.Aws.Ssm, plugin, settings.Region, Redaction.Shared);
+                : login.Curl(url, await WriteCaAsync(login, cancellation), settings.Region, _port);
+            var bastion = await cluster.Connections.Bastion.FindAsync(cancellation);
+            var tunnel = new SessionTunnel(context.Aws.Ssm, plugin, settings.Region, Redaction.Shared);
             why = await tunnel.RunAsync(bastion, node, _port, () => Opened(node, line), cancellation);
             if (why is null)
                 return StageOutcome.Unchanged(
@@ -104,22 +116,32 @@ public sealed class Connect
                     ("Port", $"{_port}"),
                     ("By", "session-manager-plugin"));
         }
-        _say($"Not by session-manager-plugin, but by a proxy over RunCommand: {why}");
+        say($"Not by session-manager-plugin, but by a proxy over RunCommand: {why}");
         return null;
     }
 
     private void Opened(Uri node, string line)
     {
-        _say($"Connected to {node.Host} by Session Manager. In another terminal:");
-        _say($"  {line}");
-        _say("Ctrl+C ends it.");
+        say($"Connected to {node.Host} by Session Manager. In another terminal:");
+        say($"  {line}");
+        say("Ctrl+C ends it.");
     }
+
+    /// <returns>The file, relative to the root.</returns>
+    private async Task<string> WriteCaAsync(ClusterLogin login, CancellationToken cancellation)
+    {
+        var file = TempFile("ca.crt");
+        await File.WriteAllTextAsync(file, login.CaPem, cancellation);
+        return Path.GetRelativePath(context.Settings.Root, file);
+    }
+
+    private string TempFile(string name) => Path.Combine(
+        Directory.CreateDirectory(Path.Combine(context.Settings.Root, ".nuke", "temp")).FullName, $"{context.Settings.ClusterName}-{name}");
 
     /// <summary>For curl's <c>-K</c>: whoever may read the file may use the port.</summary>
     private async Task<string> WriteTokenAsync(string token, CancellationToken cancellation)
     {
-        var file = Path.Combine(_context.Settings.Root, ".nuke", "temp", $"{_context.Settings.ClusterName}-connect.curl");
-        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        var file = TempFile("connect.curl");
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         // An existing file would keep its rights when it is written over.

@@ -5,6 +5,17 @@ using Quorum.Secrets;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Prints what the cluster answers to a GET.</summary>
+internal sealed record CurlCommand(string? CurlPath) : View
+{
+    public override string Example => "/_cat/nodes";
+
+    public override bool PrintsData => true;
+
+    protected override async Task ShowAsync(CommandRun run) =>
+        run.Print((await new Curl(await run.ClusterAsync()).RunAsync(CurlPath ?? "/", run.Cancellation)).TrimEnd());
+}
+
 /// <summary>Asks the cluster by hand: the same on every way of access, and without a password in the shell.</summary>
 public sealed class Curl(ProvisionedCluster cluster)
 {
@@ -15,9 +26,9 @@ public sealed class Curl(ProvisionedCluster cluster)
     /// <exception cref="StageException">The cluster refused, or no node answers.</exception>
     public async Task<string> RunAsync(string path, CancellationToken cancellation)
     {
-        using var http = new HttpClient(cluster.Reach(await cluster.LoginAsync(ClusterUse.Smoke, cancellation)));
+        using var http = new HttpClient(cluster.Connections.Reach(await cluster.LoginAsync(ClusterUse.Smoke, cancellation)));
         var why = "no slot has an instance yet";
-        if (await cluster.NodesAsync(cancellation) is []) throw new StageException($"No node answers: {why}", "./build.sh Status");
+        if (await cluster.NodesAsync(cancellation) is []) throw new StageException($"No node answers: {why}", Advice.Status);
         var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
         await foreach (var node in client.InTurnAsync($"GET {path}", cancellation))
         {
@@ -31,13 +42,13 @@ public sealed class Curl(ProvisionedCluster cluster)
                 if (answer.StatusCode == HttpStatusCode.Unauthorized && client.Nodes.Count > 1) continue;
                 throw answer.StatusCode == HttpStatusCode.Unauthorized
                     ? refusal
-                    : new StageException(refusal.Message, $"{Example} is one that works; this user may only read", refusal);
+                    : new StageException(refusal.Message, $"{Advice.ListNodes} is one that works; this user may only read", refusal);
             }
             catch (HttpRequestException error)
             {
                 why = $"{node.Host}: {error.Message}";
             }
         }
-        throw new StageException($"No node answers: {why}", "./build.sh Status");
+        throw new StageException($"No node answers: {why}", Advice.Status);
     }
 }

@@ -12,6 +12,7 @@ public sealed class Deployment(QuorumSettings settings, IClock clock, Action<Sta
         var up = Ended(await new LocalUp(settings, clock).RunAsync(progress, cancellation));
         using var context = new StageContext(up, clock);
         var built = Ended(await new BuildImage(context).RunAsync(progress, cancellation));
+        await using var change = await context.BeginChangeAsync(progress, cancellation);
         var pushed = Ended(await new PushToEcr(context, built).RunAsync(progress, cancellation));
         var infra = Ended(await new ProvisionInfra(context).RunAsync(progress, cancellation));
         var rolled = Ended(await new RollService(context, infra.Cluster, pushed).RunAsync(progress, cancellation));

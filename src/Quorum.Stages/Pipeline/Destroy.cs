@@ -10,6 +10,19 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Asks, then deletes the infrastructure.</summary>
+internal sealed record DestroyCommand(string? DeleteData, string? Confirm) : Command
+{
+    public override Effect Effect => Effect.ChangesStack;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Work(run).PreviewAsync();
+
+    public override Task<StageOutcome> RunAsync(CommandRun run) =>
+        Work(run).RunAsync(plan => Work(run).Confirmed(plan, Confirm), run.Progress, run.Cancellation);
+
+    private Destroy Work(CommandRun run) => new(run.Context, DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? []);
+}
+
 /// <summary>Stops the cluster and deletes the infrastructure, except what holds data.</summary>
 /// <param name="named">Data volumes, snapshot bucket or keys to delete as well.</param>
 public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
@@ -24,25 +37,24 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
         IProgress<StageProgress> progress,
         CancellationToken cancellation)
     {
-        await context.RequireAccountOnAwsAsync(progress, cancellation);
+        await context.RequireLocalCloudAsync(cancellation);
+        await using var change = await context.BeginChangeAsync(progress, cancellation);
         var (settings, present) = await ProvisionedAsync(cancellation);
         var plan = await DestroyStage.PlanAsync(settings, named);
-        await context.RequireLocalCloudAsync(cancellation);
         await DestroyStage.RequireAsync(settings, plan, cancellation);
         if (present is not null && !plan.EndsTheCluster) await RequireOneShapeAsync(present, cancellation);
         if (!confirmed(plan))
         {
             throw new StageException(
                 "Nothing was deleted: the cluster's name was not given.",
-                $"{StageException.SameCommand} --confirm {context.Settings.ClusterName}");
+                Advice.Again.With("--confirm", context.Settings.ClusterName));
         }
         try
         {
             await StopAsync(progress, cancellation);
             var outcome = await new DestroyStage(context.Clock).RunAsync(settings, named, progress, cancellation);
             // Only now: until the volumes are gone they may be used again.
-            if (plan.EndsTheCluster)
-                await new SsmRollStore(context.Aws.Ssm, context.Settings.ParameterPath).ForgetClusterAsync(cancellation);
+            if (plan.EndsTheCluster) await context.Store.ForgetRecordsAsync(cancellation);
             return outcome;
         }
         catch (Exception e) when (e is TransientPortException or RefusedPortException)
@@ -84,9 +96,9 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
     /// <summary>A later Deploy starts only the declared slots, with their declared roles. They must have all votes and copies.</summary>
     private async Task RequireOneShapeAsync(InfraOutputs present, CancellationToken cancellation)
     {
-        var services = await AwsFailures.Told(
+        var services = await AwsFailures.Explain(
             "The slots' services could not be read", "ecs:Describe*, ecs:List*",
-            () => new EcsClusterReader(context.Aws.Ecs, context.Settings.EcsClusterName).ServicesAsync(cancellation));
+            () => context.EcsCluster.ServicesAsync(cancellation));
         if (services.Count == 0) return;
         var volumes = string.Join('+', present.Slots.Concat(present.KeptVolumes).Select(slot => DriftGuard.VolumeOf(slot.Name)));
         await new ShapeChange(context, new(context, present)).RequireFinishedAsync(
@@ -96,31 +108,25 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
     /// <summary>ECS deletes no cluster with services, and Pulumi does not know them: the roll makes them.</summary>
     private async Task StopAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var (ecs, cluster) = (context.Aws.Ecs, context.Settings.EcsClusterName);
-        var reader = new EcsClusterReader(ecs, cluster);
-        foreach (var service in await reader.ServicesAsync(cancellation))
+        foreach (var service in await context.EcsCluster.ServicesAsync(cancellation))
         {
             progress.Report(new(service.ServiceName, "stopping"));
-            var request = new DeleteServiceRequest { Cluster = cluster, Service = service.ServiceName, Force = true };
-            await AwsFailures.Sorted(
-                $"ecs:DeleteService {service.ServiceName}", () => ecs.DeleteServiceAsync(request, cancellation), cancellation);
+            await SlotGuard.DeleteServiceAsync(context, service.ServiceName, cancellation);
         }
-        for (var until = context.Clock.Now + StopLimit; await TasksAsync(reader, cancellation) is { Count: > 0 } left;)
-        {
-            if (context.Clock.Now > until)
-                throw new StageException(
-                    $"{Durations.Count(left.Count, "task")} of {cluster} did not stop within {StopLimit.TotalMinutes:0} minutes: "
-                        + string.Join(", ", left.Select(task => task.Group)),
-                    "look at their instances' agents, then run it again: it continues where it stopped");
-            await context.Clock.Delay(StopPause, cancellation);
-        }
+        var (cluster, left) = (context.Settings.EcsClusterName, new List<Amazon.ECS.Model.Task>());
+        var wait = new Wait("the slots' tasks to stop", StopLimit, StopPause, context.Clock);
+        if (!await wait.UntilAsync(async () => (left = await TasksAsync(cancellation)) is [], cancellation))
+            throw new StageException(
+                $"{Durations.Count(left.Count, "task")} of {cluster} did not stop within {StopLimit.TotalMinutes:0} minutes: "
+                    + string.Join(", ", left.Select(task => task.Group)),
+                "look at their instances' agents, then run it again: it continues where it stopped");
     }
 
-    private static async Task<List<Amazon.ECS.Model.Task>> TasksAsync(EcsClusterReader reader, CancellationToken cancellation)
+    private async Task<List<Amazon.ECS.Model.Task>> TasksAsync(CancellationToken cancellation)
     {
         try
         {
-            var tasks = await reader.TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], cancellation);
+            var tasks = await context.EcsCluster.TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], cancellation);
             return [.. tasks.Where(task => task.LastStatus != DesiredStatus.STOPPED.Value)];
         }
         catch (RefusedPortException e) when (e.InnerException is ClusterNotFoundException)

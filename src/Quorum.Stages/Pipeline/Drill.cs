@@ -8,51 +8,60 @@ using Quorum.Smoke;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Breaks something on purpose, under load, and proves that nothing is lost.</summary>
-public sealed class Drill
+/// <summary>Breaks one thing, and waits until the cluster has recovered.</summary>
+internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool WriteProbe) : Command
 {
-    private readonly StageContext _context;
-    private readonly DrillKind _kind;
-    private readonly string? _slot;
+    public override Effect Effect => Effect.ChangesCluster;
 
-    /// <param name="kind">One of <see cref="DrillKinds.Names"/>.</param>
-    /// <param name="slot">Name of the slot, or for a zone drill of the zone; null lets the drill choose.</param>
-    /// <exception cref="InputException">The kind is unknown, or the settings do not let a drill write.</exception>
-    public Drill(StageContext context, string? kind, string? slot)
-    {
-        (_context, _slot) = (context, slot);
-        if (!DrillKinds.Names.Contains(kind ?? ""))
-            throw new InputException([TypedText.OneOf("DrillKind", kind ?? "", DrillKinds.Names)]);
-        _kind = Enum.Parse<DrillKind>(kind!, ignoreCase: true);
-        if (context.Settings.WriteProbe) return;
-        const string right = "true: a drill writes to an index of its own, to prove that nothing is lost";
-        throw new InputException([new("WriteProbe", "false", right)]);
-    }
+    public override string Example => "--drill-kind node";
+
+    public override void Check() => Drill.ReadKind(DrillKind, WriteProbe);
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        Task.FromResult(new Drill(run.Context, DrillKind, DrillSlot).Preview());
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        run.Keep(await new Drill(run.Context, DrillKind, DrillSlot).RunAsync(await run.ClusterAsync(), run.Progress, run.Cancellation));
+}
+
+/// <summary>Breaks something on purpose, under load, and proves that nothing is lost.</summary>
+/// <param name="kind">One of <see cref="DrillKinds.Names"/>.</param>
+/// <param name="slot">Name of the slot, or for a zone drill of the zone; null lets the drill choose.</param>
+/// <exception cref="InputException">The kind is unknown, or the settings do not let a drill write.</exception>
+public sealed class Drill(StageContext context, string? kind, string? slot)
+{
+    private readonly DrillKind _kind = ReadKind(kind, context.Settings.WriteProbe);
+
+    internal static DrillKind ReadKind(string? kind, bool writeProbe) =>
+        !DrillKinds.Names.Contains(kind ?? "") ? throw new InputException([TypedText.OneOf("DrillKind", kind ?? "", DrillKinds.Names)])
+        : writeProbe ? Enum.Parse<DrillKind>(kind!, ignoreCase: true)
+        : throw new InputException(
+            [new("WriteProbe", "false", "true: a drill writes to an index of its own, to prove that nothing is lost")]);
 
     /// <exception cref="StageException">The drill was refused, and nothing was done; or it failed.</exception>
     public async Task<StageRun<DrillResult>> RunAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var strikes = new Strikes(_context.Aws.Ec2, _context.Settings);
+        var strikes = new Strikes(context.Aws.Ec2, context.Settings);
         strikes.Require(_kind);
+        await using var change = await context.BeginChangeAsync(progress, cancellation);
         var (observation, goal) = (await cluster.ObserveAsync(cancellation), cluster.PresentGoal);
-        var struck = DrillTarget.Choose(_kind, _slot, observation, goal)
+        var struck = DrillTarget.Choose(_kind, slot, observation, goal)
             ?? throw new StageException(
-                $"DrillSlot = {_slot}: there is no such slot{(_kind == DrillKind.Zone ? " or zone" : "")}.",
-                $"one of {string.Join(", ", goal.Slots.Select(slot => slot.Name))}");
+                $"DrillSlot = {slot}: there is no such slot{(_kind == DrillKind.Zone ? " or zone" : "")}.",
+                $"one of {string.Join(", ", goal.Slots.Select(each => each.Name))}");
         var problems = DrillTarget.Problems(observation, goal, struck);
         if (problems.Count > 0)
             throw new StageException(
                 $"The cluster would not survive the {_kind.Name()} drill on {goal.Names(struck)}, so nothing was "
                     + $"done:{string.Concat(problems.Select(problem => $"{Environment.NewLine}  {problem}"))}",
-                "repair it first (./build.sh Status shows what is missing), or choose another slot with --drill-slot");
+                $"repair it first ({Advice.Status} shows what is missing), or choose another slot with --drill-slot");
 
         var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
         var slots = goal.Names(struck).Split(", ");
-        var exercise = new Exercise(client, strikes, _kind, slots, goal.Slots.Length, _context.Clock, progress);
+        var exercise = new DrillExercise(client, strikes, _kind, slots, goal.Slots.Length, context.Clock, progress);
         var result = await exercise.RunAsync(cancellation);
-        var artifacts = new ArtifactStore(_context.Settings.ArtifactsFolder, Redaction.Shared);
-        artifacts.WriteText($"drill-{result.Kind}.json", result.ToJson() + "\n");
+        context.Artifacts.WriteText($"drill-{result.Kind}.json", result.ToJson() + "\n");
         var outcome = StageOutcome.Changed(
             nameof(Drill),
             $"{result}",
@@ -65,175 +74,8 @@ public sealed class Drill
     }
 
     /// <summary>What <see cref="RunAsync"/> would do; asks nobody.</summary>
-    public StageOutcome Preview()
-    {
-        var target = _slot ?? "a slot or zone that the drill chooses";
-        return StageOutcome.Planned(
-            nameof(Drill),
-            $"would begin a write proof, break {target} of {_context.Settings.ClusterName} ({_kind.Name()}) and wait until it is "
-                + "green again");
-    }
-
-    /// <summary>Damages the cluster while the write proof runs, and waits until it has recovered.</summary>
-    /// <param name="client">A client that knows all nodes.</param>
-    /// <param name="slots">The slots to damage.</param>
-    /// <param name="nodes">Number of nodes of the whole cluster.</param>
-    private sealed class Exercise(
-        ElasticsearchClient client, Strikes strikes, DrillKind kind, string[] slots, int nodes,
-        IClock clock, IProgress<StageProgress> progress)
-    {
-        private const string FloodBlock = "index.blocks.read_only_allow_delete";
-
-        /// <summary>Longer than three follower checks of 10 s, after which the master removes a silent node.</summary>
-        private static readonly TimeSpan Hold = TimeSpan.FromSeconds(45);
-
-        /// <summary>Writes before the damage, so that there is something to lose, and after it.</summary>
-        private static readonly TimeSpan Before = TimeSpan.FromSeconds(3), After = TimeSpan.FromSeconds(2);
-
-        /// <summary>
-        /// Time for the effect to show: Elasticsearch checks disks every 30 s, ECS notices a lost instance within about a minute.
-        /// </summary>
-        private static readonly TimeSpan NoticeWithin = TimeSpan.FromMinutes(3);
-
-        private static readonly TimeSpan GreenWithin = TimeSpan.FromMinutes(15), Poll = TimeSpan.FromMilliseconds(250);
-
-        private readonly string _names = string.Join(", ", slots);
-        private DateTimeOffset _struck;
-        private int _fewest = int.MaxValue;
-
-        /// <summary>The damage stays until it is mended.</summary>
-        private bool Lasts => kind is DrillKind.Pause or DrillKind.Cut or DrillKind.Disk;
-
-        /// <exception cref="StageException">
-        /// The drill had no effect, the cluster did not recover in time, or the write proof does not hold.
-        /// </exception>
-        public async Task<DrillResult> RunAsync(CancellationToken cancellation)
-        {
-            var steps = new ProofSteps(clock);
-            var told = steps.Watch(progress);
-            // Enough indices that every slot holds a copy: damaging a node without one proves little, and its full disk blocks nothing.
-            var load = new ProofOptions { Indices = Math.Max(2, nodes) };
-            await using var proof = await WriterProof.StartAsync(client, load, clock, cancellation, steps);
-            var started = await StartedAsync(cancellation);
-            await clock.Delay(Before, cancellation);
-            told.Report(new(_names, $"{kind.Name()} drill: striking"));
-            var (noticed, held) = await StrikeAsync(started, told, cancellation);
-            var mended = clock.Now;
-            told.Report(new(_names, "waiting until all nodes are back and the cluster is green"));
-            await UntilWholeAsync(cancellation);
-            var toGreen = clock.Now - (Lasts ? mended : _struck);
-            await clock.Delay(After, cancellation);
-            told.Report(new("write proof", "reading every acknowledged document from every copy"));
-            var found = await proof.FinishAsync(cancellation);
-            var result = new DrillResult(
-                kind.Name(), slots, noticed, held.TotalSeconds, Math.Round(toGreen.TotalSeconds, 1), _fewest, found);
-            return found.Proved
-                ? result
-                : throw new StageException(
-                    $"The cluster is green again, but the write proof does not hold: {result}",
-                    "the proof's indices are kept: compare their copies before you do anything else");
-        }
-
-        // Whatever happens in between, the damage is undone.
-        private async Task<(string Noticed, TimeSpan Held)> StrikeAsync(
-            IReadOnlyDictionary<string, DateTimeOffset?> started, IProgress<StageProgress> told, CancellationToken cancellation)
-        {
-            try
-            {
-                _struck = clock.Now;
-                await strikes.StrikeAsync(kind, slots, cancellation);
-                var noticed = await NoticedAsync(started, cancellation);
-                told.Report(new(_names, noticed));
-                if (!Lasts) return (noticed, TimeSpan.Zero);
-                var rest = _struck + Hold - clock.Now;
-                if (rest > TimeSpan.Zero) await clock.Delay(rest, cancellation);
-                return (noticed, clock.Now - _struck);
-            }
-            finally
-            {
-                await strikes.MendAsync(kind, slots);
-            }
-        }
-
-        /// <returns>The effect in words.</returns>
-        private async Task<string> NoticedAsync(IReadOnlyDictionary<string, DateTimeOffset?> started, CancellationToken cancellation)
-        {
-            while (clock.Now - _struck < NoticeWithin)
-            {
-                await HealthAsync(cancellation);
-                try
-                {
-                    if (kind == DrillKind.Disk && await FloodedAsync(cancellation) is > 0 and var blocked)
-                        return $"{blocked} indices blocked by the flood stage";
-                    if (kind is DrillKind.Pause or DrillKind.Cut && _fewest < nodes) return $"{_fewest} of {nodes} nodes";
-                    // Each slot's node has a new process, so the old one was really gone.
-                    if (!Lasts
-                        && await StartedAsync(cancellation) is var now
-                        && Array.TrueForAll(slots, slot => now.GetValueOrDefault(slot) is { } at && at != started.GetValueOrDefault(slot)))
-                        return $"{_names} restarted";
-                }
-                catch (ElasticsearchException)
-                {
-                    // There is an election, or the nodes that were asked are going down.
-                }
-                await clock.Delay(Poll, cancellation);
-            }
-            var otherwise = kind switch
-            {
-                DrillKind.Disk => "no index was blocked by the flood stage",
-                DrillKind.Pause or DrillKind.Cut => "no node left the cluster",
-                _ => "no node was restarted",
-            };
-            throw new StageException(
-                $"The drill on {_names} proved nothing: {otherwise} within {NoticeWithin.TotalSeconds:0} s.",
-                "./build.sh Logs shows what the node did");
-        }
-
-        private async Task UntilWholeAsync(CancellationToken cancellation)
-        {
-            for (var begun = clock.Now; ;)
-            {
-                var health = await HealthAsync(cancellation);
-                if (health is { Status: HealthStatus.Green, InitializingShards: 0, RelocatingShards: 0 }
-                    && health.NumberOfNodes == nodes
-                    && (kind != DrillKind.Disk || await FloodedAsync(cancellation) == 0))
-                    return;
-                if (clock.Now - begun > GreenWithin)
-                {
-                    var state = health is null
-                        ? "it does not answer"
-                        : $"{health.Status.ToString().ToLowerInvariant()}, {health.NumberOfNodes} of {nodes} nodes, "
-                            + $"{health.UnassignedShards} copies unassigned";
-                    throw new StageException(
-                        $"The cluster has not recovered {GreenWithin.TotalMinutes:0} min after the drill: {state}.",
-                        "./build.sh Status, then GET /_cluster/allocation/explain");
-                }
-                await clock.Delay(Poll, cancellation);
-            }
-        }
-
-        private async Task<int> FloodedAsync(CancellationToken cancellation) =>
-            (await client.IndexSettingsAsync(cancellation)).Count(index => index[FloodBlock] == "true");
-
-        private async Task<IReadOnlyDictionary<string, DateTimeOffset?>> StartedAsync(CancellationToken cancellation) =>
-            (await client.NodesAsync(cancellation))
-                .Where(node => slots.Contains(node.Name))
-                .DistinctBy(node => node.Name)
-                .ToDictionary(node => node.Name, node => node.Started, StringComparer.Ordinal);
-
-        private async Task<Elasticsearch.ClusterHealth?> HealthAsync(CancellationToken cancellation)
-        {
-            try
-            {
-                var health = await client.HealthAsync(cancellation);
-                // A node that is cut off has no master and cannot answer this call, so the answer comes from a master.
-                _fewest = Math.Min(_fewest, health.NumberOfNodes);
-                return health;
-            }
-            catch (ElasticsearchException)
-            {
-                return null;
-            }
-        }
-    }
+    public StageOutcome Preview() => StageOutcome.Planned(
+        nameof(Drill),
+        $"would begin a write proof, break {slot ?? "a slot or zone that the drill chooses"} of {context.Settings.ClusterName} "
+            + $"({_kind.Name()}) and wait until it is green again");
 }

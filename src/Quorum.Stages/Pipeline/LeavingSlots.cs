@@ -42,8 +42,8 @@ internal sealed class LeavingSlots(StageContext context)
         present is null ? context.Settings : context.Settings with { Infra = SlotKeeping.Keep(context.Settings.Infra, present, Named) });
 
     /// <summary>Applies <c>infra/</c> once more, after the reshaping has emptied and stopped all leaving slots.</summary>
-    public Task<ProvisionedCluster> RemoveAsync(
-        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation) => context.LockedAsync(async () =>
+    public async Task<ProvisionedCluster> RemoveAsync(
+        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var emptied = Names(cluster.Infra);
         progress.Report(new("reshape", $"update infra/{(emptied.Count > 0 ? $" without {string.Join(", ", emptied)}" : "")}"));
@@ -52,18 +52,18 @@ internal sealed class LeavingSlots(StageContext context)
         var result = await new ProvisionInfra(context).UpdateStackAsync(new SlotGuard(context), ReleaseAsync, progress, cancellation);
         return new ProvisionedCluster(context, result.Outputs);
 
-        // The lock was free for a moment.
+        // Another run may have come in between, if this one stood still until its lock expired.
         async Task<QuorumSettings> ReleaseAsync(InfraOutputs? present, CancellationToken stop) =>
             present is not null && Layout(present).SequenceEqual(Layout(cluster.Infra)) && !await AnyRunsAsync(emptied, stop)
                 ? await SettingsAsync(present, Named with { Slots = emptied, Settled = true }, stop)
                 : throw new StageException(
-                    "No instance was removed: another deployment has changed the slots meanwhile.", "./build.sh Plan shows what is left");
-    }, cancellation);
+                    "No instance was removed: another deployment has changed the slots meanwhile.", $"{Advice.Plan} shows what is left");
+    }
 
     /// <returns>Null when the stack keeps no volume of a removed slot.</returns>
     public static string? HowToDeleteVolumes(InfraOutputs infra) => infra.KeptVolumes.Count == 0 ? null
         : "the volumes of removed slots are kept and billed; to delete them: "
-            + $"{StageException.SameCommand} --allow {string.Join('+', infra.KeptVolumes.Select(slot => DriftGuard.VolumeOf(slot.Name)))}";
+            + Advice.Again.With("--allow", string.Join('+', infra.KeptVolumes.Select(slot => DriftGuard.VolumeOf(slot.Name))));
 
     /// <summary>What an earlier run has let pass is checked again by RollService, which may have to bring the cluster back first.</summary>
     private bool TakesSomething(InfraOutputs present)
@@ -80,14 +80,14 @@ internal sealed class LeavingSlots(StageContext context)
             Provision = context.Settings.Provision with { Allow = [.. released.Allow, .. released.Slots.Select(DriftGuard.GroupOf)] },
         };
 
-    private Task<bool> HasFormedAsync(CancellationToken cancellation) => AwsFailures.Told(
+    private Task<bool> HasFormedAsync(CancellationToken cancellation) => AwsFailures.Explain(
         "The cluster's state could not be read", "ssm:GetParameter",
         async () =>
-            await new SsmRollStore(context.Aws.Ssm, context.Settings.ParameterPath).ReadBootstrappedAsync(cancellation) is not null);
+            await context.Store.ReadBootstrappedAsync(cancellation) is not null);
 
-    private Task<bool> AnyRunsAsync(IReadOnlyList<string> slots, CancellationToken cancellation) => AwsFailures.Told(
+    private Task<bool> AnyRunsAsync(IReadOnlyList<string> slots, CancellationToken cancellation) => AwsFailures.Explain(
         "The slots' services could not be read", "ecs:ListServices, ecs:DescribeServices",
-        async () => (await new EcsClusterReader(context.Aws.Ecs, context.Settings.EcsClusterName).ServicesAsync(cancellation))
+        async () => (await context.EcsCluster.ServicesAsync(cancellation))
             .Any(service => service.DesiredCount > 0 && slots.Contains(service.ServiceName)));
 
     private static IEnumerable<(string, bool, string)> Layout(InfraOutputs infra) =>

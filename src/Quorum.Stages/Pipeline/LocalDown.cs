@@ -5,6 +5,18 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Stops the local cluster.</summary>
+internal sealed record LocalDownCommand(bool Forget) : Command
+{
+    public override Effect Effect => Effect.StopsLocalCloud;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Work(run).PreviewAsync(run.Cancellation);
+
+    public override Task<StageOutcome> RunAsync(CommandRun run) => Work(run).RunAsync(run.Cancellation);
+
+    private LocalDown Work(CommandRun run) => new(run.Settings, run.Context.Clock, Forget);
+}
+
 /// <summary>Ends the embedded AWS.</summary>
 /// <param name="forget">Also deletes its state, images and volumes.</param>
 public sealed class LocalDown(QuorumSettings settings, IClock clock, bool forget)

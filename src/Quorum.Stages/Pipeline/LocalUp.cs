@@ -7,6 +7,18 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Comes before the stages on a local profile, and gives them their settings.</summary>
+internal sealed record LocalUpCommand : Command
+{
+    public override Effect Effect => Effect.ChangesThisMachine;
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        run.Keep(await new LocalUp(run.Settings, run.Context.Clock).PreviewAsync(run.Progress, run.Cancellation));
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        run.Keep(await new LocalUp(run.Settings, run.Context.Clock).RunAsync(run.Progress, run.Cancellation));
+}
+
 /// <summary>Starts the embedded AWS unless it runs, and takes over from an outdated one.</summary>
 public sealed class LocalUp(QuorumSettings settings, IClock clock)
 {
@@ -26,15 +38,15 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
         {
             throw new StageException(
                 $"LocalRuntime = {settings.LocalRuntime}, but the embedded AWS that is running has {health.RuntimeReason}.",
-                $"keep this cluster: {StageException.SameCommand} --local-runtime {health.Runtime}\n"
-                    + "or delete it with all its data, since it cannot move between runtimes: ./build.sh LocalDown --forget");
+                $"keep this cluster: {Advice.Again.With("--local-runtime", health.Runtime)}\n"
+                    + $"or delete it with all its data, since it cannot move between runtimes: {Advice.Forget}");
         }
         if (health is { Runtime: "containers", BaseImage: "" })
         {
             throw new StageException(
                 $"The Docker engine has neither {string.Join(" nor ", settings.BaseImages)}.",
                 $"docker pull {settings.BaseImage}\n"
-                    + "or delete this cluster with all its data (./build.sh LocalDown --forget) and run with --local-runtime simulated");
+                    + $"or delete this cluster with all its data ({Advice.Forget}) and run with --local-runtime simulated");
         }
 
         await RequireRoomAsync(here, cancellation);

@@ -24,16 +24,16 @@ public static class LostConnection
             StageException => error,
             UnauthorizedAccessException denied => MissingAccess.ToFile(denied),
             Pulumi.RunException => new StageException(
-                $"infra/ failed: {error.GetBaseException().Message}", $"correct it, then {StageException.SameCommand}", error),
+                $"infra/ failed: {error.GetBaseException().Message}", $"correct it, then {Advice.Again}", error),
             RefusedPortException => Refused(error),
             ElasticsearchException { Status: HttpStatusCode.Unauthorized } => new StageException(
-                $"Elasticsearch refuses the pipeline's password: {error.Message}", "./build.sh RotateSecrets makes new ones", error),
+                $"Elasticsearch refuses the pipeline's password: {error.Message}", $"{Advice.RotateSecrets} makes new ones", error),
             ElasticsearchException { IsTemporary: true } => new StageException(
                 $"Elasticsearch does not answer: {error.Message}",
-                "./build.sh Status says which slots run; when the cluster is down since a roll: ./build.sh Rollback --ecs-alone",
+                $"{Advice.Status} says which slots run; when the cluster is down since a roll: {Advice.Rollback.With("--ecs-alone")}",
                 error),
             ElasticsearchException =>
-                new StageException($"Elasticsearch refused a call: {error.Message}", "./build.sh Status", error),
+                new StageException($"Elasticsearch refused a call: {error.Message}", Advice.Status, error),
             AmazonServiceException answer when !AwsFailures.IsTransient(answer) => Refused(error),
             TransientPortException or AmazonServiceException or AmazonClientException or HttpRequestException or TimeoutException =>
                 new StageException($"The connection was lost: {error.Message}", WayOut(settings), error),
@@ -44,10 +44,10 @@ public static class LostConnection
     private static StageException Refused(Exception error) =>
         new(
             $"AWS refused a call: {error.Message}",
-            $"./build.sh Verify says which right or quota is missing; then {StageException.SameCommand}",
+            $"{Advice.Verify} says which right or quota is missing; then {Advice.Again}",
             error);
 
-    private static string WayOut(QuorumSettings settings) => $"{StageException.SameCommand} continues where it stopped; "
+    private static string WayOut(QuorumSettings settings) => $"{Advice.Again} continues where it stopped; "
         + (settings.Cloud == CloudKind.Local
             ? $"if it happens again: .nuke/temp/local/{settings.Profile}/log.txt"
             : "if it happens again, look at the network and at the credentials' lifetime");

@@ -28,6 +28,6 @@ public static class MissingAccess
     private static StageException LogIn(string what, Exception cause) => new(
         what,
         $"log in with aws sso login, or set AWS_PROFILE or AWS_ACCESS_KEY_ID\n{NoCredentialsException.Export}\n"
-            + $"then: {StageException.SameCommand}",
+            + $"then: {Advice.Again}",
         cause);
 }

@@ -12,7 +12,7 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
     {
         var declared = context.Settings.Infra;
         if (declared.NodeGroups.Length == 0) return [];
-        var types = await AwsFailures.Told(
+        var types = await AwsFailures.Explain(
             "The slots' instances could not be read", "ecs:Describe*, ecs:List*", () => cluster.Site.TypesAsync(cancellation));
         return
         [

@@ -3,6 +3,16 @@ using Quorum.Provisioning.Pinning;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Pins the AMI of the slots.</summary>
+internal sealed record PinAmiCommand : Command
+{
+    public override Effect Effect => Effect.ChangesThisMachine;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => new PinAmi(run.Context).PreviewAsync(run.Progress, run.Cancellation);
+
+    public override Task<StageOutcome> RunAsync(CommandRun run) => new PinAmi(run.Context).RunAsync(run.Progress, run.Cancellation);
+}
+
 /// <summary>Writes the AMI that AWS recommends into the lock file.</summary>
 public sealed class PinAmi(StageContext context)
 {

@@ -3,10 +3,40 @@ using System.Text.Json.Serialization;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
+using Quorum.Reporting;
 using Quorum.Settings;
 using Quorum.Verification;
+using Serilog;
 
 namespace Quorum.Pipeline;
+
+/// <summary>Prints what Deploy would do, keeps it in <c>artifacts/</c>, and adds it to the job summary in Actions.</summary>
+internal sealed record PlanCommand(string Root, string? Since) : View
+{
+    public override void Check() => EarlierResult.OfPlan(Root, Since);
+
+    protected override async Task ShowAsync(CommandRun run)
+    {
+        var plan = await new Plan(run.Context).RunAsync(Since, run.Cancellation);
+        (string, string Text)[] parts = [("Image", plan.Image), ("Infrastructure", plan.Infra), ("Roll", plan.Roll)];
+        foreach (var (title, text) in plan.Declared.Length == 0 ? parts : [.. parts, ("cluster/", plan.Declared)])
+            Console.WriteLine($"{title}\n{new string('─', title.Length)}\n{text}");
+        var refusal = plan.Refusal is null ? "" : $"Deploy would say: {plan.Refusal}\n\n";
+        Console.Write(refusal);
+        run.Context.Artifacts.WriteJson("plan.json", plan.Kept, PlanJson.Default.KeptPlan);
+        Log.Information(
+            "{Verdict}; topology as Mermaid in {Picture}",
+            plan.Refusal is not null ? "Deploy would be refused"
+                : plan.Changes ? "Deploy would change something"
+                : "Deploy would change nothing",
+            Path.GetRelativePath(Root, run.Context.Artifacts.WriteText("topology.mmd", plan.Mermaid)));
+        if (new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared) is { IsActive: true } github)
+            github.AppendSummary(
+                $"## Plan of {run.Settings.Profile}\n\nImage: {plan.Image}\n\n```\n{refusal}{plan.Infra}\nRoll: {plan.Roll}\n```\n\n"
+                    + (plan.Declared.Length > 0 ? $"cluster/:\n\n```\n{plan.Declared}```\n\n" : "")
+                    + $"```mermaid\n{plan.Mermaid}\n```\n");
+    }
+}
 
 /// <param name="Roll">The roll's order with reasons; says why when it cannot be told yet.</param>
 /// <param name="Mermaid">Picture of the topology; also in <c>artifacts/topology.mmd</c>.</param>

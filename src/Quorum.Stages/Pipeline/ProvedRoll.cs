@@ -23,8 +23,16 @@ public sealed record RolledCluster(RollReport? Report, ClusterStatus? Before, Pr
 /// </summary>
 internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluster)
 {
+    /// <summary>Between two writes of one client: each is an SSM command, and the account's limit is shared with everybody else.</summary>
+    private static readonly TimeSpan SsmPause = TimeSpan.FromMilliseconds(500);
+
+    private static readonly ProofOptions DirectProof = new() { GreenWithin = TimeSpan.FromSeconds(60) };
+
+    /// <summary>Gaps seen through SSM are partly those of the way there. One client of each kind is enough to see a lost write.</summary>
+    private static readonly ProofOptions SsmProof =
+        DirectProof with { Writers = 1, Readers = 1, WritePause = SsmPause, RetryPause = SsmPause, HealthPause = SsmPause * 4 };
+
     private readonly ProofSteps _steps = new(context.Clock);
-    private readonly LockOwner _owner = RollSite.Owner();
     private ClusterStatus? _before;
     private WriterProof? _proof;
     private string? _whyUnproven;
@@ -80,8 +88,8 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
     private RollWorld World(Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, RollHistory history, IProgress<StageProgress> progress)
     {
-        var site = cluster.Site;
-        return new(site.Ecs, site.Elasticsearch(connect), site.Store, context.Clock, Random.Shared.NextDouble, history.Journal, _owner)
+        var (site, owner) = (cluster.Site, context.Lock.Lent);
+        return new(site.Ecs, site.Elasticsearch(connect), site.Store, context.Clock, Random.Shared.NextDouble, history.Journal, owner)
         {
             BeforeFirstSet = (next, cancelled) => Task.WhenAll(
                 new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock).RunAsync(next, progress, cancelled),
@@ -99,7 +107,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         {
             await drive();
             report = history.Report() ?? throw history.Halt!;
-            new ArtifactStore(context.Settings.ArtifactsFolder, Redaction.Shared).WriteText("roll.json", report.ToJson() + "\n");
+            context.Artifacts.WriteText("roll.json", report.ToJson() + "\n");
             if (history.Halt is { } halt) throw halt;
             if (history.Rolls[^1].End != RollEnd.Completed) throw new RollEndedException(report);
             if (_proof is not null)
@@ -110,7 +118,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                 if (!proved.Proved)
                     throw new StageException(
                         $"The roll ended, but its write proof does not hold: {proved}",
-                        "the proof's indices are kept: compare their copies before you do anything else, then ./build.sh Status");
+                        $"the proof's indices are kept: compare their copies before you do anything else, then {Advice.Status}");
             }
             return new(Tell(history.Outcome(stage, goal, report), proved), new(report, _before, proved));
         }
@@ -154,13 +162,13 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             _whyUnproven = "WriteProbe is false";
             return;
         }
-        var options = cluster.ProofOptions with { Leaving = LeavingSlots.Names(cluster.Infra) };
+        var options = (cluster.ThroughSsm ? SsmProof : DirectProof) with { Leaving = LeavingSlots.Names(cluster.Infra) };
         try
         {
-            _proof = await AwsFailures.Sorted(
+            _proof = await AwsFailures.Classify(
                 "write proof",
                 async () => await WriterProof.StartAsync(
-                    await cluster.ProofClientAsync(cancellation), options, context.Clock, cancellation, _steps,
+                    await ProofClientAsync(cancellation), options, context.Clock, cancellation, _steps,
                     await EndpointAsync(cancellation)),
                 cancellation);
             _whyUnproven = null;
@@ -175,6 +183,10 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             progress.Report(new("write proof", "none", Detail: refused.Message));
         }
     }
+
+    // The proof must not keep the roll's questions waiting.
+    private async Task<ElasticsearchClient> ProofClientAsync(CancellationToken cancellation) => cluster.Connections.Client(
+        await cluster.LoginAsync(ClusterUse.Deploy, cancellation), await cluster.NodesAsync(cancellation), ClusterConnections.Route.Own);
 
     /// <summary>For the proof's clients behind the load balancer; null without one, and when it does not answer already now.</summary>
     private async Task<ElasticsearchClient?> EndpointAsync(CancellationToken cancellation)

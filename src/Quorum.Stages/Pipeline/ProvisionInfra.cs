@@ -6,6 +6,18 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
+/// <summary>The third stage.</summary>
+internal sealed record ProvisionInfraCommand : Command
+{
+    public override Effect Effect => Effect.ChangesStack;
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        run.Keep(await new ProvisionInfra(run.Context).PreviewAsync(run.Progress, run.Cancellation));
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        run.Keep(await new ProvisionInfra(run.Context).RunAsync(run.Progress, run.Cancellation));
+}
+
 /// <param name="Changes">What was made, changed or removed, for the report.</param>
 public sealed record ProvisionedInfra(ProvisionedCluster Cluster, IReadOnlyList<InfraChange> Changes);
 
@@ -14,8 +26,18 @@ public sealed class ProvisionInfra(StageContext context)
 {
     public async Task<StageRun<ProvisionedInfra>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        await using var change = await context.BeginChangeAsync(progress, cancellation);
+        var guard = new SlotGuard(context);
+        var result = await UpdateStackAsync(guard, new LeavingSlots(context).CheckAndKeepAsync, progress, cancellation);
+        await guard.DeleteServicesAsync(cancellation);
+        var cluster = new ProvisionedCluster(context, result.Outputs);
         var account = await context.RequireAccountAsync(progress, cancellation);
-        return await context.LockedAsync(() => ApplyAsync(account, progress, cancellation), cancellation);
+        var outcome = await SecureAsync(result.Outcome.With(account), cluster, progress, cancellation);
+        outcome = await ChooseHttpsAsync(outcome, cluster, cancellation);
+        await SlotGuard.LiftExclusionAsync(cluster, guard.Gone, cancellation);
+        if (result.Outputs.Slots.Count(slot => slot.Leaving) is > 0 and var leaving)
+            outcome = outcome with { Summary = $"{outcome.Summary}; {Durations.Count(leaving, "slot")} left for RollService to drain" };
+        return new(outcome, new(cluster, result.Changes));
     }
 
     public async Task<StageRun<IReadOnlyList<InfraChange>>> PreviewAsync(
@@ -53,21 +75,6 @@ public sealed class ProvisionInfra(StageContext context)
         }
     }
 
-    private async Task<StageRun<ProvisionedInfra>> ApplyAsync(
-        KeyValuePair<string, string> account, IProgress<StageProgress> progress, CancellationToken cancellation)
-    {
-        var guard = new SlotGuard(context);
-        var result = await UpdateStackAsync(guard, new LeavingSlots(context).CheckAndKeepAsync, progress, cancellation);
-        await guard.DeleteServicesAsync(cancellation);
-        var cluster = new ProvisionedCluster(context, result.Outputs);
-        var outcome = await SecureAsync(result.Outcome.With(account), cluster, progress, cancellation);
-        outcome = await ChooseHttpsAsync(outcome, cluster, cancellation);
-        await SlotGuard.LiftExclusionAsync(cluster, guard.Gone, cancellation);
-        if (result.Outputs.Slots.Count(slot => slot.Leaving) is > 0 and var leaving)
-            outcome = outcome with { Summary = $"{outcome.Summary}; {Durations.Count(leaving, "slot")} left for RollService to drain" };
-        return new(outcome, new(cluster, result.Changes));
-    }
-
     private async Task<bool> IsDeployRoleAsync(CancellationToken cancellation)
     {
         if (context.Settings.Cloud != CloudKind.Aws) return false;
@@ -79,9 +86,9 @@ public sealed class ProvisionInfra(StageContext context)
     private async Task<StageOutcome> ChooseHttpsAsync(StageOutcome outcome, ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var source = context.Settings.Infra.HttpsCertificate;
-        if (await cluster.Material.StateAsync(cancellation) is null)
+        if (await cluster.Secrets.Material.StateAsync(cancellation) is null)
             return source.Length == 0 ? outcome : outcome.With(StageOutcome.Warning, "httpsCertificate is ignored: the cluster has no TLS");
-        var choice = new HttpsChoice(cluster.Secrets, cluster.SecretNames, cluster.Infra, context.Clock);
+        var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, context.Clock);
         return await choice.ApplyAsync(source, context.Settings.ClientsRestarted, cancellation) switch
         {
             HttpsChange.Switched => outcome with
@@ -92,7 +99,7 @@ public sealed class ProvisionInfra(StageContext context)
             HttpsChange.WaitsForClients => outcome.With(
                 StageOutcome.Warning, "port 9200 keeps its certificate: running applications may not know the next one's CA") with
             {
-                Next = [.. outcome.Next, "restart the applications, then ./build.sh Deploy --clients-restarted"],
+                Next = [.. outcome.Next, $"restart the applications, then {Advice.Deploy.With("--clients-restarted")}"],
             },
             _ => outcome,
         };
@@ -102,7 +109,7 @@ public sealed class ProvisionInfra(StageContext context)
         StageOutcome outcome, ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var settings = context.Settings;
-        var material = cluster.Material;
+        var material = cluster.Secrets.Material;
         var testImage =
             settings.LocalRuntime == "containers" && settings.BaseImage.StartsWith(QuorumSettings.TestImages, StringComparison.Ordinal);
         var hasMaterial = await material.StateAsync(cancellation) is not null;
@@ -124,7 +131,7 @@ public sealed class ProvisionInfra(StageContext context)
             Result = changed ? StageResult.Changed : outcome.Result,
             Next = missing is null
                 ? outcome.Next
-                : [.. outcome.Next, $"Clients that check the name {missing} refuse the certificates; ./build.sh RotateSecrets renews them"],
+                : [.. outcome.Next, $"Clients that check the name {missing} refuse the certificates; {Advice.RotateSecrets} renews them"],
         };
     }
 }

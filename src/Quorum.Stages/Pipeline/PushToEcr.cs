@@ -8,13 +8,24 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
+/// <summary>The second stage. It holds the lock, because it decides which images the registry keeps for the cluster.</summary>
+internal sealed record PushToEcrCommand : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        PushToEcr.PreviewAsync(run.Context, BuildImage.Of(run), run.Cancellation);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) => run.Keep(
+        await new PushToEcr(run.Context, run.Values.From<BuiltImage>(nameof(BuildImage))).RunAsync(run.Progress, run.Cancellation));
+}
+
 /// <summary>
 /// Prepares the repository, pushes the image under its immutable tag, has ECR confirm the digest, waits for the scan and attaches the SBOM.
 /// </summary>
 public sealed class PushToEcr(StageContext context, BuiltImage built)
 {
-    private const int ConfirmAttempts = 10;
-    private static readonly TimeSpan ConfirmDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ConfirmLimit = TimeSpan.FromSeconds(10), ConfirmPause = TimeSpan.FromSeconds(1);
 
     private readonly QuorumSettings _settings = context.Settings;
     private readonly EcrRepository _repository = new(context.Aws.Ecr, context.Settings);
@@ -23,6 +34,7 @@ public sealed class PushToEcr(StageContext context, BuiltImage built)
     /// <exception cref="StageException">The image was not pushed, or must not be deployed (scan).</exception>
     public async Task<StageRun<PushedImage>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        await using var change = await context.BeginChangeAsync(progress, cancellation);
         var upgrade = await context.Upgrade.RequireAsync(cancellation);
         var account = await context.RequireAccountAsync(progress, cancellation);
         var (uri, changes) = await _repository.EnsureAsync(cancellation);
@@ -38,8 +50,7 @@ public sealed class PushToEcr(StageContext context, BuiltImage built)
         var file = Path.Combine(Directory.CreateDirectory(_settings.ArtifactsFolder).FullName, Sbom.FileName);
         await File.WriteAllBytesAsync(file, document, cancellation);
         if (await Sbom.AttachAsync(registry, image.ImageDigest, document, cancellation)) done.Add("SBOM attached");
-        var inUse = new DeployedImages(context.Aws.Ecs, context.Aws.Ssm, _settings);
-        var released = await retention.ReleaseAsync(image.ImageDigest, inUse.DigestsAsync, cancellation);
+        var released = await retention.ReleaseAsync(image.ImageDigest, context.DeployedImages.DigestsAsync, cancellation);
         if (released.Count > 0) done.Add($"{released.Count} images no longer kept");
 
         var pushed = new PushedImage(uri, built.Tag, image.ImageDigest);
@@ -108,7 +119,7 @@ public sealed class PushToEcr(StageContext context, BuiltImage built)
         // Right after a write, ECR may still answer with the state before it.
         async Task<ImageDetail> ConfirmAsync(string tag, string? digest)
         {
-            for (var attempt = 1; attempt <= ConfirmAttempts; attempt++)
+            await foreach (var _ in new Wait("ECR to list the image", ConfirmLimit, ConfirmPause, context.Clock).LooksAsync(cancellation))
             {
                 if (await _repository.ImageAsync(tag, cancellation) is { } image)
                     return digest is null || digest == image.ImageDigest
@@ -116,7 +127,6 @@ public sealed class PushToEcr(StageContext context, BuiltImage built)
                         : throw new StageException(
                             $"{uri}:{tag}: {digest} was pushed, ECR has {image.ImageDigest}.",
                             "Run BuildImage and PushToEcr again: they use the existing image.");
-                await context.Clock.Delay(ConfirmDelay, cancellation);
             }
 
             throw new StageException($"{uri}:{tag} was pushed, and ECR still does not list it.", "Run PushToEcr again.");

@@ -2,6 +2,17 @@ using Quorum.Foundation;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Prints what the containers wrote.</summary>
+internal sealed record LogsCommand(string? LogsOf) : View
+{
+    public override string Example => "--logs-of es-a1";
+
+    public override bool PrintsData => true;
+
+    protected override async Task ShowAsync(CommandRun run) =>
+        await new RecentLogs(await run.ClusterAsync(), LogsOf).RunAsync(run.Print, Console.Error.WriteLine, run.Cancellation);
+}
+
 /// <summary>The command <c>Logs</c>: what the containers wrote within the last hour.</summary>
 /// <param name="slot">Null for all.</param>
 public sealed class RecentLogs(ProvisionedCluster cluster, string? slot)

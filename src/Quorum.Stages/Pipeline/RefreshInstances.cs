@@ -5,6 +5,18 @@ using Quorum.Secrets;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Replaces the instances that are older than their launch template.</summary>
+internal sealed record RefreshInstancesCommand : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        await new RefreshInstances(run.Context, await run.ClusterAsync()).PreviewAsync(run.Cancellation);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        run.Keep(await new RefreshInstances(run.Context, await run.ClusterAsync()).RunAsync(run.Progress, run.Cancellation));
+}
+
 /// <summary>
 /// Puts every slot on an instance of its launch template's newest version, in the order of a roll and under the same rules and write proof.
 /// Revisions stay.
@@ -13,13 +25,14 @@ public sealed class RefreshInstances(StageContext context, ProvisionedCluster cl
 {
     public async Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        await using var change = await context.BeginChangeAsync(progress, cancellation);
         await new ShapeChange(context, cluster).RequireFinishedAsync(cancellation);
         var (goal, policy) = (await cluster.Site.RefreshGoalAsync(cancellation), RollPolicies.For(context.Settings));
         var run = await new ProvedRoll(context, cluster).RunAsync(nameof(RefreshInstances), goal, policy, progress, cancellation);
         var larger = await cluster.Site.WithSpareMemoryAsync(cancellation);
-        if (larger.Count == 0) return run;
-        var next = $"./build.sh Deploy gives {string.Join(", ", larger)} the memory of the larger instances";
-        return run with { Outcome = run.Outcome with { Next = [next] } };
+        return larger.Count == 0
+            ? run
+            : run.Advising($"{Advice.Deploy} gives {string.Join(", ", larger)} the memory of the larger instances");
     }
 
     /// <summary>What <see cref="RunAsync"/> would do; changes nothing.</summary>

@@ -8,6 +8,25 @@ using static Quorum.Snapshots.RestoreRequest;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Gets data back from a snapshot.</summary>
+internal sealed record RestoreDataCommand(
+    string? RestoreSnapshot, string? RestoreIndices, string? RestoreFeatures, string? RestorePrefix, string? RestoreFrom) : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override string Example => "--restore-indices books --restore-prefix restored-";
+
+    public override void Check() => Request();
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        await new RestoreData(run.Context, await run.ClusterAsync(), Request(), run.Say).PreviewAsync(run.Cancellation);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        await new RestoreData(run.Context, await run.ClusterAsync(), Request(), run.Say).RunAsync(run.Progress, run.Cancellation);
+
+    private RestoreRequest Request() => Read(RestoreSnapshot, RestoreIndices, RestoreFeatures, RestorePrefix, RestoreFrom);
+}
+
 /// <summary>Restores from a snapshot: plan, cluster state, indices, proof. The same command continues an interrupted run.</summary>
 /// <param name="say">Gets the lines of the plan and of the proof.</param>
 public sealed class RestoreData(StageContext context, ProvisionedCluster cluster, RestoreRequest request, Action<string> say)
@@ -26,17 +45,18 @@ public sealed class RestoreData(StageContext context, ProvisionedCluster cluster
     public async Task<StageOutcome> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var declarations = request.IsWholeCluster || request.Features.Length > 0 ? new ClusterDeclarations(context) : null;
-        var outcome = await context.LockedAsync(
-            () => WithPlanAsync(changes: true, plan => RestoreAsync(plan, progress, cancellation), cancellation), cancellation);
+        await using var change = await context.BeginChangeAsync(progress, cancellation);
+        var outcome = await WithPlanAsync(changes: true, plan => RestoreAsync(plan, progress, cancellation), cancellation);
         return declarations is null ? outcome : await declarations.ApplyAsync(cluster, outcome, progress, cancellation);
     }
 
-    /// <summary>The plan alone. Another cluster's repository is registered while it is read.</summary>
+    /// <summary>The plan alone. Another cluster's repository is registered while it is read, which needs the lock.</summary>
     public Task<StageOutcome> PreviewAsync(CancellationToken cancellation) => WithPlanAsync(
         changes: false, plan => Task.FromResult(StageOutcome.Planned(nameof(RestoreData), $"would restore {plan}")), cancellation);
 
     private async Task<StageOutcome> WithPlanAsync(bool changes, Func<RestorePlan, Task<StageOutcome>> then, CancellationToken cancellation)
     {
+        await using var hold = _source is null ? null : await context.Lock.HoldAsync(cancellation);
         var opened = false;
         try
         {
@@ -51,7 +71,7 @@ public sealed class RestoreData(StageContext context, ProvisionedCluster cluster
         {
             throw new StageException(
                 $"The restore stopped: {e.Message}{(e is ElasticsearchException { Cause: { } cause } ? $": {cause}" : "")}",
-                $"remove the cause, then {StageException.SameCommand}\nsee ./build.sh Docs restore",
+                $"remove the cause, then {Advice.Again}\nsee {Advice.Docs("restore")}",
                 e);
         }
         finally
@@ -63,11 +83,11 @@ public sealed class RestoreData(StageContext context, ProvisionedCluster cluster
     private async Task ConnectAsync(CancellationToken cancellation)
     {
         var uuid = await cluster.Site.Store.ReadBootstrappedAsync(cancellation)
-            ?? throw new StageException($"{cluster.Infra.ClusterName} is not deployed: a restore needs a cluster.", "./build.sh Deploy");
+            ?? throw new StageException($"{cluster.Infra.ClusterName} is not deployed: a restore needs a cluster.", Advice.Deploy);
         var (login, nodes) = (await cluster.LoginAsync(ClusterUse.Admin, cancellation), await cluster.NodesAsync(cancellation));
         (_client, _key) = (cluster.Connect(login, nodes), $"{uuid} {request.Key}");
         if (login is not null && request.Features.Contains(Security))
-            _logins = new(cluster.Secrets, cluster.SecretNames, login, other => cluster.Connect(other, nodes), context.Clock);
+            _logins = new(cluster.Secrets.Store, cluster.Secrets.Names, login, other => cluster.Connect(other, nodes), context.Clock);
         var found = RestoreRecord.Parse((await context.Aws.Ssm.FindAsync(RecordName, cancellation))?.Value);
         _record = found?.Request == _key ? found : null;
     }
@@ -81,7 +101,7 @@ public sealed class RestoreData(StageContext context, ProvisionedCluster cluster
         var snapshot = (await _client.SnapshotContentsAsync(Repository, name, cancellation)).Single();
         var plan = new RestorePlan(request, snapshot, site, resumes: _record is not null);
         if (_logins is null || _record is { HasState: true }) return plan;
-        var password = await context.Aws.Ssm.FindAsync(cluster.SecretNames.ElasticPassword, cancellation);
+        var password = await context.Aws.Ssm.FindAsync(cluster.Secrets.Names.ElasticPassword, cancellation);
         var isTheSame = _source is null && password?.LastModifiedDate?.ToUniversalTime() < snapshot.Started.UtcDateTime;
         if (!isTheSame) await _logins.RequireFormerAsync(cancellation);
         return plan;

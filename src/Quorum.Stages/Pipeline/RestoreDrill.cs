@@ -6,6 +6,17 @@ using Quorum.Snapshots;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Proves that the newest snapshot can be restored.</summary>
+internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(RestoreDrill.Preview(run.Context));
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        await new RestoreDrill(run.Context, await run.ClusterAsync(), DrillIndex).RunAsync(run.Progress, run.Cancellation);
+}
+
 /// <summary>Restores one index of the newest snapshot under another name, compares it with the original, and removes it.</summary>
 /// <param name="index">Null: the largest index that the newest snapshot holds and a drill can read.</param>
 public sealed class RestoreDrill(StageContext context, ProvisionedCluster cluster, string? index)
@@ -15,6 +26,7 @@ public sealed class RestoreDrill(StageContext context, ProvisionedCluster cluste
 
     public async Task<StageOutcome> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        await using var change = await context.BeginChangeAsync(progress, cancellation);
         var deployed = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
         var repository = await deployed.EnsureAsync(progress, cancellation);
         // A deployment may not read what users wrote, so the drill has a user of its own.
@@ -77,12 +89,12 @@ public sealed class RestoreDrill(StageContext context, ProvisionedCluster cluste
                         return exact with { DiffersFrom = newest.Snapshot };
                 throw new StageException(
                     $"Index {index} was written to during each of {Tries} snapshots, so that it cannot be compared with the restored one.",
-                    "choose an index that nobody writes to: ./build.sh RestoreDrill --drill-index NAME");
+                    $"choose an index that nobody writes to: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
             }
             catch (ElasticsearchException e)
             {
                 throw new StageException(
-                    $"The restore drill stopped: {e.Message}", $"{StageException.SameCommand} first removes {Prefix}*", e);
+                    $"The restore drill stopped: {e.Message}", $"{Advice.Again} first removes {Prefix}*", e);
             }
         }
 
@@ -103,7 +115,7 @@ public sealed class RestoreDrill(StageContext context, ProvisionedCluster cluste
                     ? wanted
                     : throw new StageException(
                         $"Snapshot {snapshot.Snapshot} holds no index {wanted}; it holds: {Listed(snapshot.Indices)}.",
-                        "name one of them, or ./build.sh Snapshot first");
+                        $"name one of them, or {Advice.Snapshot} first");
             var there = await ComparableAsync(cancellation);
             var candidates = new List<(string Index, long Count)>();
             foreach (var index in snapshot.Indices.Where(there.Contains))
@@ -117,7 +129,7 @@ public sealed class RestoreDrill(StageContext context, ProvisionedCluster cluste
                 ?? throw new StageException(
                     $"Snapshot {snapshot.Snapshot} holds no index with 1 to {IndexDigest.MostDocuments} documents that is still there; it "
                         + $"holds: {Listed(snapshot.Indices)}.",
-                    "./build.sh Snapshot takes one of what there is now");
+                    $"{Advice.Snapshot} takes one of what there is now");
         }
 
         // A closed index cannot be read. Of a mounted one, a snapshot holds only a reference.

@@ -16,7 +16,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
     public List<RollResult> Rolls { get; } = [];
 
     /// <summary>Why the reshaping ended between two rolls; null when it did not.</summary>
-    public StageException? Halt => _reshaped is { Why: [_, ..] why } ? ShapeChange.Told(ReshapingEnd, why) : null;
+    public StageException? Halt => _reshaped is { Why: [_, ..] why } ? ShapeChange.Refusal(ReshapingEnd, why) : null;
 
     private string ReshapingEnd => $"{_reshaped?.End}".ToLowerInvariant();
 

@@ -9,6 +9,21 @@ using Quorum.Verification;
 
 namespace Quorum.Pipeline;
 
+/// <summary>The fourth stage.</summary>
+internal sealed record RollServiceCommand : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        RollService.PreviewAsync(run.Context, BuildImage.Of(run), run.Cancellation);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var (infra, image) = (run.Values.From<ProvisionedInfra>(nameof(ProvisionInfra)), run.Values.From<PushedImage>(nameof(PushToEcr)));
+        return run.Keep(await new RollService(run.Context, infra.Cluster, image).RunAsync(run.Progress, run.Cancellation));
+    }
+}
+
 /// <summary>Brings the cluster to the image and the declared slots, under a write proof. Run again it goes on where it was.</summary>
 public sealed class RollService(StageContext context, ProvisionedCluster cluster, PushedImage image)
 {
@@ -17,6 +32,7 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
     public async Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var declarations = new ClusterDeclarations(context);
+        await using var change = await context.BeginChangeAsync(progress, cancellation);
         await context.Upgrade.RequireAsync(cancellation);
         var conditions = await RequireConditionsAsync(progress, cancellation);
         var away = await cluster.WhyAwayAsync(cancellation);
@@ -77,7 +93,7 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
     {
         var skipped = RollPolicies.For(context.Settings).SkipRules;
         if (cluster.ThroughSsm && !skipped.Contains("bastion"))
-            await cluster.Bastion.AwaitAsync(!await cluster.HasFormedAsync(cancellation), progress, cancellation);
+            await cluster.Connections.Bastion.AwaitAsync(!await cluster.HasFormedAsync(cancellation), progress, cancellation);
         using var downloads = new HttpClient(new SocketsHttpHandler());
         var reader = new VerifyReader(context.Aws, context.Settings, cluster.Infra, downloads, context.Clock);
         var facts = await reader.ReadForARollAsync(image.ByDigest, cancellation);
@@ -88,11 +104,10 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
     private async Task<string?> EnsureUsersAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         if (!await cluster.HasFormedAsync(cancellation)) return null;
-        var (store, names) = (cluster.Secrets, cluster.SecretNames);
         var nodes = await cluster.NodesAsync(cancellation);
         try
         {
-            var users = new ClusterUsers(store, names, new LoginReader(store, names), login => cluster.Connect(login, nodes));
+            var users = cluster.Secrets.Users(login => cluster.Connect(login, nodes));
             if (await users.EnsureAsync(cancellation) is not { } changed) return null;
             if (changed.Count > 0) cluster.ForgetLogins();
             var text = changed.Count == 0 ? "as they should be" : $"made {string.Join(", ", changed)}";

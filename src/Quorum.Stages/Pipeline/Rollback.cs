@@ -5,17 +5,29 @@ using Quorum.Secrets;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Undoes the last roll.</summary>
+internal sealed record RollbackCommand(bool EcsAlone) : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        await new Rollback(run.Context, await run.ClusterAsync()).PreviewAsync(run.Cancellation);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        run.Keep(await new Rollback(run.Context, await run.ClusterAsync(), EcsAlone).RunAsync(run.Progress, run.Cancellation));
+}
+
 /// <summary>Takes every slot back to what it ran before the last roll, under the same rules and write proof.</summary>
 /// <param name="ecsAlone">Goes on while Elasticsearch does not answer. Only for a cluster that is down.</param>
 public sealed class Rollback(StageContext context, ProvisionedCluster cluster, bool ecsAlone = false)
 {
     public async Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        await using var change = await context.BeginChangeAsync(progress, cancellation);
         var goal = await GoalAsync(cancellation);
         var policy = RollPolicies.For(context.Settings) with { EcsAlone = ecsAlone, AutomaticRollback = !ecsAlone };
         var run = await new ProvedRoll(context, cluster).RunAsync(nameof(Rollback), goal, policy, progress, cancellation);
-        const string next = "the next Deploy brings the rejected change back: revert it in the repository first";
-        return run with { Outcome = run.Outcome with { Next = [next] } };
+        return run.Advising("the next Deploy brings the rejected change back: revert it in the repository first");
     }
 
     /// <summary>What <see cref="RunAsync"/> would do; changes nothing.</summary>

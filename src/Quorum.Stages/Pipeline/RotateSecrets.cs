@@ -4,28 +4,39 @@ using Quorum.Secrets;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Renews all passwords and certificates.</summary>
+internal sealed record RotateSecretsCommand : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        await new RotateSecrets(run.Context, await run.ClusterAsync()).PreviewAsync(run.Cancellation);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        run.Keep(await new RotateSecrets(run.Context, await run.ClusterAsync()).RunAsync(run.Progress, run.Cancellation));
+}
+
 /// <summary>New passwords, then new certificates of a new CA in two rolls. A run that was ended goes on where it was.</summary>
 public sealed class RotateSecrets(StageContext context, ProvisionedCluster cluster)
 {
     /// <returns>With the second roll.</returns>
     public async Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var clock = context.Clock;
+        await using var change = await context.BeginChangeAsync(progress, cancellation);
         var rolled = new RolledCluster(Report: null, Before: null, Proof: null);
-        var started = clock.Now;
-        var deployed = new DeployedImages(context.Aws.Ecs, context.Aws.Ssm, context.Settings);
+        var started = context.Clock.Now;
         await new ShapeChange(context, cluster).RequireFinishedAsync(cancellation);
-        var (image, version) = await deployed.SingleAsync(cancellation);
-        await cluster.Material.RequireCertificatesAsync(cancellation);
-        var (store, names) = (cluster.Secrets, cluster.SecretNames);
+        var (image, version) = await context.DeployedImages.SingleAsync(cancellation);
+        await cluster.Secrets.Material.RequireCertificatesAsync(cancellation);
         var nodes = await cluster.NodesAsync(cancellation);
-        var users = new ClusterUsers(store, names, new LoginReader(store, names), login => cluster.Connect(login, nodes));
+        var users = cluster.Secrets.Users(login => cluster.Connect(login, nodes));
 
         progress.Report(new("passwords", "rotating"));
         var rotated = string.Join(", ", await users.RotateAsync(cancellation));
         progress.Report(new("passwords", "rotated", Detail: rotated));
 
-        var rotation = new CertificateRotation(store, names, cluster.Infra, cluster.Material, RollAsync, clock)
+        var rotation = new CertificateRotation(
+            cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, cluster.Secrets.Material, RollAsync, context.Clock)
         {
             ClientsRestarted = context.Settings.ClientsRestarted,
         };
@@ -58,14 +69,14 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
         ("Passwords", rotated),
         (StageOutcome.Warning, "the certificates are not renewed yet: running applications know only the old CA")) with
     {
-        Next = ["restart the applications, then ./build.sh RotateSecrets --clients-restarted"],
+        Next = [$"restart the applications, then {Advice.RotateSecrets.With("--clients-restarted")}"],
     };
 
     /// <summary>What <see cref="RunAsync"/> would do; changes nothing.</summary>
     public async Task<StageOutcome> PreviewAsync(CancellationToken cancellation)
     {
-        var state = await cluster.Material.StateAsync(cancellation)
-            ?? throw new StageException("This cluster has no certificates to rotate.", "./build.sh Deploy forms it, with them");
+        var state = await cluster.Secrets.Material.StateAsync(cancellation)
+            ?? throw new StageException("This cluster has no certificates to rotate.", $"{Advice.Deploy} forms it, with them");
         await new ShapeChange(context, cluster).RequireFinishedAsync(cancellation);
         var certificates = state.Step switch
         {

@@ -11,7 +11,7 @@ namespace Quorum.Pipeline;
 /// <summary>Compares a cluster with the slots that the settings declare, before or after ProvisionInfra. Reads only.</summary>
 internal sealed class ShapeChange(StageContext context, ProvisionedCluster cluster)
 {
-    public const string FinishIt = "./build.sh Deploy finishes the change; to undo it, first declare the slots as they were";
+    public static string FinishIt => $"{Advice.Deploy} finishes the change; to undo it, first declare the slots as they were";
 
     private const string Unread = "The cluster's state could not be read", Rights = "ecs:Describe*, ecs:List*, ssm:GetParameter";
     private const long GiB = 1L << 30;
@@ -26,7 +26,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
 
     /// <returns>The steps, and why they cannot be taken. A cluster that does not answer is no reason: a deployment waits for it.</returns>
     public Task<(IReadOnlyList<ReshapeStep> Steps, StageException? Refusal)> PlanAsync(CancellationToken cancellation) =>
-        AwsFailures.Told<(IReadOnlyList<ReshapeStep>, StageException?)>(Unread, Rights, async () =>
+        AwsFailures.Explain<(IReadOnlyList<ReshapeStep>, StageException?)>(Unread, Rights, async () =>
     {
         var (settings, site) = (context.Settings, cluster.Site);
         var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
@@ -40,17 +40,17 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
                 .ReadAsync(shape.Goal, ecs, cancellation);
         var plan = ReshapePlan.Of(shape, ecs, seen, RollPolicies.For(settings), await site.Store.ReadDrainPaceAsync(cancellation));
         var isRefused = seen.Unread is null && !plan.Refusals.IsEmpty;
-        return (plan.Steps, isRefused ? Told("Nothing was changed, because the cluster cannot take this shape", plan.Refusals) : null);
+        return (plan.Steps, isRefused ? Refusal("Nothing was changed, because the cluster cannot take this shape", plan.Refusals) : null);
     });
 
     /// <summary>For commands that take the slots and their roles as given.</summary>
     /// <exception cref="StageException">Slots are still to leave or to change their roles.</exception>
-    public async Task RequireFinishedAsync(CancellationToken cancellation, string wayOut = FinishIt)
+    public async Task RequireFinishedAsync(CancellationToken cancellation, string? wayOut = null)
     {
         var goal = cluster.PresentGoal;
-        var ecs = await AwsFailures.Told(Unread, Rights, async () => await cluster.Site.Ecs.ReadAsync(goal, cancellation));
+        var ecs = await AwsFailures.Explain(Unread, Rights, async () => await cluster.Site.Ecs.ReadAsync(goal, cancellation));
         if (Unfinished(cluster.Infra, goal.NamesOf(RoleChanges.Pending(goal, ecs))) is { } what)
-            throw new StageException($"Nothing was changed, because the cluster is being reshaped: {what}.", wayOut);
+            throw new StageException($"Nothing was changed, because the cluster is being reshaped: {what}.", wayOut ?? FinishIt);
     }
 
     /// <returns>Null when nothing is left to do.</returns>
@@ -65,8 +65,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
         return text.Length > 0 ? text : null;
     }
 
-    public static StageException Told(string what, IReadOnlyList<Finding> findings) => new(
+    public static StageException Refusal(string what, IReadOnlyList<Finding> findings) => new(
         $"{what}:{string.Concat(findings.Select(finding => $"{Environment.NewLine}  {finding.Name}: {finding.Text}"))}",
-        string.Join('\n', findings.Select(finding => finding.WayOut).Distinct())
-            .Replace(Finding.RunAgainWith, StageException.SameCommand, StringComparison.Ordinal));
+        string.Join('\n', findings.Select(finding => finding.WayOut).Distinct()));
 }

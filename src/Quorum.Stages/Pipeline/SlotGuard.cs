@@ -22,7 +22,7 @@ public sealed class SlotGuard(StageContext context)
     public async Task RequireAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
     {
         if (!DriftGuard.ChangesVolumes(plan)) return;
-        var (sizes, formed) = await AwsFailures.Told(
+        var (sizes, formed) = await AwsFailures.Explain(
             "The slots' volumes could not be checked", "ec2:DescribeVolumes, ssm:GetParameter",
             async () => (await SizesAsync(cancellation), await HasFormedAsync(cancellation)));
         var change = new SlotChange(context.Settings.Infra, sizes, DriftGuard.SlotsLosingData(plan));
@@ -40,25 +40,27 @@ public sealed class SlotGuard(StageContext context)
     public async Task DeleteServicesAsync(CancellationToken cancellation)
     {
         if (_removed.Count == 0) return;
-        var (ecs, cluster) = (context.Aws.Ecs, context.Settings.EcsClusterName);
         try
         {
-            var services = await new EcsClusterReader(ecs, cluster).ServicesAsync(cancellation);
+            var services = await context.EcsCluster.ServicesAsync(cancellation);
             var active = services.Where(service => service.Status == "ACTIVE").Select(service => service.ServiceName);
-            foreach (var name in active.Intersect(_removed))
-            {
-                var request = new Amazon.ECS.Model.DeleteServiceRequest { Cluster = cluster, Service = name, Force = true };
-                await AwsFailures.Sorted($"ecs:DeleteService {name}", () => ecs.DeleteServiceAsync(request, cancellation), cancellation);
-            }
+            foreach (var name in active.Intersect(_removed)) await DeleteServiceAsync(context, name, cancellation);
         }
         catch (Exception e) when (e is Rollout.TransientPortException or Rollout.RefusedPortException)
         {
             throw new StageException(
                 $"{string.Join(", ", _removed)} were removed, but not their ECS services: {e.Message}",
-                $"delete these services of {cluster} in the ECS console, then {StageException.SameCommand}",
+                $"delete these services of {context.Settings.EcsClusterName} in the ECS console, then {Advice.Again}",
                 e);
         }
     }
+
+    internal static Task DeleteServiceAsync(StageContext context, string slot, CancellationToken cancellation) => AwsFailures.Classify(
+        $"ecs:DeleteService {slot}",
+        () => context.Aws.Ecs.DeleteServiceAsync(
+            new Amazon.ECS.Model.DeleteServiceRequest { Cluster = context.Settings.EcsClusterName, Service = slot, Force = true },
+            cancellation),
+        cancellation);
 
     /// <summary>Lifts a person's exclusion of slots that are gone, which would halt the next roll.</summary>
     public static async Task LiftExclusionAsync(ProvisionedCluster cluster, IReadOnlyList<string> gone, CancellationToken cancellation)
@@ -88,7 +90,7 @@ public sealed class SlotGuard(StageContext context)
     }
 
     private async Task<bool> HasFormedAsync(CancellationToken cancellation) =>
-        await new SsmRollStore(context.Aws.Ssm, context.Settings.ParameterPath).ReadBootstrappedAsync(cancellation) is not null;
+        await context.Store.ReadBootstrappedAsync(cancellation) is not null;
 
     private async Task<Dictionary<string, int>> SizesAsync(CancellationToken cancellation)
     {
@@ -96,7 +98,7 @@ public sealed class SlotGuard(StageContext context)
         {
             Filters = [new($"tag:{TaggedInstances.ClusterTag}", [context.Settings.ClusterName]), new("tag-key", [TaggedInstances.SlotTag])],
         };
-        var answer = await AwsFailures.Sorted(
+        var answer = await AwsFailures.Classify(
             "ec2:DescribeVolumes", () => context.Aws.Ec2.DescribeVolumesAsync(request, cancellation), cancellation);
         return (answer.Volumes ?? []).GroupBy(volume => volume.Tags.Value(TaggedInstances.SlotTag)!)
             .ToDictionary(slot => slot.Key, slot => slot.Max(volume => (int?)volume.Size) ?? 0);

@@ -1,8 +1,43 @@
 using Quorum.Foundation;
+using Quorum.Registry;
 using Quorum.Secrets;
 using Quorum.Smoke;
 
 namespace Quorum.Pipeline;
+
+/// <summary>The fifth stage.</summary>
+internal sealed record SmokeTestClusterCommand(string Root, string? Since, bool WriteProbe) : SmokeCommand(Root, Since, WriteProbe)
+{
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(SmokeTestCluster.Preview());
+}
+
+/// <summary>The same checks on the cluster as it is. Its write probe makes an index, so only a dry run then runs beside a roll.</summary>
+internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Command
+{
+    public override Effect Effect => WriteProbe ? Effect.ChangesCluster : Effect.Reads;
+
+    public override void Check() => EarlierResult.OfSmoke(Root, Since);
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => TestAsync(run, writeProbe: false);
+
+    public override Task<StageOutcome> RunAsync(CommandRun run) => TestAsync(run, WriteProbe);
+
+    private async Task<StageOutcome> TestAsync(CommandRun run, bool writeProbe)
+    {
+        var cluster = await run.ClusterAsync();
+        var test = new SmokeTestCluster(run.Context, cluster, run.Values.Find<PushedImage>()?.Digest, EarlierResult.OfSmoke(Root, Since));
+        try
+        {
+            return run.Keep(await test.RunAsync(run.Progress, run.Cancellation, writeProbe));
+        }
+        finally
+        {
+            // The report shows the cluster before and after a roll.
+            if (run.Values.Find<RolledCluster>()?.Report is { Sets.Count: > 0 } or { Created.Count: > 0 })
+                run.Values[typeof(ClusterStatus)] = await cluster.StatusOrNullAsync(run.Cancellation);
+        }
+    }
+}
 
 /// <summary>Proves that the running cluster is what was asked for.</summary>
 /// <param name="digest">Of the image that must run; null when any may.</param>
@@ -16,19 +51,19 @@ public sealed class SmokeTestCluster(StageContext context, ProvisionedCluster cl
         CancellationToken cancellation,
         bool writeProbe = true)
     {
-        var (client, expected) = await cluster.ExpectationAsync(digest, cancellation);
+        var (client, expected) = await cluster.Status.ExpectationAsync(digest, cancellation);
         var writer = writeProbe && context.Settings.WriteProbe
             ? cluster.Connect(await cluster.LoginAsync(ClusterUse.Deploy, cancellation), client.Nodes)
             : null;
         var result = await new SmokeStage(client, context.Clock, writer) { LooksOnce = LeavingSlots.AreIn(cluster.Infra) }.TestAsync(
-            expected, async () => (await cluster.ExpectationAsync(digest, cancellation)).Expected, progress, cancellation);
+            expected, async () => (await cluster.Status.ExpectationAsync(digest, cancellation)).Expected, progress, cancellation);
         var doubts = context.Settings.KnownVersions.Doubts(context.Settings.ElasticsearchVersion, context.Clock.Now);
         // Warnings, not failures, and none after a roll: an alarm speaks of the minutes before.
-        var alarms = digest is null ? await cluster.AlarmsAsync(cancellation) : [];
+        var alarms = digest is null ? await cluster.Status.AlarmsAsync(cancellation) : [];
         var outcome = (await OutcomeAsync(result, cancellation)).With(
             [.. doubts.Concat(alarms.Select(alarm => $"alarm: {alarm}")).Select(text => KeyValuePair.Create(StageOutcome.Warning, text))]);
-        if (alarms.Count > 0) outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: ./build.sh Status" };
-        return new(outcome with { Next = [Curl.Example] }, result);
+        if (alarms.Count > 0) outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
+        return new(outcome with { Next = [Advice.ListNodes] }, result);
     }
 
     /// <summary>During a reshaping the checks' own remedies would do harm: they clear what keeps copies and votes off a slot.</summary>

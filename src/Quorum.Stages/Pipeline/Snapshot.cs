@@ -4,13 +4,24 @@ using Quorum.Snapshots;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Takes a snapshot now.</summary>
+internal sealed record SnapshotCommand(bool SnapshotChecksums) : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Snapshot.Preview(run.Context));
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        await new Snapshot(run.Context, await run.ClusterAsync(), SnapshotChecksums).RunAsync(run.Progress, run.Cancellation);
+}
+
 /// <summary>Takes a snapshot of everything now, and waits until it is complete.</summary>
 /// <param name="checksums">Notes them in the snapshot, for a restore to compare with.</param>
 public sealed class Snapshot(StageContext context, ProvisionedCluster cluster, bool checksums = false)
 {
     public async Task<StageOutcome> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        await context.RequireAccountOnAwsAsync(progress, cancellation);
+        await using var change = await context.BeginChangeAsync(progress, cancellation);
         var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
         var repository = await snapshots.EnsureAsync(progress, cancellation);
         var (taken, noted) = checksums

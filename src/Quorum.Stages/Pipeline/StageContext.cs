@@ -10,27 +10,29 @@ using Quorum.Verification;
 namespace Quorum.Pipeline;
 
 /// <summary>What all stages of a run need. It holds nothing that a stage made: that travels as a return value.</summary>
-public sealed class StageContext : IDisposable
+public sealed class StageContext(QuorumSettings settings, IClock clock) : IDisposable
 {
     private static readonly TimeSpan RestartLimit = TimeSpan.FromMinutes(2), RestartPoll = TimeSpan.FromSeconds(1);
     private KeyValuePair<string, string>? _account;
+    private bool _hasRestartedLocalCloud;
 
-    public StageContext(QuorumSettings settings, IClock clock)
-    {
-        ArgumentNullException.ThrowIfNull(settings);
-        Settings = settings;
-        Clock = clock;
-        Aws = new AwsClients(settings);
-        Upgrade = new UpgradeCheck(this);
-    }
+    public QuorumSettings Settings { get; } = settings ?? throw new ArgumentNullException(nameof(settings));
 
-    public QuorumSettings Settings { get; }
+    public IClock Clock { get; } = clock;
 
-    public IClock Clock { get; }
+    public AwsClients Aws { get; } = new(settings);
 
-    public AwsClients Aws { get; }
+    public UpgradeCheck Upgrade => field ??= new(this);
 
-    public UpgradeCheck Upgrade { get; }
+    internal ClusterLock Lock => field ??= new(this);
+
+    internal ArtifactStore Artifacts => new(Settings.ArtifactsFolder, Redaction.Shared);
+
+    internal SsmRollStore Store => new(Aws.Ssm, Settings.ParameterPath);
+
+    internal EcsClusterReader EcsCluster => new(Aws.Ecs, Settings.EcsClusterName);
+
+    internal DeployedImages DeployedImages => new(Aws.Ecs, Aws.Ssm, Settings);
 
     /// <summary>While it is true, an interrupt must leave Pulumi the time to finish.</summary>
     public bool IsUpdatingTheStack { get; internal set; }
@@ -57,31 +59,30 @@ public sealed class StageContext : IDisposable
     /// <exception cref="RollLockedException">Somebody else is at work.</exception>
     public async Task<T> LockedAsync<T>(Func<Task<T>> change, CancellationToken cancellation)
     {
-        var store = new SsmRollStore(Aws.Ssm, Settings.ParameterPath);
-        var held = new RollLock(store, RollSite.Owner(), Clock, RollPolicies.For(Settings), NoEvents.Instance);
-        await held.TakeAsync(Settings.ClusterName, cancellation);
-        try
-        {
-            var changing = change();
-            await held.KeepDuringAsync(changing);
-            return await changing;
-        }
-        finally
-        {
-            await held.ReleaseAsync();
-        }
+        await using var hold = await Lock.HoldAsync(cancellation);
+        return await change();
+    }
+
+    /// <summary>
+    /// Checks the account and holds the lock. The runner calls it for each command that changes a cluster. The public methods that do so
+    /// call it too, because programs use them without the runner.
+    /// </summary>
+    internal async Task<IAsyncDisposable> BeginChangeAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        await RequireAccountAsync(progress, cancellation);
+        return await Lock.HoldAsync(cancellation);
     }
 
     /// <summary>The cluster as an earlier run provisioned it.</summary>
     /// <exception cref="StageException">Nothing is provisioned yet, or the embedded AWS does not run.</exception>
     public async Task<ProvisionedCluster> ReadClusterAsync(CancellationToken cancellation)
     {
-        var restarted = await RequireLocalCloudAsync(cancellation);
+        await RequireLocalCloudAsync(cancellation);
         var cluster = new ProvisionedCluster(this, await new ProvisionStage(Clock).ReadOutputsAsync(Settings, cancellation));
-        var deadline = Clock.Now + RestartLimit;
-        while (restarted && Clock.Now < deadline && await cluster.HasFormedAsync(cancellation)
-            && await cluster.StatusOrNullAsync(cancellation) is not { Health: HealthStatus.Green or HealthStatus.Yellow })
-            await Clock.Delay(RestartPoll, cancellation);
+        if (_hasRestartedLocalCloud && await cluster.HasFormedAsync(cancellation))
+            await new Wait("the nodes of the restarted embedded AWS", RestartLimit, RestartPoll, Clock).UntilAsync(
+                async () => await cluster.StatusOrNullAsync(cancellation) is { Health: HealthStatus.Green or HealthStatus.Yellow },
+                cancellation);
         return cluster;
     }
 
@@ -96,8 +97,9 @@ public sealed class StageContext : IDisposable
         LocalClusterName.Require(Settings);
         var process = new LocalCloudProcess(Settings, Clock);
         var running = await process.FindAsync(cancellation)
-            ?? throw new StageException("The embedded AWS of this checkout does not run.", "./build.sh Deploy");
-        return process.IsOutdated(running) && (await process.EnsureStartedAsync(LocalCloudProgram.Location, cancellation)).Started;
+            ?? throw new StageException("The embedded AWS of this checkout does not run.", Advice.Deploy);
+        return process.IsOutdated(running)
+            && (_hasRestartedLocalCloud = (await process.EnsureStartedAsync(LocalCloudProgram.Location, cancellation)).Started);
     }
 
     public void Dispose() => Aws.Dispose();

@@ -4,6 +4,17 @@ using Spectre.Console;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Shows the cluster's health and nodes.</summary>
+internal sealed record StatusCommand(bool Watch, bool Json) : View
+{
+    public override bool PrintsData => Json;
+
+    public override bool RunsUntilInterrupted => Watch;
+
+    protected override async Task ShowAsync(CommandRun run) =>
+        await new Status(run.Context, await run.ClusterAsync(), Watch, Json).RunAsync(run.Screen, run.Cancellation);
+}
+
 /// <summary>The status screen: once, again and again in place, or as JSON.</summary>
 public sealed class Status(StageContext context, ProvisionedCluster cluster, bool watch, bool json)
 {
@@ -14,7 +25,7 @@ public sealed class Status(StageContext context, ProvisionedCluster cluster, boo
         if (json)
         {
             var text = StatusView.Json(await cluster.StatusAsync(cancellation));
-            new ArtifactStore(context.Settings.ArtifactsFolder, Redaction.Shared).WriteText("status.json", text + "\n");
+            context.Artifacts.WriteText("status.json", text + "\n");
             // Past the console, which would wrap long lines.
             console.Profile.Out.Writer.WriteLine(text);
         }

@@ -50,13 +50,15 @@ public sealed class UpgradeCheck(StageContext context)
         {
             throw new StageException(
                 $"Whether the data survives the upgrade to {Wanted} cannot be read: {away.Message}",
-                "./build.sh Status shows the cluster; run again when it answers",
+                $"{Advice.Status} shows the cluster; run again when it answers",
                 away);
         }
         var skipped = context.Settings.SkipRules.Contains(SkippableRules.UpgradeAssistant);
         List<UpgradeObstacle> refused = [.. found.Indices, .. skipped ? [] : found.Critical];
         if (refused.Count == 0) return $"every index starts with {major}.x{(found.Unread is null ? "" : $"; {found.Unread}")}";
-        var skip = found.Indices.Count > 0 ? "" : $"; or continue without the Assistant: --skip-rules {SkippableRules.UpgradeAssistant}";
+        var skip = found.Indices.Count > 0
+            ? ""
+            : $"; or continue without the Assistant: {Advice.Again.With("--skip-rules", SkippableRules.UpgradeAssistant)}";
         throw new StageException(
             $"The data does not survive the upgrade to {Wanted}; nothing was stopped. "
                 + string.Join(Environment.NewLine, refused.Select(each => each.What)),
@@ -86,5 +88,5 @@ public sealed class UpgradeCheck(StageContext context)
     }
 
     private async Task<IReadOnlyList<string>> RunningAsync(CancellationToken cancellation) => _running ??=
-        await new DeployedImages(context.Aws.Ecs, context.Aws.Ssm, context.Settings).VersionsAsync(cancellation);
+        await context.DeployedImages.VersionsAsync(cancellation);
 }

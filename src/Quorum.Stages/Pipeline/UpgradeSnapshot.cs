@@ -25,7 +25,7 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
         CancellationToken cancellation)
     {
         var wanted = context.Settings.ElasticsearchVersion;
-        var running = await new DeployedImages(context.Aws.Ecs, context.Aws.Ssm, context.Settings).VersionsAsync(cancellation);
+        var running = await context.DeployedImages.VersionsAsync(cancellation);
         if (running.All(version => version == wanted)) return [];
         if (context.Settings.SkipRules.Contains(SkippableRules.SnapshotBeforeUpgrade)) return [new(Fact, "none, left out by name")];
 
@@ -48,7 +48,7 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
             throw new StageException(
                 $"{string.Join(" and ", running)} → {wanted} has no way back without a snapshot, and there is none. {none.Message}",
                 $"{none.WayOut}; or go without a way back: "
-                    + $"{StageException.SameCommand} --skip-rules {SkippableRules.SnapshotBeforeUpgrade}",
+                    + Advice.Again.With("--skip-rules", SkippableRules.SnapshotBeforeUpgrade),
                 none);
         }
     }

@@ -6,12 +6,25 @@ using Quorum.Verification;
 
 namespace Quorum.Pipeline;
 
+/// <summary>It tries the log and the snapshot repositories, which changes nothing of the cluster. So it may run beside a roll.</summary>
+internal sealed record VerifyCommand : Command
+{
+    public override Effect Effect => Effect.Reads;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => VerifyAsync(run, write: false);
+
+    public override Task<StageOutcome> RunAsync(CommandRun run) => VerifyAsync(run, write: true);
+
+    private static async Task<StageOutcome> VerifyAsync(CommandRun run, bool write) =>
+        run.Keep(await new Verify(run.Context, await run.ClusterAsync()).RunAsync(write, run.Progress, run.Cancellation));
+}
+
 /// <summary>
 /// Checks what a deployment needs, with the task execution role's own rights. Changes nothing but a log stream of its own.
 /// </summary>
 public sealed class Verify(StageContext context, ProvisionedCluster cluster)
 {
-    /// <param name="write">False under a dry run: writes no line to the log, and does not check whether it could.</param>
+    /// <param name="write">False under a dry run: writes neither to the log nor to a repository, and leaves those checks out.</param>
     /// <exception cref="StageException">
     /// A condition does not hold; <see cref="StageException.Evidence"/> is the <see cref="VerifyResult"/>.
     /// </exception>
@@ -19,7 +32,7 @@ public sealed class Verify(StageContext context, ProvisionedCluster cluster)
     {
         progress.Report(new("conditions", "reading"));
         var started = context.Clock.Now;
-        var running = await new DeployedImages(context.Aws.Ecs, context.Aws.Ssm, context.Settings).VersionsAsync(cancellation);
+        var running = await context.DeployedImages.VersionsAsync(cancellation);
         var nodes = running.Count == 0 ? [] : await cluster.NodesAsync(cancellation);
         var client = nodes.Count == 0 ? null : cluster.Connect(await cluster.LoginAsync(ClusterUse.Deploy, cancellation), nodes);
         using var downloads = new HttpClient(new SocketsHttpHandler());
@@ -28,7 +41,7 @@ public sealed class Verify(StageContext context, ProvisionedCluster cluster)
         var result = VerifyResult.Of(facts, VerifyChecks.All, progress, started, context.Clock.Now - started);
         result.Require($"{result.Names(Verdict.Fail).Count()} of {result.Checks.Count} conditions do not hold");
         var (passed, skipped) = (result.Names(Verdict.Pass).Count(), result.Names(Verdict.Skip).Count());
-        if (passed == 0) throw new StageException("Verify could check nothing.", "./build.sh ProvisionInfra, then Verify");
+        if (passed == 0) throw new StageException("Verify could check nothing.", $"{Advice.ProvisionInfra}, then Verify");
         var outcome = StageOutcome.Unchanged(
             nameof(Verify),
             $"{passed} conditions hold{(skipped == 0 ? "" : $", {skipped} not checked")}",

@@ -7,6 +7,23 @@ using Quorum.Snapshots;
 
 namespace Quorum.Pipeline;
 
+/// <summary>Gives a slot a new start on an empty volume.</summary>
+internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override string Example => "--slot-to-wipe es-a1";
+
+    // Only the stack knows all names, because it also has the slots that are leaving.
+    public override void Check() => _ = SlotToWipe ?? throw new InputException([new(nameof(SlotToWipe), "", "a slot's name, e.g. es-a1")]);
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        await new WipeSlot(run.Context, await run.ClusterAsync(), SlotToWipe).PreviewAsync(run.Cancellation);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        run.Keep(await new WipeSlot(run.Context, await run.ClusterAsync(), SlotToWipe).RunAsync(run.Progress, run.Cancellation));
+}
+
 /// <summary>
 /// Empties the volume of a slot that cannot join, and starts it as a new node, which gets its copies from the others. Refused unless every
 /// shard has a started copy elsewhere. No option overrides that.
@@ -24,13 +41,13 @@ public sealed class WipeSlot(StageContext context, ProvisionedCluster cluster, s
 
     public async Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var goal = await context.LockedAsync(
-            () => AwsFailures.Told($"{name} could not be wiped", Rights, () => WipeAsync(progress, cancellation)), cancellation);
+        await using var change = await context.BeginChangeAsync(progress, cancellation);
+        var goal = await AwsFailures.Explain($"{name} could not be wiped", Rights, () => WipeAsync(progress, cancellation));
         var run = await new ProvedRoll(context, cluster)
             .RunAsync(nameof(WipeSlot), goal, _policy with { AutomaticRollback = false }, progress, cancellation);
         var version = $"{In(goal).Version}";
         string[] next = version == context.Settings.ElasticsearchVersion
-            ? ["./build.sh Deploy continues a roll that has halted"]
+            ? [$"{Advice.Deploy} continues a roll that has halted"]
             : [$"the next Deploy tries {context.Settings.ElasticsearchVersion} again: fix the cause, or configure {version}"];
         var summary = $"{name} was emptied and has joined with {version}; the cluster is green";
         return run with { Outcome = run.Outcome with { Summary = summary, Next = next } };
@@ -52,12 +69,9 @@ public sealed class WipeSlot(StageContext context, ProvisionedCluster cluster, s
         await site.Ecs.StopAsync(Slot, cancellation);
         // ECS may not show a task yet that it started just before.
         await context.Clock.Delay(_policy.StaleReadWindow, cancellation);
-        for (var until = context.Clock.Now + _policy.StopTimeout + _policy.StopGrace; !await IsIdleAsync();)
-        {
-            if (context.Clock.Now > until)
-                throw Refused("a task that may use its volume does not end", $"when it has ended: {StageException.SameCommand}");
-            await context.Clock.Delay(_policy.Poll.Longest, cancellation);
-        }
+        var wait = new Wait($"the task of {name} to end", _policy.StopTimeout + _policy.StopGrace, _policy.Poll.Longest, context.Clock);
+        if (!await wait.UntilAsync(IsIdleAsync, cancellation))
+            throw Refused("a task that may use its volume does not end", $"when it has ended: {Advice.Again}");
 
         // Another node may have failed meanwhile.
         var seen = await RequireSafeAsync(cancellation);
@@ -95,7 +109,7 @@ public sealed class WipeSlot(StageContext context, ProvisionedCluster cluster, s
 
     private async Task<Observation> RequireSafeAsync(CancellationToken cancellation)
     {
-        const string status = "./build.sh Status shows the slots";
+        var status = $"{Advice.Status} shows the slots";
         var (slot, seen) = (Slot, await cluster.ObserveAsync(cancellation));
         if (seen.Cluster.Unread is { } why) throw Refused($"it may hold a shard's only copy, and the cluster cannot tell: {why}", status);
         if (seen.Cluster.ClusterUuid != seen.Bootstrapped) throw Refused("the nodes that answer are not of the deployed cluster", status);
@@ -105,7 +119,7 @@ public sealed class WipeSlot(StageContext context, ProvisionedCluster cluster, s
         if (seen.Cluster.Shards.Where(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(slot))).ToList() is [_, ..] only)
             throw Refused(
                 $"it may hold the only copy of {RestoreSelection.Listed(only.Select(shard => $"{shard}"))}",
-                "bring it back on its data with ./build.sh Deploy\nor give those indices up: ./build.sh Docs red");
+                $"bring it back on its data with {Advice.Deploy}\nor give those indices up: {Advice.Docs("red")}");
         return seen.Ecs.Slots[slot] is { Exists: true, ReadyInstance: not null }
             ? seen
             : throw Refused("it has no service, or not exactly one instance that is ready", status);

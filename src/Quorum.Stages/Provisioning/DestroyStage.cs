@@ -76,7 +76,7 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
         var session = new PulumiSession(settings);
         using var stack = await session.OpenAsync(create: false, cancellation);
         RequireVersion(stack, plan);
-        var updates = new PulumiUpdates(stack, progress, clock ?? SystemClock.Instance);
+        var updates = new PulumiUpdates(stack, settings.Root, progress, clock ?? SystemClock.Instance);
         try
         {
             foreach (var urn in plan.Unprotected)

@@ -55,8 +55,7 @@ public static class DriftGuard
         throw new StageException(
             "The plan was stopped before anything changed. It would destroy what cannot be "
                 + $"restored:{Environment.NewLine}{string.Join(Environment.NewLine, findings.Select(finding => $"  {finding}"))}",
-            $"if you mean it: {StageException.SameCommand} --allow "
-                + string.Join('+', findings.Select(finding => finding.Step.Name).Distinct()));
+            $"if you mean it: {Advice.Again.With("--allow", string.Join('+', findings.Select(finding => finding.Step.Name).Distinct()))}");
     }
 
     /// <summary>The deploy role lacks the rights for these changes; it would find out in the middle of the update.</summary>
@@ -70,7 +69,7 @@ public static class DriftGuard
             "The plan was stopped before anything changed. Only a person may change who has which rights, keys, and where the snapshots "
                 + $"are:{Environment.NewLine}"
                 + string.Join(Environment.NewLine, changes.Select(step => $"  {step.Operation} {step.Type} {step.Name}")),
-            $"Log in as an administrator of the account and run it once: ./build.sh ProvisionInfra --profile {profile}; then run the "
+            $"Log in as an administrator of the account and run it once: {Advice.ProvisionInfra.With("--profile", profile)}; then run the "
                 + "deployment again");
     }
 

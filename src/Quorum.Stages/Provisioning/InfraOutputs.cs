@@ -151,7 +151,7 @@ public static class OutputsReader
         catch (JsonException missing)
         {
             throw new StageException(
-                $"The stack's outputs are not what infra/ exports: {missing.Message}", "Run ./build.sh ProvisionInfra", missing);
+                $"The stack's outputs are not what infra/ exports: {missing.Message}", $"Run {Advice.ProvisionInfra}", missing);
         }
     }
 }

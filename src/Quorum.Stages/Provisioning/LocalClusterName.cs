@@ -19,7 +19,7 @@ public static class LocalClusterName
         throw new StageException(
             $"The profile {settings.Profile} has the cluster {present}, not {wanted}. Each local cluster needs its own profile.",
             $$"""to run both: echo '{ "ClusterName": "{{wanted}}" }' > {{ParameterFile.NameOf(profile)}}"""
-                + $"\nthen: ./build.sh Deploy --profile {profile}"
-                + $"\nor, if you mean {present}: {StageException.SameCommand} --cluster-name {present}");
+                + $"\nthen: {Advice.Deploy.With("--profile", profile)}"
+                + $"\nor, if you mean {present}: {Advice.Again.With("--cluster-name", present)}");
     }
 }

@@ -116,7 +116,7 @@ internal sealed class LocalProvisioner(
         catch (HttpRequestException refused)
         {
             throw new StageException(
-                $"The embedded AWS does not answer on {settings.LocalEndpoint}: {refused.Message}", "./build.sh LocalUp", refused);
+                $"The embedded AWS does not answer on {settings.LocalEndpoint}: {refused.Message}", Advice.To("LocalUp"), refused);
         }
     }
 }

@@ -54,13 +54,13 @@ public sealed class ProvisionStage(
         if (settings.Cloud == CloudKind.Aws)
             return await new PulumiProvisioner(settings, clock ?? SystemClock.Instance).ReadOutputsAsync(cancellation);
         if (await AppliedGraph.ReadAsync(settings, cancellation) is not { } applied)
-            throw new StageException($"Nothing is provisioned for the profile {settings.Profile} yet.", "./build.sh ProvisionInfra");
+            throw new StageException($"Nothing is provisioned for the profile {settings.Profile} yet.", Advice.ProvisionInfra);
         using var http = Client(settings);
         var report = await new LocalProvisioner(settings, http).LookAsync(cancellation);
         var outputs = OutputsReader.Read(ResourceGraph.Parse(applied.Json).Outputs, report.Addresses, report.Balancer);
         return
             outputs.Slots.Where(slot => !report.Addresses.ContainsKey(slot.Name)).Select(slot => slot.Name).ToList() is { Count: > 0 } gone
-            ? throw new StageException($"The embedded AWS has no instance of {string.Join(", ", gone)}.", "./build.sh ProvisionInfra")
+            ? throw new StageException($"The embedded AWS has no instance of {string.Join(", ", gone)}.", Advice.ProvisionInfra)
             : outputs;
     }
 

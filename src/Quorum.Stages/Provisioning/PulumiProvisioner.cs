@@ -30,7 +30,7 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, IClock clock, P
         WorkspaceStack stack, JsonElement? known, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var config = AmiLock.Pinned(settings);
-        var updates = new PulumiUpdates(stack, progress, clock);
+        var updates = new PulumiUpdates(stack, settings.Root, progress, clock);
         var steps = new ConcurrentQueue<PlannedStep>();
         try
         {

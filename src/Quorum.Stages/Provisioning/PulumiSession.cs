@@ -39,7 +39,7 @@ internal sealed class PulumiSession(QuorumSettings settings)
         catch (StackNotFoundException missing)
         {
             throw new StageException(
-                $"There is no stack {settings.Profile} yet.", $"./build.sh ProvisionInfra --profile {settings.Profile}", missing);
+                $"There is no stack {settings.Profile} yet.", Advice.ProvisionInfra.With("--profile", settings.Profile), missing);
         }
         catch (CommandException failed)
         {
@@ -74,7 +74,7 @@ internal sealed class PulumiSession(QuorumSettings settings)
         if (failed.Message.Contains("PULUMI_ACCESS_TOKEN must be set", StringComparison.Ordinal))
             return new(
                 $"{InfraOptions.Parameter} names no stateBackend, and nobody is logged in to Pulumi's own service.",
-                "name one, or log in: pulumi login, in Actions the secret PULUMI_ACCESS_TOKEN (./build.sh Docs getting-to-aws)",
+                $"name one, or log in: pulumi login, in Actions the secret PULUMI_ACCESS_TOKEN ({Advice.Docs("getting-to-aws")})",
                 failed);
 
         return new(

@@ -2,14 +2,24 @@ using Pulumi.Automation;
 using Pulumi.Automation.Commands.Exceptions;
 using Pulumi.Automation.Events;
 using Quorum.Foundation;
+using Quorum.Local;
 
 namespace Quorum.Provisioning;
 
 /// <summary>Runs the commands that lock a stack, so that they leave no lock behind and remove nobody else's.</summary>
-internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgress> progress, IClock clock)
+internal sealed class PulumiUpdates(WorkspaceStack stack, string root, IProgress<StageProgress> progress, IClock clock)
 {
     /// <summary>How long an interrupt waits for the engine's first event. Before that, it may end the CLI and leave the lock.</summary>
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(20);
+
+    /// <summary>A command takes the lock this soon after its start. Pulumi writes whole seconds.</summary>
+    private static readonly TimeSpan LocksWithin = TimeSpan.FromMinutes(1), Rounding = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// Pulumi's lock names a machine, and machines share names. So each command that locks has a note here while it runs, named after our
+    /// process. A note that stays proves that a run was killed in this place at that time.
+    /// </summary>
+    private readonly DirectoryInfo _notes = Directory.CreateDirectory(Path.Combine(root, ".nuke", "temp", "stack-locks", stack.Name));
 
     /// <summary>Runs a refresh, an update or a destroy. When cancelled, the engine finishes the resources it is working on.</summary>
     /// <param name="update">Gets the listener for the engine's events. It must pass on no token: the SDK would kill the CLI.</param>
@@ -19,16 +29,29 @@ internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgres
     /// <summary>With the state in a bucket, <c>pulumi cancel</c> stops nothing and deletes all locks. So all must be ours.</summary>
     public async Task OrBreakOwnLockAsync(Func<Task> command)
     {
+        var note = Path.Combine(_notes.FullName, $"{Environment.ProcessId}");
+        await File.WriteAllTextAsync(note, Processes.Place);
         try
         {
             await command();
         }
-        catch (ConcurrentUpdateException locked) when (StackLock.AreAllOwnAndStale(locked.Message))
+        catch (ConcurrentUpdateException locked)
+            when (StackLock.AreAllOwnAndStale(locked.Message) && StackLock.FindAll(locked.Message).All(WasLeftHere))
         {
             await stack.CancelAsync(CancellationToken.None);
             await command();
         }
+        finally
+        {
+            File.Delete(note);
+        }
     }
+
+    private bool WasLeftHere(StackLock held) => _notes.GetFiles().Any(note =>
+        int.TryParse(note.Name, out var process)
+        && Processes.HasEnded(File.ReadAllText(note.FullName), process)
+        && held.Since >= note.LastWriteTimeUtc - Rounding
+        && held.Since <= note.LastWriteTimeUtc + LocksWithin);
 
     // The engine must get exactly one interrupt: after a second one it abandons the operations that are under way.
     private async Task RunToItsEndAsync(Func<Action<EngineEvent>, Task> update, CancellationToken cancellation)

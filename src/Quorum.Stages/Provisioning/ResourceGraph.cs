@@ -23,7 +23,7 @@ public sealed record ResourceGraph(
                 $"The resource graph cannot be read: {error.Message}",
                 "if it comes from --since, leave that option out\n"
                     + "otherwise go back to the settings of the last deployment: without the graph, nothing stops the removal of a slot\n"
-                    + "then delete .nuke/temp/local/<profile>/applied-graph.json and run ./build.sh ProvisionInfra",
+                    + $"then delete .nuke/temp/local/<profile>/applied-graph.json and run {Advice.ProvisionInfra}",
                 error);
         }
     }

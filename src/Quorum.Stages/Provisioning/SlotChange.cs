@@ -66,7 +66,7 @@ public sealed record SlotChange(InfraConfig Wanted, IReadOnlyDictionary<string, 
                 ? "to get the copies back, declare these slots again and deploy"
                 : "or move the shards away, as the user elastic: PUT /_cluster/settings "
                     + $$$"""{"persistent":{"{{{ElasticsearchClient.ExcludedNames}}}":"{{{string.Join(',', Leaving)}}}"}}"""
-                    + "\nthen run again when they have moved: ./build.sh Curl /_cat/shards"));
+                    + $"\nthen run again when they have moved: {Advice.To("Curl", "/_cat/shards")}"));
     }
 
     /// <summary>Without an answer from the cluster, the change counts as unsafe.</summary>
@@ -78,7 +78,7 @@ public sealed record SlotChange(InfraConfig Wanted, IReadOnlyDictionary<string, 
     private string KeepSize(string group, int size) =>
         Wanted.NodeGroups.Length > 0 ? $"set NodeGroups.{group}.VolumeSize to {size}, or rename the group: its data then moves to new slots"
         : group == NodeGroup.Master ? $"set masterVolumeSize={size} in InfraOptions and run again"
-        : $"set VolumeSize to {size} in the profile, or for this run: {StageException.SameCommand} --volume-size {size}";
+        : $"set VolumeSize to {size} in the profile, or for this run: {Advice.Again.With("--volume-size", size)}";
 
     private static string Place(ShardCopy copy) =>
         copy.State == ShardState.Started ? copy.NodeName! : $"{copy.NodeName} ({$"{copy.State}".ToLowerInvariant()})";

@@ -33,9 +33,9 @@ public static class SlotKeeping
 
         // The outputs of an older stack have no sizes, and a volume may have been changed or deleted by hand.
         var request = new DescribeVolumesRequest { Filters = [new($"tag:{TaggedInstances.ClusterTag}", [present.ClusterName])] };
-        var answer = await AwsFailures.Told(
+        var answer = await AwsFailures.Explain(
             "The slots' volumes could not be read", "ec2:DescribeVolumes",
-            () => AwsFailures.Sorted("ec2:DescribeVolumes", () => ec2.DescribeVolumesAsync(request, cancellation), cancellation));
+            () => AwsFailures.Classify("ec2:DescribeVolumes", () => ec2.DescribeVolumesAsync(request, cancellation), cancellation));
         var volumes = (answer.Volumes ?? []).ToLookup(volume => volume.Tags.Value(TaggedInstances.SlotTag));
         var measured = present with
         {

@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
+using Quorum.Local;
 
 namespace Quorum.Provisioning;
 
@@ -27,29 +27,14 @@ public sealed partial record StackLock(string User, string Host, int Pid, DateTi
     {
         // The names as Pulumi writes them. Environment.MachineName ends at the first dot.
         var user = OperatingSystem.IsWindows() ? $@"{Environment.UserDomainName}\{Environment.UserName}" : Environment.UserName;
-        var own = FindAll(message).Count(held => held.IsOwnAndStale(user, Dns.GetHostName(), IsAlive));
+        var own = FindAll(message).Count(held => held.IsOwnAndStale(user, Dns.GetHostName(), Processes.IsAlive));
         return own > 0 && message.Contains($"locked by {own} lock(s)", StringComparison.Ordinal);
     }
 
-    /// <summary>
-    /// A lock is our own and stale when its process ran on this machine, as this user, and has ended. No other lock is ever removed.
-    /// </summary>
+    /// <summary>True when the lock has the name of this user and machine, and no process here has its id.</summary>
     public bool IsOwnAndStale(string user, string host, Func<int, bool> isAlive) => User == user && Host == host && !isAlive(Pid);
 
     public override string ToString() => $"{User}@{Host} (pid {Pid}){(Since is { } since ? $" since {since:u}" : "")}";
-
-    private static bool IsAlive(int pid)
-    {
-        try
-        {
-            using var process = Process.GetProcessById(pid);
-            return !process.HasExited;
-        }
-        catch (ArgumentException)
-        {
-            return false;
-        }
-    }
 
     [GeneratedRegex(@"created by (?<user>.+?)@(?<host>[^@\s]+) \(pid (?<pid>[0-9]{1,9})\)(?: at (?<since>\S+))?")]
     private static partial Regex Pattern();

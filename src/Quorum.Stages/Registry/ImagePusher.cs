@@ -45,7 +45,8 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
         (
             "refuses the login",
             "Check that DeployAccount and DeployRegion match the credentials, and that this machine's clock is right."),
-        ("no such image|image not known|does not exist locally", "The engine no longer has the image: ./build.sh BuildImage PushToEcr"),
+        ("no such image|image not known|does not exist locally",
+            $"The engine no longer has the image: {Advice.To("BuildImage PushToEcr")}"),
         ("registry cannot write", "The disk below .nuke/temp/local is full or read-only: free space there, then run PushToEcr again."),
         ("no space left on device", "The disk is full: docker system df, then docker system prune."),
         ("name unknown|repository.*not exist", "The repository was deleted meanwhile: run PushToEcr again."),

@@ -56,7 +56,7 @@ internal static class SavedImage
         catch (Exception error) when (error is DockerApiException or IOException or InvalidDataException or KeyNotFoundException)
         {
             throw new StageException(
-                $"{part.Name} could not be read from the {engine.Name}: {error.Message}", "./build.sh BuildImage PushToEcr", error);
+                $"{part.Name} could not be read from the {engine.Name}: {error.Message}", Advice.To("BuildImage PushToEcr"), error);
         }
         finally
         {

@@ -55,14 +55,13 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
     public async Task<string> RequireAsync(
         string repository, string digest, bool justPushed, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var started = clock.Now;
         (int Count, DateTimeOffset Since)? seen = null;
-        while (true)
+        var status = ScanStatus.PENDING;
+        await foreach (var waited in new Wait("ECR's scan of the image", Limit, Poll, clock).LooksAsync(cancellation))
         {
             var (scan, findings, isBasic) = await FindingsAsync(repository, digest, cancellation);
-            var waited = clock.Now - started;
             if (scan is null && (!justPushed || waited >= StartLimit)) return "not scanned: the registry has no scan of this image";
-            var status = scan?.Status ?? ScanStatus.PENDING;
+            status = scan?.Status ?? ScanStatus.PENDING;
             if (status == ScanStatus.COMPLETE || status == ScanStatus.ACTIVE)
             {
                 var verdict = Judge(repository, findings);
@@ -73,13 +72,11 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
             }
             if (status != ScanStatus.PENDING && status != ScanStatus.IN_PROGRESS)
                 return $"not scanned: {status.Value} {scan?.Description}".TrimEnd();
-            if (waited >= Limit)
-                throw new StageException(
-                    $"The scan of {repository}@{digest} is still {status.Value} after {Limit.TotalMinutes:0} minutes.",
-                    "Run PushToEcr again: the image is pushed, it only waits for the scan.");
             progress.Report(new("scan", status.Value.ToLowerInvariant()));
-            await clock.Delay(Poll, cancellation);
         }
+        throw new StageException(
+            $"The scan of {repository}@{digest} is still {status.Value} after {Limit.TotalMinutes:0} minutes.",
+            "Run PushToEcr again: the image is pushed, it only waits for the scan.");
     }
 
     private string Judge(string repository, IReadOnlyList<(string Name, string Severity)> findings)
@@ -94,7 +91,7 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
                     + string.Concat(ends[finding.Name].Select(end => $" (its exception ended on {end:yyyy-MM-dd})")));
             throw new StageException(
                 string.Join(Environment.NewLine, [$"{blocking.Count} scan findings of {repository} block:", .. shown]),
-                "Take a base image without them (./build.sh PinBaseImage), or except them by name, with an end date and a reason, in "
+                $"Take a base image without them ({Advice.To("PinBaseImage")}), or except them by name, with an end date and a reason, in "
                     + $"images/elasticsearch/{ScanException.FileName}.");
         }
 

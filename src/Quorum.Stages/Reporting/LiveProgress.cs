@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Quorum.Foundation;
 using Spectre.Console;
@@ -16,6 +17,13 @@ public sealed class LiveProgress : IProgress<StageProgress>
     /// <summary>Updates the time on the screen while nothing is reported, e.g. during the minutes in which a node stops.</summary>
     private static readonly TimeSpan DrawEvery = TimeSpan.FromSeconds(1);
 
+    /// <summary>A log gets a line after this much silence. That leaves the timer some seconds to be late, and still keeps 30.</summary>
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(25);
+
+    /// <summary>Most waits end sooner, and would only flicker.</summary>
+    private static readonly TimeSpan WaitShownAfter = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentDictionary<Wait, DateTimeOffset> _waits = [];
     private readonly IAnsiConsole _console;
     private readonly IClock _clock;
     private readonly bool _everything;
@@ -23,20 +31,28 @@ public sealed class LiveProgress : IProgress<StageProgress>
     private readonly Lock _lock = new();
     private LiveDisplayContext? _live;
     private StageProgress? _latest;
-    private DateTimeOffset _said;
+    private DateTimeOffset _said, _reported;
 
-    private LiveProgress(IAnsiConsole console, IClock clock, bool everything) =>
-        (_console, _clock, _everything, _said) = (console, clock, everything, clock.Now);
+    internal LiveProgress(IAnsiConsole console, IClock clock, bool everything) =>
+        (_console, _clock, _everything, _said, _reported) = (console, clock, everything, clock.Now, clock.Now);
+
+    /// <summary>False for work that draws on the screen itself.</summary>
+    internal bool DrawsInPlace { get; init; } = true;
 
     /// <summary>Runs the work and shows its progress on the console.</summary>
     /// <param name="everything">Each item, and not only the one under way.</param>
-    public static async Task<T> RunAsync<T>(
-        IAnsiConsole console, IClock clock, Func<IProgress<StageProgress>, Task<T>> work, bool everything = true)
+    public static Task<T> RunAsync<T>(
+        IAnsiConsole console, IClock clock, Func<IProgress<StageProgress>, Task<T>> work, bool everything = true) =>
+        new LiveProgress(console, clock, everything).ShowAsync(name: null, work);
+
+    /// <param name="name">Of work that must never be silent for long; null for other work.</param>
+    internal async Task<T> ShowAsync<T>(string? name, Func<IProgress<StageProgress>, Task<T>> work)
     {
-        var progress = new LiveProgress(console, clock, everything);
-        return everything || !Terminal.DrawsInPlace(console)
-            ? await work(progress)
-            : await console.Live(new Text("")).AutoClear(true).StartAsync(live => progress.LiveAsync(live, work));
+        Wait.UnderWay.Value = _waits;
+        await using var timer = new Timer(_ => Tick(name), null, DrawEvery, DrawEvery);
+        return _everything || !DrawsInPlace || !Terminal.DrawsInPlace(_console)
+            ? await work(this)
+            : await _console.Live(new Text("")).AutoClear(true).StartAsync(live => LiveAsync(live, work));
     }
 
     public void Report(StageProgress value)
@@ -50,21 +66,45 @@ public sealed class LiveProgress : IProgress<StageProgress>
             var due = _everything ? !known || item.State != value.State || now - item.Printed >= LineEvery : now - _said >= AnyLineEvery;
             due &= _live is null;
             _items[value.Item] = (value.State, known ? item.Began : now, due ? now : item.Printed);
-            _latest = value;
-            if (_live is not null) Draw();
-            if (!due) return;
-            _said = now;
-            // Written directly, because the console would wrap it.
-            var more = string.Join(", ", new[] { Flat(value.Detail), value.Left ?? "" }.Where(part => part.Length > 0));
-            _console.Profile.Out.Writer.WriteLine(
-                $"{Durations.Clock(now)} {value.Item}: {State(value)}{(more.Length > 0 ? $" ({more})" : "")}");
+            (_latest, _reported) = (value, now);
+            Draw(now);
+            if (due) Print(value, now);
         }
+    }
+
+    /// <summary>Redraws the line on a terminal, or ends a long silence with what is going on.</summary>
+    internal void Tick(string? name)
+    {
+        lock (_lock)
+        {
+            var now = _clock.Now;
+            Draw(now);
+            if (name is null || _live is not null || now - _said < LongestSilence) return;
+            // On a terminal, work that reports nothing may have a display of its own.
+            var last = _latest ?? (Terminal.DrawsInPlace(_console) ? null : new(name, "working"));
+            var present = Waiting(now) ?? (last is null ? null : last with { Left = $"for {Durations.Text(now - _reported)} now" });
+            if (present is not null) Print(present, now);
+        }
+    }
+
+    /// <summary>The oldest wait, with what was reported during it; null when none has lasted.</summary>
+    private StageProgress? Waiting(DateTimeOffset now) =>
+        _waits.ToArray().OrderBy(wait => wait.Value).FirstOrDefault() is ({ } wait, var began) && now - began >= WaitShownAfter
+            ? wait.Describe(now - began) with { Detail = _latest is null || _reported < began ? null : _latest.Detail ?? State(_latest) }
+            : null;
+
+    // The line is written directly, because the console would wrap it.
+    private void Print(StageProgress value, DateTimeOffset now)
+    {
+        _said = now;
+        var more = string.Join(", ", new[] { Flat(value.Detail), value.Left ?? "" }.Where(part => part.Length > 0));
+        _console.Profile.Out.Writer.WriteLine(
+            $"{Durations.Clock(now)} {value.Item}: {State(value)}{(more.Length > 0 ? $" ({more})" : "")}");
     }
 
     private async Task<T> LiveAsync<T>(LiveDisplayContext live, Func<IProgress<StageProgress>, Task<T>> work)
     {
         lock (_lock) _live = live;
-        await using var timer = new Timer(_ => Draw(), null, DrawEvery, DrawEvery);
         try
         {
             return await work(this);
@@ -75,14 +115,12 @@ public sealed class LiveProgress : IProgress<StageProgress>
         }
     }
 
-    private void Draw()
+    private void Draw(DateTimeOffset now)
     {
-        lock (_lock)
-        {
-            if (_live is null || _latest is null || !Terminal.DrawsInPlace(_console)) return;
-            var line = Row(_latest, _clock.Now - _items[_latest.Item].Began, _console.Profile.Width, _console.Profile.Capabilities.Unicode);
-            _live.UpdateTarget(new Text(line, new Style(Color.Aqua)));
-        }
+        if (_live is null || (Waiting(now) ?? _latest) is not { } value || !Terminal.DrawsInPlace(_console)) return;
+        var took = now - (_latest is null ? _reported : _items[_latest.Item].Began);
+        var line = Row(value, took, _console.Profile.Width, _console.Profile.Capabilities.Unicode);
+        _live.UpdateTarget(new Text(line, new Style(Color.Aqua)));
     }
 
     /// <summary>Exactly one line of the screen. What does not fit is cut: a line that wraps could not be replaced by the next.</summary>

@@ -81,10 +81,10 @@ public static class StatusView
         {
             var more = missing.Count > ShardsShown ? $" and {missing.Count - ShardsShown} more" : "";
             var shards = string.Join(", ", missing.Take(ShardsShown)) + more;
-            yield return new Text($"without a primary: {shards}: see ./build.sh Docs red\n", new Style(Color.Red));
+            yield return new Text($"without a primary: {shards}: see {Advice.Docs("red")}\n", new Style(Color.Red));
         }
         var alarms = status.Alarms.Take(AlarmsShown).ToList();
-        if (status.Alarms.Count > AlarmsShown) alarms.Add($"{status.Alarms.Count - AlarmsShown} more: ./build.sh Docs alarms");
+        if (status.Alarms.Count > AlarmsShown) alarms.Add($"{status.Alarms.Count - AlarmsShown} more: {Advice.Docs("alarms")}");
         (string What, IReadOnlyList<string> Lines, Color Colour)[] lists =
         [
             ("alarm", alarms, Color.Red),

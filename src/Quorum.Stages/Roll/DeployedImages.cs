@@ -26,7 +26,7 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
 
     /// <summary>Elasticsearch versions of the slots' present revisions, each once; empty when no cluster runs.</summary>
     /// <exception cref="StageException">ECS cannot be read.</exception>
-    public Task<IReadOnlyList<string>> VersionsAsync(CancellationToken cancellation) => AwsFailures.Told<IReadOnlyList<string>>(
+    public Task<IReadOnlyList<string>> VersionsAsync(CancellationToken cancellation) => AwsFailures.Explain<IReadOnlyList<string>>(
         "The running version cannot be read", Rights, async () =>
     {
         var versions = (await PresentContainersAsync(cancellation)).Select(VersionOf).Where(version => version.Length > 0);
@@ -35,20 +35,20 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
 
     /// <summary>The one image and version that every slot has now; for a roll that changes something else.</summary>
     /// <exception cref="StageException">There is none, or slots have different ones.</exception>
-    public Task<(PushedImage Image, string Version)> SingleAsync(CancellationToken cancellation) => AwsFailures.Told(
+    public Task<(PushedImage Image, string Version)> SingleAsync(CancellationToken cancellation) => AwsFailures.Explain(
         "The running image cannot be read", Rights, async () =>
     {
         var containers = await PresentContainersAsync(cancellation);
         var found = containers.Select(container => (container.Image, Version: VersionOf(container))).Distinct().ToList();
-        if (found.Count == 0) throw new StageException("No slot runs yet.", "./build.sh Deploy");
+        if (found.Count == 0) throw new StageException("No slot runs yet.", Advice.Deploy);
         if (found.Count > 1)
             throw new StageException(
                 $"The slots have {found.Count} different images or versions, because a roll has not finished.",
-                "./build.sh Deploy finishes it (or ./build.sh Rollback takes it back), then run this again");
+                $"{Advice.Deploy} finishes it (or {Advice.Rollback} takes it back), then run this again");
         var (image, version) = found[0];
         return image.Split('@') is [var repository, var digest]
             ? (new PushedImage(repository, "", digest), version)
-            : throw new StageException($"The slots' image is not named by its digest: {image}", "./build.sh Deploy");
+            : throw new StageException($"The slots' image is not named by its digest: {image}", Advice.Deploy);
     });
 
     /// <summary>

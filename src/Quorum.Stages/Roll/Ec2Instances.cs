@@ -40,7 +40,7 @@ public sealed class Ec2Instances(IAmazonEC2 ec2, string cluster, IClock clock) :
     {
         try
         {
-            await AwsFailures.Sorted(
+            await AwsFailures.Classify(
                 $"ec2:TerminateInstances {instanceId}",
                 () => ec2.TerminateInstancesAsync(new TerminateInstancesRequest { InstanceIds = [instanceId] }, cancellation),
                 cancellation);
@@ -58,7 +58,7 @@ public sealed class Ec2Instances(IAmazonEC2 ec2, string cluster, IClock clock) :
         var request = new DescribeLaunchTemplatesRequest { Filters = [new Filter($"tag:{ClusterTag}", [cluster])] };
         do
         {
-            var answer = await AwsFailures.Sorted(
+            var answer = await AwsFailures.Classify(
                 "ec2:DescribeLaunchTemplates", () => ec2.DescribeLaunchTemplatesAsync(request, cancellation), cancellation);
             foreach (var template in answer.LaunchTemplates ?? [])
                 if (template.Tags.Value(SlotTag) is { } slot && template.LatestVersionNumber is { } latest)
@@ -69,7 +69,7 @@ public sealed class Ec2Instances(IAmazonEC2 ec2, string cluster, IClock clock) :
         return templates;
     }
 
-    private Task<List<Instance>> OfSlotsAsync(List<string> states, CancellationToken cancellation) => AwsFailures.Sorted(
+    private Task<List<Instance>> OfSlotsAsync(List<string> states, CancellationToken cancellation) => AwsFailures.Classify(
         "ec2:DescribeInstances", () => ec2.TaggedAsync(cluster, SlotTag, [], states, cancellation), cancellation);
 
     private static LaunchVersion? From(List<Tag>? tags) =>

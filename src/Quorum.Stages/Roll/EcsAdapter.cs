@@ -71,7 +71,7 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
         };
         try
         {
-            var answer = await AwsFailures.Sorted(
+            var answer = await AwsFailures.Classify(
                 $"ecs:CreateService {name}", () => ecs.CreateServiceAsync(request, cancellation), cancellation);
             return Written(answer.Service, taskDefinition, 1);
         }
@@ -94,7 +94,7 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
         try
         {
             var request = new DeleteServiceRequest { Cluster = cluster, Service = slot };
-            await AwsFailures.Sorted($"ecs:DeleteService {slot}", () => ecs.DeleteServiceAsync(request, cancellation), cancellation);
+            await AwsFailures.Classify($"ecs:DeleteService {slot}", () => ecs.DeleteServiceAsync(request, cancellation), cancellation);
         }
         catch (TransientPortException e) when (e.InnerException is AmazonECSException { ErrorCode: "ServiceNotFoundException" })
         {
@@ -118,7 +118,7 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
         };
         if (desired > 0 && _seen.TryGetValue(name, out var seen) && NeedsNewDeployment(seen, taskDefinition))
             request.ForceNewDeployment = true;
-        var answer = await AwsFailures.Sorted(
+        var answer = await AwsFailures.Classify(
             $"ecs:UpdateService {name}", () => ecs.UpdateServiceAsync(request, cancellation), cancellation);
         return Written(answer.Service, taskDefinition, desired);
     }

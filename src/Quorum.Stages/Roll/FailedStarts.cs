@@ -12,11 +12,13 @@ namespace Quorum.Roll;
 /// </summary>
 internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClock clock)
 {
-    private const int Terminated = 143, FirstLooks = 4;
+    private const int Terminated = 143;
     private const string Requirements = "met all of its requirements.";
 
     /// <summary>A task's last lines may reach CloudWatch Logs after ECS has told its end.</summary>
-    private static readonly TimeSpan LogIsWhole = TimeSpan.FromSeconds(15), Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LogIsWhole = TimeSpan.FromSeconds(15);
+
+    private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(3), Pause = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, (string? Cause, bool IsFinal)> _byTask = new(StringComparer.Ordinal);
 
@@ -56,14 +58,14 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
     {
         var stream = $"{slot}/{TaskDefinitionSpec.ContainerName}/{failure.TaskArn.Split('/')[^1]}";
         // The roll may turn back as soon as it hears of this task, so the first time is worth a short wait.
-        var looks = _byTask.TryGetValue(failure.TaskArn, out var known) ? 1 : FirstLooks;
-        while (!known.IsFinal)
+        var limit = _byTask.TryGetValue(failure.TaskArn, out var known) ? TimeSpan.Zero : FirstWait;
+        if (known.IsFinal) return known.Cause;
+        await foreach (var _ in new Wait($"the last log lines of {slot}", limit, Pause, clock).LooksAsync(cancellation))
         {
             var isWhole = clock.Now - failure.StoppedAt > LogIsWhole;
             var lines = await AwsFailures.OrElse<IReadOnlyList<string>>(_ => [], () => logs.TailAsync(stream, cancellation));
             _byTask[failure.TaskArn] = known = (LastWords.Cause(lines) ?? known.Cause, isWhole);
-            if (known.Cause is not null || isWhole || --looks == 0) break;
-            await clock.Delay(Pause, cancellation);
+            if (known.Cause is not null || isWhole) break;
         }
         return known.Cause;
     }

@@ -40,7 +40,8 @@ public sealed class ImagePull(IAmazonECS ecs, string cluster, IClock clock)
         foreach (var instances in slots.Keys.GroupBy(instance => images[slots[instance]]))
         {
             var revision = await RegisterAsync(goal.ClusterName, instances.Key, cancellation);
-            tasks.AddRange(await new InstanceTasks(ecs, cluster, clock).RunAsync(revision, instances, Limit, cancellation));
+            tasks.AddRange(await new InstanceTasks(ecs, cluster, clock) { What = "the slots' instances to pull the image" }
+                .RunAsync(revision, instances, Limit, cancellation));
         }
         var failed = tasks.Where(task => task.End == InstanceTaskEnd.Failed).GroupBy(task => task.Reason, task => slots[task.Instance]);
         if (failed.Any())

@@ -30,6 +30,9 @@ public sealed class InstanceTasks(IAmazonECS ecs, string cluster, IClock clock)
 
     private readonly EcsClusterReader _cluster = new(ecs, cluster);
 
+    /// <summary>Completes "waiting for".</summary>
+    internal string What { get; init; } = "tasks on the slots' instances";
+
     /// <param name="revision">ARN of a task definition whose container ends by itself.</param>
     /// <param name="instances">ARNs.</param>
     public async Task<IReadOnlyList<InstanceTask>> RunAsync(
@@ -39,18 +42,15 @@ public sealed class InstanceTasks(IAmazonECS ecs, string cluster, IClock clock)
         foreach (var some in instances.Chunk(InstancesPerCall))
         {
             var request = new StartTaskRequest { Cluster = cluster, TaskDefinition = revision, ContainerInstances = [.. some] };
-            var answer = await AwsFailures.Sorted("ecs:StartTask", () => ecs.StartTaskAsync(request, cancellation), cancellation);
+            var answer = await AwsFailures.Classify("ecs:StartTask", () => ecs.StartTaskAsync(request, cancellation), cancellation);
             started.AddRange((answer.Tasks ?? []).Select(task => task.TaskArn));
             notTaken.AddRange(
                 (answer.Failures ?? []).Select(failure => new InstanceTask(failure.Arn, InstanceTaskEnd.NotTaken, failure.Reason)));
         }
-        var (pace, until) = (new PollPace(), clock.Now + limit);
-        for (var looks = 1; ; looks++)
-        {
-            var seen = await _cluster.TasksAsync(started, cancellation);
-            if (seen.Count(HasStopped) == started.Count || clock.Now > until) return [.. notTaken, .. seen.Select(task => Of(task, limit))];
-            await clock.Delay(pace.Next(looks), cancellation);
-        }
+        IReadOnlyCollection<EcsTask> seen = [];
+        await new Wait(What, limit, new PollPace().Next, clock).UntilAsync(
+            async () => (seen = await _cluster.TasksAsync(started, cancellation)).Count(HasStopped) == started.Count, cancellation);
+        return [.. notTaken, .. seen.Select(task => Of(task, limit))];
     }
 
     private static bool HasStopped(EcsTask task) => task.LastStatus == DesiredStatus.STOPPED.Value;

@@ -168,6 +168,7 @@ public static class RollRecordText
         public List<string> Touched { get; init; } = [];
     }
 
+    /// <param name="Host">Where the holder runs. Earlier releases wrote the machine's name alone, and find no match in ours.</param>
     /// <param name="Follows">The parameter's version that the writer had read; 0 for a write that always counts.</param>
     internal sealed record LockText(string Name, string Token, DateTimeOffset Heartbeat, string Host, int Process, long Follows = 0);
 }

@@ -30,14 +30,6 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
 
     public SsmRollStore Store { get; } = new(aws.Ssm, infra.ParameterPath);
 
-    /// <summary>Identifies this run to others who find the lock.</summary>
-    public static LockOwner Owner()
-    {
-        var run = Environment.GetEnvironmentVariable("GITHUB_RUN_ID");
-        var who = run is { Length: > 0 } ? $"GitHub run {run}" : Environment.UserName;
-        return new LockOwner($"{who} on {Environment.MachineName} (process {Environment.ProcessId})", Guid.NewGuid().ToString("n"));
-    }
-
     /// <param name="shape">Null for a plain roll.</param>
     public ElasticsearchAdapter Elasticsearch(Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, Shape? shape = null) =>
         new(NodesAsync, connect, clock)
@@ -49,7 +41,7 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
 
     /// <param name="version">Of Elasticsearch, in the image.</param>
     /// <param name="register">False: writes nothing; a slot that needs a new revision gets a placeholder as its target.</param>
-    public Task<Goal> GoalAsync(PushedImage image, string version, bool register, CancellationToken cancellation) => AwsFailures.Told(
+    public Task<Goal> GoalAsync(PushedImage image, string version, bool register, CancellationToken cancellation) => AwsFailures.Explain(
         "The task definitions could not be registered", "ecs:*TaskDefinition, ssm:*Parameter, iam:PassRole", async () =>
     {
         if (register) await Store.EnsureBootstrappedExistsAsync(cancellation);
@@ -90,12 +82,12 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
 
     /// <summary>What every slot ran before the last roll.</summary>
     /// <exception cref="StageException">There is no earlier revision, or an older version would get a newer data path.</exception>
-    public Task<Goal> EarlierGoalAsync(CancellationToken cancellation) => AwsFailures.Told(
+    public Task<Goal> EarlierGoalAsync(CancellationToken cancellation) => AwsFailures.Explain(
         "The last roll could not be read", "ssm:GetParameter, ecs:Describe*", async () =>
     {
         var record = await Store.ReadRecordAsync(Present, cancellation);
         if (record is null || record.TouchedSlots.IsEmpty)
-            throw new StageException("There is no roll to take back", "./build.sh Plan shows what runs and what would change");
+            throw new StageException("There is no roll to take back", $"{Advice.Plan} shows what runs and what would change");
         await RequireCertificatesAsync(
             record.Previous.Select(previous => previous?.TaskDefinition).OfType<string>().Distinct(), cancellation);
         var now = (await Ecs.ReadAsync(Present, cancellation)).Slots;
@@ -118,14 +110,14 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
             throw new StageException(
                 $"{slot.Name} ran Elasticsearch {previous.Version} before and runs {present.Version} now: an older version cannot use its "
                     + "data path",
-                "deploy a fixed newer version; or, for slots that did not come up with it, ./build.sh Rollback "
-                    + $"--allow-versions {KnownVersions.Downgrade}: Elasticsearch refuses data that is too new");
+                "deploy a fixed newer version; or, for slots that did not come up with it, "
+                    + $"{Advice.Rollback.With("--allow-versions", KnownVersions.Downgrade)}: Elasticsearch refuses data that is too new");
         }));
     });
 
     /// <summary>Every slot with its present revision, on an instance of its launch template's newest version.</summary>
     /// <exception cref="StageException">Nothing is deployed.</exception>
-    public Task<Goal> RefreshGoalAsync(CancellationToken cancellation) => AwsFailures.Told(
+    public Task<Goal> RefreshGoalAsync(CancellationToken cancellation) => AwsFailures.Explain(
         "The slots' instances could not be read",
         "ec2:DescribeInstances, ec2:DescribeLaunchTemplates, ecs:Describe*, ssm:GetParameter", async () =>
     {
@@ -133,12 +125,12 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
         if (await Store.ReadBootstrappedAsync(cancellation) is null || !now.Any(slot => slot.Exists))
             throw new StageException(
                 $"{infra.ClusterName} is not deployed: there is no slot whose instance could be replaced",
-                "./build.sh Deploy; it starts on instances of the present launch template");
+                $"{Advice.Deploy}; it starts on instances of the present launch template");
         var templates = await Instances.TemplatesAsync(cancellation);
         var without = Present.Slots.Select(slot => slot.Name).Where(slot => !templates.ContainsKey(slot)).ToList();
         if (without.Count > 0)
             throw new StageException(
-                $"No launch template is tagged {TaggedInstances.SlotTag} = {string.Join(", ", without)}", "./build.sh ProvisionInfra");
+                $"No launch template is tagged {TaggedInstances.SlotTag} = {string.Join(", ", without)}", Advice.ProvisionInfra);
         return new Goal(
             infra.ClusterName,
             Present.Slots.Select((slot, index) => slot with { Launch = templates[slot.Name], Version = now[index].Version }));
@@ -169,7 +161,7 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
         var behind = goal.All.Where(slot => seen.BehindOf(slot, goal) is not null);
         return behind.IsEmpty ? ""
             : $"{Durations.Count(behind.Count, "slot")} on an instance from before the last change of AMI, type or user data "
-                + $"({goal.Names(behind)}); ./build.sh RefreshInstances replaces them";
+                + $"({goal.Names(behind)}); {Advice.RefreshInstances} replaces them";
     });
 
     private async Task RequireSameRolesAsync(string slot, SlotService now, PreviousRevision? previous, CancellationToken cancellation)
@@ -178,7 +170,7 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
         if (RoleChanges.Differ(now.Roles, RoleChanges.RolesOf(await _cluster.DefinitionAsync(previous.TaskDefinition, cancellation))))
             throw new StageException(
                 $"The last roll changed the roles of {slot}, and a rollback moves neither copies nor votes.",
-                "declare the slots as they were, then ./build.sh Deploy");
+                $"declare the slots as they were, then {Advice.Deploy}");
     }
 
     // A rotation deletes the previous certificates, and a revision that names them can no longer start.
@@ -225,7 +217,7 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
 
     /// <summary>Observes the cluster once, without taking the lock or writing anything.</summary>
     public Task<Observation> ObserveAsync(
-        Goal goal, Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, CancellationToken cancellation) => AwsFailures.Told(
+        Goal goal, Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, CancellationToken cancellation) => AwsFailures.Explain(
         "The cluster's state could not be read", "ecs:Describe*, ecs:List*, ssm:GetParameter", async () =>
     {
         var ecs = await Ecs.ReadAsync(goal, cancellation);

@@ -1,8 +1,8 @@
-using System.Diagnostics;
 using System.Text.Json;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Aws;
+using Quorum.Local;
 using Quorum.Rollout;
 using LockText = Quorum.Roll.RollRecordText.LockText;
 
@@ -76,24 +76,9 @@ internal sealed class SsmLock(IAmazonSimpleSystemsManagement ssm, string name)
     }
 
     private static LockText HeldBy(LockOwner owner, DateTimeOffset now) =>
-        new(owner.Name, owner.Token, now, Environment.MachineName, Environment.ProcessId);
+        new(owner.Name, owner.Token, now, Processes.Place, Environment.ProcessId);
 
-    private static bool IsAlive(LockText held, DateTimeOffset now, TimeSpan expiry) => now - held.Heartbeat <= expiry && !IsDeadHere(held);
-
-    /// <summary>
-    /// True when the holder was a process on this machine that has ended: then there is no need to wait for the lock to expire.
-    /// </summary>
-    private static bool IsDeadHere(LockText held)
-    {
-        if (held.Host != Environment.MachineName || held.Process == Environment.ProcessId) return false;
-        try
-        {
-            using var process = Process.GetProcessById(held.Process);
-            return process.HasExited;
-        }
-        catch (Exception e) when (e is ArgumentException or InvalidOperationException)
-        {
-            return true;
-        }
-    }
+    /// <summary>Nobody needs to wait for the lock of a process that has certainly ended.</summary>
+    private static bool IsAlive(LockText held, DateTimeOffset now, TimeSpan expiry) =>
+        now - held.Heartbeat <= expiry && !Processes.HasEnded(held.Host, held.Process);
 }

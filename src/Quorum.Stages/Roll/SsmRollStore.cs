@@ -79,9 +79,15 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     /// <summary>The cluster's data is gone: the next one of this name elects its first master anew, and has no earlier roll.</summary>
     public async Task ForgetClusterAsync(CancellationToken cancellation)
     {
+        await ForgetRecordsAsync(cancellation);
+        await _lock.BreakAsync(cancellation);
+    }
+
+    /// <summary>The same for whoever holds the lock, which stays.</summary>
+    internal async Task ForgetRecordsAsync(CancellationToken cancellation)
+    {
         foreach (var name in (string[])[TaskSecrets.BootstrappedParameter(path), RecordName, DrainName])
             await DeleteAsync(name, cancellation);
-        await _lock.BreakAsync(cancellation);
     }
 
     /// <summary>The generation of certificates that the slots should have; null when the cluster has no security.</summary>
@@ -91,5 +97,5 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     private async Task<string?> ReadAsync(string name, CancellationToken cancellation) => (await ssm.FindAsync(name, cancellation))?.Value;
 
     private Task<bool> DeleteAsync(string name, CancellationToken cancellation) =>
-        AwsFailures.Sorted($"ssm:DeleteParameter {name}", () => ssm.DeleteIfPresentAsync(name, cancellation), cancellation);
+        AwsFailures.Classify($"ssm:DeleteParameter {name}", () => ssm.DeleteIfPresentAsync(name, cancellation), cancellation);
 }

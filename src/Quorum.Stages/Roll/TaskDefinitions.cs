@@ -38,7 +38,7 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
 
     private async Task<string> SendAsync(RegisterTaskDefinitionRequest wanted, CancellationToken cancellation)
     {
-        var answer = await AwsFailures.Sorted(
+        var answer = await AwsFailures.Classify(
             $"ecs:RegisterTaskDefinition {wanted.Family}", () => ecs.RegisterTaskDefinitionAsync(wanted, cancellation), cancellation);
         return answer.TaskDefinition.TaskDefinitionArn;
     }

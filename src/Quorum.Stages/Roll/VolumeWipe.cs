@@ -67,13 +67,13 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
         };
         var wipe = await new TaskDefinitions(ecs, _cluster).RegisterAsync(wanted, cancellation);
         var on = (await _cluster.InstancesAsync(cancellation)).Where(each => each.Ec2InstanceId == instance && each.Status == "ACTIVE");
-        var ends = await new InstanceTasks(ecs, cluster, clock)
+        var ends = await new InstanceTasks(ecs, cluster, clock) { What = $"the volume of {slot} to be emptied" }
             .RunAsync(wipe, on.Select(each => each.ContainerInstanceArn), Limit, cancellation);
         if (ends is not [{ End: InstanceTaskEnd.Done }]) throw Failed(ends is [var end] ? end.Reason : $"{instance} is gone");
 
         StageException Failed(string why) => new(
             $"The volume of {slot} could not be emptied: {why}. The slot stays stopped.",
-            $"check that {instance} has the slot's own volume and that no container uses it, then {StageException.SameCommand}");
+            $"check that {instance} has the slot's own volume and that no container uses it, then {Advice.Again}");
     }
 
     // The one family that the deploy role may start outside a service.

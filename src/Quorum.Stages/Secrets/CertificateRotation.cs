@@ -21,7 +21,7 @@ public sealed class CertificateRotation(
     public async Task<DateTimeOffset?> RunAsync(CancellationToken cancellation)
     {
         var state = await material.StateAsync(cancellation)
-            ?? throw new StageException("This cluster has no certificates to rotate.", "./build.sh Deploy forms it, with them");
+            ?? throw new StageException("This cluster has no certificates to rotate.", $"{Advice.Deploy} forms it, with them");
         if (state.Step is null) state = await TrustBothAsync(state, cancellation);
         if (state.Step == RotationStep.Trust)
         {
@@ -86,6 +86,6 @@ public sealed class CertificateRotation(
     private StageException Gone() =>
         new(
             $"The new CA is gone from {names.NextCa} while certificates are rotated to it.",
-            $"remove the step from {names.TlsState} ({{\"trust\":…,\"certificates\":…}}) and run ./build.sh RotateSecrets again: it "
+            $"remove the step from {names.TlsState} ({{\"trust\":…,\"certificates\":…}}) and run {Advice.RotateSecrets} again: it "
                 + "starts with another new CA");
 }

@@ -61,12 +61,12 @@ public sealed class LoginReader(SecretStore store, SecretNames names)
     public async Task<ClusterLogin?> ReadAsync(ClusterUse use, CancellationToken cancellation)
     {
         if (await store.ReadAsync(names.TlsState, cancellation) is null) return null;
-        var cas = await NeedAsync(names.TrustedCas, "./build.sh ProvisionInfra writes it again", cancellation);
+        var cas = await NeedAsync(names.TrustedCas, $"{Advice.ProvisionInfra} writes it again", cancellation);
         var (user, parameter) = await UserAsync(use, cancellation);
         // A cluster that has formed would not know a newly made password of the superuser.
         var wayOut = user == Superuser
             ? "store it again (aws ssm put-parameter --type SecureString); elasticsearch-reset-password on a node gives a new one"
-            : "./build.sh RotateSecrets makes new passwords";
+            : $"{Advice.RotateSecrets} makes new passwords";
         return new(user, parameter, names.TrustedCas, cas, await NeedAsync(parameter, wayOut, cancellation));
     }
 

@@ -46,7 +46,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         if (slots.Count == 0) return;
         throw new StageException(
             $"Nothing was changed: the certificate or key of {string.Join(", ", slots.Select(slot => slot.Name))} is missing in SSM.",
-            "./build.sh ProvisionInfra makes it again");
+            $"{Advice.ProvisionInfra} makes it again");
     }
 
     /// <summary>
@@ -99,7 +99,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             pem
                 ?? throw new StageException(
                     $"The CA's key is gone ({names.CurrentCa}), so no certificate can be made for a new slot.",
-                    "deploy without the new slots, replace the CA with ./build.sh RotateSecrets, then add them again"));
+                    $"deploy without the new slots, replace the CA with {Advice.RotateSecrets}, then add them again"));
     }
 
     private IEnumerable<string> DnsNames(SlotOutputs slot) =>

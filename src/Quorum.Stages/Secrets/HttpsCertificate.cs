@@ -48,7 +48,7 @@ internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
 
         StageException Refused(string why) => new(
             $"The HTTPS certificate in {source} cannot be used: {why}. No node was touched.",
-            "store the key, the certificate and its CAs up to the root there, as one PEM text: ./build.sh Docs https-certificate");
+            $"store the key, the certificate and its CAs up to the root there, as one PEM text: {Advice.Docs("https-certificate")}");
     }
 
     private static X509ChainPolicy Policy(X509Certificate2Collection all, DateTimeOffset now)

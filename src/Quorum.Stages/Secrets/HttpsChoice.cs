@@ -19,7 +19,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
     {
         if (source.Length == 0) return null;
         var pem = await store.ReadAsync(source, cancellation) ?? throw new StageException(
-            $"httpsCertificate names the parameter {source}, which does not exist.", "./build.sh Docs https-certificate");
+            $"httpsCertificate names the parameter {source}, which does not exist.", Advice.Docs("https-certificate"));
         string?[] hosts =
         [
             .. infra.Slots.Select(slot => slot.HostName), infra.EndpointName, infra.LoadBalancerDnsName,
@@ -60,7 +60,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
         // A rotation needs room for a second CA of the cluster.
         if (wanted.ToText().Length + wanted.Cluster.Length > MaxParameter)
             throw new StageException(
-                $"{names.TrustedCas} has no room for another CA.", "./build.sh RotateSecrets drops those that are no longer in use");
+                $"{names.TrustedCas} has no room for another CA.", $"{Advice.RotateSecrets} drops those that are no longer in use");
         return await store.WriteAsync(names.TrustedCas, wanted.ToText(), overwrite: true, cancellation);
     }
 }

@@ -105,7 +105,7 @@ public sealed class SecretStore(IAmazonSimpleSystemsManagement ssm, Redaction re
     {
         try
         {
-            return await AwsFailures.Sorted(what, call, cancellation);
+            return await AwsFailures.Classify(what, call, cancellation);
         }
         catch (Exception e) when (e is TransientPortException or RefusedPortException)
         {

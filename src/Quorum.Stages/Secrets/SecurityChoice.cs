@@ -24,15 +24,15 @@ public sealed record SecurityChoice(bool On, string Why)
             "leave ClusterSecurity out, or on"),
         { HasMaterial: true, Wanted: false } => throw new StageException(
             "ClusterSecurity = off, but this cluster was formed with TLS and passwords.",
-            $"keep this cluster: {StageException.SameCommand} --cluster-security on\n"
-                + "or delete it with all its data, since it cannot switch TLS off: ./build.sh LocalDown --forget"),
+            $"keep this cluster: {Advice.Again.With("--cluster-security", "on")}\n"
+                + $"or delete it with all its data, since it cannot switch TLS off: {Advice.Forget}"),
         { HasMaterial: true } => new(true, "TLS and users"),
         { Formed: true, Cloud: CloudKind.Aws } => throw new StageException(
             "The cluster has formed, but its certificates are gone from SSM (<path>/tls/state).",
             "restore the parameters, or restore a snapshot into a new cluster: running nodes refuse nodes with other certificates"),
         { Formed: true } => new(
             false,
-            "none: the cluster was formed without TLS and cannot switch (to delete it with its data: ./build.sh LocalDown --forget)"),
+            $"none: the cluster was formed without TLS and cannot switch (to delete it with its data: {Advice.Forget})"),
         { Wanted: false } => new(false, "none: switched off (ClusterSecurity = off)"),
         { ImageHasSecurity: false } => new(false, "none: the test image quorum.test/elasticsearch has no x-pack, so neither TLS nor users"),
         _ => new(true, "TLS and users"),

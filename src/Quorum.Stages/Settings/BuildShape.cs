@@ -21,7 +21,7 @@ public sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<Bui
     internal string NoTarget(string word) => "no target of this build; " + (
         FindParameter(word) is { } parameter ? $"did you mean {parameter.Option}?"
         : TypedText.Nearest(word, Targets) is { } near ? $"did you mean {near}?"
-        : "./build.sh --help all lists them");
+        : $"{Advice.Help} lists them");
 }
 
 /// <param name="Name">As in a parameters file, e.g. <c>DryRun</c>.</param>

@@ -121,7 +121,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         if (parameter is null)
         {
             var hint = build.NearestParameter(name) is { } near ? $"did you mean --{InputProblem.Kebab(near)}? " : "";
-            Refuse(option, $"no parameter of this build; {hint}./build.sh --help all lists them");
+            Refuse(option, $"no parameter of this build; {hint}{Advice.Help} lists them");
         }
         else if (parts[0].All(char.IsAscii)) Refuse(option, $"a space between name and value: {string.Join(' ', parts)}");
         else Refuse(option, $"this has a typographic dash; type plain hyphens: {parameter.Option}");

@@ -49,7 +49,7 @@ public sealed record ParameterFile(string Name, string Text)
             if (key == "$schema") return;
             if (build.FindParameter(key) is not { } parameter || (parameter.Name != key && !parameter.OfEngine))
             {
-                var hint = build.NearestParameter(key) is { } near ? $"did you mean {near}?" : "./build.sh --help all lists them";
+                var hint = build.NearestParameter(key) is { } near ? $"did you mean {near}?" : $"{Advice.Help} lists them";
                 problems.Add(new("Key", key, $"no parameter of this build; {hint}") { Place = place });
             }
             else if (values.Find(each => each.Parameter == parameter) is { } earlier)

@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Rollout.Versions;
 
@@ -17,7 +18,7 @@ public sealed record QuorumSettings
     public required string Profile { get; init; }
 
     /// <summary><c>local</c>: the embedded AWS on loopback. <c>aws</c>: the account the credentials belong to.</summary>
-    [Setting]
+    [Setting(Carry.Address)]
     public required CloudKind Cloud { get; init; }
 
     /// <summary>
@@ -28,58 +29,58 @@ public sealed record QuorumSettings
     /// <summary>AWS is played on this machine, whatever the profile. Its nodes need no image that a Docker engine built.</summary>
     public bool OnThisMachine => Cloud == CloudKind.Local || AwsEndpoint is { IsLoopback: true };
 
-    [Setting]
+    [Setting(Carry.Address)]
     public required string ClusterName { get => Infra.ClusterName; init => Infra = Infra with { ClusterName = value }; }
 
-    [Setting("DeployRegion")]
+    [Setting(Carry.Address, "DeployRegion")]
     public required string Region { get => Infra.Region; init => Infra = Infra with { Region = value }; }
 
     /// <summary>A region that counts as known, although the AWS SDK does not list it.</summary>
-    [Setting]
+    [Setting(Carry.Address)]
     public string? NewRegion { get; init; }
 
     /// <summary>12 digits. Deploying into any other account is refused.</summary>
-    [Setting("DeployAccount")]
+    [Setting(Carry.Address, "DeployAccount")]
     public required string AccountId { get => Infra.AccountId; init => Infra = Infra with { AccountId = value }; }
 
     /// <summary>Port of the embedded AWS on 127.0.0.1 (Cloud = local only).</summary>
-    [Setting, Range(Limits.MinPort, Limits.MaxPort)]
+    [Setting(Carry.Address), Range(Limits.MinPort, Limits.MaxPort)]
     public required int LocalPort { get; init; }
 
     /// <summary>What runs the tasks of the embedded AWS: auto | containers | simulated.</summary>
-    [Setting, AllowedValues("auto", "containers", "simulated")]
+    [Setting(Carry.Shape), AllowedValues("auto", "containers", "simulated")]
     public required string LocalRuntime { get; init; }
 
-    [Setting, AllowedValues(InfraConfigValidator.ZoneCount)]
+    [Setting(Carry.Shape), AllowedValues(InfraConfigValidator.ZoneCount)]
     public required int ZoneCount { get; init; }
 
-    [Setting]
+    [Setting(Carry.Shape)]
     public required int SlotsPerZone { get => Infra.SlotsPerZone; init => Infra = Infra with { SlotsPerZone = value }; }
 
-    [Setting("SlotInstanceType")]
+    [Setting(Carry.Shape, "SlotInstanceType")]
     public required string InstanceType { get => Infra.InstanceType; init => Infra = Infra with { InstanceType = value }; }
 
     /// <summary>Size of each slot's data volume in GiB.</summary>
-    [Setting("VolumeSize")]
+    [Setting(Carry.Shape, "VolumeSize")]
     public required int VolumeSizeGiB { get => Infra.VolumeSize; init => Infra = Infra with { VolumeSize = value }; }
 
     /// <inheritdoc cref="InfraConfig.NodeGroups"/>
-    [Setting]
+    [Setting(Carry.Shape)]
     public string NodeGroups { get => Infra.NodeGroups; init => Infra = Infra with { NodeGroups = value }; }
 
-    [Setting]
+    [Setting(Carry.Shape)]
     public required string VpcCidr { get => Infra.VpcCidr; init => Infra = Infra with { VpcCidr = value }; }
 
     /// <summary>ECR repository name, e.g. <c>quorum/elasticsearch</c>.</summary>
-    [Setting]
+    [Setting(Carry.Shape)]
     public required string RepositoryName { get => Infra.RepositoryName; init => Infra = Infra with { RepositoryName = value }; }
 
     /// <summary>Elasticsearch version, e.g. <c>8.19.26</c>; the base image's tag must agree.</summary>
-    [Setting]
+    [Setting(Carry.Shape)]
     public required string ElasticsearchVersion { get; init; }
 
     /// <summary>Base image reference without digest, e.g. <c>docker.elastic.co/elasticsearch/elasticsearch:8.19.26</c>.</summary>
-    [Setting]
+    [Setting(Carry.Shape)]
     public string BaseImage { get => field ?? $"{OfficialImages}{ElasticsearchVersion}"; init; }
 
     /// <summary>
@@ -94,7 +95,7 @@ public sealed record QuorumSettings
     public const string TestImages = "quorum.test/elasticsearch:";
 
     /// <summary><c>linux/amd64</c>, <c>linux/arm64</c>, or both: <c>linux/amd64+linux/arm64</c>.</summary>
-    [Setting("ImagePlatform"), AllowedValues("linux/amd64", "linux/arm64", "linux/amd64+linux/arm64")]
+    [Setting(Carry.Shape, "ImagePlatform"), AllowedValues("linux/amd64", "linux/arm64", "linux/amd64+linux/arm64")]
     public required string Platform { get; init => field = string.Join('+', value.Split('+').Order(StringComparer.Ordinal)); }
 
     /// <summary><see cref="Platform"/>, one by one, in a fixed order.</summary>
@@ -103,30 +104,30 @@ public sealed record QuorumSettings
     internal static string PlatformOf(string type) => InstanceTypes.Find(type) is { Arm: true } ? "linux/arm64" : "linux/amd64";
 
     /// <summary>How REST calls reach the cluster: <c>direct</c> or <c>ssm</c>.</summary>
-    [Setting("ClusterAccess"), AllowedValues("direct", "ssm")]
+    [Setting(Carry.Address, "ClusterAccess"), AllowedValues("direct", "ssm")]
     public required string Access { get; init; }
 
     /// <summary>Whether a new cluster gets TLS and users: <c>on</c>, or (only on the embedded AWS) <c>off</c>.</summary>
-    [Setting("ClusterSecurity"), AllowedValues("on", "off")]
+    [Setting(Carry.Shape, "ClusterSecurity"), AllowedValues("on", "off")]
     public string Security { get; init; } = "on";
 
     /// <summary>Rollout rules switched off by name; recorded in the outcome.</summary>
-    [Setting]
+    [Setting(Carry.Never)]
     public IReadOnlyList<string> SkipRules { get; init; } = [];
 
     /// <summary>True when the smoke test may create, write and delete an index of its own.</summary>
-    [Setting, Required]
+    [Setting(Carry.Shape), Required]
     public bool WriteProbe { get; init; }
 
     /// <summary>The applications have read the published CAs, so port 9200 may change to another one.</summary>
-    [Setting]
+    [Setting(Carry.Never)]
     public bool ClientsRestarted { get; init; }
 
     /// <summary>The list of <see cref="KnownVersionsFile"/>, or the built-in one.</summary>
     public KnownVersions KnownVersions { get; init; } = KnownVersions.Default;
 
     /// <summary>Names of known problems (images/known-versions.json) accepted for this run; recorded in the outcome.</summary>
-    [Setting]
+    [Setting(Carry.Never)]
     public IReadOnlyList<string> AllowVersions { get; init; } = [];
 
     /// <summary>

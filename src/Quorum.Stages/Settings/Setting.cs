@@ -1,25 +1,36 @@
 using System.ComponentModel.DataAnnotations;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Quorum.Foundation;
 using Quorum.Infra;
 
 namespace Quorum.Settings;
 
 /// <summary>Fills a property of <see cref="QuorumSettings"/> from the parameter of the same name, or of the given one.</summary>
+/// <param name="carry">Whether the commands that a run suggests repeat the parameter.</param>
 [AttributeUsage(AttributeTargets.Property)]
-internal sealed class SettingAttribute(string? parameter = null) : Attribute
+internal sealed class SettingAttribute(Carry carry, string? parameter = null) : Attribute
 {
+    public Carry Carry { get; } = carry;
+
     public string? Parameter { get; } = parameter;
 }
 
 /// <summary>A parameter and the property that it fills.</summary>
-internal sealed record Setting(string Parameter, PropertyInfo Property)
+internal sealed record Setting(string Parameter, PropertyInfo Property, Carry Carry)
 {
     public static IReadOnlyList<Setting> All { get; } =
     [
         .. from property in typeof(QuorumSettings).GetProperties()
            from attribute in property.GetCustomAttributes<SettingAttribute>()
-           select new Setting(attribute.Parameter ?? property.Name, property),
+           select new Setting(attribute.Parameter ?? property.Name, property, attribute.Carry),
+    ];
+
+    /// <summary>All of them as they are typed. The options of the infrastructure name the state backend, and so the cluster.</summary>
+    public static IReadOnlyList<(string Name, Carry Carry)> Options { get; } =
+    [
+        .. All.Select(setting => ($"--{InputProblem.Kebab(setting.Parameter)}", setting.Carry)),
+        ($"--{InputProblem.Kebab(InfraOptions.Parameter)}", Carry.Address),
     ];
 
     /// <summary>Set where the infrastructure holds and checks the value.</summary>

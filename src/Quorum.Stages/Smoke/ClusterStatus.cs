@@ -1,4 +1,5 @@
 using Quorum.Elasticsearch;
+using Quorum.Foundation;
 using Quorum.Rollout;
 
 namespace Quorum.Smoke;
@@ -89,7 +90,7 @@ public sealed record ClusterStatus(
         var slots = running.Except(nodes.Select(node => node.Name)).Order(StringComparer.Ordinal).ToList();
         // A 401 does not name its node.
         var allRefuse = seen.Roots.Values.Count(root => root.IsRefused) == slots.Count;
-        return slots.Select(slot => $"{slot} runs, but has not joined{Cause(slot)}: ./build.sh Logs --logs-of {slot}");
+        return slots.Select(slot => $"{slot} runs, but has not joined{Cause(slot)}: {Advice.Logs.With("--logs-of", slot)}");
 
         string Cause(string slot) => seen.Roots.Values.Select(root => root.Value).FirstOrDefault(root => root?.Name == slot) switch
         {

@@ -41,12 +41,12 @@ internal static class EveryCopy
     internal static async Task<bool> GreenAsync(
         ElasticsearchClient client, string index, TimeSpan within, IClock clock, CancellationToken cancellation)
     {
-        for (var deadline = clock.Now + within; ;)
+        var deadline = clock.Now + within;
+        await foreach (var waited in new Wait($"the index {index} to be green", within, Pause, clock).LooksAsync(cancellation))
         {
             try
             {
-                var left = deadline - clock.Now;
-                var wait = left > Slice ? Slice : left > TimeSpan.Zero ? left : TimeSpan.Zero;
+                var wait = TimeSpan.FromTicks(Math.Clamp((within - waited).Ticks, 0, Slice.Ticks));
                 var health = await client.WaitAsync(Green, wait, cancellation, index);
                 if (health is { Status: HealthStatus.Green, TimedOut: false }) return true;
             }
@@ -54,8 +54,7 @@ internal static class EveryCopy
             {
                 // There may be no master or no node for a moment: ask again until the deadline.
             }
-            if (clock.Now >= deadline) return false;
-            await clock.Delay(Pause, cancellation);
         }
+        return false;
     }
 }

@@ -94,20 +94,18 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
     {
         var started = clock.Now;
         var findings = SmokeChecks.All.ToDictionary(check => check, _ => new List<Finding>());
-        SmokeObservation seen;
-        var why = "";
-        for (var attempt = 1; ; attempt++)
+        (SmokeObservation seen, var attempt, var why) = (null!, 0, "");
+        await foreach (var _ in new Wait("the checks to pass", Deadline, Pause, clock).LooksAsync(cancellation))
         {
+            if (++attempt > 1) expected = await again();
             progress.Report(new("cluster", attempt == 1 ? "looking" : $"looking again ({attempt})", Detail: why));
             seen = await SmokeObservation.ReadAsync(client, expected.Tls, clock.Now, cancellation);
             // Repeats all checks, because the result must describe one moment.
             var judged = SmokeChecks.Judge(seen, expected).ToList();
             foreach (var (check, finding) in judged) findings[check].Add(finding);
-            if (LooksOnce || !SmokeChecks.MayPass(judged, seen) || clock.Now - started >= Deadline) break;
+            if (LooksOnce || !SmokeChecks.MayPass(judged, seen)) break;
             var failed = judged.Where(each => each.Finding.Verdict == Verdict.Fail);
             why = string.Join("; ", failed.Select(each => $"{each.Check.Name}: {each.Finding.Evidence}"));
-            await clock.Delay(Pause, cancellation);
-            expected = await again();
         }
         List<CheckResult> results =
         [
@@ -116,7 +114,7 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
         ];
         foreach (var result in results)
             progress.Report(new(result.Name, result.Verdict.ToString().ToLowerInvariant(), null, result.Evidence));
-        return new(expected.ClusterName, started, clock.Now - started, findings.Values.First().Count, results);
+        return new(expected.ClusterName, started, clock.Now - started, attempt, results);
     }
 
     private async Task<Finding> ProbeAsync(SmokeObservation seen, CancellationToken cancellation) =>

@@ -35,16 +35,16 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         {
             throw new StageException(
                 $"The snapshot repository {goal.Name} cannot be used: the nodes lack the plugin that Elasticsearch 7 needs for S3.",
-                "add the line repository-s3 to images/elasticsearch/plugins.txt, then ./build.sh Deploy with the version that runs now",
+                $"add the line repository-s3 to images/elasticsearch/plugins.txt, then {Advice.Deploy} with the version that runs now",
                 e);
         }
         catch (ElasticsearchException e)
         {
             throw new StageException($"The snapshot repository {goal.Name} ({goal.Type}) cannot be used: {e.Message}",
                 goal.Type == "s3"
-                    ? "check the task role's rights on the bucket (./build.sh Plan lists them) and that the slots reach S3, then "
-                        + "./build.sh Snapshot"
-                    : "./build.sh Deploy rolls the slots to a revision with the shared snapshot folder, then ./build.sh Snapshot",
+                    ? $"check the task role's rights on the bucket ({Advice.Plan} lists them) and that the slots reach S3, then "
+                        + Advice.Snapshot
+                    : $"{Advice.Deploy} rolls the slots to a revision with the shared snapshot folder, then {Advice.Snapshot}",
                 e);
         }
     }
@@ -61,14 +61,14 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
             : throw new StageException(
                 $"The snapshot repository {goal.Name} was verified by {string.Join(", ", verified)}, but not by "
                     + $"{string.Join(", ", blind)}.",
-                "look at these nodes' logs for repository_verification_exception, then ./build.sh Snapshot");
+                $"look at these nodes' logs for repository_verification_exception, then {Advice.Snapshot}");
     }
 
     // Distributions without x-pack have no snapshot lifecycle management.
     private async Task<(string Policy, bool Put)> EnsurePolicyAsync(CancellationToken cancellation)
     {
         if (await client.SlmStatusAsync(cancellation) is not { } mode)
-            return ("skipped: this Elasticsearch has no snapshot lifecycle management; schedule ./build.sh Snapshot instead", false);
+            return ($"skipped: this Elasticsearch has no snapshot lifecycle management; schedule {Advice.Snapshot} instead", false);
         var wanted = RepositoryGoal.Nightly with { Repository = goal.Name };
         var there = await client.SlmPolicyAsync(wanted.Id, cancellation);
         var text = $"{wanted.Id}, {wanted.Schedule}, kept {wanted.ExpireAfter} ({wanted.MinCount} to {wanted.MaxCount})";
@@ -106,7 +106,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         {
             throw new StageException(
                 $"Snapshot {goal.Name}/{name} could not be taken: {e.Message}",
-                "./build.sh Status shows the cluster's state; then ./build.sh Snapshot",
+                $"{Advice.Status} shows the cluster's state; then {Advice.Snapshot}",
                 e);
         }
     }
@@ -123,25 +123,24 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
             // The snapshot may or may not have started; the list below tells.
         }
 
-        var until = clock.Now + SnapshotLimit;
-        for (var look = ShortestLook; ; look = look * 2 < LongestLook ? look * 2 : LongestLook)
+        SnapshotInfo? seen = null;
+        var wait = new Wait($"the snapshot {name}", SnapshotLimit, Wait.Growing(ShortestLook, LongestLook), clock);
+        await foreach (var _ in wait.LooksAsync(cancellation))
         {
-            var seen = (await client.SnapshotsAsync(goal.Name, cancellation)).FirstOrDefault(each => each.Snapshot == name);
+            seen = (await client.SnapshotsAsync(goal.Name, cancellation)).FirstOrDefault(each => each.Snapshot == name);
             progress.Report(new($"snapshot {name}", seen?.State.ToLowerInvariant() ?? "starting"));
             if (seen is { State: not ("IN_PROGRESS" or "STARTED") }) return Judge(seen);
-            if (clock.Now >= until)
-                throw new StageException(
-                    $"Snapshot {goal.Name}/{name} is {seen?.State ?? "not listed"} after {SnapshotLimit.TotalHours:0} h.",
-                    $"GET /_snapshot/{goal.Name}/{name}/_status shows which shards; then ./build.sh Snapshot");
-            await clock.Delay(look, cancellation);
         }
+        throw new StageException(
+            $"Snapshot {goal.Name}/{name} is {seen?.State ?? "not listed"} after {SnapshotLimit.TotalHours:0} h.",
+            $"GET /_snapshot/{goal.Name}/{name}/_status shows which shards; then {Advice.Snapshot}");
     }
 
     private SnapshotInfo Judge(SnapshotInfo taken) => taken.Complete
         ? taken
         : throw new StageException(
             $"Snapshot {goal.Name}/{taken.Snapshot} ended {taken.State}: {taken.FailedShards} of {taken.Shards} shards failed.",
-            $"GET /_snapshot/{goal.Name}/{taken.Snapshot} lists the failures; then ./build.sh Snapshot");
+            $"GET /_snapshot/{goal.Name}/{taken.Snapshot} lists the failures; then {Advice.Snapshot}");
 }
 
 /// <param name="Nodes">Names of the nodes that verified it.</param>

@@ -33,7 +33,7 @@ public sealed record IndexDigest(long Count, string Sha256)
             if (documents.Count == MostDocuments)
                 throw new StageException(
                     $"Index {index} has more than {MostDocuments} documents.",
-                    "choose a smaller one: ./build.sh RestoreDrill --drill-index NAME");
+                    $"choose a smaller one: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
             documents.Add((document.Id, SHA256.HashData(Encoding.UTF8.GetBytes(document.Text))));
         }
 

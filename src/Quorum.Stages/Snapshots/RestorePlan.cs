@@ -82,7 +82,7 @@ public sealed class RestorePlan
 
     private IEnumerable<(string What, string WayOut)> Obstacles()
     {
-        const string another = "choose another snapshot with --restore-snapshot, or other names: ./build.sh Docs restore";
+        var another = $"choose another snapshot with --restore-snapshot, or other names: {Advice.Docs("restore")}";
         if (Snapshot.State is not ("SUCCESS" or "PARTIAL")) yield return ($"its state is {Snapshot.State}", another);
         foreach (var absent in Absent(Snapshot, Request)) yield return (absent, another);
         if (Indices.Select(index => index.Name).Intersect(Snapshot.Failures.Select(each => each.Index)).ToList() is [_, ..] partial)
@@ -100,14 +100,14 @@ public sealed class RestorePlan
         if (taken.Count > 0)
             yield return (
                 $"a restore overwrites nothing, and these exist: {Listed(taken)}",
-                $"restore under new names: {StageException.SameCommand} --restore-prefix restored-{Request.Prefix}");
+                $"restore under new names: {Advice.Again.With("--restore-prefix", $"restored-{Request.Prefix}")}");
         else if (Request.IsWholeCluster && Pending.Count == Indices.Count
             && _site.Names.Where(IsUserData).Order().ToList() is [_, ..] present)
             yield return (
                 $"a whole cluster is restored only into an empty one, and this one has {Listed(present)}",
-                $"restore only the data: {StageException.SameCommand} --restore-indices *");
+                $"restore only the data: {Advice.Again.With("--restore-indices", "*")}");
 
         foreach (var lack in _site.Lacks(Snapshot, Pending))
-            yield return (lack, "add nodes or larger volumes and ./build.sh Deploy, or choose less with --restore-indices");
+            yield return (lack, $"add nodes or larger volumes and {Advice.Deploy}, or choose less with --restore-indices");
     }
 }

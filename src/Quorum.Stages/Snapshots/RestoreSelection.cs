@@ -34,7 +34,7 @@ public static partial class RestoreSelection
             ?? throw new StageException(
                 $"The repository has no complete snapshot{(request.Snapshot is null ? "" : $" named {request.Snapshot}")}. "
                     + $"Newest first, it has: {Listed(newestFirst.Select(each => each.Snapshot))}.",
-                "name one with --restore-snapshot, or another repository with --restore-from: ./build.sh Docs restore");
+                $"name one with --restore-snapshot, or another repository with --restore-from: {Advice.Docs("restore")}");
     }
 
     /// <summary>What is asked for and not in the snapshot, a sentence each.</summary>

@@ -66,7 +66,7 @@ public sealed partial class RestoreSource
             ? only
             : throw new StageException(
                 $"{from} does not name one of the buckets that the nodes may read: {RestoreSelection.Listed(settings.Infra.RestoreFrom)}.",
-                "add restoreFrom=CLUSTER-snapshots-ACCOUNT-REGION to InfraOptions, then as an administrator: ./build.sh ProvisionInfra");
+                $"add restoreFrom=CLUSTER-snapshots-ACCOUNT-REGION to InfraOptions, then as an administrator: {Advice.ProvisionInfra}");
 
     private static string FolderOf(string cluster, QuorumSettings settings)
     {
@@ -79,7 +79,7 @@ public sealed partial class RestoreSource
                 $"{cluster} does not name one of this checkout's other local clusters: "
                     + $"{RestoreSelection.Listed(others.Select(AppliedGraph.ClusterName).OfType<string>())}.",
                 $"name one, or copy the snapshots to {Path.GetRelativePath(settings.Root, settings.LocalSnapshotFolder)}/moved, then "
-                    + $"{StageException.SameCommand} --restore-from moved/");
+                    + Advice.Again.With("--restore-from", "moved/"));
     }
 
     [GeneratedRegex(@"(?<=-\d{12}-)[a-z]{2}(-[a-z]+)+-\d+\z")]

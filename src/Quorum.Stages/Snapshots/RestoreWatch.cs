@@ -16,7 +16,7 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
     public async Task PrimariesAsync(IEnumerable<string> indices, CancellationToken cancellation)
     {
         if (await WaitAsync([.. indices], primary: true, cancellation) is { } why)
-            throw new StageException(why, $"remove the cause and what is left of that index, then {StageException.SameCommand}");
+            throw new StageException(why, $"remove the cause and what is left of that index, then {Advice.Again}");
     }
 
     /// <returns>Why a replica has no node; null when all have started.</returns>
@@ -26,11 +26,12 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
     private async Task<string?> WaitAsync(HashSet<string> indices, bool primary, CancellationToken cancellation)
     {
         var (idle, last, movedAt) = (0, (Started: -1, Bytes: 0L), clock.Now);
-        for (var pause = ShortestLook; ; pause = pause * 1.5 < LongestLook ? pause * 1.5 : LongestLook)
+        var what = $"the restored {(primary ? "primaries" : "replicas")}";
+        await foreach (var _ in new Wait(what, Wait.NoLimit, Wait.Growing(ShortestLook, LongestLook), clock).LooksAsync(cancellation))
         {
             var all = await client.ShardsAsync(cancellation);
             var copies = all.Where(copy => copy.Primary == primary && indices.Contains(copy.Index)).ToList();
-            if (copies.Find(copy => !copy.Serves) is not { } waiting) return null;
+            if (copies.Find(copy => !copy.Serves) is not { } waiting) break;
             var recovered = await client.RecoveredBytesAsync(cancellation);
             var now = (Started: copies.Count(copy => copy.Serves), Bytes: recovered.Sum(index => index.Sum()));
             var told = $"{now.Started} of {copies.Count} started";
@@ -46,8 +47,8 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
             if (clock.Now - movedAt >= StallLimit)
                 throw new StageException(
                     $"The restore has not moved for {StallLimit.TotalMinutes:0} min: {told}, and {waiting.ShardName} has not.",
-                    $"./build.sh Status shows disks and shards; then {StageException.SameCommand}");
-            await clock.Delay(pause, cancellation);
+                    $"{Advice.Status} shows disks and shards; then {Advice.Again}");
         }
+        return null;
     }
 }

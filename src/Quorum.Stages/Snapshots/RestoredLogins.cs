@@ -26,7 +26,7 @@ internal sealed class RestoredLogins(
 
     private string StoreIt =>
         $"copy that day's elastic-password parameter (aws ssm get-parameter-history) to the SecureString {Former}, "
-        + $"then {StageException.SameCommand}";
+        + $"then {Advice.Again}";
 
     /// <exception cref="StageException">The superuser's password of the snapshot's day is not at hand.</exception>
     public async Task RequireFormerAsync(CancellationToken cancellation)
@@ -47,7 +47,7 @@ internal sealed class RestoredLogins(
             ? connect(superuser with { PasswordParameter = Former, Password = password })
             : null;
         var present = new SecretInBody(superuser.PasswordParameter, superuser.Password);
-        for (var until = clock.Now + Limit; clock.Now < until; await clock.Delay(Pause, cancellation))
+        await foreach (var _ in new Wait("the restored users to be in force", Limit, Pause, clock).LooksAsync(cancellation))
         {
             if (await WorksAsync(_admin.UsersAsync([], cancellation))) return;
             if (former is not null && await WorksAsync(former.ChangePasswordAsync(superuser.User, present, cancellation))) return;

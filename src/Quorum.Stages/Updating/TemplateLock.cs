@@ -31,7 +31,7 @@ internal sealed record TemplateLock(string Repository, string Commit, Dictionary
         {
             throw new StageException(
                 $"{file} cannot be read, so nothing was changed: {error.Message}",
-                $"restore the file from git, then {StageException.SameCommand}");
+                $"restore the file from git, then {Advice.Again}");
         }
     }
 }

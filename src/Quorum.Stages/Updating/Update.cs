@@ -25,16 +25,10 @@ internal sealed partial class Update(string root, string? packaged = null)
     {
         if (!File.Exists(PackagesLock)) return;
         if (IsBehind)
-            errors.WriteLine("Warning: build.sh and the workflows are from another version of Quorum. Run ./build.sh Update now.");
+            errors.WriteLine($"Warning: build.sh and the workflows are from another version of Quorum. Run {Advice.To("Update")} now.");
         else if (new CallerWorkflows(root).AreMisplaced)
-            errors.WriteLine("Warning: GitHub does not run the workflows of a subfolder. Run ./build.sh Update to move them.");
+            errors.WriteLine($"Warning: GitHub does not run the workflows of a subfolder. Run {Advice.To("Update")} to move them.");
     }
-
-    public Task<StageOutcome> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
-        Task.FromResult(Run(dryRun: false));
-
-    public Task<StageOutcome> PreviewAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
-        Task.FromResult(Run(dryRun: true));
 
     public StageOutcome Run(bool dryRun)
     {
@@ -68,7 +62,7 @@ internal sealed partial class Update(string root, string? packaged = null)
         var summary = string.Join("; ", lists.Select(files => $"{files.Key} {string.Join(", ", files)}"));
         return dryRun
             ? StageOutcome.Planned(nameof(Update), $"would have {summary}")
-            : StageOutcome.Changed(nameof(Update), summary) with { Next = ["git diff shows each change; then ./build.sh Plan"] };
+            : StageOutcome.Changed(nameof(Update), summary) with { Next = [$"git diff shows each change; then {Advice.Plan}"] };
     }
 
     /// <param name="last">The text that the team's file came from; null for a file that is new in this version.</param>
@@ -108,7 +102,7 @@ internal sealed partial class Update(string root, string? packaged = null)
             if (conflicts is not (>= 0 and <= 127))
                 throw new StageException(
                     $"git could not merge your edits of {path} with Quorum's, so nothing was changed.",
-                    $"check that git --version works, then {StageException.SameCommand}");
+                    $"check that git --version works, then {Advice.Again}");
             return (File.ReadAllText(Path.Combine(folder, "quorum")), conflicts == 0);
         }
         finally

@@ -40,5 +40,5 @@ public static class Preflight
     }
 
     private static string OrSkip(IEnumerable<string> failed) =>
-        $"or, if you know that the check is wrong: {StageException.SameCommand} --skip-rules {string.Join('+', failed)}";
+        $"or, if you know that the check is wrong: {Advice.Again.With("--skip-rules", string.Join('+', failed))}";
 }

@@ -1,4 +1,5 @@
 using Quorum.Aws;
+using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Smoke;
 using static Quorum.Smoke.Finding;
@@ -25,28 +26,28 @@ public static class VerifyChecks
                 ? Pass($"the credentials are of {account}")
                 : Fail($"the credentials are of {account}, DeployAccount is {facts.AccountId}"))),
         new("execution-role", Role,
-            "./build.sh ProvisionInfra sets the role's trust policy; whoever runs Verify needs sts:AssumeRole on it",
+            $"{Advice.ProvisionInfra} sets the role's trust policy; whoever runs Verify needs sts:AssumeRole on it",
             facts => facts.RoleSession.Judge(arn => Pass($"assumed as {arn}"))),
         new("image", Role,
-            "./build.sh BuildImage PushToEcr; for another processor set ImagePlatform (both in one: linux/amd64+linux/arm64)",
+            $"{Advice.To("BuildImage PushToEcr")}; for another processor set ImagePlatform (both in one: linux/amd64+linux/arm64)",
             facts => facts.Image.Judge(image => facts.Platform.Split('+').All(image.Platforms.Contains)
                 ? Pass($"{image.Reference} exists for {facts.Platform}")
                 : Fail($"{image.Reference} is for {string.Join(", ", image.Platforms)}, the slots run {facts.Platform}"))),
         new("secrets", Role,
-            "./build.sh ProvisionInfra creates missing ones; for a denied one: the execution role's policy "
+            $"{Advice.ProvisionInfra} creates missing ones; for a denied one: the execution role's policy "
                 + "names the parameters it may read",
             facts => facts.Secrets.Judge(secrets => Of(
                 [.. secrets.Where(secret => !secret.Readable).Select(secret => $"{secret.Parameter} ({secret.Names}) does not exist")],
                 $"{secrets.Count} parameters"))),
         new("kms-key", Role,
-            "The key must be enabled and its policy must let the execution role decrypt: infra option kmsKey, ./build.sh ProvisionInfra",
+            $"The key must be enabled and its policy must let the execution role decrypt: infra option kmsKey, {Advice.ProvisionInfra}",
             facts => facts.KmsKeyArn is not { } key
                 ? Skip("parameters are under the key that AWS manages")
                 : facts.Secrets.Judge(secrets => secrets.Any(secret => secret is { Secure: true, Readable: true })
                     ? Pass($"a SecureString was decrypted under {key}")
                     : Skip("no SecureString is named yet"))),
         new("log-stream", Role,
-            "./build.sh ProvisionInfra creates the log group again; a task that cannot create its stream does not start",
+            $"{Advice.ProvisionInfra} creates the log group again; a task that cannot create its stream does not start",
             facts => facts.LogStream.Judge(stream => Pass($"wrote to {stream}"))),
         new("slots-registered", Slots,
             "Read journalctl -u quorum-slot and /var/log/ecs/ecs-agent.log on the slot's instance (Session Manager), or terminate it: "
@@ -87,7 +88,7 @@ public static class VerifyChecks
                     ],
                     "each slot has room for its task"))),
         new("instance-profiles", Slots,
-            "./build.sh ProvisionInfra, then replace the instance",
+            $"{Advice.ProvisionInfra}, then replace the instance",
             facts => facts.Machines.Judge(machines => Of(
                 [
                     .. Missing(facts, machines).Select(slot => $"{slot.Name} has no running instance"),
@@ -101,12 +102,12 @@ public static class VerifyChecks
                 $"{machines.Count} instances with {string.Join(", ", machines.Select(machine => machine.Profile).Distinct())}"))),
         new("data-volumes", Slots,
             "A slot's data volume is found by its tag in the slot's zone: look for a second volume or a lost tag before you delete "
-                + "anything, then run ./build.sh ProvisionInfra",
+                + $"anything, then run {Advice.ProvisionInfra}",
             facts => facts.Volumes.Judge(volumes => Of(
                 [.. facts.Slots.SelectMany(slot => WrongVolumes(slot, [.. volumes.Where(volume => volume.Slot == slot.Name)]))],
                 $"{volumes.Count} volumes, encrypted, each in its slot's zone"))),
         new("subnets-routable", Network,
-            "./build.sh ProvisionInfra creates the route and its NAT gateway again; without them the agent reaches neither ECS nor ECR",
+            $"{Advice.ProvisionInfra} creates the route and its NAT gateway again; without them the agent reaches neither ECS nor ECR",
             facts => facts.Routes.Judge(routes => Of(
                 [
                     .. routes.Where(route => route.Target.Length == 0).Select(route => $"{route.SubnetId} has no route for 0.0.0.0/0"),
@@ -133,11 +134,11 @@ public static class VerifyChecks
                 ? Quota(facts, [.. Missing(facts, machines)])
                 : Skip("which instances run could not be read")),
         new("version-step", Cluster,
-            "Choose a version that the running one can be upgraded to (./build.sh Docs rollout)",
+            $"Choose a version that the running one can be upgraded to ({Advice.Docs("rollout")})",
             facts => facts.Upgrade.Judge(Pass)),
         new("snapshot-repository", Cluster,
             "POST /_snapshot/<repository>/_verify names the node that cannot reach it; on AWS the task role reads and writes the bucket "
-                + "(./build.sh Docs security)",
+                + $"({Advice.Docs("security")})",
             facts => facts.Repositories.Judge(repositories => repositories.Count == 0
                 ? Skip("no snapshot repository is registered")
                 : Pass($"every node reads and writes {string.Join(", ", repositories)}"))),

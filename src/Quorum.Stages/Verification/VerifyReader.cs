@@ -25,7 +25,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
     private readonly EcsClusterReader _cluster = new(aws.Ecs, settings.EcsClusterName);
 
     /// <param name="client">Null while there is no node.</param>
-    /// <param name="write">Whether a line may be written to the log.</param>
+    /// <param name="write">Whether a line may be written to the log, and a test file to the snapshot repositories.</param>
     public async Task<VerifyFacts> ReadAsync(
         IReadOnlyList<string> running, ElasticsearchClient? client, bool write, CancellationToken cancellation)
     {
@@ -56,7 +56,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
                 : new Skipped("no instance could be read"),
             Bastion = await TryAsync(() => BastionAsync(cancellation)),
             Upgrade = Upgrade(running),
-            Repositories = await RepositoriesAsync(client, cancellation),
+            Repositories = write ? await RepositoriesAsync(client, cancellation) : new Skipped("a dry run writes no test file"),
         };
     }
 
@@ -101,7 +101,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
             {
                 Image = image?.Split('@') is [_, var digest]
                     ? await TryAsync(() => role.ImageAsync(settings.RepositoryName, digest, image, cancellation))
-                    : new Skipped("no image is known yet: ./build.sh BuildImage PushToEcr"),
+                    : new Skipped($"no image is known yet: {Advice.To("BuildImage PushToEcr")}"),
                 Secrets = secrets.Any()
                     ? await TryAsync(() => role.SecretsAsync([.. secrets], cancellation))
                     : new Skipped("no slot has a revision yet, so no secret is named"),

@@ -8,7 +8,12 @@ internal static class Given
 {
     public const string FileName = ".nuke/parameters.mine.json";
 
-    public static BuildShape Build { get; } = Shape();
+    /// <summary>The class of the built program.</summary>
+    public static Type Program { get; } =
+        Assembly.LoadFrom(Path.Combine(ProcessRun.Repository, "build", "bin", "Debug", "_build.dll")).GetType("Build")!;
+
+    public static BuildShape Build { get; } =
+        (BuildShape)Program.BaseType!.Assembly.GetType("Quorum.Build.BuildMembers")!.GetMethod("ShapeOf")!.Invoke(null, [Program])!;
 
     /// <param name="variables">NAME=VALUE, joined by |.</param>
     /// <param name="file">Text of a profile that is selected.</param>
@@ -25,12 +30,5 @@ internal static class Given
 
         string? Text(string path) =>
             path.EndsWith(FileName, StringComparison.Ordinal) ? file : File.Exists(path) ? File.ReadAllText(path) : null;
-    }
-
-    private static BuildShape Shape()
-    {
-        var program = Assembly.LoadFrom(Path.Combine(ProcessRun.Repository, "build", "bin", "Debug", "_build.dll"));
-        var build = program.GetType("Build")!;
-        return (BuildShape)build.BaseType!.Assembly.GetType("Quorum.Build.BuildMembers")!.GetMethod("ShapeOf")!.Invoke(null, [build])!;
     }
 }

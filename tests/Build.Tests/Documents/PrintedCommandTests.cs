@@ -1,31 +1,35 @@
 using System.Text.RegularExpressions;
 using Build.Tests.BadInput;
 using Quorum.Foundation;
-using Quorum.Pipeline.Tests;
-using Quorum.Reporting;
+using Quorum.Settings;
 
 namespace Build.Tests.Documents;
 
-/// <summary>The commands in the product's messages, found in its sources and read as the build reads a command line.</summary>
+/// <summary>The advice in the product's messages, found in its sources and read as the build reads a command line.</summary>
 public sealed partial class PrintedCommandTests
 {
+    /// <summary>Without the lines that only comment.</summary>
+    private static readonly (string File, string Code)[] Sources =
+    [
+        .. from file in Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "src"), "*.cs", SearchOption.AllDirectories)
+           select (Path.GetFileName(file), Comment().Replace(File.ReadAllText(file), "")),
+    ];
+
     [Theory]
     [InlineData("local", "Deploy --cluster-name other")]
     [InlineData("staging", "Deploy --profile staging --cluster-name other --infra-options natGateways=one")]
     public void Commands_OfAllMessages_AreAcceptedAndMeanTheSameCluster(string profile, string typed)
     {
-        var commands = (
-            from folder in (string[])["src", "simulator"]
-            from file in Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, folder), "*.cs", SearchOption.AllDirectories)
-            from message in Messages(File.ReadAllText(file))
-            from arguments in Advice.Commands(NextCommand.For(message, profile, typed.Split(' ')))
-            where arguments[0] != "--help"
-            select (File: Path.GetFileName(file), Arguments: arguments)).ToList();
+        var run = new Invocation(profile, typed.Split(' '), Setting.Options);
+        var commands = Sources.SelectMany(source => Mention().Matches(source.Code)).Select(Read)
+            .Where(advice => advice.Needs(Carry.Address))
+            .Select(advice => Page.Arguments(run.Write(advice)))
+            .ToList();
 
         Assert.True(commands.Count > 100, $"only {commands.Count} commands were found");
-        Assert.All(commands, command =>
+        Assert.All(commands, arguments =>
         {
-            var input = Given.Read(command.Arguments);
+            var input = Given.Read(arguments);
             Assert.Empty(input.Problems);
             Assert.NotEmpty(input.Targets);
             // Only a command that names another profile means another cluster.
@@ -34,28 +38,62 @@ public sealed partial class PrintedCommandTests
         });
     }
 
-    /// <summary>Each literal from its first command on, with a sample for what is known only at run time.</summary>
-    private static IEnumerable<string> Messages(string source)
+    /// <summary>Such a text would get no profile. The manual is the same for all clusters, and public constants cannot change.</summary>
+    [Fact]
+    public void Sources_OfTheProduct_WriteNoCommandAsText()
     {
-        source = CommentOrJoint().Replace(source, "").Replace("{StageException.SameCommand}", StageException.SameCommand);
-        return Message().Matches(source).Select(message => Hole().Replace(message.Value, Sample).Replace(@"\n", "\n"));
+        var written = from source in Sources
+                      from line in source.Code.Split('\n')
+                      where Written().IsMatch(line) && !line.Contains("public const") && !line.Contains(".Description(")
+                      select source.File;
+
+        // Quorum.Infra knows no run, and NextCommand reads the texts of other programs.
+        Assert.Equal(["InfraConfigValidator.cs"], written.Distinct().Except(["NextCommand.cs"]));
     }
 
-    private static string Sample(Match hole) => hole.Groups["before"].Value switch
+    [Fact]
+    public void Command_AfterARunInANewRegion_IsAccepted()
     {
-        "build.sh" => "Plan",
+        var run = new Invocation("local", ["Deploy", "--deploy-region", "xx-north-9", "--new-region", "xx-north-9"], Setting.Options);
+
+        var settings = Quorum.Pipeline.GivenSettings.Read(Given.Read(Page.Arguments(run.Write(Advice.Status))));
+
+        Assert.Equal("xx-north-9", settings.Region);
+    }
+
+    /// <summary>The advice that a piece of code makes, with a sample for what is known only at run time.</summary>
+    private static Advice Read(Match mention)
+    {
+        var (name, arguments) = (mention.Groups["name"].Value, mention.Groups["arguments"].Value.Split(", "));
+        var advice = name switch
+        {
+            nameof(Advice.To) => Advice.To(Literal(arguments[0]) ?? "Plan", Literal(arguments.ElementAtOrDefault(1))),
+            nameof(Advice.Docs) => Advice.Docs(),
+            _ => (Advice)typeof(Advice).GetField(name)!.GetValue(null)!,
+        };
+        foreach (var with in mention.Groups["with"].Captures.Select(capture => capture.Value.Split(", ", 2)))
+        {
+            if (Literal(with[0]) is { } option) advice = advice.With(option, with is [_, var value] ? Sample(option, value) : null);
+        }
+        return advice;
+    }
+
+    private static string Sample(string option, string code) => option switch
+    {
         "--profile" => "staging",
         "--cluster-name" => "other",
-        _ => "1",
+        _ => Literal(code) ?? "1",
     };
 
-    [GeneratedRegex("""(?m)^\s*//.*$|"\s+\+ \$*"{1}""")]
-    private static partial Regex CommentOrJoint();
+    private static string? Literal(string? code) => code is ['"', .. var text, '"'] ? text : null;
 
-    [GeneratedRegex("""\./build\.sh[^"\n]*""")]
-    private static partial Regex Message();
+    [GeneratedRegex(@"(?m)^\s*//.*$")]
+    private static partial Regex Comment();
 
-    // A hole of an interpolated string, the N that a person fills in, or a value that is appended to the literal.
-    [GeneratedRegex(@"(?<=(?<before>build\.sh|--[a-z-]+) )(\{[^}]*\}|N\b|$)")]
-    private static partial Regex Hole();
+    [GeneratedRegex(
+        @"\bAdvice\.(?<name>\w+)(\((?<arguments>([^()]|\([^()]*\))*)\))?(\s*\.With\((?<with>([^()]|\(([^()]|\(([^()]|\(\))*\))*\))*)\))*")]
+    private static partial Regex Mention();
+
+    [GeneratedRegex(@"\./build\.sh (?!Docs)[A-Z]|SameCommand")]
+    private static partial Regex Written();
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Runtime.Versioning;
 using Quorum.Foundation;
+using Quorum.Local;
 using Quorum.Provisioning;
 using Quorum.Settings;
 
@@ -177,13 +178,41 @@ public sealed class PulumiProvisionerTests : IDisposable
         var events = FakePulumi.Events("""{"same":1}""");
         pulumi.Answer(command, $"if [[ ! -e $here/cancelled ]]; then\n{Locked(DeadRun)}\nelif [[ $log == /* ]]; then\n{events}\nfi");
         pulumi.Answer("cancel", "touch \"$here/cancelled\"");
+        NoteKilledRun(Processes.Place, secondsBeforeTheLock: 2);
         await (command is "state" or "destroy" ? DestroyAsync() : (Task)RunAsync());
         Assert.Single(pulumi.Calls, "cancel --yes --stack prod --non-interactive");
+    }
+
+    /// <summary>Hosted runners share their user and their name, and one's process is none of another.</summary>
+    [Theory]
+    [InlineData("no run was killed here")]
+    [InlineData("killed in another namespace")]
+    [InlineData("killed an hour before")]
+    [InlineData("killed afterwards")]
+    public async Task RunAsync_LockedUnderOurNameButNotCertainlyByUs_LeavesTheLock(string story)
+    {
+        pulumi.Answer("refresh", Locked(DeadRun));
+        if (story == "killed in another namespace") NoteKilledRun($"{Processes.Place} elsewhere", secondsBeforeTheLock: 2);
+        if (story == "killed an hour before") NoteKilledRun(Processes.Place, secondsBeforeTheLock: 3600);
+        if (story == "killed afterwards") NoteKilledRun(Processes.Place, secondsBeforeTheLock: -10);
+        var error = await Assert.ThrowsAsync<StageException>(() => RunAsync());
+        Assert.False(pulumi.Called("cancel"));
+        Assert.Contains(DeadRun, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task RunAsync_WhileACommandHoldsTheLock_HasItsNoteAndRemovesItAfterwards()
+    {
+        pulumi.Answer("refresh", $"cat '{Notes}/{Environment.ProcessId}' >&2; exit 1");
+        var error = await Assert.ThrowsAsync<StageException>(() => RunAsync());
+        Assert.Contains(Processes.Place, error.Message, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFiles(Notes));
     }
 
     [Fact]
     public async Task RunAsync_OwnStaleLockBesideAnothers_BreaksNeither()
     {
+        NoteKilledRun(Processes.Place, secondsBeforeTheLock: 2);
         pulumi.Answer("refresh", Locked(DeadRun, "CORP\\Ann Lee@ann.corp.example (pid 1)"));
         var error = await Assert.ThrowsAsync<StageException>(() => RunAsync("stateBackend=s3://state secretsProvider=awskms://alias/x"));
         Assert.False(pulumi.Called("cancel"));
@@ -271,6 +300,16 @@ public sealed class PulumiProvisionerTests : IDisposable
     }
 
     // Pulumi writes the whole host name. The process id is above the largest there can be.
+    private string Notes => Path.Combine(pulumi.Root, ".nuke", "temp", "stack-locks", "prod");
+
+    /// <summary>What a run leaves that is killed while Pulumi works.</summary>
+    private void NoteKilledRun(string place, int secondsBeforeTheLock)
+    {
+        var note = Path.Combine(Directory.CreateDirectory(Notes).FullName, "99999998");
+        File.WriteAllText(note, place);
+        File.SetLastWriteTimeUtc(note, new DateTime(2026, 11, 20, 10, 0, 0, DateTimeKind.Utc).AddSeconds(-secondsBeforeTheLock));
+    }
+
     private static string DeadRun => $"{Environment.UserName}@{Dns.GetHostName()} (pid 99999999)";
 
     private static string Locked(params string[] owners) => $"""

@@ -62,6 +62,24 @@ public sealed class RollLockTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Acquire_HolderOfThisMachinesNameIsNoProcessHere_IsRespectedUntilItExpires()
+    {
+        await PutAsync(
+            $$"""{"name":"Eve","token":"e","heartbeat":"{{Start:O}}","host":"{{Environment.MachineName}}","process":99999999}""");
+        Assert.False(await TakeAsync(Ann, Start));
+        Assert.True(await TakeAsync(Ann, Later));
+    }
+
+    [Fact]
+    public async Task Acquire_HolderHasEndedInThisVeryPlace_NeedsNoWait()
+    {
+        await TakeAsync(Eve, Start);
+        var written = (await _ssm.GetParameterAsync(new() { Name = Name })).Parameter.Value;
+        await PutAsync(written.Replace($"\"process\":{Environment.ProcessId}", "\"process\":99999999", StringComparison.Ordinal));
+        Assert.True(await TakeAsync(Ann, Start));
+    }
+
+    [Fact]
     public async Task Acquire_UnreadableLock_BelongsToNobody()
     {
         await PutAsync("{");

@@ -85,7 +85,7 @@ public sealed class LostConnectionTests
             ? new NoCredentialsException(new AmazonClientException(message))
             : new AmazonServiceException(message) { ErrorCode = code };
         var error = await Assert.ThrowsAsync<StageException>(
-            () => AwsFailures.Told("Not read", "ssm:GetParameter", () => AwsFailures.Sorted<int>("ssm", () => throw cause, default)));
+            () => AwsFailures.Explain("Not read", "ssm:GetParameter", () => AwsFailures.Classify<int>("ssm", () => throw cause, default)));
 
         var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local with { Cloud = CloudKind.Aws }));
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Foundation;
 using Quorum.Infra;
 
 namespace Quorum.Images.Config;
@@ -14,8 +15,9 @@ internal static partial class PipelineSettings
     private const string Roles = "roles follow from NodeGroups, or from --slots-per-zone and --infra-options dedicatedMasters=true";
     private const string Address = "a node listens on its instance's address in --vpc-cidr";
     private const string Discovery = "nodes find each other through the master-eligible slots";
-    private const string Tls = "the pipeline issues the certificates, and ./build.sh RotateSecrets renews them";
-    private const string Https = "the pipeline issues the certificates; for one of your own, see ./build.sh Docs https-certificate";
+    private static readonly string Tls = $"the pipeline issues the certificates, and {Advice.RotateSecrets} renews them";
+    private static readonly string Https =
+        $"the pipeline issues the certificates; for one of your own, see {Advice.Docs("https-certificate")}";
 
     /// <returns>Null when the setting is the team's to choose, or says the same as the pipeline.</returns>
     public static Objection? Against(Setting setting, PlannedNodes nodes) => (setting.Name, setting.Items) switch

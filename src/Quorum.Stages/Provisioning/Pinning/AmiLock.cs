@@ -1,3 +1,4 @@
+using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Settings;
 
@@ -27,7 +28,7 @@ public static class AmiLock
     public static string? WhyUnused(QuorumSettings settings) =>
         Read(settings.Root).GetValueOrDefault(settings.Profile) is { } pin && AmiFor(settings) is null
             ? $"{FileName} is not used: it pins {settings.Profile} for {pin.Region} and {pin.Architecture}, not for {settings.Region} and "
-                + $"{ArchitectureOf(settings.Infra.AmiInstanceType)}; ./build.sh {AmiPinner.Stage} pins it again"
+                + $"{ArchitectureOf(settings.Infra.AmiInstanceType)}; {Advice.To(AmiPinner.Stage)} pins it again"
             : null;
 
     /// <summary>Replaces the profile's entry and leaves the others as they are.</summary>

@@ -77,7 +77,7 @@ public sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock)
             throw new StageException(
                 $"The parameter {name} in {region} may not be read: {error.ErrorCode}: {error.Message}",
                 $"give the role ssm:GetParameter on {EcsAmi.ParameterArn(region, arm)} (the stack's deploy and nightly roles have it "
-                    + "once a person has run ./build.sh ProvisionInfra), then ./build.sh PinAmi",
+                    + $"once a person has run {Advice.ProvisionInfra}), then {Advice.To("PinAmi")}",
                 error);
         }
     }

@@ -1,4 +1,5 @@
 using Quorum.Elasticsearch;
+using Quorum.Foundation;
 using static Quorum.Smoke.Finding;
 
 namespace Quorum.Smoke.Checks;
@@ -26,7 +27,7 @@ internal static class CoordinationChecks
     [
         new("master-elected",
             "Without a master nothing can be changed. More than half of the voting nodes must run and reach each other on the transport "
-                + "port: ./build.sh Status, then the log streams of the master slots",
+                + $"port: {Advice.Status}, then the log streams of the master slots",
             (seen, _) => seen.Master is { Error: null, Value: null }
                 ? Fail("no elected master")
                 : seen.Master.Judge(master => Pass($"{master} is the elected master"))),
@@ -55,11 +56,11 @@ internal static class CoordinationChecks
                 ],
                 "no temporary settings"))),
         new("no-initial-master-nodes",
-            "The bootstrapped flag (SSM parameter <path>/bootstrapped) must be set and the slot restarted: ./build.sh RollService; with "
+            $"The bootstrapped flag (SSM parameter <path>/bootstrapped) must be set and the slot restarted: {Advice.RollService}; with "
                 + "the setting, a node that loses its volume may form a second cluster",
             (seen, expected) => seen.Nodes.Judge(nodes => InitialMasters(nodes, expected.BootstrappedAt))),
         new("pending-tasks",
-            "The elected master is overloaded: GET /_cluster/pending_tasks, then its CPU, disk and heap (./build.sh Status)",
+            $"The elected master is overloaded: GET /_cluster/pending_tasks, then its CPU, disk and heap ({Advice.Status})",
             (seen, _) => seen.PendingTasks.Judge(tasks => Of(
                 [
                     .. tasks.Where(task => task.InQueue > MaxPendingTask)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Quorum.Elasticsearch;
+using Quorum.Foundation;
 using Quorum.Rollout;
 using static Quorum.Smoke.Finding;
 
@@ -28,12 +29,12 @@ internal static class DataChecks
                 || copies.GroupBy(copy => copy.ShardName).Any(shard => shard.Count() > 1 && Zones(shard, seen.Zones) < 2),
         },
         new("allocation-awareness",
-            $"{Attributes} = zone and {Forced} = all zones must be in every node's configuration: ./build.sh RollService registers the "
+            $"{Attributes} = zone and {Forced} = all zones must be in every node's configuration: {Advice.RollService} registers the "
                 + "right task definition",
             (seen, expected) => seen.Nodes.Judge(nodes => seen.Settings.Judge(settings => Awareness(nodes, settings, expected)))),
         new("disk-below-low-watermark",
             "Above the low watermark a node gets no new copies, so a roll cannot recover onto it: delete or move indices, or enlarge the "
-                + "volumes (VolumeSize, ./build.sh ProvisionInfra)",
+                + $"volumes (VolumeSize, {Advice.ProvisionInfra})",
             (seen, _) => seen.Stats.Judge(stats => Disk(stats, seen.Nodes.Value ?? [], seen.Settings.Value)))
         {
             Settles = seen => seen.Stats.Error is not null,

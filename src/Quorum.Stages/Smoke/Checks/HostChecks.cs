@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Quorum.Elasticsearch;
+using Quorum.Foundation;
 using Quorum.Rollout;
 using static Quorum.Smoke.Finding;
 
@@ -34,13 +35,13 @@ internal static class HostChecks
                 + "this machine's clock",
             (seen, _) => seen.Stats.Judge(stats => ClockSkew(stats, seen.At))),
         new("tls-expiry",
-            "./build.sh RotateSecrets renews the certificates in two rolls with an overlapping trust; https.crt is your own: "
-                + "./build.sh Docs https-certificate",
+            $"{Advice.RotateSecrets} renews the certificates in two rolls with an overlapping trust; https.crt is your own: "
+                + Advice.Docs("https-certificate"),
             (seen, expected) => expected.Tls
                 ? seen.Certificates.Judge(certificates => Expiry(certificates, seen.At))
                 : Skip("the cluster is reached by plain HTTP")) { Settles = seen => seen.Certificates.Error is not null },
         new("snapshot-age",
-            "./build.sh Snapshot registers the repository, takes and verifies one now; GET /_slm/policy says why the scheduled one failed",
+            $"{Advice.Snapshot} registers the repository, takes and verifies one now; GET /_slm/policy says why the scheduled one failed",
             (seen, _) => seen.Repositories.Judge(repositories => repositories.Count == 0
                 ? Fail("no snapshot repository is registered")
                 : seen.Snapshots.Judge(snapshots => SnapshotAge(snapshots, repositories, seen.At))))

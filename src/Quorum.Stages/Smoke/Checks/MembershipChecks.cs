@@ -1,4 +1,5 @@
 using Quorum.Elasticsearch;
+using Quorum.Foundation;
 using static Quorum.Smoke.Finding;
 
 namespace Quorum.Smoke.Checks;
@@ -9,20 +10,20 @@ internal static class MembershipChecks
     public static readonly SmokeCheck[] All =
     [
         new("cluster-answers",
-            "refused or unresolved: use ClusterAccess = ssm outside the VPC, and ./build.sh Verify checks the bastion; a certificate: the "
+            $"refused or unresolved: use ClusterAccess = ssm outside the VPC, and {Advice.Verify} checks the bastion; a certificate: the "
                 + "nodes do not use the CA in <path>/ca-certificate (restore its earlier version); 401: the password in SSM is wrong "
-                + "(./build.sh RotateSecrets)",
+                + $"({Advice.RotateSecrets})",
             (seen, _) => Answers(seen.Roots)),
         new("one-cluster-uuid",
             "Start a node that does not answer. Stop one with another UUID: it has formed a cluster of its own. "
-                + "See ./build.sh Docs slot-will-not-start",
+                + $"See {Advice.Docs("slot-will-not-start")}",
             (seen, _) => OneUuid(seen.Roots)),
         new("expected-nodes",
-            "Look at the slot's ECS service events and its log stream, then ./build.sh Status; a node that belongs to no slot must be "
+            $"Look at the slot's ECS service events and its log stream, then {Advice.Status}; a node that belongs to no slot must be "
                 + "stopped by hand",
             (seen, expected) => seen.Nodes.Judge(nodes => ExpectedNodes([.. nodes.Select(node => node.Name)], expected))),
         new("version",
-            "./build.sh RollService continues with the slots that still run another version; never start an older version on a data path "
+            $"{Advice.RollService} continues with the slots that still run another version; never start an older version on a data path "
                 + "that a newer one has opened",
             (seen, expected) => seen.Nodes.Judge(nodes => Of(
                 [
@@ -31,10 +32,10 @@ internal static class MembershipChecks
                 ],
                 $"all nodes run {expected.Version}"))),
         new("image-digest",
-            "./build.sh RollService brings every slot to the pushed digest; a deployment under way must end first",
+            $"{Advice.RollService} brings every slot to the pushed digest; a deployment under way must end first",
             (_, expected) => Digest(expected)),
         new("zones",
-            "node.attr.zone of the task must equal the slot's availability zone: ./build.sh ProvisionInfra, then RollService registers the "
+            $"node.attr.zone of the task must equal the slot's availability zone: {Advice.ProvisionInfra}, then RollService registers the "
                 + "right task definition",
             (seen, expected) => seen.Nodes.Judge(nodes => Zones(nodes, expected))),
     ];

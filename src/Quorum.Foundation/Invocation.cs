@@ -1,0 +1,65 @@
+namespace Quorum.Foundation;
+
+/// <summary>How a run was started. It writes advice so that the command means the same cluster.</summary>
+/// <param name="typed">The words of the command line.</param>
+/// <param name="options">Those that the settings have, as they are typed.</param>
+internal sealed class Invocation(string profile, IReadOnlyList<string> typed, IReadOnlyList<(string Name, Carry Carry)> options)
+{
+    public const string Script = "./build.sh";
+
+    private const string Profile = "--profile", DefaultProfile = "local";
+
+    /// <summary>Advice adds to these lists. If it replaced them, the earlier refusal would come back.</summary>
+    private static readonly string[] Growing = ["--skip-rules", "--allow"];
+
+    /// <summary>The build sets it once, when it has read its input. In any other program it is null, and advice stays bare.</summary>
+    public static Invocation? OfThisProcess { get; set; }
+
+    public string Write(Advice advice) => string.Join(' ', advice.Target == Advice.Again.Target
+        ? [Script, .. Repeated(advice).Select(Quoted)]
+        : (string[])[Script, $"{advice.Target} {advice.Argument}".TrimEnd(), .. Carried(advice), .. advice.Words().Select(Quoted)]);
+
+    /// <summary>The words of this run that the advice needs and does not have itself, ready for a shell.</summary>
+    public IEnumerable<string> Carried(Advice advice)
+    {
+        var own = advice.Options.ToLookup(option => option.Name, option => option.Value);
+        // A command that names another profile means another cluster.
+        if (!advice.Needs(Carry.Address) || own[Profile].Any(other => other != profile)) return [];
+        var words = from option in options
+                    where advice.Needs(option.Carry) && !own.Contains(option.Name)
+                    let at = ValueAt(typed, option.Name)
+                    where at > 0
+                    from word in (string[])[option.Name, typed[at], .. typed.Skip(at + 1).TakeWhile(IsPairOrPlatform)]
+                    select word;
+        return (profile == DefaultProfile || own.Contains(Profile) ? words : [Profile, profile, .. words]).Select(Quoted);
+    }
+
+    private List<string> Repeated(Advice advice)
+    {
+        var line = typed.ToList();
+        foreach (var (name, value) in advice.Options)
+        {
+            var at = ValueAt(line, name);
+            if (at == 0 || value is null) line.AddRange(Advice.Again.With(name, value).Words());
+            else line[at] = Growing.Contains(name) ? $"{line[at]}+{value}" : value;
+        }
+        return line;
+    }
+
+    /// <returns>0 when the option is not there, or has no value. Case and dashes do not count, as for the reader.</returns>
+    private static int ValueAt(IReadOnlyList<string> line, string option) => line.SkipLast(1).Index()
+        .Where(word => word.Item.StartsWith('-') && Bare(word.Item) == Bare(option))
+        .Select(word => word.Index + 1)
+        .FirstOrDefault();
+
+    private static string Bare(string option) => option.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
+
+    /// <summary>Such a word goes on with the value before it: <c>kmsKey=own</c>, <c>linux/arm64</c>.</summary>
+    private static bool IsPairOrPlatform(string word) =>
+        word.IndexOfAny(['=', '/']) is > 0 and var end && word[..end].All(char.IsAsciiLetterOrDigit);
+
+    private static string Quoted(string word) =>
+        word.Length > 0 && word.All(each => char.IsLetterOrDigit(each) || "_./:=+,@%-".Contains(each))
+            ? word
+            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+}

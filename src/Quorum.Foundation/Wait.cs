@@ -1,0 +1,56 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+
+namespace Quorum.Foundation;
+
+/// <summary>
+/// The one way to wait for something: look, pause, look again, until a limit. It cannot be silent, because the progress display shows every
+/// wait that lasts.
+/// </summary>
+/// <param name="what">Completes "waiting for", e.g. <c>the bastion's agent</c>.</param>
+/// <param name="pause">Gives the pause after a look. The first look is number 1.</param>
+internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> pause, IClock clock)
+{
+    /// <summary>For a wait that ends by a rule of its own.</summary>
+    public static readonly TimeSpan NoLimit = TimeSpan.MaxValue;
+
+    /// <summary>The display of the running command sets this. Each wait below it stands here, with its start, while it lasts.</summary>
+    public static readonly AsyncLocal<ConcurrentDictionary<Wait, DateTimeOffset>?> UnderWay = new();
+
+    private const double Growth = 1.5;
+
+    public Wait(string what, TimeSpan limit, TimeSpan pause, IClock clock) : this(what, limit, _ => pause, clock)
+    {
+    }
+
+    /// <summary>Pauses for something that may take a moment or an hour.</summary>
+    public static Func<int, TimeSpan> Growing(TimeSpan first, TimeSpan longest) =>
+        looks => first * Math.Min(Math.Pow(Growth, looks - 1), longest / first);
+
+    public StageProgress Describe(TimeSpan waited) =>
+        new($"waiting for {what}", Durations.Text(waited) + (limit == NoLimit ? "" : $" of at most {Durations.Text(limit)}"));
+
+    /// <summary>Yields the time waited so far before each look. The first look is at once, and the last one ends after the limit.</summary>
+    public async IAsyncEnumerable<TimeSpan> LooksAsync([EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var (began, shown) = (clock.Now, UnderWay.Value);
+        shown?.TryAdd(this, began);
+        try
+        {
+            for (var looks = 1; ; looks++)
+            {
+                yield return clock.Now - began;
+                if (clock.Now - began >= limit) yield break;
+                await clock.Delay(pause(looks), cancellation);
+            }
+        }
+        finally
+        {
+            shown?.TryRemove(this, out _);
+        }
+    }
+
+    /// <returns>False when the limit came first.</returns>
+    public ValueTask<bool> UntilAsync(Func<Task<bool>> holds, CancellationToken cancellation) =>
+        LooksAsync(cancellation).AnyAsync(async (_, _) => await holds(), CancellationToken.None);
+}

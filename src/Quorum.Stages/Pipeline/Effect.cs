@@ -1,0 +1,20 @@
+namespace Quorum.Pipeline;
+
+/// <summary>What a command changes. <see cref="CommandRunner"/> decides by this what must hold before the command may begin.</summary>
+internal enum Effect
+{
+    /// <summary>It may run beside any other command.</summary>
+    Reads,
+
+    /// <summary>It changes files or programs of this machine, and nothing of a cluster.</summary>
+    ChangesThisMachine,
+
+    /// <summary>It needs the right account, and holds the cluster's lock.</summary>
+    ChangesCluster,
+
+    /// <summary>The same. Pulumi also gets the time to finish when the command is interrupted.</summary>
+    ChangesStack,
+
+    /// <summary>It waits for the lock but cannot hold it, because the lock is kept in the embedded AWS.</summary>
+    StopsLocalCloud,
+}
