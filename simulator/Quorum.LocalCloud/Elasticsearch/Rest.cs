@@ -120,7 +120,8 @@ public sealed partial class Rest(World world, ClusterModel model, NodeSecurities
             minimum_index_compatibility_version = $"{call.Node.Version.Major - 1}.0.0",
         },
         tagline = "You Know, for Search",
-    }) with { Pretty = true };
+    }) with
+    { Pretty = true };
 
     private long Millis(TimeSpan at) => (world.Epoch + at).ToUnixTimeMilliseconds();
 

@@ -6,7 +6,6 @@ using Quorum.Reporting;
 using Quorum.Settings;
 using Quorum.Smoke;
 using Quorum.Verification;
-using Serilog;
 using Spectre.Console;
 
 namespace Quorum.Build;

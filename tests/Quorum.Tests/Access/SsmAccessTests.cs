@@ -6,7 +6,6 @@ using Quorum.Access;
 using Quorum.Elasticsearch;
 using Quorum.Tests.Elasticsearch;
 using Quorum.Tests.Smoke;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Access;
 

@@ -1,5 +1,4 @@
 using Quorum.Foundation;
-using Quorum.Roll;
 using Quorum.Secrets;
 using Quorum.Smoke;
 using Quorum.Verification;

@@ -1,4 +1,3 @@
-using Quorum.Foundation;
 using Quorum.Reporting;
 using Spectre.Console;
 

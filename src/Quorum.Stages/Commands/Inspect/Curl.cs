@@ -27,8 +27,8 @@ public sealed class Curl(ProvisionedCluster cluster)
     public async Task<string> RunAsync(string path, CancellationToken cancellation)
     {
         using var http = new HttpClient(cluster.Connections.Reach(await cluster.LoginAsync(ClusterUse.Smoke, cancellation)));
-        var why = "no slot has an instance yet";
-        if (await cluster.NodesAsync(cancellation) is []) throw new StageException($"No node answers: {why}", Advice.Status);
+        if (await cluster.NodesAsync(cancellation) is []) throw NoAnswer("no slot has an instance yet");
+        Exception? failure = null;
         var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
         await foreach (var node in client.InTurnAsync($"GET {path}", cancellation))
         {
@@ -38,17 +38,18 @@ public sealed class Curl(ProvisionedCluster cluster)
                 if (answer.IsSuccessStatusCode) return await answer.Content.ReadAsStringAsync(cancellation);
                 var body = await answer.Content.ReadAsByteArrayAsync(cancellation);
                 var refusal = new ElasticsearchAnswer($"GET {path}", node, answer.StatusCode, body).Error();
-                why = refusal.Message;
-                if (answer.StatusCode == HttpStatusCode.Unauthorized && client.Nodes.Count > 1) continue;
-                throw answer.StatusCode == HttpStatusCode.Unauthorized
-                    ? refusal
-                    : new StageException(refusal.Message, $"{Advice.ListNodes} is one that works; this user may only read", refusal);
+                // A node without the cluster's state refuses every password. What went wrong at another node says more.
+                failure ??= refusal;
+                if (answer.StatusCode != HttpStatusCode.Unauthorized)
+                    throw new StageException(refusal.Message, $"{Advice.ListNodes} is one that works; this user may only read", refusal);
             }
             catch (HttpRequestException error)
             {
-                why = $"{node.Host}: {error.Message}";
+                failure = NoAnswer($"{node.Host}: {error.Message}");
             }
         }
-        throw new StageException($"No node answers: {why}", Advice.Status);
+        throw failure ?? NoAnswer("none is a member of the cluster");
     }
+
+    private static StageException NoAnswer(string why) => new($"No node answers: {why}", Advice.Status);
 }

@@ -1,10 +1,7 @@
 using Quorum.Drills;
-using Quorum.Elasticsearch;
 using Quorum.Foundation;
-using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Settings;
-using Quorum.Smoke;
 
 namespace Quorum.Pipeline;
 

@@ -3,7 +3,6 @@ using Quorum.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Provisioning;
-using Quorum.Roll;
 using Quorum.Secrets;
 
 namespace Quorum.Pipeline;

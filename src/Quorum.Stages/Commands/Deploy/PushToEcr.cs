@@ -3,7 +3,6 @@ using Amazon.ECR.Model;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Registry;
-using Quorum.Roll;
 using Quorum.Settings;
 
 namespace Quorum.Pipeline;

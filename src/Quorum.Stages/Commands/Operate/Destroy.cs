@@ -3,7 +3,6 @@ using Amazon.ECS.Model;
 using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Provisioning;
-using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Settings;
 using Task = System.Threading.Tasks.Task;

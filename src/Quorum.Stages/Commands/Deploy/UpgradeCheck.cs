@@ -1,7 +1,6 @@
 using System.Text;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
-using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Secrets;
 

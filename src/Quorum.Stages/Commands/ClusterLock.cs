@@ -1,4 +1,3 @@
-using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Rollout;
 

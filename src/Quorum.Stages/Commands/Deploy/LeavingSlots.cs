@@ -1,7 +1,6 @@
 using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Provisioning;
-using Quorum.Roll;
 using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Smoke;
