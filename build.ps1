@@ -264,7 +264,7 @@ function Show-OuterFiles {
 function Stop-Compile([string[]] $output) {
     Show-Errors $output
     Show-OuterFiles
-    if ($output -match 'PackageSourceMapping is enabled.*[.]nuke.packages') {
+    if ($output -match 'PackageSourceMapping is enabled.*[.]nuke.packages|[.]nuke.packages were not considered') {
         Fail $unusable @('A nuget.config maps packages to sources, so NuGet skips .nuke/packages. Put this into nuget.config beside build.ps1:',
             '  <configuration><packageSources><add key="quorum" value=".nuke/packages" /></packageSources>',
             '  <packageSourceMapping><packageSource key="quorum"><package pattern="*" /></packageSource></packageSourceMapping></configuration>')

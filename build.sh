@@ -248,7 +248,7 @@ name_outer_files() {
 explain_compile() { # log
   show_errors "$1"
   name_outer_files
-  ! grep -q 'PackageSourceMapping is enabled.*[.]nuke.packages' "$1" ||
+  ! grep -qE 'PackageSourceMapping is enabled.*[.]nuke.packages|[.]nuke.packages were not considered' "$1" ||
     fail "$unusable" "A nuget.config maps packages to sources, so NuGet skips .nuke/packages. Put this into nuget.config beside build.sh:" \
       '  <configuration><packageSources><add key="quorum" value=".nuke/packages" /></packageSources>' \
       '  <packageSourceMapping><packageSource key="quorum"><package pattern="*" /></packageSource></packageSourceMapping></configuration>'

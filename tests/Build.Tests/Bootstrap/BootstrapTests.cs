@@ -141,14 +141,22 @@ public sealed class BootstrapTests
         Assert.Equal(0, mended.ExitCode);
     }
 
-    [Theory, MemberData(nameof(Scripts))]
-    public async Task SourceMapping_OfAParentFolder_IsNamedWithWhatToAdd(string script)
+    /// <summary>NuGet has other words for it when the team's feed has another version of Quorum.</summary>
+    [Theory]
+    [InlineData("build.sh", false)]
+    [InlineData("build.sh", true)]
+    [InlineData("build.ps1", false)]
+    [InlineData("build.ps1", true)]
+    public async Task SourceMapping_OfAParentFolder_IsNamedWithWhatToAdd(string script, bool feedHasAnotherVersion)
     {
         using var tree = Tree(script);
         var parents = tree.Write("NuGet.config", "");
         tree.Write(
             "fake/compile.txt",
-            "error NU1101: Unable to find package Quorum.Build. PackageSourceMapping is enabled, not considered: /x/.nuke/packages.\n");
+            feedHasAnotherVersion
+                ? "error NU1102: Unable to find package Quorum.Build with version (= 1.0.1)\n"
+                    + "error NU1102:   - Versions from /x/.nuke/packages were not considered\n"
+                : "error NU1101: Unable to find package Quorum.Build. PackageSourceMapping is enabled, not considered: /x/.nuke/packages.\n");
 
         var result = await tree.RunAsync("Deploy");
 
