@@ -10,7 +10,8 @@ internal sealed record TestCounts(int Passed, int Failed, int Skipped)
 }
 
 /// <summary>
-/// Builds the solution and runs every test program, two at a time. Output and times of each test go to files; what failed is shown.
+/// Builds the solution and runs every test program, most of them two at a time.
+/// Output and times of each test go to files; what failed is shown.
 /// </summary>
 internal static class TestRun
 {
@@ -19,15 +20,18 @@ internal static class TestRun
     /// <summary>A test that has run this long is named in the output, so that one that never ends has a name.</summary>
     private const string LongRunningSeconds = "120";
 
-    /// <summary>These begin first: one that begins last would run alone at the end.</summary>
-    private static readonly string[] Longest = ["Build.Tests", "Team.Tests"];
+    /// <summary>It keeps every core busy by itself. A program beside it would starve until its time is up.</summary>
+    private const string Busy = "Build.Tests";
+
+    /// <summary>Of the others, this begins first: one that begins last would run alone at the end.</summary>
+    private const string Longest = "Team.Tests";
 
     /// <exception cref="StageException">The solution does not compile, no test program was found.</exception>
     public static async Task<TestCounts> RunAsync(string root, string? only, Action<string> say)
     {
         var names = Directory.GetDirectories(Path.Combine(root, "tests")).Select(folder => Path.GetFileName(folder))
             .Where(name => File.Exists(Project(name)) && (only ?? name).Equals(name, StringComparison.OrdinalIgnoreCase))
-            .OrderByDescending(name => Longest.Contains(name)).ThenBy(name => name, StringComparer.Ordinal).ToList();
+            .OrderByDescending(name => name == Longest).ThenBy(name => name, StringComparer.Ordinal).ToList();
         if (names.Count == 0) throw new StageException($"No test project {only ?? ""} below tests.", "./build.sh Test runs all of them");
 
         say($"compiling {only ?? "the solution"}");
@@ -36,10 +40,11 @@ internal static class TestRun
         if (exit != 0) throw new StageException($"The tests do not compile:{Environment.NewLine}{output}", "fix the compiler errors above");
 
         using var build = new PrecompiledBuild(root);
-        if (names.Contains("Build.Tests")) await build.TryCompileAsync(say);
+        if (names.Contains(Busy)) await build.TryCompileAsync(say);
 
+        var alone = names.Contains(Busy) ? await RunProjectAsync(root, Busy, say) : new(0, 0, 0);
         using var free = new SemaphoreSlim(AtOnce);
-        var counts = await Task.WhenAll(names.Select(async name =>
+        var counts = await Task.WhenAll(names.Except([Busy]).Select(async name =>
         {
             await free.WaitAsync();
             try
@@ -51,7 +56,7 @@ internal static class TestRun
                 free.Release();
             }
         }));
-        return counts.Aggregate((a, b) => a + b);
+        return counts.Aggregate(alone, (a, b) => a + b);
 
         string Project(string name) => Path.Combine(root, "tests", name, name + ".csproj");
     }
