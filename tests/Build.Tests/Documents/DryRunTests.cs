@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Build.Tests.BadInput;
+using Quorum.Pipeline;
 
 namespace Build.Tests.Documents;
 
@@ -11,19 +12,15 @@ public sealed class DryRunTests(Ward ward)
     /// <summary>These look only, or run nothing of the cluster's.</summary>
     private static readonly string[] LookingOnly =
     [
-        "Curl", "Bench", "Connect", "Docs", "Logs", "Mutate", "Plan", "Rehearse", "Status", "Test", "TestContainers", "Verify",
-        "New", "Pack", "TestFormat",
-    ];
-
-    /// <summary>All others. One run plays them all: after one deployment only Rollback and WipeSlot have nothing to tell.</summary>
-    private static readonly string[] Telling =
-    [
-        "BuildImage", "Deploy", "Destroy", "Drill", "LocalDown", "LocalUp", "PinAmi", "ProvisionInfra", "PushToEcr", "RefreshInstances",
-        "RestoreDrill", "RollService", "RotateSecrets", "Smoke", "SmokeTestCluster", "Snapshot", "Application", "Reader", "RestoreData",
+        "Bench", "Connect", "Docs", "Mutate", "Rehearse", "Test", "TestContainers", "Verify", "New", "Pack", "TestFormat", "Update",
+        .. Command.Of(BuildSchema.Targets, Given.Read("")).OfType<View>().Select(view => view.Name),
     ];
 
     /// <summary>These ask the base image's registry.</summary>
     internal static readonly string[] Pinning = ["NextPatch", "PinBaseImage"];
+
+    /// <summary>All others. One run plays them all: after one deployment only Rollback and WipeSlot have nothing to tell.</summary>
+    private static readonly string[] Telling = [.. Changing().Except([.. Pinning, "Rollback", "WipeSlot"])];
 
     [Fact]
     public async Task DryRun_WhereNothingRuns_TellsWhatWouldBeMade()
@@ -45,8 +42,6 @@ public sealed class DryRunTests(Ward ward)
         var configuration = await File.ReadAllTextAsync(ward.Configuration);
         await File.WriteAllTextAsync(ward.Configuration, configuration + "\nindices.recovery.max_bytes_per_sec: 41mb\n");
         var before = await StateAsync(copy);
-        // A target that is new is named here, or in LookingOnly.
-        Assert.Equal(Telling.Concat(Pinning).Concat(["Rollback", "WipeSlot"]).Order(StringComparer.Ordinal), Changing());
         await using var registry = new BaseRegistry();
         var all = await RunAsync([.. Telling, "--drill-kind", "node", "--restore-features", "global-state"]);
         await RunAsync([.. Pinning, .. registry.Arguments]);
