@@ -8,7 +8,7 @@ namespace Quorum.Pipeline;
 /// <summary>What the runner hands to a command.</summary>
 /// <param name="Screen">The standard output, also while everything else goes to the error output.</param>
 internal sealed record CommandRun(
-    StageContext Context, StageValues Values, IAnsiConsole Screen, IProgress<StageProgress> Progress, CancellationToken Cancellation)
+    StageContext Context, StageValues Values, IAnsiConsole Screen, LiveProgress Progress, CancellationToken Cancellation)
 {
     public QuorumSettings Settings => Context.Settings;
 
@@ -27,7 +27,11 @@ internal sealed record CommandRun(
     }
 
     /// <summary>Shows a line to a person at once. On a terminal, it takes the place of the line that shows the progress.</summary>
-    public void Say(string line) => Console.WriteLine(Terminal.DrawsInPlace(Screen) ? $"\r\e[2K{line}" : line);
+    public void Say(string line)
+    {
+        Progress.Clear();
+        Console.WriteLine(line);
+    }
 
     /// <summary>Prints data. It goes past the layout, which would wrap long lines.</summary>
     public void Print(string line) => Screen.Profile.Out.Writer.WriteLine(line);

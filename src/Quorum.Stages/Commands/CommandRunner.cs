@@ -92,7 +92,7 @@ internal sealed class CommandRunner(QuorumSettings settings, IReadOnlyList<Comma
         }
     }
 
-    private async Task<StageOutcome> GuardAsync(Command command, IProgress<StageProgress> progress, CancellationToken interrupt)
+    private async Task<StageOutcome> GuardAsync(Command command, LiveProgress progress, CancellationToken interrupt)
     {
         // Only LocalUp makes settings: the embedded AWS knows what runs its tasks.
         if (Values.Find<QuorumSettings>() is { } found && !ReferenceEquals(found, Context.Settings))

@@ -46,7 +46,7 @@ public sealed class LiveProgress : IProgress<StageProgress>
         new LiveProgress(console, clock, everything).ShowAsync(name: null, work);
 
     /// <param name="name">Of work that must never be silent for long; null for other work.</param>
-    internal async Task<T> ShowAsync<T>(string? name, Func<IProgress<StageProgress>, Task<T>> work)
+    internal async Task<T> ShowAsync<T>(string? name, Func<LiveProgress, Task<T>> work)
     {
         Wait.UnderWay.Value = _waits;
         await using var timer = new Timer(_ => Tick(name), null, DrawEvery, DrawEvery);
@@ -69,6 +69,16 @@ public sealed class LiveProgress : IProgress<StageProgress>
             (_latest, _reported) = (value, now);
             Draw(now);
             if (due) Print(value, now);
+        }
+    }
+
+    /// <summary>Takes the line off the screen until the next report, so that the work can print or ask something.</summary>
+    internal void Clear()
+    {
+        lock (_lock)
+        {
+            _latest = null;
+            if (_live is not null) _console.Profile.Out.Writer.Write("\r\e[2K");
         }
     }
 
@@ -102,7 +112,7 @@ public sealed class LiveProgress : IProgress<StageProgress>
             $"{Durations.Clock(now)} {value.Item}: {State(value)}{(more.Length > 0 ? $" ({more})" : "")}");
     }
 
-    private async Task<T> LiveAsync<T>(LiveDisplayContext live, Func<IProgress<StageProgress>, Task<T>> work)
+    private async Task<T> LiveAsync<T>(LiveDisplayContext live, Func<LiveProgress, Task<T>> work)
     {
         lock (_lock) _live = live;
         try

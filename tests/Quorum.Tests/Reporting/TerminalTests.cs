@@ -170,6 +170,24 @@ public sealed class TerminalTests : IDisposable
             _output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.TrimEnd()));
     }
 
+    /// <summary>Destroy asks its question after the account was checked. The line would be drawn over it every second.</summary>
+    [Fact]
+    public async Task Progress_ClearedForAQuestion_IsNotDrawnUntilTheNextReport()
+    {
+        var display = new LiveProgress(Screen(height: 24), new ManualClock(), everything: false);
+        await display.ShowAsync("Destroy", progress =>
+        {
+            progress.Report(new("account", "pass"));
+            progress.Clear();
+            var cleared = _output.ToString();
+            progress.Tick("Destroy");
+            Assert.Contains("account", cleared);
+            Assert.EndsWith("\r\e[2K", cleared);
+            Assert.Equal(cleared, _output.ToString());
+            return Task.FromResult(0);
+        });
+    }
+
     // A line that wraps could not be replaced by the next.
     [Theory]
     [InlineData(40)]

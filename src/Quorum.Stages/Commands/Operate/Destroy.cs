@@ -17,7 +17,13 @@ internal sealed record DestroyCommand(string? DeleteData, string? Confirm) : Com
     public override Task<StageOutcome> PreviewAsync(CommandRun run) => Work(run).PreviewAsync();
 
     public override Task<StageOutcome> RunAsync(CommandRun run) =>
-        Work(run).RunAsync(plan => Work(run).Confirmed(plan, Confirm), run.Progress, run.Cancellation);
+        Work(run).RunAsync(plan => Ask(run, plan), run.Progress, run.Cancellation);
+
+    private bool Ask(CommandRun run, DestroyPlan plan)
+    {
+        run.Progress.Clear();
+        return Work(run).Confirmed(plan, Confirm);
+    }
 
     private Destroy Work(CommandRun run) => new(run.Context, DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? []);
 }
