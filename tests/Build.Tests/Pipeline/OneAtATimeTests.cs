@@ -3,6 +3,8 @@ using System.Text.Json.Nodes;
 using Amazon.SimpleSystemsManagement.Model;
 using Build.Tests;
 using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Rollout;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -14,6 +16,26 @@ public sealed class OneAtATimeTests(OneAtATimeTests.HeldRoll roll) : IClassFixtu
     [InlineData("Drill")]
     [InlineData("RotateSecrets")]
     public void Command_BesideARunningRoll_IsRefusedBeforeItChangesAnything(string target) => AssertRefused(target);
+
+    /// <summary>Between two sets a cluster is green, and a roll for new certificates keeps the image: only the lock tells of it.</summary>
+    [Theory]
+    [InlineData(nameof(Drill))]
+    [InlineData(nameof(RotateSecrets))]
+    public async Task Work_CalledByAProgramBesideARollThatShowsNoSign_IsRefusedBeforeItChangesAnything(string work)
+    {
+        using var holder = new StageContext(roll.Deployment.Settings, SystemClock.Instance);
+        var before = await roll.StateAsync();
+
+        var refusal = await holder.LockedAsync(
+            async () => await Record.ExceptionAsync(() => roll.Deployment.OnClusterAsync(RunAsync)), default);
+
+        Assert.Equal(before, await roll.StateAsync());
+        Assert.IsType<RollLockedException>(refusal);
+
+        async Task<StageOutcome> RunAsync(StageContext context, ProvisionedCluster cluster) => work == nameof(Drill)
+            ? (await new Drill(context, "node", null).RunAsync(cluster, Deployment.Quiet, default)).Outcome
+            : (await new RotateSecrets(context, cluster).RunAsync(Deployment.Quiet, default)).Outcome;
+    }
 
     [Fact]
     public void Command_OnAnotherMachineOfTheSameName_DoesNotTakeTheLiveLock()
@@ -129,7 +151,7 @@ public sealed class OneAtATimeTests(OneAtATimeTests.HeldRoll roll) : IClassFixtu
             await (await Deployment.ClientAsync()).DeleteIndexAsync("in-the-way", default);
         }
 
-        private async Task<string> StateAsync()
+        internal async Task<string> StateAsync()
         {
             using var aws = new AwsClients(Deployment.Settings);
             var secrets = await aws.Ssm.Paginators.GetParametersByPath(new() { Path = "/", Recursive = true }).Responses
