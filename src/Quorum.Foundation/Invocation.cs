@@ -46,13 +46,14 @@ internal sealed class Invocation(string profile, IReadOnlyList<string> typed, IR
         return line;
     }
 
-    /// <returns>0 when the option is not there, or has no value. Case and dashes do not count, as for the reader.</returns>
+    /// <returns>0 when the option is not there, or has no value.</returns>
     private static int ValueAt(IReadOnlyList<string> line, string option) => line.SkipLast(1).Index()
         .Where(word => word.Item.StartsWith('-') && Bare(word.Item) == Bare(option))
         .Select(word => word.Index + 1)
         .FirstOrDefault();
 
-    private static string Bare(string option) => option.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
+    /// <summary>The form in which names are compared: <c>--dry-run</c> is <c>DryRun</c>.</summary>
+    public static string Bare(string option) => option.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
 
     /// <summary>Such a word goes on with the value before it: <c>kmsKey=own</c>, <c>linux/arm64</c>.</summary>
     private static bool IsPairOrPlatform(string word) =>

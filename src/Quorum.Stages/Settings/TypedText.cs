@@ -18,8 +18,8 @@ public static class TypedText
     internal static string[] Closest(string name, IEnumerable<string> known) =>
         known.GroupBy(each => Distance(Plain(each), Plain(name))).MinBy(names => names.Key) is { Key: <= MostTypos } near ? [.. near] : [];
 
-    /// <summary>The form in which names are compared: <c>--dry-run</c> is <c>DryRun</c>.</summary>
-    internal static string Plain(string name) => name.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
+    /// <inheritdoc cref="Invocation.Bare"/>
+    internal static string Plain(string name) => Invocation.Bare(name);
 
     /// <summary>Without the spaces, line ends and invisible characters that come along when text is copied.</summary>
     internal static string Trim(string text) =>
