@@ -49,7 +49,9 @@ public sealed class AwsProfileTests
             Assert.Contains(action, called);
 
         Assert.Contains(
-            "nothing to restore", await PlayAsync("nightly.yml", "nightly / restore", "bash build.sh RestoreDrill"), StringComparison.Ordinal);
+            "nothing to restore",
+            await PlayAsync("nightly.yml", "nightly / restore", "bash build.sh RestoreDrill"),
+            StringComparison.Ordinal);
 
         repository.EventName = "pull_request";
         repository.Event["pull_request"] = JsonNode.Parse(

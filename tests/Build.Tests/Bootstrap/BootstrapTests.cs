@@ -156,7 +156,8 @@ public sealed class BootstrapTests
             feedHasAnotherVersion
                 ? "error NU1102: Unable to find package Quorum.Build with version (= 1.0.1)\n"
                     + "error NU1102:   - Versions from /x/.nuke/packages were not considered\n"
-                : "error NU1101: Unable to find package Quorum.Build. PackageSourceMapping is enabled, not considered: /x/.nuke/packages.\n");
+                : "error NU1101: Unable to find package Quorum.Build. "
+                    + "PackageSourceMapping is enabled, not considered: /x/.nuke/packages.\n");
 
         var result = await tree.RunAsync("Deploy");
 

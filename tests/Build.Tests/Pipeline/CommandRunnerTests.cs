@@ -12,7 +12,8 @@ namespace Quorum.Pipeline.Tests;
 /// <summary>What holds for every command. The commands are found by reflection, so a new one is covered as soon as it exists.</summary>
 public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : IClassFixture<CommandRunnerTests.Library>
 {
-    private static readonly string[] ReadingVerbs = ["Get", "Describe", "List", "BatchGet", "BatchCheck", "Filter", "AssumeRole", "Decrypt"];
+    private static readonly string[] ReadingVerbs =
+        ["Get", "Describe", "List", "BatchGet", "BatchCheck", "Filter", "AssumeRole", "Decrypt"];
 
     private static readonly Type[] Types =
         [.. typeof(Command).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Command)) && !type.IsAbstract)];
