@@ -112,7 +112,7 @@ internal static class DeployPolicies
             """
             autoscaling:DescribeAutoScalingGroups cloudwatch:DescribeAlarms ec2:DescribeInstances DescribeLaunchTemplates DescribeVolumes
             ecr:GetAuthorizationToken ecs:DescribeTaskDefinition ListClusters ListTaskDefinitions elasticloadbalancing:DescribeTargetHealth
-            ssm:DescribeInstanceInformation GetCommandInvocation sts:GetCallerIdentity
+            pricing:GetProducts ssm:DescribeInstanceInformation GetCommandInvocation sts:GetCallerIdentity
             """,
             ["*"]),
         Allow("TheImageItsScanAndItsRetention",

@@ -25,7 +25,7 @@ internal static class ForeignThings
         string[] services =
         [
             "autoscaling", "cloudwatch", "ec2", "ec2messages", "ecr", "ecs", "elasticloadbalancing", "iam", "kms", "logs", "route53", "s3",
-            "ssm", "ssmmessages", "sts", "inspector2",
+            "ssm", "ssmmessages", "sts", "inspector2", "pricing",
         ];
         // Also the action itself, where AWS knows no resource for it.
         foreach (var service in services) yield return Thing(service, "*");

@@ -22,7 +22,7 @@ public sealed class NodeGroupGraphTests
 
         Assert.Empty(GraphPolicies.Check(graph));
         Assert.Equal("500 6000 500", $"{hot.Number("size")} {hot.Number("iops")} {hot.Number("throughput")}");
-        Assert.Contains("6 instances r7g.xlarge", BilledItems.Render(graph));
+        Assert.Contains("6 × r7g.xlarge", BilledItems.Render(graph));
         Assert.Equal(["front", "hot", "ingest-with-longname"], Targets(graph));
         Assert.All(Outputs(graph).Slots, slot =>
         {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Quorum.Foundation;
+using Quorum.Pricing;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
 using Quorum.Reporting;
@@ -84,7 +85,7 @@ public sealed class Plan(StageContext context)
         var why = await WhyNoAccountAsync(cancellation);
         var present = why is null ? await new ProvisionStage(context.Clock).FindOutputsAsync(context.Settings, cancellation) : null;
         var kept = await new LeavingSlots(context).KeepAsync(present, cancellation);
-        var infra = await InfraPlan.MakeAsync(kept, cancellation);
+        var infra = await PricedAsync(kept, since: null, why is null ? null : "no account answers", cancellation);
         if (why is not null)
         {
             var content = await _build.TagAsync(cancellation);
@@ -135,13 +136,13 @@ public sealed class Plan(StageContext context)
     /// <summary>What this checkout would do other than the one of an earlier plan. Asks no account.</summary>
     private async Task<DeploymentPlan> CompareAsync(KeptPlan since, CancellationToken cancellation)
     {
-        var infra = await InfraPlan.MakeAsync(context.Settings, cancellation, since.Graph.GetRawText());
+        var infra = await PricedAsync(context.Settings, since.Graph.GetRawText(), "--since asks no account", cancellation);
         var tag = await _build.TagAsync(cancellation);
         var same = tag == since.Tag;
         var declared = _declarations.Since(since.Declared, since.Values);
         return new(
             Warned(same ? "the same as before" : $"another one: {Name(tag)}"),
-            infra.RenderDiff(),
+            infra.RenderComparison(),
             same ? $"none for the image{Environment.NewLine}" : $"every slot, for the image{Environment.NewLine}",
             infra.Mermaid,
             !same || !infra.Diff.IsEmpty || _declarations.DiffersFrom(since.Declared),
@@ -149,6 +150,12 @@ public sealed class Plan(StageContext context)
         {
             Declared = declared,
         };
+    }
+
+    private async Task<InfraPlan> PricedAsync(QuorumSettings settings, string? since, string? whyNotAsk, CancellationToken cancellation)
+    {
+        var infra = await InfraPlan.MakeAsync(settings, cancellation, since);
+        return infra with { Prices = await Prices.ForAsync(settings, context.Clock, infra.Products, cancellation, whyNotAsk) };
     }
 
     private KeptPlan Keep(string tag, InfraPlan infra) =>

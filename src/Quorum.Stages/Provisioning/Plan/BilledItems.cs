@@ -1,42 +1,95 @@
-using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
 using Quorum.Infra.Components;
+using Quorum.Pricing;
 
 namespace Quorum.Provisioning.Plan;
 
-/// <summary>What of the graph AWS bills, counted. Prices change and differ by region, so they are AWS's to tell.</summary>
-public static class BilledItems
+/// <summary>What of the graph AWS bills, counted.</summary>
+public static partial class BilledItems
 {
-    private const int RootVolumeGiB = 30, FreeIops = 3000, FreeMiBs = 125;
+    private const int FreeIops = 3000, FreeMiBs = 125, MetricsOfDetailedMonitoring = 7;
 
-    public static string Render(ResourceGraph graph)
+    /// <summary>With the prices of the table for us-east-1.</summary>
+    public static string Render(ResourceGraph graph) => Bill.Render(graph, Prices.Table);
+
+    internal static IReadOnlyList<BilledItem> Of(ResourceGraph graph)
     {
-        var types = graph.OfType("aws:autoscaling/group:Group")
-            .Select(machine => graph.TemplateOf(machine)?.Text("instanceType") ?? "unknown")
-            .Order(StringComparer.Ordinal)
-            .ToList();
+        var machines = graph.OfType("aws:autoscaling/group:Group").Select(graph.TemplateOf).ToList();
+        var types = machines.Select(machine => machine?.Text("instanceType") ?? "unknown").Order(StringComparer.Ordinal);
+        var rootGiB = machines.SelectMany(machine => Parts(machine, "blockDeviceMappings")).Sum(disk => disk.Number("ebs", "volumeSize"));
         var volumes = graph.OfType("aws:ebs/volume:Volume").ToList();
         var endpoints = graph.OfType("aws:ec2/vpcEndpoint:VpcEndpoint").Where(each => each.Text("vpcEndpointType") == "Interface");
-        (string Item, decimal Count)[] items =
+        // An alarm on an expression is billed for each metric in it.
+        var watched = graph.OfType("aws:cloudwatch/metricAlarm:MetricAlarm").SelectMany(MetricsOf).ToList();
+        BilledItem[] items =
         [
-            .. types.CountBy(type => type).Select(type => ($"instances {type.Key}", (decimal)type.Value)),
-            ("GiB of gp3 volumes", volumes.Sum(volume => volume.Number("size") ?? 0) + RootVolumeGiB * types.Count),
-            ("IOPS over the free ones", volumes.Sum(volume => Math.Max(0, (volume.Number("iops") ?? 0) - FreeIops))),
-            ("MiB/s over the free ones", volumes.Sum(volume => Math.Max(0, (volume.Number("throughput") ?? 0) - FreeMiBs))),
-            ("NAT gateways", Count("aws:ec2/natGateway:NatGateway")),
-            ("public addresses", Count("aws:ec2/eip:Eip")),
-            ("load balancers", Count("aws:lb/loadBalancer:LoadBalancer")),
-            ("interface endpoints, one for each zone", endpoints.Sum(each => each.Texts("subnetIds").Count())),
-            ("KMS keys", Count("aws:kms/key:Key")),
-            ("hosted zones", Count("aws:route53/zone:Zone")),
-            ("alarms", Count("aws:cloudwatch/metricAlarm:MetricAlarm")),
-            ("metrics that the slots report", graph.OfType("aws:cloudwatch/metricAlarm:MetricAlarm").Count(IsOwn)),
-            ("dashboards", Count("aws:cloudwatch/dashboard:Dashboard")),
+            .. types.CountBy(type => type).Select(type => new BilledItem(type.Key, type.Value, [Product.Instance(type.Key)])),
+            new("Kibana", graph.OfType("aws:ecs/service:Service").Count(service => service.Text("launchType") == "FARGATE"),
+                [Product.FargateCpu, Product.FargateGB, Product.FargateGB]),
+            new("GiB of gp3 volumes", Over(0, "size") + (rootGiB ?? 0), [Product.VolumeGiB], IsMeasure: true),
+            new("IOPS over the free ones", Over(FreeIops, "iops"), [Product.VolumeIops], IsMeasure: true),
+            new("MiB/s over the free ones", Over(FreeMiBs, "throughput"), [Product.VolumeMiBs], IsMeasure: true),
+            new("NAT gateway", Count("aws:ec2/natGateway:NatGateway"), [Product.NatGateway]),
+            new("public address", Count("aws:ec2/eip:Eip"), [Product.PublicAddress]),
+            new("load balancer", Count("aws:lb/loadBalancer:LoadBalancer"), [Product.LoadBalancer]),
+            new("interface endpoint in a zone", endpoints.Sum(each => each.Texts("subnetIds").Count()), [Product.Endpoint]),
+            new("KMS key", Count("aws:kms/key:Key"), [Product.Key]),
+            new("hosted zone", Count("aws:route53/zone:Zone"), [Product.HostedZone]),
+            new("alarm", watched.Count, [Product.Alarm]),
+            new("custom metric", CustomMetrics(graph, watched), [Product.Metric]),
+            new("detailed monitoring", machines.Count(machine => machine?.Flag("monitoring", "enabled") == true),
+                [.. Enumerable.Repeat(Product.Metric, MetricsOfDetailedMonitoring)]),
+            new("dashboard", Count("aws:cloudwatch/dashboard:Dashboard"), [Product.Dashboard]),
         ];
-        var text = new StringBuilder("What AWS bills, besides traffic, requests, logs and snapshots (prices: https://calculator.aws):\n");
-        foreach (var (item, count) in items.Where(each => each.Count > 0)) text.Append($"{count,8:0} {item}\n");
-        return text.ToString();
+        return [.. items.Where(item => item.Count > 0)];
 
-        decimal Count(string type) => graph.OfType(type).Count();
-        static bool IsOwn(GraphResource alarm) => alarm.Text("namespace") == Observability.MetricNamespace;
+        int Count(string type) => graph.OfType(type).Count();
+        int Over(int free, string input) => volumes.Sum(volume => Math.Max(0, (volume.Number(input) ?? 0) - free));
     }
+
+    internal static bool HasContainerInsights(ResourceGraph graph) => graph.OfType("aws:ecs/cluster:Cluster")
+        .SelectMany(cluster => Parts(cluster, "settings"))
+        .Any(setting => setting.Text("name") == "containerInsights" && setting.Text("value") != "disabled");
+
+    /// <summary>No resource stands for a metric. The slots report those that an alarm watches or the dashboard shows.</summary>
+    private static int CustomMetrics(ResourceGraph graph, IEnumerable<GraphResource> watched)
+    {
+        var own = watched.Where(metric => metric.Text("namespace") == Observability.MetricNamespace)
+            .Select(metric => (Name: metric.Text("metricName"), Slot: metric.Text("dimensions", "Slot")))
+            .ToList();
+        var slots = own.Select(metric => metric.Slot).Where(slot => slot is not null).Distinct().ToList();
+        var shown = from dashboard in graph.OfType("aws:cloudwatch/dashboard:Dashboard")
+                    from search in Search().Matches(dashboard.Text("dashboardBody") ?? "")
+                    from slot in search.Groups["slot"].Success ? slots : [null]
+                    select ((string?)search.Groups["name"].Value, slot);
+        return own.Union(shown).Count();
+    }
+
+    private static IEnumerable<GraphResource> MetricsOf(GraphResource alarm) =>
+        Parts(alarm, "metricQueries").SelectMany(query => Parts(query, "metric")).DefaultIfEmpty(alarm);
+
+    /// <summary>The objects in an input, to be read like the resource itself.</summary>
+    private static IEnumerable<GraphResource> Parts(GraphResource? resource, string input) => resource?.Input(input) switch
+    {
+        { ValueKind: JsonValueKind.Array } list => list.EnumerateArray().Select(part => resource with { Inputs = part }),
+        { } part => [resource with { Inputs = part }],
+        null => [],
+    };
+
+    // The dashboard is JSON, in which a quote is escaped.
+    [GeneratedRegex(@"\{" + Observability.MetricNamespace + @",Cluster(?<slot>,Slot)?\} MetricName=\\(?:u0022|"")(?<name>\w+)")]
+    private static partial Regex Search();
+}
+
+/// <param name="Parts">What one of it is made of.</param>
+/// <param name="IsMeasure">The name starts with a unit.</param>
+internal sealed record BilledItem(string Name, int Count, IReadOnlyList<Product> Parts, bool IsMeasure = false)
+{
+    /// <summary>A month of one. Null when the price of a part is not known.</summary>
+    public decimal? Each(Prices prices) => Parts.Select(prices.Of).Aggregate((sum, price) => sum + price);
+
+    public decimal? Cost(Prices prices) => Count * Each(prices);
+
+    public override string ToString() => $"{Math.Abs(Count):N0} {(IsMeasure ? "" : "× ")}{Name}";
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using Quorum.Infra;
+using Quorum.Pricing;
 using Quorum.Provisioning.Pinning;
 using Quorum.Provisioning.Policies;
 using Quorum.Settings;
@@ -21,9 +22,19 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
         var json = await GraphExport.ExportAsync(AmiLock.Pinned(settings), settings.Profile);
         var graph = ResourceGraph.Parse(json);
         if (settings.Cloud == CloudKind.Local) since ??= (await AppliedGraph.ReadAsync(settings, cancellation))?.Json;
-        var diff = GraphDiff.Between(since is null ? null : ResourceGraph.Parse(since), graph);
-        return new(graph, json, diff, GraphPolicies.Check(graph));
+        var before = since is null ? null : ResourceGraph.Parse(since);
+        return new(graph, json, GraphDiff.Between(before, graph), GraphPolicies.Check(graph)) { Before = before };
     }
+
+    internal Prices Prices { get; init; } = Prices.Table;
+
+    /// <summary>What has to be priced, also of what goes.</summary>
+    internal IReadOnlyCollection<Product> Products =>
+        [.. BilledItems.Of(Graph).Concat(BilledItems.Of(Before ?? Graph)).SelectMany(item => item.Parts)];
+
+    private ResourceGraph? Before { get; init; }
+
+    private string PriceChange => Bill.RenderChange(Before ?? Graph, Graph, Prices);
 
     public string Tree => PlanTree.Render(Graph);
 
@@ -38,12 +49,20 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
             .Append('\n')
             .Append(changes)
             .Append('\n')
-            .Append(BilledItems.Render(Graph))
+            .Append(PriceChange is { Length: > 0 } change ? $"{change}\n" : "")
+            .Append(Bill.Render(Graph, Prices))
             .Append('\n');
         if (Findings.Count == 0) text.Append($"Policies: {GraphPolicies.All.Count} checked, none broken.\n");
         foreach (var finding in Findings) text.Append($"Policy broken: {finding}\n");
         return text.ToString();
     }
+
+    /// <summary>Only what differs from the earlier graph, and what that does to the price.</summary>
+    internal string RenderComparison() => RenderDiff() + PriceChange switch
+    {
+        "" => Diff.IsEmpty ? "" : "\nThe price stays the same.\n",
+        var change => $"\n{change}{Bill.Notes(Graph, Prices)}",
+    };
 
     public string RenderDiff()
     {
