@@ -27,7 +27,7 @@ public interface IClusterParameters : INukeBuild
     [Parameter("What runs the tasks of the embedded AWS: 'auto', 'containers' (a Docker engine) or 'simulated'")]
     sealed string? LocalRuntime => TryGetValue(() => LocalRuntime);
 
-    [Parameter("Number of availability zones; 3")]
+    [Parameter("Number of availability zones; must be 3")]
     sealed string? ZoneCount => TryGetValue(() => ZoneCount);
 
     [Parameter("Elasticsearch slots (one instance, one volume, one node) in each zone")]
@@ -68,7 +68,7 @@ public interface IClusterParameters : INukeBuild
     [Parameter("TLS and users of a new cluster: 'on', or on the embedded AWS only 'off'")]
     sealed string? ClusterSecurity => TryGetValue(() => ClusterSecurity);
 
-    [Parameter("Rollout rules to leave out, by name, joined by +; recorded in the outcome")]
+    [Parameter("Safety rules to skip, joined by +; the result records them")]
     [ReadAs(ParameterKind.Names)]
     sealed string? SkipRules => TryGetValue(() => SkipRules);
 
@@ -83,7 +83,7 @@ public interface IClusterParameters : INukeBuild
     [Parameter("RotateSecrets, Deploy: the applications were restarted since the new CA was published, so the nodes may use it")]
     sealed bool ClientsRestarted => TryGetValue<bool?>(() => ClientsRestarted) ?? false;
 
-    [Parameter("Known problems of a version to accept, by name, joined by +; recorded in the outcome")]
+    [Parameter("Known problems of a version to accept, joined by +; the result records them")]
     [ReadAs(ParameterKind.Names)]
     sealed string? AllowVersions => TryGetValue(() => AllowVersions);
 
@@ -92,10 +92,10 @@ public interface IClusterParameters : INukeBuild
     [ReadAs(ParameterKind.Pairs)]
     sealed string? InfraOptions => TryGetValue(() => InfraOptions);
 
-    [Parameter("Volumes and others that ProvisionInfra may replace or delete this time, by name, joined by +, e.g. es-a2-data")]
+    [Parameter("Resources that ProvisionInfra may replace or delete in this run, joined by +, e.g. es-a2-data")]
     [ReadAs(ParameterKind.Names)]
     sealed string? Allow => TryGetValue(() => Allow);
 
-    [Parameter("Tells what the targets would change, and changes nothing")]
+    [Parameter("Shows what the targets would change, and changes nothing")]
     sealed bool DryRun => TryGetValue<bool?>(() => DryRun) ?? false;
 }

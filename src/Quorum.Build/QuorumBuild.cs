@@ -21,7 +21,7 @@ public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IInspect, ISna
 
     /// <summary>The whole pipeline.</summary>
     public Target Deploy => _ => _
-        .Description("Builds, pushes, provisions, rolls and smoke-tests whatever is not as it should be")
+        .Description("Brings the cluster up to date: builds, pushes, provisions, restarts and tests what changed")
         .DependsOn<ISmokeTestCluster>(stage => stage.SmokeTestCluster);
 
     /// <summary>After a change of <c>QuorumVersion</c>.</summary>

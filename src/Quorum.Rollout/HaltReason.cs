@@ -111,7 +111,7 @@ public static class HaltReason
         $"{view.NameOf(slot)} did not start with Elasticsearch {view.Goal.Slots[slot].Version}{SlotFailure.Why(view, slot)}. "
             + $"It may have opened the data, and {view.Record.PreviousOf(slot)?.Version.ToString() ?? "the older version"} "
             + "refuses such data",
-        $"{SlotFailure.WaysOut(view, slot)}\nsee {Advice.Docs("class-b-failure")}");
+        $"{SlotFailure.WaysOut(view, slot)}\nsee {Advice.Docs("failed-upgrade")}");
 
     public static Finding VotersMissing(int voters, int whole) => new(
         "voters-missing",

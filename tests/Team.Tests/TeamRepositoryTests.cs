@@ -6,7 +6,7 @@ using Build.Tests;
 
 namespace Team.Tests;
 
-/// <summary>What docs/your-repository.md and docs/upgrading.md promise, with real packages in a folder feed.</summary>
+/// <summary>What docs/your-repository.md and docs/from-a-fork.md promise, with real packages in a folder feed.</summary>
 public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
 {
     private const int MostFiles = 27, Books = 20;
@@ -118,7 +118,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
         var fork = await desk.TryAsync("fork", $"git -C \"$CHECKOUT\" archive {release} | tar -x");
         Assert.SkipUnless(fork.ExitCode == 0, $"this clone lacks the commit {release}");
         await desk.RunAsync("fork", $"git init -q; mkdir .nuke/temp; tar -xzf \"$CHECKOUT/{state}\" -C .nuke/temp --exclude pid");
-        var page = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "upgrading.md"));
+        var page = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "from-a-fork.md"));
 
         var output = await desk.RunAsync("fork", Regex.Match(page, "(?s)```sh\n(.*?)```").Groups[1].Value);
 

@@ -20,14 +20,14 @@ public interface IRehearse : IStage
     [Parameter("Rehearse: trace file of a failure to play again")]
     string? Replay => TryGetValue(() => Replay);
 
-    [Parameter("Rehearse: every seed on the cluster as it is now, instead of a cluster of its own")]
+    [Parameter("Rehearse: uses the shape of the running cluster instead of random ones")]
     bool FromLive => TryGetValue<bool?>(() => FromLive) ?? false;
 
     [Parameter("Rehearse: play reshapings (slots come, go and change their roles) instead of rolls")]
     bool Reshaping => TryGetValue<bool?>(() => Reshaping) ?? false;
 
     Target Rehearse => _ => _
-        .Description("Plays thousands of rolls with faults against the models; --seeds N, --seed N for one, --replay FILE, --from-live")
+        .Description("Simulates thousands of rolling restarts with random faults")
         .Executes(() => Session.ShowAsync(nameof(Rehearse), async run =>
         {
             var options = Options();

@@ -18,7 +18,7 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         (nameof(IInspect.Status), "Shows the cluster's health and nodes; --watch, --json"),
         (nameof(IInspect.Logs), "Prints the last hour of logs; --logs-of es-a1"),
         (nameof(IInspect.Curl), "Reads from Elasticsearch: Curl /_cat/nodes"),
-        (nameof(IOperate.Connect), "Opens a way to the cluster for your own tools"),
+        (nameof(IOperate.Connect), "Opens a local port to the cluster, for your own tools"),
         (nameof(ISnapshots.Snapshot), "Takes a snapshot now"),
         (nameof(IOperate.Rollback), "Undoes the last roll"),
         (nameof(ILocalCloud.LocalDown), "Stops the local cluster; --forget deletes its data"),

@@ -7,16 +7,16 @@ namespace Quorum.Build;
 public interface IBuildImage : ILocalCloud
 {
     Target BuildImage => _ => _
-        .Description("Builds the image, unless the registry has this content already")
+        .Description("Builds the image, unless ECR already has it")
         .DependsOn<ILocalCloud>(local => local.LocalUp)
         .WhenSkipped(DependencyBehavior.Execute)
         .Executes(RunAsync<BuildImageCommand>);
 
     Target PinBaseImage => _ => _
-        .Description("Writes the base image's present digest into images/elasticsearch/base.lock.json")
+        .Description("Writes the base image's current digest into images/elasticsearch/base.lock.json")
         .Executes(RunAsync<PinBaseImageCommand>);
 
     Target NextPatch => _ => _
-        .Description("Configures the newest patch of the present minor version that the registry has (weekly)")
+        .Description("Sets ElasticsearchVersion to the newest patch release of its minor version")
         .Executes(RunAsync<NextPatchCommand>);
 }

@@ -32,26 +32,23 @@ public interface IInspect : ILocalCloud, IPlan
     [Parameter("Curl: the body, as JSON or as @FILE; use a file for documents and passwords")]
     sealed string? CurlBody => TryGetValue(() => CurlBody);
 
-    [Parameter("Curl: elastic, an application or a reader; a user who may only look when not given")]
+    [Parameter("Curl: elastic, an application or a reader; a read-only user when not given")]
     sealed string? CurlAs => TryGetValue(() => CurlAs);
 
     [Parameter("Logs: name of the slot; all when not given")]
     sealed string? LogsOf => TryGetValue(() => LogsOf);
 
     Target IPlan.Plan => _ => _
-        .Description(
-            "What each stage would do: image, infrastructure, what AWS bills, the roll's order with reasons; changes nothing")
+        .Description("Shows what Deploy would change, in which order, and what it costs")
         .DependsOn<ILocalCloud>(local => local.LocalUp)
         .Executes(RunAsync<PlanCommand>);
 
     Target Status => _ => _
-        .Description(
-            "Zones × slots: health, roles, master, version, digest, revision, disk, heap, uptime; --watch refreshes, --json for programs; "
-            + "changes nothing")
+        .Description("Shows the cluster's health, each node, and what to do about a problem; --watch, --json")
         .Executes(RunAsync<StatusCommand>);
 
     Target Logs => _ => _
-        .Description("What the slots' containers wrote within the last hour, from CloudWatch Logs; --logs-of for one slot; changes nothing")
+        .Description("Prints the last hour of the nodes' logs; --logs-of for one slot")
         .Executes(RunAsync<LogsCommand>);
 
     Target Curl => _ => _

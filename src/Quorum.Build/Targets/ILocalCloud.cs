@@ -17,7 +17,7 @@ public interface ILocalCloud : IDocs
         .Executes(RunAsync<LocalUpCommand>);
 
     Target LocalDown => _ => _
-        .Description("Ends the embedded AWS; --forget deletes its state, images and volumes too")
+        .Description("Stops the embedded AWS; --forget deletes its state, images and volumes too")
         .OnlyWhenDynamic(() => Session.Settings.Cloud == CloudKind.Local)
         .Executes(RunAsync<LocalDownCommand>);
 }

@@ -16,26 +16,23 @@ public interface IOperate : ISmokeTestCluster
     sealed bool EcsAlone => TryGetValue<bool?>(() => EcsAlone) ?? false;
 
     Target RotateSecrets => _ => _
-        .Description("New passwords, then new certificates of a new CA in two rolls; resumes an interrupted rotation")
+        .Description("Replaces the passwords, the CA and the certificates, in two rolling restarts")
         .Executes(RunAsync<RotateSecretsCommand>);
 
     Target Verify => _ => _
-        .Description(
-            "Checks what a deployment needs, with the task execution role's own rights: a tree of [OK] [NG] [SKIP]; changes nothing")
+        .Description("Checks that the account, rights, instances and network are ready for a deployment")
         .Executes(RunAsync<VerifyCommand>);
 
     Target Connect => _ => _
-        .Description("A way to the private cluster: opens a port on 127.0.0.1 until Ctrl+C; --connect-as NAME for documents")
+        .Description("Opens a local port to the cluster until Ctrl+C; --connect-as NAME to read or write documents")
         .Executes(RunAsync<ConnectCommand>);
 
     Target RefreshInstances => _ => _
-        .Description(
-            "Replaces instances of an earlier AMI, instance type or user data, slot by slot in a roll's order under its rules "
-            + "and write proof")
+        .Description("Replaces instances with an outdated AMI, type or start-up script, in a rolling restart")
         .Executes(RunAsync<RefreshInstancesCommand>);
 
     Target Rollback => _ => _
-        .Description("Rolls the slots back to what they ran before the last roll, under the same rules and write proof; then Smoke")
+        .Description("Undoes the last rolling restart, then runs the smoke test")
         .Triggers<ISmokeTestCluster>(test => test.Smoke)
         .Executes(RunAsync<RollbackCommand>);
 }

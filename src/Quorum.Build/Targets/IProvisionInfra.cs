@@ -7,7 +7,7 @@ namespace Quorum.Build;
 public interface IProvisionInfra : ILocalCloud
 {
     Target ProvisionInfra => _ => _
-        .Description("Applies infra/ (Pulumi), guarded against losing data")
+        .Description("Applies infra/ with Pulumi, and refuses a plan that would lose data")
         .DependsOn<ILocalCloud>(local => local.LocalUp)
         .TryAfter<IPushToEcr>(stage => stage.PushToEcr)
         .WhenSkipped(DependencyBehavior.Execute)

@@ -29,10 +29,10 @@ public interface IRecover : ILocalCloud
 
     // Not "Restore": most Nuke builds have a target of that name, for their packages.
     Target RestoreData => _ => _
-        .Description("Restores indices, feature states or a whole cluster from a snapshot: plan, restore, proof; overwrites no index")
+        .Description("Restores indices, feature states or a whole cluster from a snapshot and checks them; overwrites no index")
         .Executes(RunAsync<RestoreDataCommand>);
 
     Target WipeSlot => _ => _
-        .Description("Empties the volume of a slot that cannot join and lets it replicate anew; never takes a shard's only copy")
+        .Description("Erases the data of a node that cannot join, so that it gets fresh copies; never erases a shard's only copy")
         .Executes(RunAsync<WipeSlotCommand>);
 }

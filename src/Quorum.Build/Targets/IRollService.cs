@@ -7,7 +7,7 @@ namespace Quorum.Build;
 public interface IRollService : IPushToEcr, IProvisionInfra
 {
     Target RollService => _ => _
-        .Description("Rolls the cluster to the image, zone by zone, never red by our hand")
+        .Description("Restarts the nodes on the new image, zone by zone, and never stops a shard's last copy")
         .DependsOn<IPushToEcr>(stage => stage.PushToEcr)
         .DependsOn<IProvisionInfra>(stage => stage.ProvisionInfra)
         .WhenSkipped(DependencyBehavior.Execute)

@@ -7,12 +7,12 @@ namespace Quorum.Build;
 public interface ISmokeTestCluster : IRollService
 {
     Target SmokeTestCluster => _ => _
-        .Description("Proves that the running cluster is what was asked for")
+        .Description("Deploys, then checks that the cluster is healthy and runs what you configured")
         .DependsOn<IRollService>(stage => stage.RollService)
         .WhenSkipped(DependencyBehavior.Execute)
         .Executes(RunAsync<SmokeTestClusterCommand>);
 
     Target Smoke => _ => _
-        .Description("The same checks on the cluster as it is: builds, pushes and rolls nothing (nightly)")
+        .Description("Runs the smoke test on the cluster as it is, without deploying")
         .Executes(RunAsync<SmokeCommand>);
 }

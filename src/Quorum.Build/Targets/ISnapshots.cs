@@ -13,11 +13,10 @@ public interface ISnapshots : ILocalCloud
     sealed bool SnapshotChecksums => TryGetValue<bool?>(() => SnapshotChecksums) ?? false;
 
     Target Snapshot => _ => _
-        .Description("Registers and verifies the snapshot repository, takes a snapshot of everything and waits until it is complete")
+        .Description("Takes a snapshot of everything and waits until it is complete")
         .Executes(RunAsync<SnapshotCommand>);
 
     Target RestoreDrill => _ => _
-        .Description(
-            "Restores one index of the newest snapshot under another name, compares it with the original, removes it; --drill-index NAME")
+        .Description("Tests the backup: restores one index under another name, compares it and removes it")
         .Executes(RunAsync<RestoreDrillCommand>);
 }

@@ -23,6 +23,7 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
     {
         HeadingBlock heading => Underlined([.. Wrap(Text(heading.Inline), width)], heading.Level == 1 ? '═' : '─'),
         ParagraphBlock paragraph => Wrap(Text(paragraph.Inline), width),
+        FencedCodeBlock { Info: "mermaid" } picture => Wrap(Description(picture), width),
         CodeBlock code => code.Lines.ToString().Split('\n').Select(line => Indent + line),
         Table table => Rows([.. table.Cast<TableRow>().Select(row => row.Cast<TableCell>().Select(Cell).ToArray())], width),
         ListBlock list => list.Cast<ListItemBlock>().SelectMany(item => Item(list.IsOrdered ? $"{item.Order}. " : "• ", item, width)),
@@ -43,6 +44,10 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
         ContainerInline parts => string.Concat(parts.Select(Text)),
         _ => " ",
     };
+
+    /// <summary>A picture's source is not for reading. What it tells a screen reader is.</summary>
+    private static string Description(FencedCodeBlock picture) =>
+        picture.Lines.ToString().Split("accDescr:") is [_, var rest] ? $"In the picture: {rest.Split('\n')[0]}" : "";
 
     private string Cell(TableCell cell) => string.Concat(cell.OfType<LeafBlock>().Select(leaf => Text(leaf.Inline))).Trim();
 

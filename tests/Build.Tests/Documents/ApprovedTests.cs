@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Build.Tests.BadInput;
 
 namespace Build.Tests.Documents;
@@ -49,17 +50,60 @@ public sealed class ApprovedTests
     {
         var local = JsonSerializer.Deserialize<Dictionary<string, string>>(
             File.ReadAllText(Path.Combine(ProcessRun.Repository, ".nuke", "parameters.json")))!;
-        var rows = BuildSchema.Parameters.OrderBy(parameter => parameter.Key, StringComparer.OrdinalIgnoreCase).Select(parameter =>
-            $"| `--{Kebab(parameter.Key)}` | `{parameter.Key}` | {(local.TryGetValue(parameter.Key, out var value) ? $"`{value}`" : "")} | {parameter.Value} |\n");
+        var rows = BuildSchema.Parameters.Where(parameter => !BuildSchema.OfTheWorkshop.Contains(parameter.Key))
+            .OrderBy(parameter => parameter.Key, StringComparer.OrdinalIgnoreCase)
+            .ToLookup(
+                parameter => local.ContainsKey(parameter.Key),
+                parameter => local.TryGetValue(parameter.Key, out var value)
+                    ? $"| `--{Kebab(parameter.Key)}` | `{value}` | {parameter.Value} |"
+                    : $"| `--{Kebab(parameter.Key)}` | {parameter.Value} |");
         Match("docs/parameters.md", $"""
             # Parameters
 
-            A value comes from the command line, the environment, the profile's file `.nuke/parameters.<profile>.json`, or `.nuke/parameters.json`, in this order. What is wrong is told all at once, before anything is changed. [input.md](input.md) has the forms that a value may take.
+            `--slots-per-zone` is `SlotsPerZone` in a file, and `SLOTS_PER_ZONE` in the environment. The command line wins over the
+            environment, that over `.nuke/parameters.<profile>.json`, and that over `.nuke/parameters.json`.
+            See also [how input is read](input.md).
 
-            | on the command line | in a file | local profile | what it is |
-            | --- | --- | --- | --- |
+            ## Set in `.nuke/parameters.json`
 
-            """.ReplaceLineEndings("\n") + string.Concat(rows));
+            | parameter | local profile | what it is |
+            | --- | --- | --- |
+            {string.Join('\n', rows[true])}
+
+            ## Others
+
+            | parameter | what it is |
+            | --- | --- |
+            {string.Join('\n', rows[false])}
+
+            """.ReplaceLineEndings("\n"));
+    }
+
+    [Fact]
+    public async Task TargetsPage_IsWhatTheBuildSays()
+    {
+        await using var copy = new RepositoryCopy();
+        var help = (await copy.RunWithAsync(null, ["--help", "all"])).Output.ReplaceLineEndings("\n");
+        var texts = Regex.Matches(help, @"(?m)^  ([A-Z]\w+).*\n    (\S.*)$").ToDictionary(row => row.Groups[1].Value, row => row.Groups[2]);
+        var rows = BuildSchema.Targets.Order(StringComparer.Ordinal)
+            .ToLookup(BuildSchema.OfTheWorkshop.Contains, target => $"| `{target}` | {texts[target]} |");
+        Match("docs/targets.md", $"""
+            # Targets
+
+            `./build.sh Drill --help` shows one target with [its parameters](parameters.md). `Deploy` runs `BuildImage`, `PushToEcr`,
+            `ProvisionInfra`, `RollService` and `SmokeTestCluster`. Each of these first runs those that it needs.
+
+            | target | what it does |
+            | --- | --- |
+            {string.Join('\n', rows[false])}
+
+            ## In Quorum's own repository
+
+            | target | what it does |
+            | --- | --- |
+            {string.Join('\n', rows[true])}
+
+            """.ReplaceLineEndings("\n"));
     }
 
     /// <summary>With QUORUM_ACCEPT=1 the present text becomes the approved one, to be looked at and committed.</summary>

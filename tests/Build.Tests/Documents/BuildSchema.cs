@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Build.Tests.Documents;
 
@@ -24,6 +25,13 @@ internal static class BuildSchema
     public static IReadOnlyDictionary<string, string> Parameters { get; } = Properties.EnumerateObject()
         .Where(parameter => !OfTheEngine.Contains(parameter.Name))
         .ToDictionary(parameter => parameter.Name, parameter => parameter.Value.GetProperty("description").GetString()!);
+
+    /// <summary>Targets and parameters that only Quorum's own repository has.</summary>
+    public static IReadOnlySet<string> OfTheWorkshop { get; } =
+        Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "workshop", "Quorum.Workshop"), "I*.cs")
+            .SelectMany(file => Regex.Matches(File.ReadAllText(file), @" (\w+) => (_ => _|TryGetValue)"))
+            .Select(member => member.Groups[1].Value)
+            .ToHashSet();
 
     private static JsonElement Read()
     {

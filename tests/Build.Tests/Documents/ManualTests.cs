@@ -12,6 +12,8 @@ public sealed class ManualTests
 
     private static readonly Manual Ours = Manual.Of(ProcessRun.Repository, typeof(ManualTests).Assembly);
 
+    private static readonly Manual OfATeam = new(Ours.Pages) { IsForTeam = true };
+
     /// <summary>The lines that may reach a team: all but the comments of the packages' code.</summary>
     private static IEnumerable<string> Shipped =>
         from folder in (string[])["src", "simulator", "infra", "images/elasticsearch", "workshop/Template", ".github/scripts"]
@@ -43,6 +45,49 @@ public sealed class ManualTests
     [InlineData("docs/runbooks/README.md", "Bad days")]
     public void Page_ByNameOrPath_IsShown(string name, string title) => Assert.StartsWith($"{title}\n═", Ours.Show(name, Width));
 
+    /// <summary>All pages of the releases 4be3468, 3a2204c and 8f32396.</summary>
+    private const string Released = """
+        access alarms applications architecture benchmarks class-b-failure cluster-folder containers contents disk-full embedded-aws
+        expired-certificate first-year getting-to-aws https-certificate image infrastructure input lost-state mutation mutation-results
+        node-groups parameters quorum-lost real-node-results red rehearsal rehearsal-checks reshape reshaping-checks reshaping-rules
+        restore rights role-limits roll-comparison rollout rules runbooks runner-died secret-storage secrets security
+        slot-will-not-start snapshots speed ssm-access stuck-roll threats upgrading when-a-run-fails wrong-deploy your-repository
+        zone-lost
+        """;
+
+    [Fact]
+    public void Page_ByAReleasedName_IsStillShown() => Assert.All(
+        Released.Split((char[])[' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries),
+        name => Assert.All([Ours, OfATeam], manual => Assert.Contains("\n═", manual.Show(name, Width))));
+
+    [Theory]
+    [InlineData("class-b-failure", "A version change failed")]
+    [InlineData("docs/applications.md", "Give somebody read access")]
+    [InlineData("first-year", "Make room")]
+    [InlineData("mutation-results", "drift-guard")]
+    [InlineData("speed", "Benchmarks")]
+    [InlineData("upgrading", "./build.sh Docs from-a-fork")]
+    public void Page_MergedOrRenamed_LeadsToItsText(string name, string text) =>
+        Assert.Contains(text, OfATeam.Show(name, Width).Replace('\n', ' '));
+
+    [Fact]
+    public void Pages_OfATeam_NameNoTargetOrParameterThatItLacks()
+    {
+        Assert.Superset(new HashSet<string> { "Rehearse", "FromLive" }, BuildSchema.OfTheWorkshop.ToHashSet());
+        var named = from page in OfATeam.Listed
+                    let shown = OfATeam.Show(page.Name, Width)
+                    from name in BuildSchema.OfTheWorkshop
+                    where Regex.IsMatch(shown, $@"(`|build\.sh ){name}\b|--{InputProblem.Kebab(name)}(?![\w-])")
+                    select (Page: page.Name, Name: name);
+
+        // These two pages begin in a clone of Quorum, before a team has its repository.
+        Assert.DoesNotContain(
+            named, found => found is not ("your-repository" or "from-a-fork", "New" or "NewFolder" or "Pack" or "PackFolder"));
+        Assert.DoesNotContain("rehearsal", OfATeam.Show(null, Width));
+        Assert.Contains("Its commands run only there.", OfATeam.Show("rehearsal", Width));
+        Assert.Contains("`Rehearse`", Ours.Show("targets", Width));
+    }
+
     [Theory]
     [InlineData("runbok", "./build.sh Docs runbooks")]
     [InlineData("disk", "./build.sh Docs disk-full")]
@@ -57,7 +102,7 @@ public sealed class ManualTests
         Assert.All(Ours.Pages, page =>
         {
             var shown = Ours.Show(page.Name, 40);
-            var prose = Regex.Replace(page.Text, @"<!--.*-->|\]\([^)]*\)|```\w+|<br>", " ");
+            var prose = Regex.Replace(page.Text, @"```mermaid[^`]*```|<!--.*-->|\]\([^)]*\)|```\w+|<br>", " ");
             Assert.All(Regex.Matches(prose, @"\p{L}+").Select(word => word.Value).Distinct(), word => Assert.Contains(word, shown));
             Assert.All(new Page(page.File).Commands, command => Assert.Contains(command, shown));
             Assert.DoesNotContain("| ---", shown);
@@ -66,6 +111,7 @@ public sealed class ManualTests
 
     [Theory]
     [InlineData("[Help](sub/b.md#top) [here](#top)", "Help (./build.sh Docs b) here\n")]
+    [InlineData("```mermaid\nflowchart LR\n  accDescr: A calls B.\n  A --> B\n```", "In the picture: A calls B.\n")]
     [InlineData("[It](../B.cs)", "It (B.cs in Quorum's source)\n")]
     [InlineData("3. Now **run** this: `./build.sh Deploy`", "3. Now run this:\n   `./build.sh Deploy`\n")]
     [InlineData("| a | b |\n| - | - |\n| one | two |", "a    b\n────────\none  two\n")]
@@ -83,10 +129,11 @@ public sealed class ManualTests
     {
         await using var copy = new RepositoryCopy();
         copy.Write(".nuke/parameters.json", "{ broken");
-        copy.Write("docs/red.md", "# Our colours");
-        var run = await copy.RunWithAsync(null, ["Docs", "red"]);
+        copy.Write("docs/targets.md", "# Our aims");
+        var run = await copy.RunWithAsync(null, ["Docs", "targets"]);
         Assert.True(run.ExitCode == 0, run.All);
-        Assert.StartsWith("The cluster is red", run.Output);
+        Assert.StartsWith("Targets", run.Output);
+        Assert.DoesNotContain("Rehearse", run.Output);
     }
 
     [Fact]

@@ -7,10 +7,11 @@ internal sealed partial class Page
 {
     private readonly HashSet<string> _ran = new(StringComparer.Ordinal);
 
-    public Page(string file)
+    /// <param name="parts">A file, or sections that read as one page: <c>docs/restore.md#Give up a shard</c>.</param>
+    public Page(params string[] parts)
     {
-        Name = file;
-        Text = File.ReadAllText(Path.Combine(ProcessRun.Repository, file)).ReplaceLineEndings("\n");
+        Name = string.Join(", ", parts);
+        Text = string.Concat(parts.Select(Read));
         // In code only: a sentence may say a name as well.
         Commands = [.. Code().Matches(Text).Select(
             match => match.Groups["inline"].Success ? match.Groups["inline"].Value : match.Groups["block"].Value)
@@ -57,6 +58,12 @@ internal sealed partial class Page
             .Select(
                 file => Path.GetRelativePath(ProcessRun.Repository, file)
                     .Replace('\\', '/')).Order(StringComparer.Ordinal).Select(file => new Page(file))];
+
+    private static string Read(string part)
+    {
+        var text = File.ReadAllText(Path.Combine(ProcessRun.Repository, part.Split('#')[0])).ReplaceLineEndings("\n");
+        return part.Split('#') is [_, var heading] ? text.Split("\n## ").Single(section => section.StartsWith($"{heading}\n")) : text;
+    }
 
     [GeneratedRegex(@"(?m)^(?:    |\t)+(?<block>\./build\.[^\n]*)$|(?<!`)`(?<inline>\./build\.[^`\n]*)`|(?m)^(?<block>\./build\.[^\n]*)$")]
     private static partial Regex Code();

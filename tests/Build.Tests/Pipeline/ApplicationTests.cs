@@ -19,7 +19,7 @@ public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<De
     private const string Shop = "./build.sh Application --application-name shop";
 
     private readonly Deployment _deployment = cluster.Deployment;
-    private readonly Page _page = new("docs/applications.md");
+    private readonly Page _page = new("docs/access.md");
 
     [Fact]
     public async Task Application_StartedWithItsSecretsArn_UsesItsOwnIndicesAndNoOthers()

@@ -10,9 +10,15 @@ public sealed class FirstYearTests
 {
     private const string Deploy = "./build.sh Deploy --profile prod", Indices = "/_cat/indices?v&s=store.size:desc";
     private const string Shop = "./build.sh Application --profile prod --application-name shop";
-    private const string Ann = "./build.sh Reader --profile prod --reader-name ann";
+    private const string Ann = "./build.sh Reader --reader-name ann";
 
-    private readonly Page _page = new("docs/first-year.md");
+    private readonly Page _logins = new("docs/access.md");
+
+    private readonly Page _page = new(
+        "docs/access.md#See who is slow",
+        "docs/access.md#Make room",
+        "docs/upgrading.md#Upgrade Elasticsearch",
+        "docs/restore.md#Move to another account");
 
     [Fact]
     public async Task Page_TaskByTask_EndsWithTheDataInAnotherAccount()
@@ -20,9 +26,9 @@ public sealed class FirstYearTests
         await using var old = new Deployment(slotsPerZone: 1);
         foreach (var (path, text) in _page.Files) old.Copy.Write(path, text);
         await old.DeployAsync(UpgradeTests.To(old, "8.16.4"));
-        await LoginAsync(old, Shop);
-        await LoginAsync(old, $"{Ann} --reader-indices \"shop-*\"");
-        await LoginAsync(old, $"{Ann} --login-action remove");
+        await LoginAsync(old, _page.Take(Shop));
+        await LoginAsync(old, _logins.Take($"{Ann} --reader-indices \"shop-*\""));
+        await LoginAsync(old, _logins.Take($"{Ann} --login-action remove"));
         await SendAsync(old, "shop", "PUT /shop-books/_doc/1?refresh {}");
 
         Assert.Contains("heap.percent", await CurlAsync(old, "/_cat/nodes?v&s=cpu:desc&h=name,cpu,load_1m,heap.percent"));
@@ -65,16 +71,15 @@ public sealed class FirstYearTests
 
         Assert.Contains("1 with the original's checksum", restored.Summary);
         Assert.Contains("shop-books", await CurlAsync(next, Indices));
-        await LoginAsync(next, Shop);
+        await LoginAsync(next, _page.Take(Shop));
         await SendAsync(next, "shop", "GET /shop-books/_doc/1");
     }
 
     private Task<string> CurlAsync(Deployment deployment, string path) => deployment.OnClusterAsync(
         (_, cluster) => new Curl(cluster).RunAsync(_page.Take($"./build.sh Curl \"{path}\" --profile prod")[1], default));
 
-    private async Task LoginAsync(Deployment deployment, string command)
+    private static async Task LoginAsync(Deployment deployment, string[] given)
     {
-        var given = _page.Take(command);
         var request = AccountRequest.Read(
             Enum.Parse<AccountKind>(given[0]), given[2], Page.Given(given, "LoginAction"), Page.Given(given, "ReaderIndices"));
         var outcome = await deployment.OnClusterAsync(

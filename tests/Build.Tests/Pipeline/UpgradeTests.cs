@@ -19,7 +19,7 @@ public sealed class UpgradeTests
     [Fact]
     public async Task NewVersion_ThatCannotStart_HaltsAndEachWayOutIsGone()
     {
-        var page = new Page("docs/runbooks/class-b-failure.md");
+        var page = new Page("docs/runbooks/failed-upgrade.md");
         var deploy = page.Take("./build.sh Deploy --profile prod");
         await using var deployment = new Deployment(slotsPerZone: 1);
         var older = To(deployment, "8.16.4");

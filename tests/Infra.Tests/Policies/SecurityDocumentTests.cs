@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
@@ -36,27 +35,49 @@ public sealed class SecurityDocumentTests
         Assert.Equal(made.Order(StringComparer.Ordinal), RolePolicies.Of.Values.SelectMany(names => names).Order(StringComparer.Ordinal));
     }
 
+    /// <summary>A statement that several roles have stands once, under all their names.</summary>
     private static string Render(RolePolicies policies)
     {
-        var text = new StringBuilder();
-        foreach (var (role, names) in RolePolicies.Of)
-        {
-            text.Append($"\n## {role}\n\n| actions | on | why |\n| --- | --- | --- |\n");
-            var statements = policies.Statements(names);
-            var reasons = statements.Select(statement => statement.GetProperty("Sid").GetString()!).ToHashSet();
-            foreach (var statement in statements)
-            {
-                var condition = statement.TryGetProperty("Condition", out var given) ? $"; only {Conditions(given)}" : "";
-                var reason = Sentence(statement.GetProperty("Sid").GetString()!, reasons);
-                var (actions, resources) = (Code(statement.GetProperty("Action"), ", "), Code(statement.GetProperty("Resource"), ", "));
-                var denied = RolePolicies.Denies(statement) ? "**denied:** " : "";
-                text.Append($"| {denied}{actions} | {resources}{condition} | {reason} |\n");
-            }
-        }
-
-        return text.Replace(Configs.Full.AccountId, "ACCOUNT").Replace(Configs.Full.Region, "REGION")
-            .Replace(Configs.Full.ClusterName, "CLUSTER").Replace("/quorum/dev", "/quorum/STACK").ToString();
+        var sections = RolePolicies.Of.SelectMany(role => Rows(policies.Statements(role.Value)).Select(row => (Role: role.Key, Row: row)))
+            .GroupBy(each => each.Row, each => each.Role)
+            .GroupBy(row => string.Join(" and ", row.Distinct()), row => row.Key);
+        const string head = "| actions | on | why |\n| --- | --- | --- |\n";
+        return string.Concat(sections.Select(rows => $"\n## {rows.Key}\n\n{head}{string.Concat(rows)}"));
     }
+
+    private static IEnumerable<string> Rows(IReadOnlyList<JsonElement> statements)
+    {
+        var reasons = statements.Select(statement => statement.GetProperty("Sid").GetString()!).ToHashSet();
+        foreach (var statement in statements)
+        {
+            var actions = RolePolicies.Texts(statement, "Action");
+            var resources = RolePolicies.Texts(statement, "Resource").Select(General);
+            if (actions.DistinctBy(action => action.Split(':')[0]).Count() == 1)
+                resources = resources.Select(arn => ShortArn.Of(arn, actions[0]));
+            var condition = statement.TryGetProperty("Condition", out var given) ? $"; only {General(Conditions(given))}" : "";
+            var reason = Sentence(statement.GetProperty("Sid").GetString()!, reasons);
+            var denied = RolePolicies.Denies(statement) ? "**denied:** " : "";
+            yield return $"| {denied}{ByService(actions)} | {ByKind(resources)}{condition} | {reason} |\n";
+        }
+    }
+
+    private static string General(string text) => text.Replace(Configs.Full.AccountId, "ACCOUNT").Replace(Configs.Full.Region, "REGION")
+        .Replace(Configs.Full.ClusterName, "CLUSTER").Replace("/quorum/dev", "/quorum/STACK");
+
+    // ec2:StartInstances, ec2:StopInstances → ec2: StartInstances, StopInstances
+    private static string ByService(string[] actions) => string.Join("; ",
+        from action in actions
+        group action.Split(':')[1].Replace("*", @"\*") by action.Split(':')[0] into service
+        select $"{service.Key}: {string.Join(", ", service)}");
+
+    // role/CLUSTER-task, role/CLUSTER-deploy → role/CLUSTER-{task,deploy}
+    private static string ByKind(IEnumerable<string> resources) => string.Join(", ",
+        from resource in resources
+        group resource by resource.Split('/')[0] into kind
+        let first = kind.First()
+        let shared = Enumerable.Range(0, first.Length)
+            .LastOrDefault(at => at > 0 && first[at - 1] is '/' or '-' && kind.All(each => each.StartsWith(first[..at])))
+        select kind.Count() == 1 ? $"`{first}`" : $"`{first[..shared]}{{{string.Join(',', kind.Select(each => each[shared..]))}}}`");
 
     private static string Code(JsonElement list, string between) =>
         string.Join(between, list.EnumerateArray().Select(item => $"`{item.GetString()}`"));

@@ -45,7 +45,7 @@ internal static class DeployDays
             return lab.RunAsync("Deploy");
         })
         {
-            Runbook = "class-b-failure",
+            Runbook = "failed-upgrade",
             ByHand = [("correct the cause", lab => Task.Run(() => lab.Unconfigure("no.such.setting")))],
             Prints = [@"problem: es-\w+ does not start\nwhy: .*no\.such\.setting"],
         },
