@@ -18,6 +18,8 @@ public static class Areas
         Iam.StsArea.Map(app, world, operations);
         Logs.LogsArea.Map(world, operations);
         CloudWatch.AlarmArea.Map(world, operations);
+        // It judges the right, and then refuses: this AWS has no prices.
+        operations.AddService("AWSPriceListService", "pricing", r => [new($"pricing:{r.Operation}", Right.Any)]);
         Ecs.EcsArea.Map(world, operations);
         Apply.ApplyArea.Map(app, world);
         Network.PublishedPort.Map(app, world);

@@ -22,8 +22,18 @@ internal sealed class ApiModel(JsonNode model)
     public static ApiModel Of(string service)
     {
         Assert.SkipWhen(Botocore.Value == "", "AWS's API models are not installed: python3 -m pip install botocore");
-        return Loaded.GetOrAdd(service, Load);
+        return Loaded.GetOrAdd(service, name => new(Load(name, "service-2.json*")));
     }
+
+    /// <summary>AWS's first example of a call, with its <c>input</c> and <c>output</c>.</summary>
+    public static JsonNode Example(string service, string operation)
+    {
+        _ = Of(service);
+        return Load(service, "examples-1.json*")["examples"]![operation]![0]!;
+    }
+
+    /// <summary>A fact of the protocol, e.g. <c>targetPrefix</c>.</summary>
+    public string Metadata(string name) => $"{model["metadata"]![name]}";
 
     /// <summary>What AWS would refuse of a request. Values are not quoted: they may be secret.</summary>
     public IEnumerable<string> Problems(string operation, JsonNode request) => Problems(Input(operation), request, operation, true);
@@ -98,12 +108,12 @@ internal sealed class ApiModel(JsonNode model)
 
     private static IEnumerable<string> Texts(JsonNode? list) => list?.AsArray().Select(item => $"{item}") ?? [];
 
-    private static ApiModel Load(string service)
+    private static JsonNode Load(string service, string pattern)
     {
         var newest = Directory.GetDirectories(Path.Combine(Botocore.Value, "data", service)).Max(StringComparer.Ordinal)!;
-        using var file = File.OpenRead(Directory.GetFiles(newest, "service-2.json*").Single());
+        using var file = File.OpenRead(Directory.GetFiles(newest, pattern).Single());
         using Stream json = Path.GetExtension(file.Name) == ".gz" ? new GZipStream(file, CompressionMode.Decompress) : file;
-        return new(JsonNode.Parse(json)!);
+        return JsonNode.Parse(json)!;
     }
 
     private static string FindBotocore()

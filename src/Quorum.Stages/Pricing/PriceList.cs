@@ -13,7 +13,7 @@ namespace Quorum.Pricing;
 /// <summary>AWS's Price List API. One call does without the SDK's package, which a feed may lack.</summary>
 internal sealed class PriceList(HttpClient http, string region) : IDisposable
 {
-    public const string Right = "pricing:GetProducts";
+    public const string Service = "pricing", Right = $"{Service}:GetProducts";
 
     private const int PageSize = 100, MiBInAGiB = 1024;
 
@@ -25,7 +25,7 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
     public static PriceList? Open(QuorumSettings settings, HttpMessageHandler? wire = null)
     {
         if (settings.Cloud == CloudKind.Local || Home(settings.Region) is not { } home) return null;
-        wire ??= new SigningHandler(new UserCredentials(), home, "pricing") { InnerHandler = new SocketsHttpHandler() };
+        wire ??= new SigningHandler(new UserCredentials(), home, Service) { InnerHandler = new SocketsHttpHandler() };
         var endpoint = settings.AwsEndpoint ?? new($"https://api.pricing.{home}.amazonaws.com");
         return new(new HttpClient(wire) { BaseAddress = endpoint }, settings.Region);
     }

@@ -89,6 +89,7 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
         var before = await _account.RunAsync(["Plan"], credentials: false);
         Assert.True(before.ExitCode == 0, before.All);
         Assert.Contains("cannot be told: there are no AWS credentials", before.Output, StringComparison.Ordinal);
+        Assert.Matches(@"A month costs \d+ USD in us-east-1:(?s).*Quorum's table for us-east-1 of .*no account answers", before.Output);
         File.Move(_copy.At("artifacts/plan.json"), _copy.At("base.json"), overwrite: true);
 
         var same = await _account.RunAsync(["Plan", "--since", "base.json"], credentials: false);
@@ -96,6 +97,7 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
 
         var changed = await _account.RunAsync(["Plan", "--since", "base.json", "--volume-size", "200"], credentials: false);
         Assert.Contains("0 to add, 6 to change, 0 to remove.\n  ~ ebs Volume es-a1-data: size\n", changed.Output, StringComparison.Ordinal);
+        Assert.Contains("\n+ 48 USD a month: 600 GiB of gp3 volumes\n", changed.Output, StringComparison.Ordinal);
         Assert.Empty(_account.PulumiCalls);
     }
 

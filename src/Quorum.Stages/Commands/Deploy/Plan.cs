@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Quorum.Foundation;
+using Quorum.Infra;
 using Quorum.Pricing;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
@@ -85,7 +86,9 @@ public sealed class Plan(StageContext context)
         var why = await WhyNoAccountAsync(cancellation);
         var present = why is null ? await new ProvisionStage(context.Clock).FindOutputsAsync(context.Settings, cancellation) : null;
         var kept = await new LeavingSlots(context).KeepAsync(present, cancellation);
-        var infra = await PricedAsync(kept, since: null, why is null ? null : "no account answers", cancellation);
+        var infra = await InfraPlan.MakeAsync(kept, cancellation);
+        if (present is not null && kept.Infra.Kept.Leaving.Length > 0) infra = infra with { Billed = await DrainedAsync(present) };
+        infra = await PricedAsync(infra, why is null ? null : "no account answers", cancellation);
         if (why is not null)
         {
             var content = await _build.TagAsync(cancellation);
@@ -136,7 +139,8 @@ public sealed class Plan(StageContext context)
     /// <summary>What this checkout would do other than the one of an earlier plan. Asks no account.</summary>
     private async Task<DeploymentPlan> CompareAsync(KeptPlan since, CancellationToken cancellation)
     {
-        var infra = await PricedAsync(context.Settings, since.Graph.GetRawText(), "--since asks no account", cancellation);
+        var infra = await InfraPlan.MakeAsync(context.Settings, cancellation, since.Graph.GetRawText());
+        infra = await PricedAsync(infra, "--since asks no account", cancellation);
         var tag = await _build.TagAsync(cancellation);
         var same = tag == since.Tag;
         var declared = _declarations.Since(since.Declared, since.Values);
@@ -152,10 +156,15 @@ public sealed class Plan(StageContext context)
         };
     }
 
-    private async Task<InfraPlan> PricedAsync(QuorumSettings settings, string? since, string? whyNotAsk, CancellationToken cancellation)
+    private async Task<InfraPlan> PricedAsync(InfraPlan infra, string? whyNotAsk, CancellationToken cancellation) =>
+        infra with { Prices = await Prices.ForAsync(context.Settings, context.Clock, infra.Products, cancellation, whyNotAsk) };
+
+    /// <summary>The graph once the leaving slots are gone.</summary>
+    private async Task<ResourceGraph> DrainedAsync(InfraOutputs present)
     {
-        var infra = await InfraPlan.MakeAsync(settings, cancellation, since);
-        return infra with { Prices = await Prices.ForAsync(settings, context.Clock, infra.Products, cancellation, whyNotAsk) };
+        var gone = new Released { Slots = [.. present.Slots.Select(slot => slot.Name)], Allow = context.Settings.Provision.Allow };
+        var config = SlotKeeping.Keep(context.Settings.Infra, present, gone);
+        return ResourceGraph.Parse(await GraphExport.ExportAsync(config, context.Settings.Profile));
     }
 
     private KeptPlan Keep(string tag, InfraPlan infra) =>

@@ -34,7 +34,10 @@ internal static class Bill
                 : $"{(item.Count < 0 ? '-' : '+')} an unknown amount: {item}\n");
         var known = changes.Where(item => item.Cost(prices) is not null).ToList();
         var sum = known.Count == 0 ? "an unknown amount" : Prices.SayChange(Sum(known, prices)) + Without(changes, prices);
-        return $"{text}In all: {sum}; from {Total(old, prices)} to {Total(now, prices)} in {prices.Region}.\n";
+        text.Append($"In all: {sum}; from {Total(old, prices)} to {Total(now, prices)} in {prices.Region}.\n");
+        if (before.OfType("aws:ebs/volume:Volume").Any(volume => after.ByUrn(volume.Urn) is null))
+            text.Append("The volume of a removed slot is billed until you delete it.\n");
+        return text.ToString();
     }
 
     public static string Notes(ResourceGraph graph, Prices prices) =>

@@ -28,13 +28,16 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
 
     internal Prices Prices { get; init; } = Prices.Table;
 
+    /// <summary>What is there in the end. It differs from <see cref="Graph"/> when slots stay only until they are drained.</summary>
+    internal ResourceGraph Billed { get => field ?? Graph; init; }
+
     /// <summary>What has to be priced, also of what goes.</summary>
     internal IReadOnlyCollection<Product> Products =>
-        [.. BilledItems.Of(Graph).Concat(BilledItems.Of(Before ?? Graph)).SelectMany(item => item.Parts)];
+        [.. BilledItems.Of(Billed).Concat(BilledItems.Of(Before ?? Billed)).SelectMany(item => item.Parts)];
 
     private ResourceGraph? Before { get; init; }
 
-    private string PriceChange => Bill.RenderChange(Before ?? Graph, Graph, Prices);
+    private string PriceChange => Bill.RenderChange(Before ?? Billed, Billed, Prices);
 
     public string Tree => PlanTree.Render(Graph);
 
@@ -50,7 +53,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
             .Append(changes)
             .Append('\n')
             .Append(PriceChange is { Length: > 0 } change ? $"{change}\n" : "")
-            .Append(Bill.Render(Graph, Prices))
+            .Append(Bill.Render(Billed, Prices))
             .Append('\n');
         if (Findings.Count == 0) text.Append($"Policies: {GraphPolicies.All.Count} checked, none broken.\n");
         foreach (var finding in Findings) text.Append($"Policy broken: {finding}\n");
@@ -61,7 +64,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     internal string RenderComparison() => RenderDiff() + PriceChange switch
     {
         "" => Diff.IsEmpty ? "" : "\nThe price stays the same.\n",
-        var change => $"\n{change}{Bill.Notes(Graph, Prices)}",
+        var change => $"\n{change}{Bill.Notes(Billed, Prices)}",
     };
 
     public string RenderDiff()

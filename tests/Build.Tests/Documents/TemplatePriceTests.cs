@@ -1,0 +1,62 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Build.Tests.BadInput;
+using Quorum.Infra;
+using Quorum.Pricing;
+using Quorum.Provisioning;
+using Quorum.Provisioning.Plan;
+using Quorum.Settings;
+using Quorum.Workshop.Packing;
+
+namespace Build.Tests.Documents;
+
+/// <summary>What a newcomer's two profiles cost, against AWS's published prices for 730 hours in us-east-1.</summary>
+public sealed class TemplatePriceTests
+{
+    private const int Hours = 730, RootGiB = 30, ReadmeStep = 10;
+
+    [Theory]
+    [InlineData("staging", 3, "m6i.large", 0.096, 100, 1)]
+    [InlineData("prod", 6, "m7g.xlarge", 0.1632, 500, 3)]
+    public async Task Profile_OfTheTemplate_CostsWhatAwsPublishesAndTheReadmeSays(
+        string profile, int slots, string type, decimal hourly, int volume, int gateways)
+    {
+        var graph = await GraphAsync(profile);
+        (string Name, int Count, decimal Each)[] expected =
+        [
+            (type, slots, hourly * Hours),
+            ("t3.micro", 1, 0.0104m * Hours),
+            ("GiB of gp3 volumes", slots * volume + (slots + 1) * RootGiB, 0.08m),
+            ("NAT gateway", gateways, 32.85m),
+            ("public address", gateways, 3.65m),
+            ("load balancer", 1, 16.425m),
+            ("hosted zone", 1, 0.5m),
+            ("alarm", graph.OfType("aws:cloudwatch/metricAlarm:MetricAlarm").Count(), 0.1m),
+            ("custom metric", Searches(graph).Sum(search => search.Contains(",Slot}", StringComparison.Ordinal) ? slots : 1), 0.3m),
+            ("detailed monitoring", slots, 2.1m),
+            ("dashboard", 1, 3m),
+        ];
+        var total = expected.Sum(item => item.Count * item.Each);
+
+        Assert.Equal(expected, BilledItems.Of(graph).Select(item => (item.Name, item.Count, item.Each(Prices.Table)!.Value)));
+        Assert.StartsWith($"A month costs {total:N0} USD in us-east-1:", BilledItems.Render(graph));
+        var said = Regex.Match(new Page("README.md").Text, $@"`{profile}`[^`.]*?about\s([\d,]+)\sUSD").Groups[1].Value;
+        Assert.InRange(decimal.Parse(said, CultureInfo.InvariantCulture), total - ReadmeStep, total + ReadmeStep);
+    }
+
+    /// <summary>The dashboard looks for every metric that the slots report.</summary>
+    private static IEnumerable<string> Searches(ResourceGraph graph) => Regex
+        .Matches(
+            JsonNode.Parse(graph.OfType("aws:cloudwatch/dashboard:Dashboard").Single().Text("dashboardBody")!)!.ToString(),
+            @"\{Quorum,.*?\} MetricName=\S+")
+        .Select(search => search.Value)
+        .Distinct();
+
+    private static async Task<ResourceGraph> GraphAsync(string profile)
+    {
+        var file = Template.Files(ProcessRun.Repository, new("packed/from", "abc"))[$".nuke/parameters.{profile}.json"];
+        var input = Given.Read("", "DEPLOY_ACCOUNT=123456789012", file.Replace("{{name}}", "search", StringComparison.Ordinal));
+        return ResourceGraph.Parse(await GraphExport.ExportAsync(SettingsReader.Read(input.Root, profile, input.Text).Infra, profile));
+    }
+}

@@ -1,0 +1,74 @@
+using System.Text.Json;
+using Quorum.Infra;
+using Quorum.Pricing;
+using Quorum.Provisioning;
+using Quorum.Provisioning.Plan;
+
+namespace Infra.Tests.Plan;
+
+public sealed class BillTests
+{
+    private static readonly InfraConfig Graviton = Configs.Small with { InstanceType = "r7g.large" };
+
+    private static readonly Prices WithoutGraviton =
+        Prices.Table with { Of = product => product == Product.Instance("r7g.large") ? null : Prices.Table.Of(product) };
+
+    [Fact]
+    public async Task Change_ThreeSlotsMoreOrFewer_BeginsWithTheirInstances()
+    {
+        var larger = Graviton with { SlotsPerZone = 2 };
+        var (more, fewer) = (await ChangeAsync(Graviton, larger), await ChangeAsync(larger, Graviton));
+
+        Assert.StartsWith("+ 235 USD a month: 3 × r7g.large\n+ 31 USD a month: 390 GiB of gp3 volumes\n", more);
+        Assert.StartsWith("- 235 USD a month: 3 × r7g.large\n- 31 USD a month: 390 GiB of gp3 volumes\n", fewer);
+        Assert.EndsWith("The volume of a removed slot is billed until you delete it.\n", fewer);
+    }
+
+    [Fact]
+    public async Task Change_OfTheType_ShowsBothAndTheirSum() => Assert.StartsWith(
+        "+ 235 USD a month: 3 × r7g.large\n- 210 USD a month: 3 × m6i.large\nIn all: + 24 USD a month; from ",
+        await ChangeAsync(Configs.Small, Graviton));
+
+    [Fact]
+    public async Task Change_GrownAndFasterVolumes_CountsWhatIsNotFree() => Assert.StartsWith(
+        "+ 360 USD a month: 4,500 GiB of gp3 volumes\n+ 15 USD a month: 3,000 IOPS over the free ones\n"
+            + "+ 3.00 USD a month: 75 MiB/s over the free ones\nIn all: + 378 USD a month",
+        await ChangeAsync(Configs.Small, Configs.Small with { VolumeSize = 1600, VolumeIops = 4000, VolumeThroughput = 150 }));
+
+    [Fact]
+    public async Task Change_ThatIsNotBilled_IsEmpty() => Assert.Empty(await ChangeAsync(Configs.Small, Configs.Small));
+
+    [Fact]
+    public async Task Change_InterfaceEndpoints_AreBilledInEachZone() => Assert.StartsWith(
+        "+ 197 USD a month: 27 × interface endpoint in a zone\n",
+        await ChangeAsync(Configs.Small, Configs.Small with { InterfaceEndpoints = true }));
+
+    [Fact]
+    public async Task Change_AServiceOnFargate_IsOneTaskOfKibana()
+    {
+        var before = await Configs.Small.GraphAsync();
+        var service = new GraphResource(
+            "aws:ecs/service:Service", "kibana", "urn", null, true, JsonElement.Parse("""{ "launchType": "FARGATE" }"""), null, [], false);
+
+        var change = Bill.RenderChange(before, before with { Resources = [.. before.Resources, service] }, Prices.Table);
+
+        Assert.StartsWith("+ 36 USD a month: 1 × Kibana\n", change);
+    }
+
+    [Fact]
+    public async Task Bill_WithAnUnknownPrice_SaysAtLeastAndNamesTheItem()
+    {
+        var (before, after) = (await Configs.Small.GraphAsync(), await Graviton.GraphAsync());
+
+        Assert.Matches(
+            @"^A month costs at least \d+ USD in us-east-1, without 3 × r7g.large:\n +\?  3 × r7g.large: its price is not known\n",
+            Bill.Render(after, WithoutGraviton));
+        Assert.Matches(
+            @"^\+ an unknown amount: 3 × r7g.large\n- 210 .*\nIn all: - 210 USD a month, without 3 × r7g.large; from \d+ USD to at least ",
+            Bill.RenderChange(before, after, WithoutGraviton));
+        Assert.StartsWith("A month costs an unknown amount", Bill.Render(after, Prices.Table with { Of = _ => null }));
+    }
+
+    private static async Task<string> ChangeAsync(InfraConfig before, InfraConfig after) =>
+        Bill.RenderChange(await before.GraphAsync(), await after.GraphAsync(), Prices.Table);
+}
