@@ -22,6 +22,8 @@ jobs:
     permissions:
       contents: read # to check the code out
       id-token: write # to assume the read-only role by OIDC
+    outputs:
+      room: ${{ steps.smoke.outputs.room }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -42,6 +44,7 @@ jobs:
           region: ${{ vars.AWS_REGION }}
           account: ${{ vars.AWS_ACCOUNT_ID }}
       - if: vars.NIGHTLY_ROLE_ARN != ''
+        id: smoke
         run: bash build.sh Smoke --profile prod
         working-directory: ${{ inputs.folder }}
         env:
@@ -106,7 +109,7 @@ jobs:
     timeout-minutes: 5
     permissions:
       contents: read # to check the code out
-      issues: write # one issue while a check fails, closed when it recovers
+      issues: write # one issue while a check fails, one while the disks fill up
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -121,4 +124,5 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
           RESULT: ${{ needs.smoke.result == 'success' && needs.restore.result == 'success' && 'success' || format('smoke test {0}, restore drill {1}', needs.smoke.result, needs.restore.result) }}
+          ROOM: ${{ needs.smoke.outputs.room }}
           RUN_URL: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}

@@ -201,7 +201,8 @@ internal sealed partial class GraphApplier(World world, Inventory inventory, Gra
             var named = resource.Inputs["iamInstanceProfile"] is { } given ? $"{given["arn"] ?? given["name"]}" : "";
             versions.Add(new(
                 versions.Count + 1, content, resource.Text("instanceType") ?? "", resource.Text("imageId") ?? "",
-                named[(named.LastIndexOf('/') + 1)..], AgentCapabilities.Of(resource.Text("userData"))));
+                named[(named.LastIndexOf('/') + 1)..], AgentCapabilities.Of(resource.Text("userData")),
+                Convert.FromBase64String(resource.Text("userData") ?? "").AsSpan().IndexOf("put DiskUsedBytes"u8) >= 0));
         }
         inventory.Templates.Add(new(id, resource.AwsName, resource.Tags(), known?.CreatedAt ?? world.UtcNow, versions));
     }

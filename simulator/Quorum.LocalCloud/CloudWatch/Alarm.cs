@@ -52,7 +52,7 @@ public sealed record Alarm(
     {
         var values = period.Where(report => report.ContainsKey(Metric)).Select(report => report[Metric]).ToList();
         if (values.Count == 0) return Missing switch { "breaching" => true, "notBreaching" => false, _ => null };
-        var value = Statistic switch { "Sum" => values.Sum(), "Minimum" => values.Min(), _ => values.Max() };
+        var value = Statistic switch { "Sum" => values.Sum(), "Minimum" => values.Min(), "Average" => values.Average(), _ => values.Max() };
         return Comparison == "LessThanThreshold" ? value < Threshold : value > Threshold;
     }
 }

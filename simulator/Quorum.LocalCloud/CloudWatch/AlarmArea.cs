@@ -6,12 +6,13 @@ namespace Quorum.LocalCloud.CloudWatch;
 /// <summary>CloudWatch's metrics and alarms in AWS JSON: what slots put, and what people look at.</summary>
 internal static class AlarmArea
 {
-    private const string Target = "GraniteServiceVersion20100801", Invalid = "InvalidParameterValueException";
+    private const string Target = "GraniteServiceVersion20100801";
 
     public static void Map(World world, AwsOperations operations)
     {
         var store = new AlarmStore(world);
         world.Set(store);
+        world.Set(new MetricStore());
         world.State.Add(store);
         operations.AddService(Target, "cloudwatch", r =>
         [
@@ -20,20 +21,11 @@ internal static class AlarmArea
                 ["cloudwatch:namespace"] = r.Text("Namespace") ?? "",
             }),
         ]);
-        operations.Add(Target, "PutMetricData", r =>
-        {
-            var space = r.Required("Namespace", Invalid);
-            foreach (var metric in r.Items("MetricData"))
-            {
-                var dimensions = AwsRequest.Items(metric!["Dimensions"]).Select(each => ($"{each!["Name"]}", $"{each["Value"]}"));
-                var value = (double?)metric["Value"] ?? throw AwsException.NotModelled("PutMetricData without Value", Invalid);
-                store.Put(Alarm.MetricKey(space, $"{metric["MetricName"]}", dimensions), value);
-            }
-            return null;
-        });
+        operations.Add(Target, "PutMetricData", MetricCalls.Put);
+        operations.Add(Target, "GetMetricData", MetricCalls.Get);
         operations.Add(Target, "DescribeAlarms", r =>
         {
-            r.Refuse(Invalid, "AlarmNames", "ChildrenOfAlarmName", "ParentsOfAlarmName", "ActionPrefix", "NextToken");
+            r.Refuse(MetricCalls.Invalid, "AlarmNames", "ChildrenOfAlarmName", "ParentsOfAlarmName", "ActionPrefix", "NextToken");
             var (prefix, state) = (r.Text("AlarmNamePrefix") ?? "", r.Text("StateValue"));
             return new
             {

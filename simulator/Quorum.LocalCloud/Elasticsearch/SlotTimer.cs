@@ -12,7 +12,9 @@ namespace Quorum.LocalCloud.Elasticsearch;
 internal sealed class SlotTimer(World world, SimulatedNodes nodes)
 {
     /// <summary>A new instance's: images take no room here, and no load is simulated.</summary>
-    private const int RootDiskPercent = 15, BorrowedCredits = 10;
+    private const int RootDiskPercent = 15, BorrowedCredits = 10, ProcessorPercent = 5;
+
+    private const int RealPeriodSeconds = 300;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
 
@@ -32,13 +34,13 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
 
     private void Report(InventoryInstance instance)
     {
-        var store = world.Get<AlarmStore>();
         var group = world.Get<Inventory>().Groups.GetValueOrDefault(instance.Group)?.Name ?? $"{instance.Cluster}-{instance.Slot}";
-        store.Put(Alarm.MetricKey("AWS/AutoScaling", "GroupInServiceInstances", [("AutoScalingGroupName", group)]), 1);
+        Put(Alarm.MetricKey("AWS/AutoScaling", "GroupInServiceInstances", [("AutoScalingGroupName", group)]), 1);
+        Put(Alarm.MetricKey("AWS/EC2", "CPUUtilization", [("AutoScalingGroupName", group)]), ProcessorPercent);
         if (instance.Type.StartsWith('t'))
         {
-            store.Put(Alarm.MetricKey("AWS/EC2", "CPUCreditBalance", [("AutoScalingGroupName", group)]), 0);
-            store.Put(Alarm.MetricKey("AWS/EC2", "CPUSurplusCreditBalance", [("AutoScalingGroupName", group)]), BorrowedCredits);
+            Put(Alarm.MetricKey("AWS/EC2", "CPUCreditBalance", [("AutoScalingGroupName", group)]), 0);
+            Put(Alarm.MetricKey("AWS/EC2", "CPUSurplusCreditBalance", [("AutoScalingGroupName", group)]), BorrowedCredits);
         }
         nodes.LogDiscovery(instance.Slot);
         OfSlot("RootDiskUsedPercent", RootDiskPercent);
@@ -47,6 +49,14 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         OfSlot("DiskUsedPercent", 100.0 * node.Volume.UsedBytes / node.Volume.TotalBytes);
         OfSlot("HeapUsedPercent", Rest.HeapPercent);
         OfSlot("RejectedRequests", 0);
+        var isCurrent = world.Get<Inventory>().Templates.Find(template => template.Id == instance.TemplateId)?.Versions
+            .Find(version => version.Number == instance.TemplateVersion) is { ReportsBytes: true };
+        if (isCurrent)
+        {
+            OfSlot("DiskUsedBytes", node.Volume.UsedBytes);
+            OfSlot("OldGenerationPercent", Rest.HeapPercent);
+            OfSlot("QueuedRequests", 0);
+        }
         if (nodes.CertificateEnds(node) is { } end) OfSlot("CertificateDays", (end - world.UtcNow).Days);
         if (!node.IsMaster || !nodes.Model.CanCommit(node.Cluster!)) return;
 
@@ -58,9 +68,19 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         var snapshots = state.Repositories.Values.SelectMany(repository => repository.Snapshots);
         if (snapshots.Max(snapshot => snapshot.EndedAt) is { } last)
             OfCluster("SnapshotAgeHours", Math.Floor((world.Queue.Now - last).TotalHours));
+        if (!isCurrent) return;
+        OfCluster("WriteBlocks", state.Indices.Count(index => index.ReadOnlyAllowDelete));
+        OfCluster("ShardsPerNode", (health.Active + health.Unassigned) / Math.Max(1, health.DataNodes));
 
-        void OfCluster(string metric, double value) => store.Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster)]), value);
+        void OfCluster(string metric, double value) => Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster)]), value);
         void OfSlot(string metric, double value) =>
-            store.Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster), ("Slot", instance.Slot)]), value);
+            Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster), ("Slot", instance.Slot)]), value);
+    }
+
+    private void Put(string metric, double value)
+    {
+        world.Get<AlarmStore>().Put(metric, value);
+        var now = world.UtcNow.ToUnixTimeSeconds();
+        world.Get<MetricStore>().Add(metric, now - now % RealPeriodSeconds, new(value));
     }
 }

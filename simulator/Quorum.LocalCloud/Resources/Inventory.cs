@@ -10,8 +10,9 @@ namespace Quorum.LocalCloud.Resources;
 /// <param name="Content">Hash of its inputs, its own tags left out: they make no version.</param>
 /// <param name="Profile">Instance profile's name; empty for an instance without one.</param>
 /// <param name="Capabilities">What its ECS agent registers; null when that is not known.</param>
+/// <param name="ReportsBytes">Whether its start-up script has <c>DiskUsedBytes</c> and the metrics that came with it.</param>
 public sealed record TemplateVersion(
-    long Number, string Content, string Type, string ImageId, string Profile, string[]? Capabilities = null);
+    long Number, string Content, string Type, string ImageId, string Profile, string[]? Capabilities = null, bool ReportsBytes = false);
 
 /// <param name="Versions">From 1; the last one is the default, as infra/ wants it.</param>
 public sealed record InventoryTemplate(

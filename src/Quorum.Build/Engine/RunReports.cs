@@ -4,6 +4,7 @@ using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Reporting;
 using Quorum.Settings;
+using Quorum.Room;
 using Quorum.Smoke;
 using Quorum.Verification;
 using Spectre.Console;
@@ -60,6 +61,7 @@ internal sealed class RunReports(QuorumSettings settings, StageValues values, IA
             github.SetOutput("digest", string.Join(' ', digests));
             github.SetOutput("revision", string.Join(' ', roll.Slots.Select(slot => slot.Revision)));
         }
+        if (values.Find<RoomReport>() is { } room) github.SetOutput("room", room.ForTheIssue);
         github.SetOutput("result", report.Succeeded ? "succeeded" : "failed");
     }
 }

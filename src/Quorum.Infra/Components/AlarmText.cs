@@ -10,6 +10,10 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
         "If the reason is that no datapoints were received, the value is unknown: a slot is silent, or there is no master. "
         + "Follow a down or red alarm first.";
 
+    /// <summary>For <c>down</c> and <c>red</c>, silence means what they say. The others do not fire on it.</summary>
+    private static readonly string[] MisledBySilence =
+        ["unassigned", "masters", "snapshot-age", "disk", "heap", "rejected", "restarts", "certificate"];
+
     public static IReadOnlyList<AlarmText> All { get; } =
     [
         new("red", "is red, or has no elected master: ./build.sh Docs red",
@@ -33,6 +37,15 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
             "Clients are not affected, but recent writes have no backup.",
             "If CLUSTER/red fires too, follow that alarm first.",
             "Otherwise run the target Snapshot in the morning: it takes one, or says why it cannot."),
+        new("writes-blocked", "refuses writes: ./build.sh Docs disk-full",
+            "a full disk blocks an index, or the cluster is read-only",
+            "Act now: clients cannot write to some indices, or to any.",
+            "If a disk alarm fires, delete indices that nobody needs or raise VolumeSize. Elasticsearch then lifts the block.",
+            "If none fires, somebody set a block: ask for /_cluster/state/blocks with the target Curl."),
+        new("shards", "has over 900 shards for each data node: ./build.sh Docs alarms",
+            "over 900 copies for each data node for 15 minutes",
+            "By default, no index can be made at 1000.",
+            "Delete or shrink small indices, roll over less often, or add slots."),
         new("down", "has no instance in service: ./build.sh Docs zone-lost",
             "no instance in service for 5 minutes",
             "The cluster survives the loss of one zone. Unless CLUSTER/red fires too, all data is served.",
@@ -55,6 +68,18 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
             "The node may refuse requests or run out of memory.",
             "Open the CloudWatch dashboard CLUSTER. If RejectedRequests rises too, pause heavy searches and bulk loads.",
             "The lasting cure is fewer shards or a larger instance type."),
+        new("old-generation", "has an old generation over 80 % full: ./build.sh Docs alarms",
+            "over 80 % full for 15 minutes",
+            "Garbage collection frees too little, and its pauses grow.",
+            "Delete indices that nobody needs, or choose an instance type with more memory."),
+        new("processor", "has a busy processor: ./build.sh Docs alarms",
+            "over 80 % for 45 minutes; 50 % on a dedicated master",
+            "Ask for /_nodes/SLOT/hot_threads with the target Curl.",
+            "If this is the normal load, add slots or choose a larger instance type."),
+        new("queues", "has over 100 requests waiting: ./build.sh Docs alarms",
+            "over 100 searches and writes wait, for 15 minutes",
+            "Answers are slow, and a full queue refuses requests.",
+            "Send fewer requests at once, or add slots."),
         new("rejected", "is rejecting requests: ./build.sh Docs alarms",
             "searches or writes refused for 15 minutes",
             "Clients get HTTP 429, and a refused write is lost unless they send it again.",
@@ -87,8 +112,7 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
             .Replace("CLUSTER", config.ClusterName, StringComparison.Ordinal)
             .Replace("SLOT", slot, StringComparison.Ordinal)
             .Replace("LOGS", config.LogGroup, StringComparison.Ordinal);
-        // For the first two, silence means what they say. The other two do not fire on it.
-        var caveat = kind is "down" or "red" or "root-disk" or "credits" ? "" : $"\n\n{Silence}";
+        var caveat = MisledBySilence.Contains(kind) ? $"\n\n{Silence}" : "";
         return $"{slot ?? config.ClusterName} {text.Headline}\n\n{steps}\n\nCondition: {text.FiresWhen}.{caveat}";
     }
 }

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Quorum.Infra.Components;
 
-/// <summary>What the CloudWatch dashboard shows: a graph for each metric, the cluster's own first.</summary>
+/// <summary>What the CloudWatch dashboard shows: the work of the whole cluster, then a graph for each metric.</summary>
 internal static class DashboardBody
 {
     private const int Width = 8, Height = 6, Columns = 3, Period = 300;
@@ -10,15 +10,24 @@ internal static class DashboardBody
     /// <param name="graphs">The dimensions are names, separated by commas.</param>
     public static string Of(InfraConfig config, IEnumerable<(string Metric, string Statistic, string Dimensions)> graphs)
     {
+        // Each operation on a shard is a sample of the time that it took: see put_work in slot.sh.
+        (string Title, string Expression)[] shown =
+        [
+            ("Shard searches a second", $"{Search("Cluster", "SearchTime", "SampleCount")} / {Period}"),
+            ("Milliseconds for a shard search", Search("Cluster", "SearchTime", "Average")),
+            ("Documents indexed a second, with replicas", $"{Search("Cluster", "IndexingTime", "SampleCount")} / {Period}"),
+            ("Milliseconds to index a document", Search("Cluster", "IndexingTime", "Average")),
+            .. graphs.Select(graph => (graph.Metric, Search(graph.Dimensions, graph.Metric, graph.Statistic))),
+        ];
         return JsonSerializer.Serialize(new
         {
-            widgets = graphs.Select((graph, index) => new
+            widgets = shown.Select((graph, index) => new
             {
                 type = "metric", x = index % Columns * Width, y = index / Columns * Height, width = Width, height = Height,
                 properties = new
                 {
-                    title = graph.Metric, region = config.Region, period = Period, view = "timeSeries",
-                    metrics = new[] { new[] { new { expression = Search(graph.Dimensions, graph.Metric, graph.Statistic) } } },
+                    title = graph.Title, region = config.Region, period = Period, view = "timeSeries",
+                    metrics = new[] { new[] { new { expression = graph.Expression } } },
                 },
             }),
         });

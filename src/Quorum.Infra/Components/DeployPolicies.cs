@@ -110,7 +110,8 @@ internal static class DeployPolicies
     [
         Allow("DescribeHasNoResourceLevel",
             """
-            autoscaling:DescribeAutoScalingGroups cloudwatch:DescribeAlarms ec2:DescribeInstances DescribeLaunchTemplates DescribeVolumes
+            autoscaling:DescribeAutoScalingGroups cloudwatch:DescribeAlarms GetMetricData
+            ec2:DescribeInstances DescribeLaunchTemplates DescribeVolumes
             ecr:GetAuthorizationToken ecs:DescribeTaskDefinition ListClusters ListTaskDefinitions elasticloadbalancing:DescribeTargetHealth
             pricing:GetProducts ssm:DescribeInstanceInformation GetCommandInvocation sts:GetCallerIdentity
             """,

@@ -12,19 +12,26 @@ public sealed class Observability : Part
     /// <summary>Namespace of the metrics that the slots report themselves.</summary>
     public const string MetricNamespace = "Quorum";
 
+    /// <summary>Of each slot's data volume. The forecast reads it.</summary>
+    internal const string DiskUsedBytes = "DiskUsedBytes", DiskUsedPercent = "DiskUsedPercent";
+
     private const int Minute = 60, Report = 300, Quarter = 900, Hour = 3600;
-    private const int SlotDownMinutes = 5, CreditReports = 3;
+    private const int SlotDownMinutes = 5, CreditReports = 3, BusyQuarters = 3, BusyPercent = 80, BusyMasterPercent = 50;
 
     /// <summary>Half an hour at full load. A new instance has no credits, and borrows a few to start.</summary>
     private const int BorrowedCreditsPerCpu = 30;
 
+    /// <summary>For metrics that instances with an earlier start-up script do not report, and those that AWS tells late.</summary>
+    private const string Unknown = "missing";
+
     private static readonly Watched[]
         OfSlot =
         [
-            new("disk", "DiskUsedPercent", 80, Report, 3),
-            // Instances with an earlier start-up script do not report it.
-            new("root-disk", "RootDiskUsedPercent", 80, Report, 3, Silence: "missing"),
+            new("disk", DiskUsedPercent, 80, Report, 3),
+            new("root-disk", "RootDiskUsedPercent", 80, Report, 3, Silence: Unknown),
             new("heap", "HeapUsedPercent", 85, Report, 3),
+            new("old-generation", "OldGenerationPercent", 80, Report, 3, Silence: Unknown),
+            new("queues", "QueuedRequests", 100, Report, 3, Silence: Unknown),
             new("rejected", "RejectedRequests", 0, Report, 3),
             new("restarts", "TaskStarts", 2, Quarter, 1, "Sum"),
             // The metric counts down.
@@ -36,6 +43,8 @@ public sealed class Observability : Part
             new("unassigned", "UnassignedShards", 0, Report, 12),
             new("masters", "MasterChanges", 3, Hour, 1, "Sum"),
             new("snapshot-age", "SnapshotAgeHours", 26, Hour, 3, "Minimum"),
+            new("writes-blocked", "WriteBlocks", 0, Report, 1, Silence: Unknown),
+            new("shards", "ShardsPerNode", 900, Report, 3, Silence: Unknown),
         ];
 
     public Observability(InfraConfig config, Encryption encryption, Resource parent)
@@ -48,7 +57,8 @@ public sealed class Observability : Part
         {
             DashboardName = config.ClusterName,
             DashboardBody = DashboardBody.Of(config, OfCluster.Select(each => (each.Metric, each.Statistic, "Cluster"))
-                .Concat(OfSlot.Select(each => (each.Metric, each.Statistic, "Cluster,Slot")))),
+                .Concat(OfSlot.Select(each => (each.Metric, each.Statistic, "Cluster,Slot")))
+                .Append((DiskUsedBytes, "Maximum", "Cluster,Slot"))),
         }, Child);
         foreach (var watched in OfCluster) Alarm(watched, null);
         RegisterOutputs();
@@ -75,6 +85,17 @@ public sealed class Observability : Part
             TreatMissingData = "breaching",
         });
         foreach (var watched in OfSlot) Alarm(watched, name);
+        Alarm("processor", name, BusyQuarters, new()
+        {
+            Namespace = "AWS/EC2",
+            MetricName = "CPUUtilization",
+            Dimensions = group,
+            Statistic = "Average",
+            Period = Quarter,
+            ComparisonOperator = "GreaterThanThreshold",
+            Threshold = slot.Spec is { MasterEligible: true, HoldsData: false } ? BusyMasterPercent : BusyPercent,
+            TreatMissingData = Unknown,
+        });
         if (InstanceTypes.Find(slot.Spec.InstanceType) is { Burstable: true } shape)
             Alarm("credits", name, CreditReports, new()
             {
@@ -85,7 +106,7 @@ public sealed class Observability : Part
                 Period = Report,
                 ComparisonOperator = "GreaterThanThreshold",
                 Threshold = BorrowedCreditsPerCpu * shape.VirtualCpus,
-                TreatMissingData = "missing",
+                TreatMissingData = Unknown,
             });
     }
 

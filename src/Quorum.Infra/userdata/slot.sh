@@ -189,7 +189,7 @@ count_starts() {
 }
 
 report_node() {
-  local user heap rejected expiry status unassigned
+  local user heap rejected expiry
   parameter ca-certificate >"$SEEN/ca.pem"
   user=$(parameter users/metrics)
   printf 'user = "%s:%s"\n' "$user" "$(parameter "users/$user")" >"$SEEN/login"
@@ -200,21 +200,53 @@ report_node() {
   put RejectedRequests "$(growth rejected "$rejected")" Count "$SLOT"
   expiry=$(ask _ssl/certificates | grep -o '"expiry" *: *"[^"]*"' | cut -d '"' -f 4 | sort -r | tail -n 1)
   put CertificateDays "$((($(date -d "$expiry" +%s) - $(date +%s)) / 86400))" None "$SLOT"
+}
 
-  # The elected master speaks for the cluster.
+# The elected master speaks for the cluster.
+report_cluster() {
+  local status unassigned active nodes blocks
   if [[ $(ask '_cat/master?h=node' | tr -d ' ') != "$SLOT" ]]; then
     rm -f "$SEEN/elected"
     return
   fi
-  read -r status unassigned <<<"$(ask '_cat/health?h=status,unassign')"
+  read -r status unassigned active nodes <<<"$(ask '_cat/health?h=status,unassign,shards,node.data')"
   case $status in green) status=0 ;; yellow) status=1 ;; *) status=2 ;; esac
   put ClusterStatus "$status" None
   put UnassignedShards "$unassigned" Count
   if [[ -e $SEEN/elected ]]; then put MasterChanges 0 Count; else put MasterChanges 1 Count; fi
   touch "$SEEN/elected"
+  if ((nodes > 0)); then put ShardsPerNode "$(((active + unassigned) / nodes))" Count; fi
+  # 12 is a full disk's block on an index; 6 and 13 make the whole cluster read-only. Lifecycle policies set others on purpose.
+  blocks=$(ask _cluster/state/blocks)
+  put WriteBlocks "$(grep -oE '"(6|12|13)":\{"description"' <<<"$blocks" | wc -l)" Count
 }
 
-# What the alarms watch. What fails is not reported, and its alarm takes silence for a breach.
+# The sum of the numbers of one name in some JSON.
+sum_of() { grep -oE "\"$1\":[0-9]+" <<<"$2" | awk -F : '{ sum += $2 } END { printf "%.0f", sum }'; }
+
+# Metric, and the counters of operations and of their milliseconds. All slots add to one metric: its sample count gives the rate, and
+# its average the latency. After a restart the counters are lower than before, and only noted.
+put_work() {
+  local count=$2 time=$3
+  if [[ -s $SEEN/$1 ]]; then read -r count time <"$SEEN/$1"; fi
+  echo "$2 $3" >"$SEEN/$1"
+  count=$(($2 - count)) time=$(($3 - time))
+  if ((count <= 0 || time < 0)); then return; fi
+  aws cloudwatch put-metric-data --region "$REGION" --namespace "$METRIC_NAMESPACE" --metric-name "$1" \
+    --statistic-values "SampleCount=$count,Sum=$time,Minimum=$((time / count)),Maximum=$((time / count + 1))" --unit Milliseconds \
+    --dimensions "Cluster=$CLUSTER"
+}
+
+report_load() {
+  local stats wanted='**.pools.old,**.write.queue,**.search.queue,**.search.query_t*,**.indexing.index_t*'
+  stats=$(ask "_nodes/_local/stats/jvm,thread_pool,indices/search,indexing?filter_path=$wanted")
+  put QueuedRequests "$(sum_of queue "$stats")" Count "$SLOT"
+  put_work SearchTime "$(sum_of query_total "$stats")" "$(sum_of query_time_in_millis "$stats")"
+  put_work IndexingTime "$(sum_of index_total "$stats")" "$(sum_of index_time_in_millis "$stats")"
+  put OldGenerationPercent "$((100 * $(sum_of used_in_bytes "$stats") / $(sum_of max_in_bytes "$stats")))" Percent "$SLOT"
+}
+
+# What the alarms watch. What fails is not reported, and most alarms take silence for a breach.
 report() {
   local written
   install -d -m 0700 "$SEEN"
@@ -222,6 +254,7 @@ report() {
     # Does nothing when the volume was not enlarged.
     xfs_growfs "$MOUNT" >/dev/null || log 'the file system could not grow' >&2
     put DiskUsedPercent "$(df --output=pcent "$MOUNT" | tr -dc 0-9)" Percent "$SLOT"
+    put DiskUsedBytes "$(df --output=used -B1 "$MOUNT" | tr -dc 0-9)" Bytes "$SLOT"
   fi
   put RootDiskUsedPercent "$(df --output=pcent "$ROOT/" | tr -dc 0-9)" Percent "$SLOT"
   put TaskStarts "$(count_starts)" Count "$SLOT"
@@ -230,6 +263,8 @@ report() {
     put SnapshotAgeHours "$((($(date +%s) - $(date -d "$written" +%s)) / 3600))" None
   fi
   report_node
+  report_cluster
+  report_load
 }
 
 prepare() {

@@ -5,6 +5,7 @@ using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Rollout;
+using Quorum.Room;
 using Quorum.Secrets;
 using Quorum.Smoke;
 
@@ -18,7 +19,8 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
 
     /// <summary>Zones × slots as they are now; changes nothing.</summary>
     /// <param name="holdsLock">The change that is under way is the caller's own.</param>
-    public async Task<ClusterStatus> ReadAsync(CancellationToken cancellation, bool holdsLock = false)
+    /// <param name="room">Null for no forecast.</param>
+    public async Task<ClusterStatus> ReadAsync(CancellationToken cancellation, bool holdsLock = false, RoomReader? room = null)
     {
         var alarms = AlarmsAsync(cancellation);
         var (client, expected) = await ExpectationAsync(digest: null, cancellation);
@@ -36,7 +38,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
             KeptVolumes = await KeptVolumesAsync(cancellation),
         };
         var symptoms = await new SymptomReader(context, cluster, client).ReadAsync(seen, expected, cancellation);
-        return status with
+        status = status with
         {
             Problem = Diagnosis.Of(symptoms with
             {
@@ -44,6 +46,10 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
                 Unfinished = [.. symptoms.Unfinished, .. status.Reshaping],
             }),
         };
+        // A problem has one way out, and a forecast's advice would stand beside it.
+        return room is null || status.Problem is not null
+            ? status
+            : status with { Room = await room.ReadAsync(seen.Stats.Value ?? [], seen.Settings.Value, cancellation) };
 
         bool IsOfAFreshNode(string alarm) => (seen.Stats.Value ?? [])
             .Any(node => node.Uptime < FirstMetrics && alarm.StartsWith($"{node.Name} is silent", StringComparison.Ordinal));
@@ -75,6 +81,21 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     /// <summary>The alarms that fire now. Best effort: when they cannot be read, one line says why.</summary>
     public Task<IReadOnlyList<string>> AlarmsAsync(CancellationToken cancellation) => AwsFailures.OrElse<IReadOnlyList<string>>(
         unread => [$"not known: {unread.Message}"], () => FiringAlarms.ReadAsync(context.Settings, cancellation));
+
+    /// <summary>How long the disks of each tier last; empty when the nodes do not answer.</summary>
+    public async Task<IReadOnlyList<TierRoom>> RoomAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            var (nodes, inForce) = (client.StatsAsync(cancellation), client.SettingsAsync(cancellation));
+            return await new RoomReader(context.Settings, context.Clock, cluster.Infra).ReadAsync(await nodes, await inForce, cancellation);
+        }
+        catch (ElasticsearchException)
+        {
+            return [];
+        }
+    }
 
     /// <summary>For a report's picture: null where the cluster has not formed yet or cannot be read.</summary>
     public async Task<ClusterStatus?> ReadOrNullAsync(CancellationToken cancellation)

@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Room;
 using Spectre.Console;
 
 namespace Quorum.Reporting;
@@ -19,8 +20,8 @@ public static class RunSummary
         console.Write(new Text($"{stage.Result,-ResultWidth}", new Style(Colour(stage.Result))));
         var summary = stage.Result == StageResult.Failed ? "" : LiveProgress.Flat((redaction ?? Redaction.Shared).Apply(stage.Summary));
         output.WriteLine($" {Durations.Text(stage.Duration),TimeWidth}  {summary}".TrimEnd());
-        foreach (var warning in stage.Facts.Where(fact => fact.Key == StageOutcome.Warning))
-            output.WriteLine($"  warning: {(redaction ?? Redaction.Shared).Apply(warning.Value)}");
+        foreach (var (name, text) in stage.Facts.Where(fact => fact.Key is StageOutcome.Warning or RoomReport.Fact))
+            output.WriteLine($"  {name}: {(redaction ?? Redaction.Shared).Apply(text).ReplaceLineEndings($"{output.NewLine}    ")}");
     }
 
     /// <param name="hasReport">Whether the report tells more than this.</param>

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Room;
 
 namespace Quorum.Smoke;
 
@@ -37,6 +38,10 @@ public sealed record ClusterStatus(
     /// <summary>What is wrong, why, and the next command; null when nothing is.</summary>
     [JsonInclude]
     internal Problem? Problem { get; init; }
+
+    /// <summary>How long the disks of each tier last. Only <c>Status</c> reads it, and not beside a problem.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<TierRoom> Room { get; init; } = [];
 
     /// <summary>The shards could not be read, so their counts mean nothing.</summary>
     internal bool CopiesAreUnknown { get; init; }

@@ -36,6 +36,25 @@ public sealed class ScriptTests
     }
 
     [Theory]
+    [InlineData("hot: *\n  more", "", "create [--title] [The disks of prod last less than 14 days] [--body] [```\nhot: *\n  more\n")]
+    [InlineData("hot: full", "18\n", "comment [18] [--body] [```\nhot: full\n")]
+    [InlineData("enough", "18\n", "close [18] [--comment] [The disks last long enough again: https://run]")]
+    [InlineData("", "18\n", null)]
+    public async Task NightlyIssue_OfTheRoom_FollowsTheForecast(string room, string open, string? expected)
+    {
+        using var folder = Folder();
+        folder.Write("bin/answer-issue-list", open);
+
+        var run = await RunAsync(
+            folder, "nightly-issue.sh", folder.Path, new() { ["RESULT"] = "success", ["ROOM"] = room, ["RUN_URL"] = "https://run" });
+
+        Assert.True(run.ExitCode == 0, run.All);
+        var calls = await File.ReadAllTextAsync(folder.At("bin/calls"));
+        if (expected is null) Assert.DoesNotContain("disks", calls, StringComparison.Ordinal);
+        else Assert.Contains($"issue {expected}", calls, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(
         "v1.2.0", 0,
         "release create [v1.2.0] [--verify-tag] [--title] [Quorum 1.2.0] [--notes] [* New.] [artifacts/packages/Quorum.Build.1.2.0.nupkg]")]

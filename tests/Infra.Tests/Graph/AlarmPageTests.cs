@@ -33,19 +33,19 @@ public sealed class AlarmPageTests
         var folder = SecurityDocumentTests.Docs;
         var file = Path.Combine(folder, "alarms.md");
         var names = (await Configs.Full.GraphAsync()).OfType(AlarmType).Select(alarm => alarm.Text("name")!.Split('/')).ToList();
-        var expected = Read().Split(Mark)[0] + Mark + string.Concat(AlarmText.All.Select(Section));
+        var expected = $"{Read().Split(Mark)[0]}{Mark}\n| alarm | condition | what to do |\n| --- | --- | --- |\n"
+            + string.Concat(AlarmText.All.Select(Row));
         if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1") await File.WriteAllTextAsync(file, expected);
         Assert.Equal(expected, Read());
 
         string Read() => File.ReadAllText(file).ReplaceLineEndings("\n");
 
-        string Section(AlarmText text)
+        string Row(AlarmText text)
         {
-            var owner = names.First(name => name[^1] == text.Kind) is [_, _] ? "CLUSTER" : "CLUSTER/SLOT";
+            var owner = names.First(name => name[^1] == text.Kind) is [_, _] ? "" : "SLOT/";
             var page = Directory.GetFiles(folder, $"{text.Headline.Split(' ')[^1]}.md", SearchOption.AllDirectories).Single();
             var link = $"[{File.ReadLines(page).First()[2..]}]({Path.GetRelativePath(folder, page).Replace('\\', '/')})";
-            var more = page == file ? "" : $"\nMore: {link}.\n";
-            return $"\n## {owner}/{text.Kind}\n\nCondition: {text.FiresWhen}.\n\n{text.NumberedSteps}\n{more}";
+            return $"| `{owner}{text.Kind}` | {text.FiresWhen} | {(page == file ? string.Join(' ', text.Steps) : link)} |\n";
         }
     }
 }

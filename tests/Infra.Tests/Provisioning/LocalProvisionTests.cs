@@ -60,8 +60,8 @@ public sealed class LocalProvisionTests : IDisposable
         await RunAsync(settings);
         var result = await RunAsync(settings with { SlotsPerZone = 3 });
         Assert.Equal(StageResult.Changed, result.Outcome.Result);
-        // Volume, template, group and seven alarms for each of three slots.
-        Assert.Contains(KeyValuePair.Create("added", "30"), result.Outcome.Facts);
+        // Volume, template, group and ten alarms for each of three slots.
+        Assert.Contains(KeyValuePair.Create("added", "39"), result.Outcome.Facts);
         Assert.Contains(KeyValuePair.Create("changed", "0"), result.Outcome.Facts);
     }
 

@@ -136,25 +136,32 @@ public sealed class SlotScriptTests : IDisposable
 
     /// <param name="master">The elected master's slot.</param>
     [Theory]
-    [InlineData("es-a1", new[] { "ClusterStatus 1 None", "UnassignedShards 2 Count", "MasterChanges 1 Count" })]
+    [InlineData(
+        "es-a1",
+        new[]
+        {
+            "ClusterStatus 1 None", "UnassignedShards 2 Count", "MasterChanges 1 Count", "ShardsPerNode 14 Count", "WriteBlocks 1 Count",
+        })]
     [InlineData("es-b1", new string[0])]
     public void Report_OfARunningNode_SaysWhatTheAlarmsWatch(string master, string[] ofTheCluster)
     {
         Run();
         File.Delete(At("calls"));
         Stub("mountpoint", "exit 0");
-        Stub("df", "echo Use%; case $* in */data) echo ' 42%' ;; *) echo ' 17%' ;; esac");
+        Stub("df", "echo Use%; case $* in *used*-B1*/data) echo 45097156608 ;; */data) echo ' 42%' ;; *) echo ' 17%' ;; esac");
         Stub("docker", "printf 'one\\ntwo\\n'");
         Stub("date", "case $* in *2026-01-01*) echo 3600 ;; *2026-04-10*) echo 8654400 ;; *) echo 14400 ;; esac");
         Stub("aws",
             "case $* in *head-object*) echo 2026-01-01 ;; *users/metrics*) echo quorum-metrics-a ;; *get-par*) echo secret ;; esac");
         Stub("curl", $$"""
             case $* in
+              *_local/stats*) echo '{{Stats(10, 20)}}' ;;
+              *state/blocks*) echo '{"indices":{"a":{"12":{"description":"disk"} },"12":{"8":{"description":"index write (api)"} } } }' ;;
               *_cat/nodes*) printf 'es-a1  61\nes-b1  20\n' ;;
               *_cat/thread_pool*) printf 'es-a1 3\nes-a1 4\nes-b1 9\n' ;;
               *_ssl*) echo '[{"expiry":"2031-01-01T00:00:00.000Z"},{"expiry" : "2026-04-10T00:00:00.000Z"}]' ;;
               *_cat/master*) echo '{{master}} ' ;;
-              *_cat/health*) echo 'yellow 2' ;;
+              *_cat/health*) echo 'yellow 2 40 3' ;;
             esac
             """);
         Run(At("usr/local/sbin/quorum-slot"), "report");
@@ -162,7 +169,8 @@ public sealed class SlotScriptTests : IDisposable
         string[] ofTheSlot =
         [
             "DiskUsedPercent 42 Percent", "TaskStarts 0 Count", "HeapUsedPercent 61 Percent", "RejectedRequests 0 Count",
-            "CertificateDays 100 None", "RootDiskUsedPercent 17 Percent",
+            "CertificateDays 100 None", "RootDiskUsedPercent 17 Percent", "DiskUsedBytes 45097156608 Bytes", "QueuedRequests 7 Count",
+            "OldGenerationPercent 25 Percent",
         ];
         Assert.Contains($"xfs_growfs {At("var/lib/quorum/data")}", Calls);
         Assert.Equal(
@@ -177,6 +185,7 @@ public sealed class SlotScriptTests : IDisposable
         Stub("docker", "printf 'one\\ntwo\\nthree\\nfour\\n'");
         Stub("curl", $$"""
             case $* in
+              *_local/stats*) echo '{{Stats(10, 20)}}' ;;
               *_cat/thread_pool*) echo 'es-a1 12' ;;
               *_ssl*) echo '[{"expiry":"2026-04-10"}]' ;;
               *_cat/master*) echo {{master}} ;;
@@ -186,6 +195,33 @@ public sealed class SlotScriptTests : IDisposable
         Assert.Contains("TaskStarts 2 Count Cluster=quorum-test,Slot=es-a1", Reported());
         Assert.Contains("RejectedRequests 5 Count Cluster=quorum-test,Slot=es-a1", Reported());
         Assert.DoesNotContain("MasterChanges 1 Count Cluster=quorum-test", Reported());
+    }
+
+    [Fact]
+    public void Report_OfSearchesAndWrites_TellsWhatWasAddedAndSurvivesARestart()
+    {
+        Run();
+        Stub("docker", "exit 0");
+        Stub("date", "echo 0");
+        Assert.Empty(Work(5_000_000_000, 9_000));
+        Assert.Equal(
+            [
+                "SearchTime SampleCount=200,Sum=500,Minimum=2,Maximum=3 Milliseconds Cluster=quorum-test",
+                "IndexingTime SampleCount=400,Sum=1500,Minimum=3,Maximum=4 Milliseconds Cluster=quorum-test",
+            ],
+            Work(5_000_000_200, 9_500));
+        // Idle, then restarted.
+        Assert.Empty(Work(5_000_000_200, 9_500));
+        Assert.Empty(Work(30, 10));
+        Assert.StartsWith("SearchTime SampleCount=10,Sum=5,Minimum=0,Maximum=1 ", Work(40, 15)[0]);
+
+        List<string> Work(long searches, long milliseconds)
+        {
+            File.Delete(At("calls"));
+            Stub("curl", $"case $* in *_local/stats*) echo '{Stats(searches, milliseconds)}' ;; *) echo '\"expiry\":\"2026\"' ;; esac");
+            Run(At("usr/local/sbin/quorum-slot"), "report");
+            return Reported().FindAll(metric => metric.Contains("Milliseconds", StringComparison.Ordinal));
+        }
     }
 
     [Fact]
@@ -216,6 +252,14 @@ public sealed class SlotScriptTests : IDisposable
         var (code, output) = Start("shellcheck", "--severity=style", WriteScript());
         Assert.True(code == 0, output);
     }
+
+    /// <summary>A node's filtered statistics. It has indexed twice as often as it has searched, in three times the time.</summary>
+    private static string Stats(long searches, long milliseconds) => $$"""
+        {"nodes":{"id":{"indices":{"indexing":{"index_total":{{searches * 2}},"index_time_in_millis":{{milliseconds * 3}} },
+        "search":{"query_total":{{searches}},"query_time_in_millis":{{milliseconds}} } },
+        "jvm":{"mem":{"pools":{"old":{"used_in_bytes":2147483648,"max_in_bytes":8589934592,"peak_used_in_bytes":7,
+        "peak_max_in_bytes":8589934592} } } },"thread_pool":{"search":{"queue":3},"write":{"queue":4} } } } }
+        """;
 
     private string Device => At("dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol0abc");
 

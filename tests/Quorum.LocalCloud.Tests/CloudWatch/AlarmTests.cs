@@ -9,7 +9,12 @@ public sealed class AlarmTests
     /// <summary>As many reports as an alarm looks back at most.</summary>
     private const int Long = 36;
 
-    private const string Credits = "CPUSurplusCreditBalance", RootDisk = "RootDiskUsedPercent";
+    /// <summary>EC2 tells these late, or instances with an earlier start-up script not at all.</summary>
+    private static readonly string[] MayBeSilent =
+    [
+        "CPUSurplusCreditBalance", "CPUUtilization", "RootDiskUsedPercent", "OldGenerationPercent", "QueuedRequests", "ShardsPerNode",
+        "WriteBlocks",
+    ];
 
     /// <summary>By metric: a value of a good day, and one that somebody must hear of.</summary>
     private static readonly Dictionary<string, (double Good, double Bad)> Days = new()
@@ -24,8 +29,13 @@ public sealed class AlarmTests
         ["RejectedRequests"] = (0, 1),
         ["TaskStarts"] = (0, 1),
         ["CertificateDays"] = (90, 29),
-        [Credits] = (10, 61),
-        [RootDisk] = (70, 81),
+        ["CPUSurplusCreditBalance"] = (10, 61),
+        ["CPUUtilization"] = (70, 81),
+        ["RootDiskUsedPercent"] = (70, 81),
+        ["OldGenerationPercent"] = (70, 81),
+        ["QueuedRequests"] = (50, 101),
+        ["ShardsPerNode"] = (800, 901),
+        ["WriteBlocks"] = (0, 1),
     };
 
     [Fact]
@@ -49,8 +59,9 @@ public sealed class AlarmTests
             Assert.Equal("OK", each.Alarm.Judge(good));
             Assert.Equal("ALARM", each.Alarm.Judge([.. good, .. bad]));
             Assert.Equal("OK", each.Alarm.Judge([.. bad, .. good]));
-            // EC2 tells the credits late, and older instances do not tell the root disk; whoever else is silent is in trouble.
-            Assert.Equal(each.Metric is Credits or RootDisk ? "INSUFFICIENT_DATA" : "ALARM", each.Alarm.Judge([]));
+            Assert.Equal(MayBeSilent.Contains(each.Metric) ? "INSUFFICIENT_DATA" : "ALARM", each.Alarm.Judge([]));
+            var isMisled = each.Alarm.Missing == "breaching" && each.Metric is not ("ClusterStatus" or "GroupInServiceInstances");
+            Assert.Equal(isMisled, each.Alarm.Description.Contains("no datapoints were received", StringComparison.Ordinal));
         });
     }
 

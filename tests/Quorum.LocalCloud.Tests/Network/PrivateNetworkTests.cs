@@ -101,25 +101,10 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
     private static Task DeployAsync(QuorumSettings settings) =>
         new Deployment(settings, SystemClock.Instance, _ => { }).RunAsync(new SynchronousProgress<StageProgress>(_ => { }), default);
 
-    /// <summary>This repository's cluster, with its embedded AWS in this process.</summary>
     private async Task<(QuorumSettings Settings, List<IPEndPoint> Addresses)> StartAsync()
     {
-        var repository = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(repository.FullName, "Quorum.slnx"))) repository = repository.Parent!;
-        var profile = Path.Combine(repository.FullName, ".nuke", "parameters.json");
-        var images = Directory.GetFiles(Path.Combine(repository.FullName, "images"), "*", SearchOption.AllDirectories);
-        foreach (var file in images.Append(profile))
-        {
-            var copy = Path.Combine(_root, Path.GetRelativePath(repository.FullName, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
-        }
-        _cloud = await TestCloud.StartAsync(folder: Path.Combine(_root, ".nuke", "temp", "local", "local"));
-        var parameters = System.Text.Json.Nodes.JsonNode.Parse(await File.ReadAllTextAsync(profile))!;
-        (parameters["LocalPort"], parameters["SlotsPerZone"]) = ($"{_cloud.World.Port}", "1");
+        (_cloud, var settings) = await Checkout.StartAsync(_root);
         var inventory = _cloud.World.Get<Inventory>();
-        return (
-            SettingsReader.Read(_root, "local", name => (string?)parameters[name]),
-            _cloud.World.Do(() => Slots.Select(slot => IPEndPoint.Parse($"{inventory.AddressOf(slot)}:9200")).ToList()));
+        return (settings, _cloud.World.Do(() => Slots.Select(slot => IPEndPoint.Parse($"{inventory.AddressOf(slot)}:9200")).ToList()));
     }
 }

@@ -1,5 +1,6 @@
 using Quorum.Foundation;
 using Quorum.Registry;
+using Quorum.Room;
 using Quorum.Secrets;
 using Quorum.Smoke;
 
@@ -9,6 +10,9 @@ namespace Quorum.Pipeline;
 internal sealed record SmokeTestClusterCommand(string Root, string? Since, bool WriteProbe) : SmokeCommand(Root, Since, WriteProbe)
 {
     public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(SmokeTestCluster.Preview());
+
+    /// <summary>A deployment does not wait for a forecast.</summary>
+    protected override Task<StageOutcome> WithRoomAsync(CommandRun run, StageOutcome outcome) => Task.FromResult(outcome);
 }
 
 /// <summary>The same checks on the cluster as it is. Its write probe makes an index, so only a dry run then runs beside a roll.</summary>
@@ -22,13 +26,20 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
 
     public override Task<StageOutcome> RunAsync(CommandRun run) => TestAsync(run, WriteProbe);
 
+    protected virtual async Task<StageOutcome> WithRoomAsync(CommandRun run, StageOutcome outcome)
+    {
+        var room = new RoomReport(await (await run.ClusterAsync()).Status.RoomAsync(run.Cancellation));
+        run.Values[typeof(RoomReport)] = room;
+        return outcome.With([.. room.Facts]);
+    }
+
     private async Task<StageOutcome> TestAsync(CommandRun run, bool writeProbe)
     {
         var cluster = await run.ClusterAsync();
         var test = new SmokeTestCluster(run.Context, cluster, run.Values.Find<PushedImage>()?.Digest, EarlierResult.OfSmoke(Root, Since));
         try
         {
-            return run.Keep(await test.RunAsync(run.Progress, run.Cancellation, writeProbe));
+            return await WithRoomAsync(run, run.Keep(await test.RunAsync(run.Progress, run.Cancellation, writeProbe)));
         }
         finally
         {

@@ -1,4 +1,6 @@
 using Quorum.Reporting;
+using Quorum.Room;
+using Quorum.Smoke;
 using Spectre.Console;
 
 namespace Quorum.Pipeline;
@@ -21,14 +23,17 @@ public sealed class Status(StageContext context, ProvisionedCluster cluster, boo
 
     public async Task RunAsync(IAnsiConsole console, CancellationToken cancellation)
     {
+        var room = new RoomReader(context.Settings, context.Clock, cluster.Infra);
         if (json)
         {
-            var text = StatusView.Json(await cluster.StatusAsync(cancellation));
+            var text = StatusView.Json(await ReadAsync());
             context.Artifacts.WriteText("status.json", text + "\n");
             // Past the console, which would wrap long lines.
             console.Profile.Out.Writer.WriteLine(text);
         }
-        else if (!watch) StatusView.Write(console, await cluster.StatusAsync(cancellation));
-        else await StatusView.WatchAsync(console, () => cluster.StatusAsync(cancellation), WatchEvery, context.Clock, cancellation);
+        else if (!watch) StatusView.Write(console, await ReadAsync());
+        else await StatusView.WatchAsync(console, ReadAsync, WatchEvery, context.Clock, cancellation);
+
+        Task<ClusterStatus> ReadAsync() => cluster.Status.ReadAsync(cancellation, room: room);
     }
 }

@@ -1,0 +1,134 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.LocalCloud.Protocol;
+
+namespace Quorum.LocalCloud.CloudWatch;
+
+/// <summary>PutMetricData and GetMetricData, with the limits of CloudWatch's API reference.</summary>
+internal static class MetricCalls
+{
+    public const string Validation = "ValidationError", Invalid = "InvalidParameterValueException";
+
+    private const string Missing = "MissingRequiredParameterException", Combination = "InvalidParameterCombinationException";
+    private const int MostData = 1000, MostQueries = 500, MostPoints = 100_800, MostDimensions = 30, LongestName = 255, LongestValue = 1024;
+    private const int Report = 300, Hour = 3600, Day = 24 * Hour;
+
+    private static readonly PageForm Points = new("MaxDatapoints", "NextToken", Validation, "InvalidNextToken");
+
+    public static object? Put(AwsRequest request)
+    {
+        request.Refuse(Invalid, "EntityMetricData");
+        var (space, now) = (request.Required("Namespace", Missing), request.World.UtcNow.ToUnixTimeSeconds());
+        Require(!space.StartsWith("AWS/", StringComparison.Ordinal), "The value AWS/ for parameter Namespace is invalid.", Invalid);
+        Require(request.Items("MetricData").Count > 0, "MetricData is required", Missing);
+        Require(request.Items("MetricData").Count <= MostData, $"MetricData must not have more than {MostData} members.", Invalid);
+        // All are checked before one is kept.
+        var data = Parts(request, "MetricData").Select(datum =>
+        {
+            datum.Refuse(Invalid, "Values", "Counts", "StorageResolution");
+            var time = (long?)(double?)datum.Body["Timestamp"] ?? now;
+            Require(time >= now - 14 * Day, "The parameter Timestamp must specify a time within the past two weeks.", Invalid);
+            Require(time <= now + 2 * Hour, "The parameter Timestamp must specify a time no more than two hours in the future.", Invalid);
+            return (Key: Key(space, datum, Invalid), Time: time, Samples: SamplesOf(datum));
+        }).ToList();
+        foreach (var (key, time, samples) in data)
+        {
+            request.World.Get<MetricStore>().Add(key, time, samples);
+            if (Math.Abs(now - time) < Report) request.World.Get<AlarmStore>().Put(key, samples.Sum / samples.Count);
+        }
+        return null;
+    }
+
+    public static object Get(AwsRequest request)
+    {
+        request.Refuse(Validation, "LabelOptions");
+        var (start, end) = ((long)Number(request, "StartTime", Validation), (long)Number(request, "EndTime", Validation));
+        Require(start < end, "The parameter StartTime must be less than parameter EndTime.");
+        var order = request.Text("ScanBy") ?? "TimestampDescending";
+        Require(order is "TimestampDescending" or "TimestampAscending", $"The value {order} for parameter ScanBy is invalid.");
+        var queries = Parts(request, "MetricDataQueries").ToList();
+        Require(queries.Count is > 0 and <= MostQueries, $"MetricDataQueries must have 1 to {MostQueries} members.");
+        var ids = queries.ConvertAll(query => query.Required("Id", Validation));
+        Require(ids.TrueForAll(id => Regex.IsMatch(id, @"^[a-z]\w{0,254}\z", RegexOptions.ECMAScript)), "An Id is not valid.");
+        Require(ids.Distinct().Count() == ids.Count, "The values for parameter Id are not unique.");
+
+        var all = queries.SelectMany(query => Read(query, start, end))
+            .OrderBy(point => order == "TimestampAscending" ? point.Time : -point.Time).ToList();
+        var (page, next) = request.Page(all, Points, MostPoints);
+        var byId = page.ToLookup(point => point.Id);
+        return new
+        {
+            MetricDataResults = ids.ConvertAll(id => new
+            {
+                Id = id,
+                Timestamps = byId[id].Select(point => point.Time),
+                Values = byId[id].Select(point => point.Value),
+                StatusCode = next is null ? "Complete" : "PartialData",
+            }),
+            NextToken = next,
+        };
+    }
+
+    private static IEnumerable<(string Id, long Time, double Value)> Read(AwsRequest query, long start, long end)
+    {
+        query.Refuse(Validation, "Expression", "Label", "ReturnData", "Period", "AccountId");
+        var stat = Part(query, "MetricStat");
+        stat.Refuse(Validation, "Unit");
+        var (metric, period) = (Part(stat, "Metric"), (int)Number(stat, "Period", Validation));
+        if (period is 1 or 5 or 10 or 20 or 30) throw AwsException.NotModelled("A period of less than a minute", Validation);
+        Require(period > 0 && period % MetricStore.Minute == 0, "The parameter Period must be a multiple of 60.");
+        var statistic = Samples.Statistic(stat.Required("Stat", Validation));
+        var key = Key(metric.Required("Namespace", Validation), metric, Validation);
+        // Old data is kept in coarser steps only. A period that does not fit them finds nothing.
+        var age = query.World.UtcNow.ToUnixTimeSeconds() - start;
+        var step = age switch { > 63 * Day => Hour, > 15 * Day => Report, _ => MetricStore.Minute };
+        var found = period % step == 0 ? query.World.Get<MetricStore>().Read(key, start - start % step, end, period) : [];
+        return found.Select(point => (query.Text("Id")!, point.Time, statistic(point.Samples)));
+    }
+
+    private static Samples SamplesOf(AwsRequest datum)
+    {
+        var isSet = datum.Body["StatisticValues"] is not null;
+        Require(!isSet || datum.Body["Value"] is null, "The parameters Value and StatisticValues are mutually exclusive.", Combination);
+        if (!isSet) return new(Number(datum, "Value", Missing));
+        var samples = new Samples(Of("SampleCount"), Of("Sum"), Of("Minimum"), Of("Maximum"));
+        Require(samples.Count > 0 && samples.Minimum <= samples.Maximum, "The parameter StatisticValues is invalid.", Invalid);
+        return samples;
+
+        double Of(string name) => Number(Part(datum, "StatisticValues"), name, Missing);
+    }
+
+    private static string Key(string space, AwsRequest metric, string code)
+    {
+        var name = metric.Required("MetricName", code);
+        var dimensions = Parts(metric, "Dimensions")
+            .Select(each => (Name: each.Required("Name", code), Value: each.Required("Value", code))).ToList();
+        Require(dimensions.Count <= MostDimensions, $"Dimensions must not have more than {MostDimensions} members.", code);
+        Require(
+            dimensions.Select(each => each.Name).Concat([space, name]).All(text => text.Length <= LongestName)
+                && dimensions.TrueForAll(each => each.Value.Length <= LongestValue),
+            $"A name must not be longer than {LongestName} characters, nor a dimension's value longer than {LongestValue}.",
+            code);
+        return Alarm.MetricKey(space, name, dimensions);
+    }
+
+    private static double Number(AwsRequest part, string name, string codeIfMissing)
+    {
+        Require(part.Body[name] is not null, $"{name} is required", codeIfMissing);
+        return part.Body[name] is JsonValue value && value.TryGetValue(out double number) && Math.Abs(number) <= Math.Pow(2, 360)
+            ? number
+            : throw new AwsException(Invalid, $"The value {part.Body[name]} for parameter {name} is invalid.");
+    }
+
+    /// <summary>A member that is a structure, to be read like the request.</summary>
+    private static AwsRequest Part(AwsRequest whole, string name) =>
+        whole with { Body = whole.Body[name] as JsonObject ?? throw new AwsException(Validation, $"{name} is required") };
+
+    private static IEnumerable<AwsRequest> Parts(AwsRequest whole, string name) =>
+        whole.Items(name).Select(item => whole with { Body = item as JsonObject ?? [] });
+
+    private static void Require(bool holds, string message, string code = Validation)
+    {
+        if (!holds) throw new AwsException(code, message);
+    }
+}

@@ -1,0 +1,48 @@
+using Quorum.LocalCloud.Protocol;
+
+namespace Quorum.LocalCloud.CloudWatch;
+
+/// <summary>The history of metrics, by the minute. It begins anew with the process.</summary>
+internal sealed class MetricStore
+{
+    public const int Minute = 60;
+
+    private readonly Dictionary<string, Dictionary<long, Samples>> _metrics = new(StringComparer.Ordinal);
+
+    /// <param name="metric">See <see cref="Alarm.MetricKey"/>.</param>
+    /// <param name="time">In Unix seconds, as all times here.</param>
+    public void Add(string metric, long time, Samples samples)
+    {
+        if (!_metrics.TryGetValue(metric, out var minutes)) _metrics[metric] = minutes = [];
+        var minute = time - time % Minute;
+        minutes[minute] = minutes.TryGetValue(minute, out var before) ? before.With(samples) : samples;
+    }
+
+    /// <returns>The periods that have samples; the first one begins at the start.</returns>
+    public IEnumerable<(long Time, Samples Samples)> Read(string metric, long start, long end, int period) =>
+        from minute in _metrics.GetValueOrDefault(metric) ?? []
+        where start <= minute.Key && minute.Key < end
+        group minute.Value by minute.Key - (minute.Key - start) % period into same
+        select (same.Key, same.Aggregate((all, next) => all.With(next)));
+}
+
+/// <summary>What CloudWatch keeps of a metric's values.</summary>
+internal readonly record struct Samples(double Count, double Sum, double Minimum, double Maximum)
+{
+    public Samples(double value) : this(1, value, value, value)
+    {
+    }
+
+    public Samples With(Samples other) =>
+        new(Count + other.Count, Sum + other.Sum, Math.Min(Minimum, other.Minimum), Math.Max(Maximum, other.Maximum));
+
+    public static Func<Samples, double> Statistic(string name) => name switch
+    {
+        "SampleCount" => samples => samples.Count,
+        "Sum" => samples => samples.Sum,
+        "Average" => samples => samples.Sum / samples.Count,
+        "Minimum" => samples => samples.Minimum,
+        "Maximum" => samples => samples.Maximum,
+        _ => throw AwsException.NotModelled($"The statistic {name}", MetricCalls.Validation),
+    };
+}

@@ -1,0 +1,53 @@
+using System.Net.Http.Headers;
+using System.Text.Json.Nodes;
+using Amazon;
+using Amazon.Runtime;
+using Quorum.Settings;
+
+namespace Quorum.Aws;
+
+/// <summary>One request to CloudWatch. Our two calls do without the SDK's package, which a feed may lack.</summary>
+internal static class CloudWatchCall
+{
+    private const string Service = "monitoring", Target = "GraniteServiceVersion20100801";
+
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
+
+    /// <summary>Fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    public static Task<JsonNode> SendAsync(QuorumSettings settings, string operation, JsonObject asked, CancellationToken cancellation) =>
+        AwsFailures.Classify($"cloudwatch:{operation}", async () =>
+    {
+        using var http = settings.Cloud == CloudKind.Local
+            ? new LocalAccessKey(settings.LocalKeyFile).Client(settings.Region, Service)
+            : new HttpClient(new SigningHandler(new UserCredentials(), settings.Region, Service)
+            {
+                InnerHandler = new SocketsHttpHandler(),
+            });
+        http.Timeout = Limit;
+        using var request = new HttpRequestMessage(HttpMethod.Post, Endpoint(settings))
+        {
+            Content = new StringContent(asked.ToJsonString(), new MediaTypeHeaderValue("application/x-amz-json-1.0")),
+        };
+        request.Headers.Add("X-Amz-Target", $"{Target}.{operation}");
+        using var answer = await http.SendAsync(request, cancellation);
+        var text = await answer.Content.ReadAsStringAsync(cancellation);
+        // From a proxy, say.
+        if (!text.StartsWith('{')) throw new AmazonClientException($"HTTP {(int)answer.StatusCode} without an answer of CloudWatch's");
+        var json = JsonNode.Parse(text)!;
+        return answer.IsSuccessStatusCode
+            ? json
+            : throw new AmazonServiceException($"{json["message"] ?? json["Message"]}")
+            {
+                ErrorCode = $"{json["__type"]}".Split('#')[^1],
+                StatusCode = answer.StatusCode,
+            };
+    }, cancellation);
+
+    private static string Endpoint(QuorumSettings settings)
+    {
+        if (settings.Cloud == CloudKind.Local) return settings.LocalEndpoint;
+        var region = RegionEndpoint.GetBySystemName(settings.Region);
+        return Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL")
+            ?? $"https://{Service}.{region.SystemName}.{region.PartitionDnsSuffix}";
+    }
+}

@@ -1,0 +1,32 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Protocol;
+using Quorum.Settings;
+
+namespace Quorum.LocalCloud.Tests.Host;
+
+/// <summary>This repository's cluster with one slot a zone, with its embedded AWS in this process.</summary>
+internal static class Checkout
+{
+    /// <param name="root">An empty folder, which gets the files.</param>
+    public static async Task<(TestCloud Cloud, QuorumSettings Settings)> StartAsync(
+        string root, Action<WebApplication, World, AwsOperations>? areas = null, params (string Name, string Value)[] given)
+    {
+        var repository = new DirectoryInfo(AppContext.BaseDirectory);
+        while (!File.Exists(Path.Combine(repository.FullName, "Quorum.slnx"))) repository = repository.Parent!;
+        var profile = Path.Combine(repository.FullName, ".nuke", "parameters.json");
+        var images = Directory.GetFiles(Path.Combine(repository.FullName, "images"), "*", SearchOption.AllDirectories);
+        foreach (var file in images.Append(profile))
+        {
+            var copy = Path.Combine(root, Path.GetRelativePath(repository.FullName, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+        }
+        var cloud = await TestCloud.StartAsync(areas, Path.Combine(root, ".nuke", "temp", "local", "local"));
+        var parameters = JsonNode.Parse(await File.ReadAllTextAsync(profile))!;
+        (parameters["LocalPort"], parameters["SlotsPerZone"]) = ($"{cloud.World.Port}", "1");
+        foreach (var (name, value) in given) parameters[name] = value;
+        return (cloud, SettingsReader.Read(root, "local", name => (string?)parameters[name]));
+    }
+}
