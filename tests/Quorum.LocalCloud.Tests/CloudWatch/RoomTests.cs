@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
@@ -25,10 +26,10 @@ public sealed class RoomTests : IAsyncLifetime
     private static readonly string[] Slots = [.. from zone in "abc" from number in "12" select $"es-hot-{zone}{number}"];
 
     private readonly string _root = Directory.CreateTempSubdirectory("quorum-room-").FullName;
+    private readonly ConcurrentQueue<(int Status, string Body)> _planted = [];
     private TestCloud _cloud = null!;
     private QuorumSettings _settings = null!;
     private int _readings;
-    private bool _isDenied;
 
     private World World => _cloud.World;
 
@@ -48,6 +49,7 @@ public sealed class RoomTests : IAsyncLifetime
         Assert.Contains("hot: 0 % used; no forecast: it needs 2 days of data, and has ", await StatusAsync());
 
         await FeedAWeekAsync(percent: 61, aDay: 0.8);
+        _planted.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"PartialData"}],"NextToken":"0"}"""));
         Assert.EndsWith(
             """
             hot: 61 % used, +0.8 % a day; the low watermark in 30 days
@@ -69,11 +71,11 @@ public sealed class RoomTests : IAsyncLifetime
         Assert.Null((await RunAsync(new SmokeTestClusterCommand(_root, null, false))).Room);
         Assert.Equal(0, _readings);
 
-        _isDenied = true;
+        _planted.Enqueue((403, """{"__type":"com.amazon.coral.service#AccessDeniedException","Message":"not authorized"}"""));
         Assert.Contains("hot: 75 % used; no forecast: this role may not call cloudwatch:GetMetricData; ", await StatusAsync());
+        _planted.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"InternalError"}]}"""));
         Assert.Equal("", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.ForTheIssue);
 
-        _isDenied = false;
         await GoBackToTheEarlierScriptAsync();
         var status = await StatusAsync();
         Assert.Contains("the start-up script of es-hot-a1, es-hot-a2, es-hot-b1 and 3 more is too old to report bytes", status);
@@ -139,16 +141,16 @@ public sealed class RoomTests : IAsyncLifetime
         return ($"{output}", runner.Values.Find<RoomReport>());
     }
 
-    /// <summary>Counts the readings of metrics, and refuses them as AWS refuses a role without the right.</summary>
+    /// <summary>Counts the readings of metrics, and gives the planted answers first.</summary>
     private void WatchedAreas(WebApplication app, World world, AwsOperations operations)
     {
         app.Use((call, next) =>
         {
             if (!$"{call.Request.Headers["X-Amz-Target"]}".EndsWith("GetMetricData", StringComparison.Ordinal)) return next(call);
             Interlocked.Increment(ref _readings);
-            if (!_isDenied) return next(call);
-            call.Response.StatusCode = StatusCodes.Status403Forbidden;
-            return call.Response.WriteAsync("""{"__type":"com.amazon.coral.service#AccessDeniedException","Message":"not authorized"}""");
+            if (!_planted.TryDequeue(out var answer)) return next(call);
+            call.Response.StatusCode = answer.Status;
+            return call.Response.WriteAsync(answer.Body);
         });
         Areas.All(app, world, operations);
     }
