@@ -33,9 +33,13 @@ internal static class AlarmArea
                     .Where(each => each.Alarm.Name.StartsWith(prefix, StringComparison.Ordinal) && (state ?? each.State) == each.State)
                     .Select(each => new
                     {
-                        AlarmName = each.Alarm.Name, AlarmDescription = each.Alarm.Description, StateValue = each.State,
+                        AlarmName = each.Alarm.Name,
+                        AlarmDescription = each.Alarm.Description,
+                        StateValue = each.State,
                         StateReason = each.Reason,
-                        each.Alarm.Threshold, ComparisonOperator = each.Alarm.Comparison, TreatMissingData = each.Alarm.Missing,
+                        each.Alarm.Threshold,
+                        ComparisonOperator = each.Alarm.Comparison,
+                        TreatMissingData = each.Alarm.Missing,
                     }),
             };
         });

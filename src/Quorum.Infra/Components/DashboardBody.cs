@@ -23,10 +23,17 @@ internal static class DashboardBody
         {
             widgets = shown.Select((graph, index) => new
             {
-                type = "metric", x = index % Columns * Width, y = index / Columns * Height, width = Width, height = Height,
+                type = "metric",
+                x = index % Columns * Width,
+                y = index / Columns * Height,
+                width = Width,
+                height = Height,
                 properties = new
                 {
-                    title = graph.Title, region = config.Region, period = Period, view = "timeSeries",
+                    title = graph.Title,
+                    region = config.Region,
+                    period = Period,
+                    view = "timeSeries",
                     metrics = new[] { new[] { new { expression = graph.Expression } } },
                 },
             }),
