@@ -47,6 +47,7 @@ public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IInspect, ISna
     /// <returns>The exit code.</returns>
     public static int Run<T>(params Expression<Func<T, Target>>[] defaultTargets) where T : NukeBuild, IStage, new()
     {
+        JitProfile.Start();
         QuorumRun.Input(typeof(T));
         return Execute(defaultTargets);
     }

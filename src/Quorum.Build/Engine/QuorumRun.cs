@@ -49,7 +49,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCre
             BadInput.Warn(settings);
             if (build is QuorumBuild && !input.Targets.Contains(nameof(QuorumBuild.Update)))
                 new Updating.Update(input.Root).Remind(Console.Error);
-            if (build is QuorumBuild) JitProfile.Start(((INukeBuild)build).TemporaryDirectory, input);
+            if (!input.IsOn(nameof(IClusterParameters.DryRun))) JitProfile.Keep();
             if (MeansThePresentCluster(executionPlan)) settings = LocalClusterName.Adopt(settings);
             _session = new BuildSession(LocalCloudProcess.Locate(settings), input, commands, everything);
         }
