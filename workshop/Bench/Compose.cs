@@ -6,7 +6,7 @@ namespace Quorum.Bench;
 /// <summary>Six real nodes in three zones under Docker Compose, without security. Each has a loopback address of its own.</summary>
 internal static class Compose
 {
-    public const string Peer = "`docker compose up` of 6 **real** nodes, until green";
+    public const string Peer = "Compose, real nodes";
 
     private const int Nodes = 6, Masters = 3;
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4), Between = TimeSpan.FromMilliseconds(200);

@@ -3,7 +3,7 @@ namespace Quorum.Bench;
 /// <summary>The peak memory of the client that sends a large build context. The engine's own is counted for neither.</summary>
 internal static class ContextMemory
 {
-    private const string Point = "Peak memory for a build context of 200 MB", Built = "`BuildImage` on a Docker engine";
+    private const string Point = "Peak memory for 200 MB of files", Built = "with an engine";
     private const int Megabytes = 200, AimMegabytes = 200;
 
     public static async Task RunAsync(Measurements bench)
@@ -11,7 +11,7 @@ internal static class ContextMemory
         await using (var simulated = new Sandbox(bench.Root, "simulated"))
         {
             var packed = await PeakAsync(simulated, "BuildImage", "PushToEcr");
-            bench.Add(new(Point, "packed and pushed without an engine", "MB", [packed]) { Aim = AimMegabytes });
+            bench.Add(new(Point, "without an engine", "MB", [packed]) { Aim = AimMegabytes });
         }
 
         var (image, whyNot) = await BaseImage.FindAsync(bench.Shell);

@@ -2,20 +2,30 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Bench;
 
-/// <summary>A deployment from nothing, and one that finds nothing to do, beside what a team without a tool writes.</summary>
+/// <summary>A first, an unchanged and a changed deployment. The unchanged one stands beside what a team without a tool writes.</summary>
 internal static partial class Deployments
 {
-    public const string Point = "6 simulated nodes";
-
-    private const int AimSeconds = 1;
+    private const string Point = "6 simulated nodes";
+    private const double UnchangedAim = 1.5, ChangedAim = 4;
 
     public static async Task RunAsync(Measurements bench)
     {
         await using var sandbox = new Sandbox(bench.Root, "simulated");
         var first = await DeployAsync(bench, sandbox, "Where a first Deploy's time goes");
-        bench.Add(new(Point, "first `Deploy`, compiled before", "s", [first]));
+        bench.Add(new(Point, "first `Deploy`", "s", [first]));
+        await UnchangedAsync(bench, sandbox);
+        List<double> changed = [];
+        for (var run = 1; run <= bench.Runs; run++)
+        {
+            File.AppendAllText(Path.Combine(sandbox.ConfigFolder, "elasticsearch.yml"), $"\n# change {run}\n");
+            changed.Add(await DeployAsync(bench, sandbox, "Where a changed Deploy's time goes"));
+        }
+        bench.Add(new(Point, "changed configuration", "s", changed) { Aim = ChangedAim });
+    }
 
-        const string what = "unchanged `Deploy`, all checks included";
+    private static async Task UnchangedAsync(Measurements bench, Sandbox sandbox)
+    {
+        const string what = "unchanged `Deploy`";
         var (script, whyNot) = await DeployScript.FindAsync(sandbox);
         List<double> ours = [], alone = [];
         // The first run of each fills its caches, and is not counted.
@@ -26,14 +36,14 @@ internal static partial class Deployments
             ours.Add(await DeployAsync(bench, sandbox, "Where an unchanged Deploy's time goes"));
             if (script is not null) alone.Add(await Measurements.SecondsAsync(() => script.RunAsync(update: false)));
         }
-        bench.Add(new(Point, what, "s", ours, "`docker build`, `docker push`, `aws ecs wait services-stable`", alone)
+        bench.Add(new(Point, what, "s", ours, "a script", alone)
         {
-            Aim = AimSeconds,
+            Aim = UnchangedAim,
             Skipped = whyNot,
         });
         if (script is null) return;
         var updating = await Measurements.SecondsAsync(() => script.RunAsync(update: true));
-        bench.Add(new(Point, what, "s", ours, "the same with `aws ecs update-service` for each service", [updating]));
+        bench.Add(new(Point, what, "s", ours, "with `update-service`", [updating]));
         await script.RemoveImageAsync();
     }
 

@@ -49,7 +49,7 @@ internal static class EmbeddedAws
         }
         await using var ours = await StartAsync("calls");
         var key = new LocalAccessKey(folder["calls/credentials"]);
-        Add("process start to first answer", "s", starts, moto is null ? [] : [moto.StartSeconds]);
+        Add("start to first answer", "s", starts, moto is null ? [] : [moto.StartSeconds]);
         await Task.Delay(Length);
         if (OperatingSystem.IsLinux()) Add("memory of its own, idle", "MB", [ours.OwnMegabytes], moto is null ? [] : [moto.OwnMegabytes]);
 
@@ -67,7 +67,7 @@ internal static class EmbeddedAws
                 mine.Add(await RateAsync(() => SendAsync(http, ours, target, body)));
                 if (moto is not null) theirs.Add(await RateAsync(() => SendAsync(http, moto, target, body)));
             }
-            Add($"{target.Split('.')[1]}, {Callers} callers", "1/s", mine, theirs, moreIsBetter: true);
+            Add($"calls ({target.Split('.')[1]})", "1/s", mine, theirs, moreIsBetter: true);
         }
 
         void Add(string what, string unit, IReadOnlyList<double> mine, IReadOnlyList<double> theirs, bool moreIsBetter = false) =>

@@ -11,7 +11,7 @@ namespace Quorum.Bench;
 /// <summary>What one look and one decision of a roll cost in a large cluster.</summary>
 internal static class LargeCluster
 {
-    private const string Point = "10,000 shards (5,000 primaries and their replicas) on 30 simulated nodes";
+    private const string Point = "10,000 copies on 30 simulated nodes";
     private const int SlotsPerZone = 10, Indices = 50, ShardsPerIndex = 100, AimMilliseconds = 50;
     private static readonly TimeSpan GreenLimit = TimeSpan.FromMinutes(3);
 
@@ -32,13 +32,13 @@ internal static class LargeCluster
             throw new StageException($"Only {seen.Cluster.Shards.Length} shards were read. {seen.Cluster.Unread}", "");
         var whole = await meter.KilobytesAsync(() => http.GetByteArrayAsync(new Uri(client.Nodes[0], "/_cluster/state")));
         var reader = new ElasticsearchAdapter(cluster.NodesAsync, _ => client, context.Clock);
-        foreach (var what in (string[])["answers of one look, new cluster state", "answers of one look, same cluster state"])
+        foreach (var what in (string[])["one look, new state", "one look, same state"])
         {
             var read = await meter.KilobytesAsync(async () =>
             {
                 if ((await reader.ReadAsync(cluster.PresentGoal, seen.Ecs, default)).Unread is { } why) throw new StageException(why, "");
             });
-            bench.Add(new(Point, what, "kB", [read], "`GET /_cluster/state`", [whole]));
+            bench.Add(new(Point, what, "kB", [read], "the whole state", [whole]));
         }
 
         var goal = new Goal(
@@ -47,8 +47,8 @@ internal static class LargeCluster
         var afterCanary = seen with { Record = RollRecords.For(null, goal, seen.Ecs, seen.Cluster, seen.At, 0) with { SetsDone = 1 } };
         // Not counted: a roll has compiled this code by the time its canary is back.
         Decider.Decide(afterCanary, goal, Policy.Default);
-        AddDecision("decision: a whole zone may go", SlotsPerZone);
-        AddDecision("decision: search for the largest set within a zone", SlotsPerZone - 1);
+        AddDecision("decision: a whole zone", SlotsPerZone);
+        AddDecision("decision: the largest set in a zone", SlotsPerZone - 1);
 
         void AddDecision(string what, int setSize) =>
             bench.Add(new(Point, what, "ms", [.. Enumerable.Range(0, bench.Runs).Select(_ => Decide(afterCanary, goal, setSize))])

@@ -10,7 +10,7 @@ namespace Quorum.Bench;
 /// <summary>The roll of a large cluster on the embedded AWS, with TLS and users, as the write proof's clients see it.</summary>
 internal static partial class ManySlots
 {
-    private const string Point = "Simulated cluster of 90 slots and 8,600 copies";
+    private const string Point = "90 simulated nodes, 8,600 copies";
     private const int Indices = 86, Shards = 50;
 
     private static readonly TimeSpan GreenWithin = TimeSpan.FromMinutes(3);
@@ -24,7 +24,7 @@ internal static partial class ManySlots
         var wait = LongestWait().Match(await sandbox.BuildAsync("Deploy"));
         if (!wait.Success) throw new StageException("The roll did not say how long its clients waited.", "set WriteProbe to true");
         var seconds = double.Parse(wait.Groups[1].Value, CultureInfo.InvariantCulture);
-        bench.Add(new(Point, "longest wait of a client during a roll", "s", [seconds]) { Aim = 3 });
+        bench.Add(new(Point, "longest wait of a client", "s", [seconds]) { Aim = 3 });
         bench.Add(new(Point, "the roll", "s", [sandbox.Seconds("RollService")]));
     }
 

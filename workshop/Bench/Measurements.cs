@@ -10,13 +10,14 @@ namespace Quorum.Bench;
 /// <param name="Runs">How often each quick thing is measured.</param>
 internal sealed record Measurements(string Root, int Runs)
 {
-    private const string Start = "<!-- bench:start -->", End = "<!-- bench:end -->";
-
     private Task<Attempt>? _compose;
 
     public List<Row> Rows { get; } = [];
 
-    /// <summary>Longer texts by title.</summary>
+    /// <summary>The point that is being measured, by its name.</summary>
+    public string Point { get; set; } = "";
+
+    /// <summary>Longer texts by title. They are not published.</summary>
     public Dictionary<string, string> Texts { get; } = [];
 
     public Shell Shell { get; } = new(Root, new Dictionary<string, string>());
@@ -26,8 +27,8 @@ internal sealed record Measurements(string Root, int Runs)
 
     public void Add(Row row)
     {
-        if (Rows.LastOrDefault()?.Point != row.Point) Console.WriteLine(Heading(row.Point));
-        Rows.Add(row);
+        if (Rows.LastOrDefault()?.Point != row.Point) Console.WriteLine(PublishedTable.HeadingOf(Point, row.Point));
+        Rows.Add(row with { Name = Point });
         Console.WriteLine(row.ToMarkdown());
     }
 
@@ -39,9 +40,11 @@ internal sealed record Measurements(string Root, int Runs)
         File.WriteAllText(Path.Combine(artifacts, "bench.md"), Markdown());
         if (!publish) return;
         var page = Path.Combine(Root, "docs", "benchmarks.md");
-        var text = File.ReadAllText(page);
-        var (from, to) = (text.IndexOf(Start, StringComparison.Ordinal) + Start.Length, text.IndexOf(End, StringComparison.Ordinal));
-        File.WriteAllText(page, $"{text[..from]}\n{Markdown()}{text[to..]}");
+        var table = new PublishedTable(File.ReadAllText(page));
+        // Rows that stay were measured at another time, so the new ones say when they were.
+        var isWhole = !table.Lines.Select(point => point.Key).Intersect(Points.All.Keys).Except(Rows.Select(row => row.Name)).Any();
+        var note = isWhole ? "" : table.Caption.Contains(Machine(), StringComparison.Ordinal) ? $", {Today}" : $", {Today}, {Machine()}";
+        File.WriteAllText(page, table.With($"{(isWhole ? Caption() : table.Caption)}\n\n{Row.Header}", Points.All.Keys, Lines(note)));
     }
 
     public static async Task<double> SecondsAsync(Func<Task> run)
@@ -51,27 +54,28 @@ internal sealed record Measurements(string Root, int Runs)
         return watch.Elapsed.TotalSeconds;
     }
 
-    private static string Heading(string point) => $"| **{point}** | | | | |";
+    private static string Today => $"{DateTime.UtcNow:yyyy-MM-dd}";
 
-    private static string Hardware()
+    private static string Caption() => $"One run on {Today}: {Machine()}. Where three numbers stand: least / **median** / most.";
+
+    private static string Machine()
     {
         var model = (OperatingSystem.IsLinux() ? File.ReadLines("/proc/cpuinfo") : [])
             .FirstOrDefault(line => line.StartsWith("model name", StringComparison.Ordinal))?.Split(':', 2)[1].Trim();
         return $"{Environment.ProcessorCount} cores ({model ?? $"{RuntimeInformation.OSArchitecture}"}), "
-            + $"{GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 30} GiB of memory";
+            + $"{GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 30} GiB of memory, "
+            + $"{RuntimeInformation.OSDescription}, {RuntimeInformation.FrameworkDescription}";
     }
+
+    private ILookup<string, string> Lines(string note) => (
+        from block in Rows.GroupBy(row => (row.Name, row.Point))
+        from line in block.Select(row => row.ToMarkdown()).Prepend(PublishedTable.HeadingOf(block.Key.Name, block.Key.Point, note))
+        select (block.Key.Name, line)).ToLookup(each => each.Name, each => each.line);
 
     private string Markdown()
     {
-        var text = new StringBuilder()
-            .Append($"One run on {DateTime.UtcNow:yyyy-MM-dd}: {Hardware()}, {RuntimeInformation.OSDescription}, ")
-            .Append($"{RuntimeInformation.FrameworkDescription}. Where three numbers stand: least / **median** / most.\n\n")
-            .Append($"{Row.Header}\n");
-        foreach (var point in Rows.GroupBy(row => row.Point))
-        {
-            text.Append($"{Heading(point.Key)}\n");
-            foreach (var row in point) text.Append(row.ToMarkdown()).Append('\n');
-        }
+        var text = new StringBuilder($"{Caption()}\n\n{Row.Header}\n");
+        foreach (var line in Lines("").SelectMany(point => point)) text.Append(line).Append('\n');
         foreach (var (title, lines) in Texts) text.Append($"\n### {title}\n\n```\n{lines}\n```\n");
         return text.ToString();
     }

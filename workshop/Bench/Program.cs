@@ -5,22 +5,7 @@ using Quorum.Foundation;
 // Quorum.Bench ROOT [runs=N] [POINT+POINT…] [publish]: measures and writes artifacts/bench.json and bench.md. ./build.sh Bench calls it.
 const int defaultRuns = 3, mostRuns = 100, badInput = 2, notMeasured = 3;
 
-Dictionary<string, Func<Measurements, Task>> points = new()
-{
-    ["first-cluster"] = FirstCluster.RunAsync,
-    ["deploy"] = Deployments.RunAsync,
-    ["roll"] = Rolls.RunAsync,
-    ["access"] = WaysIn.RunAsync,
-    ["tests"] = Suite.RunAsync,
-    ["push"] = Pushes.RunAsync,
-    ["rehearsal"] = Rehearsals.RunAsync,
-    ["context"] = ContextMemory.RunAsync,
-    ["large-cluster"] = LargeCluster.RunAsync,
-    ["many-slots"] = ManySlots.RunAsync,
-    ["warm-start"] = WarmStart.RunAsync,
-    ["embedded-aws"] = EmbeddedAws.RunAsync,
-};
-
+var points = Points.All;
 var runs = defaultRuns;
 var chosen = new List<string>();
 var publish = false;
@@ -34,7 +19,6 @@ string[] problems =
 [
     .. chosen.Except(points.Keys).Select(name => $"BenchPoints = {name}: names joined by +: {string.Join(", ", points.Keys)}"),
     .. runs is < 1 or > mostRuns ? [$"BenchRuns: a whole number from 1 to {mostRuns}"] : Array.Empty<string>(),
-    .. publish && chosen.Count > 0 ? ["BenchPublish: only a run of all points is published: leave BenchPoints out"] : Array.Empty<string>(),
 ];
 if (problems.Length > 0)
 {
@@ -55,6 +39,7 @@ foreach (var (name, run) in points)
 {
     if (interrupted || (chosen.Count > 0 && !chosen.Contains(name))) continue;
     Console.Error.WriteLine($"{DateTime.Now:HH:mm:ss} measuring {name} …");
+    measured.Point = name;
     try
     {
         await run(measured);
@@ -64,7 +49,7 @@ foreach (var (name, run) in points)
         // What could not be measured fails the run at its end; the other points are still told.
         failed++;
         Console.Error.WriteLine($"{name} was not measured: {(error is StageException ? error.Message : error)}");
-        measured.Add(new("Failed", name, "", []) { Skipped = "see the output of this run" });
+        measured.Add(new("Failed", "all", "", []) { Skipped = "see the output of this run" });
     }
     measured.Save(publish: false);
 }

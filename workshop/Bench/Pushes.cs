@@ -12,11 +12,11 @@ namespace Quorum.Bench;
 /// <param name="host">The engine's address.</param>
 internal sealed class Pushes(Measurements bench, string host)
 {
-    private const string Point = "Push of 500 MB in 5 layers", SecondEngine = "QUORUM_CONTAINERD_HOST";
+    private const string Point = "500 MB in 5 layers", SecondEngine = "QUORUM_CONTAINERD_HOST";
     private const int Layers = 5, LayerMegabytes = 100;
 
     private static readonly string Local = $"quorum-bench/push-{Environment.ProcessId}";
-    private static readonly (string Tag, string What)[] Images = [("first", "first push"), ("next", "next push, one small layer more")];
+    private static readonly (string Tag, string What)[] Images = [("first", "first push"), ("next", "one small layer more")];
 
     private readonly Shell _shell = bench.Shell.With("DOCKER_HOST", host);
     private readonly List<string> _names = [.. Images.Select(image => $"{Local}:{image.Tag}")];

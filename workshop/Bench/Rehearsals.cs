@@ -11,7 +11,7 @@ internal static class Rehearsals
         {
             var seconds = await Measurements.SecondsAsync(
                 () => bench.Shell.RunAsync(Path.Combine(bench.Root, "build.sh"), "Rehearse", "--seeds", $"{seeds}"));
-            bench.Add(new("Rehearsal", $"rollouts with faults, {seeds:N0} seeds", "1/s", [seeds / seconds])
+            bench.Add(new("Rehearsal", $"rolls with faults ({seeds:N0} seeds)", "1/s", [seeds / seconds])
             {
                 Aim = AimPerSecond,
                 MoreIsBetter = true,

@@ -1,35 +1,51 @@
+using Quorum.ContainerTests;
+
 namespace Quorum.Bench;
 
-/// <summary>A Deploy of 6 nodes after one changed line. For other ways to roll, see docs/reference/roll-comparison.md.</summary>
+/// <summary>A roll of 6 real nodes beside the careless loop, on one cluster. Each second of both is accounted for.</summary>
 internal static class Rolls
 {
-    private const string Real = "6 real nodes in containers", Changed = "one changed line of configuration, rolled and tested";
-    private const int AimSeconds = 8;
+    private const string Point = "6 real nodes", Loop = "the loop", Faster = "as fast as the careless loop, the worst run";
+    private const double Aim = 1.1;
 
     public static async Task RunAsync(Measurements bench)
     {
-        await using (var simulated = new Sandbox(bench.Root, "simulated"))
-        {
-            await simulated.BuildAsync("Deploy");
-            bench.Add(new(Deployments.Point, Changed, "s", [await ChangeAsync(simulated)]) { Aim = AimSeconds });
-        }
-
         var (image, whyNot) = await BaseImage.FindAsync(bench.Shell);
-        if (image is null)
+        if ((image is null ? whyNot : await bench.Shell.WhyNotAsync("aws", "--version")) is { } missing)
         {
-            bench.Add(new(Real, Changed, "s", []) { Skipped = whyNot });
+            bench.Add(new(Point, Faster, "×", []) { Aim = Aim, Skipped = missing });
             return;
         }
         var compose = await bench.ComposeAsync();
-        await using var real = new Sandbox(bench.Root, "containers", image.Options);
-        var first = await Measurements.SecondsAsync(() => real.BuildAsync("Deploy"));
-        bench.Add(new(Real, "first `Deploy`, compiled before", "s", [first], Compose.Peer, compose.Values) { Skipped = compose.WhyNot });
-        bench.Add(new(Real, Changed, "s", [await ChangeAsync(real)]));
+        await using var race = new RollRace(bench.Root, $"{image!.Version}");
+        bench.Add(new(Point, "first `Deploy`", "s", [await race.DeployAsync()], Compose.Peer, compose.Values) { Skipped = compose.WhyNot });
+        List<Restarts> ours = [], loop = [];
+        for (var run = 1; run <= bench.Runs; run++)
+        {
+            ours.Add(await race.RollAsync());
+            loop.Add(await race.LoopAsync());
+            bench.Texts[$"Roll {run} and its loop, in seconds"] = $"{Timeline(ours[^1])}\n\n{Timeline(loop[^1])}";
+        }
+        Add("a roll", run => run.Seconds);
+        bench.Add(new(Point, Faster, "×", [ours.Zip(loop, (a, b) => b.Seconds / a.Seconds).Min()]) { Aim = Aim, MoreIsBetter = true });
+        bench.Add(new(Point, "red, all runs", "s", [Red(ours)], Loop, [Red(loop)]) { Aim = 0 });
+        string[] parts = ["mean: drain", "mean: stop", "mean: start", "mean: join", "mean: recovery", "mean: the rest"];
+        foreach (var (index, part) in parts.Index()) bench.Add(new(Point, part, "s", [Mean(ours, index)], Loop, [Mean(loop, index)]));
+
+        void Add(string what, Func<Restarts, double> figure) =>
+            bench.Add(new(Point, what, "s", [.. ours.Select(figure)], Loop, [.. loop.Select(figure)]));
     }
 
-    private static Task<double> ChangeAsync(Sandbox sandbox)
-    {
-        File.AppendAllText(Path.Combine(sandbox.ConfigFolder, "elasticsearch.yml"), "\nindices.recovery.max_bytes_per_sec: 70mb\n");
-        return Measurements.SecondsAsync(() => sandbox.BuildAsync("Deploy"));
-    }
+    private static double Red(List<Restarts> runs) => runs.Sum(run => run.Proof.RedSeconds);
+
+    private static double Mean(List<Restarts> runs, int part) => runs.Average(run => run.Sets.Sum(set => set.Seconds.ElementAt(part)));
+
+    private static string Timeline(Restarts run) => string.Join('\n', [
+        Line($"{run.Seconds:0.0} in all", RestartTimes.Parts),
+        .. run.Sets.Select(set => Line(set.Slots, set.Seconds.Select(seconds => $"{seconds:0.0}"))),
+        run.Proof.Seen,
+    ]);
+
+    private static string Line(string first, IEnumerable<string> cells) =>
+        $"{first,-14}{string.Concat(cells.Select(cell => $"{cell,10}"))}";
 }

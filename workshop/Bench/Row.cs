@@ -5,7 +5,12 @@ namespace Quorum.Bench;
 internal sealed record Row(
     string Point, string What, string Unit, IReadOnlyList<double> Ours, string Peer = "", IReadOnlyList<double>? Theirs = null)
 {
+    private const double Nothing = 0.005;
+
     public const string Header = "| what | ours | aim | peer | times better |\n|---|---:|---:|---:|---:|";
+
+    /// <summary>The name of the point, as <c>--bench-points</c> takes it.</summary>
+    public string Name { get; init; } = "";
 
     /// <summary>Why the peer, or ours, was not measured.</summary>
     public string Skipped { get; init; } = "";
@@ -17,8 +22,8 @@ internal sealed record Row(
 
     public bool? MeetsAim => Aim is null || Ours.Count == 0 ? null : MoreIsBetter ? Median(Ours) >= Aim : Median(Ours) <= Aim;
 
-    /// <summary>How many times better than the peer, median to median; null without a peer.</summary>
-    public double? Times => Ours.Count == 0 || Theirs is not { Count: > 0 } ? null
+    /// <summary>How many times better than the peer, median to median; null without a peer, and beside a zero.</summary>
+    public double? Times => Ours.Count == 0 || Theirs is not { Count: > 0 } || Math.Min(Median(Ours), Median(Theirs)) < Nothing ? null
         : MoreIsBetter ? Median(Ours) / Median(Theirs)
         : Median(Theirs) / Median(Ours);
 
@@ -26,10 +31,12 @@ internal sealed record Row(
     {
         var missing = $"not measured: {Skipped.ReplaceLineEndings(" ").Replace('|', '/')}";
         var verdict = MeetsAim switch { true => ", met", false => ", **missed**", null => "" };
-        var aim = Aim is { } goal ? $"{(double.IsInteger(goal) ? $"{goal:N0}" : Number(goal))} {Unit}{verdict}" : "";
+        var aim = Aim is { } goal ? $"{Number(goal)} {Unit}".TrimEnd() + verdict : "";
         var peer = Theirs is { Count: > 0 } ? $"{Cell(Theirs)}, {Peer}" : Ours.Count > 0 && Skipped.Length > 0 ? $"{Peer}: {missing}" : "";
         var ratio = Times is { } times ? $"{Number(times)}×" : "";
-        return $"| {What} | {(Ours.Count == 0 ? missing : Cell(Ours))} | {aim} | {peer} | {ratio} |";
+        // Markdown fills a short row with empty cells.
+        var cells = $"{What} | {(Ours.Count == 0 ? missing : Cell(Ours))} | {aim} | {peer} | {ratio}";
+        return $"| {cells.TrimEnd(' ', '|').Replace("  ", " ")} |";
     }
 
     private string Cell(IReadOnlyList<double> values) => values.Count == 1
@@ -38,5 +45,6 @@ internal sealed record Row(
 
     private static double Median(IReadOnlyList<double> values) => values.Order().ElementAt(values.Count / 2);
 
-    private static string Number(double value) => value.ToString(value >= 1000 ? "N0" : value >= 100 ? "0" : value >= 10 ? "0.0" : "0.00");
+    private static string Number(double value) =>
+        value.ToString(value >= 100 || double.IsInteger(value) ? "N0" : value >= 10 ? "0.0" : "0.00");
 }

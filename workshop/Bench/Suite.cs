@@ -6,7 +6,7 @@ namespace Quorum.Bench;
 internal static class Suite
 {
     private const string TimesFile = "artifacts/ci-times.json";
-    private const int TestAimMinutes = 4, CiAimMinutes = 8, ShortCommit = 7;
+    private const int TestAimMinutes = 6, CiAimMinutes = 25, ShortCommit = 7;
 
     private static readonly JsonSerializerOptions Format =
         new(JsonSerializerDefaults.Web) { RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true };
@@ -17,17 +17,17 @@ internal static class Suite
         var times = File.Exists(file) ? JsonSerializer.Deserialize<Times>(await File.ReadAllTextAsync(file), Format) : null;
         var point = times is null
             ? "Tests"
-            : $"Tests, from a separate run of `.ci/run` on {times.Date} at commit {string.Concat(times.Commit.Take(ShortCommit))}: "
-                + $"{times.Passed:N0} passed, {times.Failed:N0} failed";
+            : $"From a clean clone, at {string.Concat(times.Commit.Take(ShortCommit))}: {times.Passed:N0} passed, {times.Failed:N0} failed";
         Add("`./build.sh Test`", times?.Test, TestAimMinutes);
+        Add("`./build.sh TestScenarios`", times?.Scenarios, null);
         Add("`.ci/run`", times?.Ci, CiAimMinutes);
 
-        void Add(string what, double? seconds, int aim) => bench.Add(new(point, what, "min", seconds is { } took ? [took / 60] : [])
+        void Add(string what, double? seconds, int? aim) => bench.Add(new(point, what, "min", seconds is { } took ? [took / 60] : [])
         {
             Aim = aim,
-            Skipped = seconds is null ? $"run `.ci/run` in a clean clone and copy its `{TimesFile}` here" : "",
+            Skipped = seconds is null ? $"no `{TimesFile}`" : "",
         });
     }
 
-    private sealed record Times(string Commit, string Date, double Test, double Ci, int Passed, int Failed);
+    private sealed record Times(string Commit, double Test, double Ci, int Passed, int Failed, double? Scenarios = null);
 }

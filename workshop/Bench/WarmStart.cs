@@ -7,14 +7,14 @@ internal static class WarmStart
     {
         string[] nothingToDo = ["LocalDown", "--local-port", $"{Server.FreePort()}"];
         await StockAsync(nothingToDo);
-        foreach (var (what, words) in ((string, string[])[])[("`--help`", ["--help"]), ("a target that finds nothing to do", nothingToDo)])
+        foreach (var (what, words) in ((string, string[])[])[("`--help`", ["--help"]), ("a target with nothing to do", nothingToDo)])
         {
             Task Ours() => bench.Shell.RunAsync(Path.Combine(bench.Root, "build.sh"), words);
             await Ours();
             List<double> ours = [];
             for (var run = 0; run < bench.Runs; run++) ours.Add(await Measurements.SecondsAsync(Ours));
             var stock = await Measurements.SecondsAsync(() => StockAsync(words));
-            bench.Add(new("Warm start", what, "s", ours, "stock Nuke bootstrap (build, then run)", [stock]));
+            bench.Add(new("Warm start", what, "s", ours, "stock Nuke", [stock]));
         }
 
         Task StockAsync(string[] words) => bench.Shell.RunAsync(Path.Combine(bench.Root, "workshop", "Bench", "stock", "build.sh"), words);

@@ -29,7 +29,7 @@ internal static partial class WaysIn
         (double Seconds, double Writes) direct = default;
         foreach (var way in ways)
         {
-            var point = $"6 simulated nodes, {way.Name}";
+            var point = way.Name;
             if (way.Plugin == plugin && await bench.Shell.WhyNotAsync(plugin, "--version") is not null)
             {
                 bench.Add(new(point, "all", "", []) { Skipped = "session-manager-plugin is not installed" });
@@ -39,17 +39,18 @@ internal static partial class WaysIn
             File.AppendAllText(Path.Combine(sandbox.ConfigFolder, "elasticsearch.yml"), $"\n# {way.Name}\n");
             var roll = await CountAsync(sandbox, way, "Deploy");
             var (seconds, writes) = (sandbox.Seconds("RollService"), Writes(roll.Said));
-            var drill = await CountAsync(sandbox, way, "RestoreDrill", "--drill-index", "books");
-            if (way.Aims is null) direct = (seconds, writes);
-            bench.Add(new(point, "commands for an unchanged `Deploy`", "", [unchanged.Commands]) { Aim = way.Aims?.Unchanged });
-            bench.Add(new(point, "commands for a roll", "", [roll.Commands]) { Aim = way.Aims?.Roll });
-            bench.Add(new(point, $"time of that roll ({seconds:0.0} s), beside `direct`", "×", [seconds / direct.Seconds])
+            if (way.Aims is null)
             {
-                Aim = way.Aims?.Time,
-            });
-            bench.Add(new(point, "writes in its proof", "", [writes]) { Aim = direct.Writes * way.Aims?.Writes, MoreIsBetter = true });
-            var drilled = $"commands for a `RestoreDrill` of {Documents:N0} documents ({sandbox.Seconds("RestoreDrill"):0.0} s)";
-            bench.Add(new(point, drilled, "", [drill.Commands]) { Aim = way.Aims?.Drill });
+                direct = (seconds, writes);
+                bench.Add(new(point, $"a roll ({writes:N0} writes in its proof)", "s", [seconds]));
+                continue;
+            }
+            var drill = await CountAsync(sandbox, way, "RestoreDrill", "--drill-index", "books");
+            bench.Add(new(point, "commands, unchanged `Deploy`", "", [unchanged.Commands]) { Aim = way.Aims.Unchanged });
+            bench.Add(new(point, "commands, roll", "", [roll.Commands]) { Aim = way.Aims.Roll });
+            bench.Add(new(point, "commands, `RestoreDrill`", "", [drill.Commands]) { Aim = way.Aims.Drill });
+            bench.Add(new(point, $"time beside direct ({seconds:0.0} s)", "×", [seconds / direct.Seconds]) { Aim = way.Aims.Time });
+            bench.Add(new(point, "writes beside direct", "×", [writes / direct.Writes]) { Aim = way.Aims.Writes, MoreIsBetter = true });
         }
     }
 

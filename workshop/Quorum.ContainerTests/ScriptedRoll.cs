@@ -31,13 +31,25 @@ internal static class ScriptedRoll
         cancellation);
 
     /// <summary>The next one as soon as the last one is in the cluster again, whatever its shards do.</summary>
-    public static Task<Sight> CarelessAsync(TestLab lab, CancellationToken cancellation) => RunAsync(
+    public static Task<Sight> CarelessAsync(TestLab lab, CancellationToken cancellation) => CarelessAsync(lab, _ => { }, cancellation);
+
+    /// <param name="restarted">Told the times of each node. The call of the AWS CLI counts as its drain.</param>
+    public static Task<Sight> CarelessAsync(TestLab lab, Action<RestartTimes> restarted, CancellationToken cancellation) => RunAsync(
         lab,
         async (client, service, _) =>
         {
+            var began = DateTimeOffset.UtcNow;
             var before = await StartedAsync(client, service);
             await AwsAsync(lab, cancellation, "ecs", "update-service", "--service", service, "--force-new-deployment");
-            while (await StartedAsync(client, service) is not { } started || started == before) await Task.Delay(Pause, cancellation);
+            var asked = DateTimeOffset.UtcNow;
+            DateTimeOffset? gone = null, started;
+            while ((started = await StartedAsync(client, service)) is null || started == before)
+            {
+                if (started is null) gone ??= DateTimeOffset.UtcNow;
+                await Task.Delay(Pause, cancellation);
+            }
+            var back = DateTimeOffset.UtcNow;
+            restarted(RestartTimes.InOrder(service, began, asked, gone ?? asked, started.Value, back, back, back));
         },
         cancellation);
 

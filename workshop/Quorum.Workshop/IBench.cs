@@ -16,7 +16,7 @@ public interface IBench : IStage
     [Parameter("Bench: how often each quick thing is measured; 3 when not given")]
     string? BenchRuns => TryGetValue(() => BenchRuns);
 
-    [Parameter("Bench: also puts the table into docs/benchmarks.md")]
+    [Parameter("Bench: also puts the measured points into docs/benchmarks.md")]
     bool BenchPublish => TryGetValue<bool?>(() => BenchPublish) ?? false;
 
     Target Bench => _ => _

@@ -1,0 +1,42 @@
+using System.Text.RegularExpressions;
+using Quorum.Bench;
+using Quorum.Tests.Images;
+
+namespace Quorum.Workshop.Tests;
+
+/// <summary>No figure is judged here. <c>./build.sh Bench --bench-publish</c> writes the table, also of single points.</summary>
+public sealed class PublishedTableTests
+{
+    private static readonly string Root = Repository.Root, Bench = Path.Combine(Root, "workshop", "Bench");
+
+    [Fact]
+    public void Table_OfTheManual_HasEachPointOfBenchAndOnlyItsRows()
+    {
+        var lines = new PublishedTable(File.ReadAllText(Path.Combine(Root, "docs", "benchmarks.md"))).Lines;
+        var points = Regex.Matches(File.ReadAllText(Path.Combine(Bench, "Points.cs")), """\["([a-z-]+)"\] = (\w+)""");
+
+        Assert.NotEmpty(points);
+        Assert.Equal(points.Select(point => point.Groups[1].Value), lines.Select(point => point.Key));
+        Assert.All(points, point =>
+        {
+            var source = File.ReadAllText(Path.Combine(Bench, $"{point.Groups[2]}.cs"));
+            // What a row adds in brackets may be measured.
+            var rows = lines[point.Groups[1].Value].Where(line => !line.Contains("`: **"))
+                .Select(row => Regex.Split(row, @"\| | \|| \(")[1]);
+            Assert.NotEmpty(rows);
+            Assert.All(rows, row => Assert.True(source.Contains($"\"{row}"), $"{point.Groups[2]}.cs measures no \"{row}\""));
+        });
+    }
+
+    [Fact]
+    public void Point_PublishedAlone_LeavesTheRowsOfTheOthers()
+    {
+        string Page(params string[] lines) => $"before\n<!-- bench:start -->\nhead\n{string.Join('\n', lines)}\n<!-- bench:end -->\nafter";
+        string Heading(string point) => PublishedTable.HeadingOf(point, "Title");
+        var table = new PublishedTable(Page(Heading("a"), "| old a |", Heading("gone"), "| old |", Heading("b"), "| old b |"));
+
+        var page = table.With(table.Caption, ["a", "b"], new[] { Heading("a"), "| new a |" }.ToLookup(_ => "a"));
+
+        Assert.Equal(Page(Heading("a"), "| new a |", Heading("b"), "| old b |"), page);
+    }
+}

@@ -1,0 +1,21 @@
+namespace Quorum.Bench;
+
+/// <summary>What can be measured, in the order of the table.</summary>
+internal static class Points
+{
+    public static IReadOnlyDictionary<string, Func<Measurements, Task>> All { get; } = new Dictionary<string, Func<Measurements, Task>>
+    {
+        ["first-cluster"] = FirstCluster.RunAsync,
+        ["deploy"] = Deployments.RunAsync,
+        ["roll"] = Rolls.RunAsync,
+        ["access"] = WaysIn.RunAsync,
+        ["tests"] = Suite.RunAsync,
+        ["push"] = Pushes.RunAsync,
+        ["rehearsal"] = Rehearsals.RunAsync,
+        ["context"] = ContextMemory.RunAsync,
+        ["large-cluster"] = LargeCluster.RunAsync,
+        ["many-slots"] = ManySlots.RunAsync,
+        ["warm-start"] = WarmStart.RunAsync,
+        ["embedded-aws"] = EmbeddedAws.RunAsync,
+    };
+}

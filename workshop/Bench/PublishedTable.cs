@@ -1,0 +1,41 @@
+using System.Text.RegularExpressions;
+
+namespace Quorum.Bench;
+
+/// <summary>The table in docs/benchmarks.md. Each heading in it names the point that its rows come from.</summary>
+internal sealed partial class PublishedTable(string page)
+{
+    private const string Start = "<!-- bench:start -->", End = "<!-- bench:end -->";
+
+    private readonly int _from = page.IndexOf(Start, StringComparison.Ordinal) + Start.Length;
+    private readonly int _to = page.IndexOf(End, StringComparison.Ordinal);
+
+    /// <summary>When and on which machine it was measured.</summary>
+    public string Caption => All[0];
+
+    /// <summary>Headings and rows by point. What stands before the first heading is left out.</summary>
+    public ILookup<string, string> Lines
+    {
+        get
+        {
+            var point = "";
+            return All.Select(line => (Point: point = Heading.Match(line) is { Success: true } found ? found.Groups[1].Value : point, line))
+                .Where(each => each.Point.Length > 0).ToLookup(each => each.Point, each => each.line);
+        }
+    }
+
+    private string[] All => page[_from.._to].Trim().Split('\n', StringSplitOptions.TrimEntries);
+
+    [GeneratedRegex(@"^\| `([a-z-]+)`: \*\*")]
+    private static partial Regex Heading { get; }
+
+    public static string HeadingOf(string point, string title, string note = "") => $"| `{point}`: **{title}**{note} |";
+
+    /// <summary>The page with new lines for some points. The other points keep theirs, and points that are gone lose them.</summary>
+    /// <param name="head">What stands before the first heading.</param>
+    public string With(string head, IEnumerable<string> points, ILookup<string, string> measured)
+    {
+        var lines = points.SelectMany(point => measured.Contains(point) ? measured[point] : Lines[point]);
+        return $"{page[.._from]}\n{head}\n{string.Join('\n', lines)}\n{page[_to..]}";
+    }
+}
