@@ -41,6 +41,9 @@ jobs:
       - run: ./build.sh Test
         env:
           QUORUM_PACKAGES: ${{ matrix.packages }}
+      - run: ./build.sh TestScenarios
+        env:
+          QUORUM_PACKAGES: ${{ matrix.packages }}
       - run: .github/scripts/check-schema.sh
       - if: matrix.packages == 'real'
         run: ./build.sh TestFormat

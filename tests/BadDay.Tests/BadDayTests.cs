@@ -18,6 +18,7 @@ public sealed class BadDayTests(BadDayTests.Days days) : IClassFixture<BadDayTes
 
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait("Kind", "Scenario")]
     public async Task Day_FollowedAsPrinted_EndsGreenWithItsDocuments(string name)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the days change volumes as a POSIX machine has them");

@@ -1,5 +1,9 @@
 using Build.Tests.Aws;
+using Build.Tests.BadInput;
+using Build.Tests.Bootstrap;
+using Build.Tests.Documents;
 using Build.Tests.Secrets;
+using Build.Tests.Workflows;
 using Quorum.Pipeline.Tests;
 using Xunit.Sdk;
 using Xunit.v3;
@@ -14,7 +18,8 @@ public sealed class LongestFirst : ITestCollectionOrderer
     private static readonly Type[] Longest =
         [
             typeof(ReshapeScenarioTests), typeof(AdviceTests), typeof(AwsProfileTests), typeof(LeakTests), typeof(UpgradeTests),
-            typeof(DeployTests), typeof(SecurityTests), typeof(RefreshInstancesTests), typeof(ReshapeTests),
+            typeof(PlayedWorkflowTests), typeof(ClusterFilesTests), typeof(TeamWorkflowTests), typeof(ReshapeTests), typeof(SharedCluster),
+            typeof(BootstrapTests), typeof(AccountTests), typeof(DeployTests), typeof(SecurityTests), typeof(RefreshInstancesTests),
         ];
 
     public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)

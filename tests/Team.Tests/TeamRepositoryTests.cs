@@ -7,6 +7,7 @@ using Build.Tests;
 namespace Team.Tests;
 
 /// <summary>What docs/your-repository.md and docs/from-a-fork.md promise, with real packages in a folder feed.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
 {
     private const int MostFiles = 27, Books = 20;

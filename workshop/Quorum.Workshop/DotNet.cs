@@ -7,7 +7,7 @@ namespace Quorum.Workshop;
 /// <summary>Runs <c>dotnet</c> and keeps its output.</summary>
 internal static class DotNet
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(25);
 
     // A test's build must not believe itself inside this one.
     private static readonly string[] NotInherited =

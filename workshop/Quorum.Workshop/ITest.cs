@@ -8,21 +8,20 @@ namespace Quorum.Workshop;
 /// <summary>All tests, each project a program of its own.</summary>
 public interface ITest : IStage
 {
-    [Parameter("Test: name of one test project, e.g. Quorum.Tests; all when not given")]
+    [Parameter("Test, TestScenarios: name of one test project, e.g. Quorum.Tests; all when not given")]
     string? TestProject => TryGetValue(() => TestProject);
 
     [Parameter("TestFormat: corrects the files")]
     bool Fix => TryGetValue<bool?>(() => Fix) ?? false;
 
     Target Test => _ => _
-        .Description("Compiles everything and runs all tests")
-        .Executes(() => Session.ShowAsync(nameof(Test), async _ =>
-        {
-            var counts = await TestRun.RunAsync(RootDirectory, TestProject, line => Log.Information("{Line}", line));
-            Session.SayLast($"{counts.Passed} passed, {counts.Failed} failed, {counts.Skipped} skipped");
-            if (counts.Failed > 0)
-                throw new StageException($"{Durations.Count(counts.Failed, "test")} failed.", "their output is in artifacts/tests");
-        }));
+        .Description("Compiles everything and runs the tests, without the long scenarios; with --test-project, all tests of that project")
+        .Executes(() => RunTestsAsync(TestProject is null ? TestPart.Quick : TestPart.Whole));
+
+    Target TestScenarios => _ => _
+        .Description("Compiles everything and plays the long scenarios that Test leaves out")
+        .After(Test)
+        .Executes(() => RunTestsAsync(TestPart.Scenarios));
 
     Target TestFormat => _ => _
         .Description("Checks the formatting and the using lines of the C# files that changed since the first release")
@@ -33,4 +32,14 @@ public interface ITest : IStage
             await FormatCheck.RunAsync(RootDirectory, files, Fix);
             Session.SayLast($"{files.Count} files are formatted");
         }));
+
+    private Task RunTestsAsync(TestPart part) => Session.ShowAsync(part.Target, async _ =>
+    {
+        var counts = await new TestRun(RootDirectory, part, line => Log.Information("{Line}", line)).RunAsync(TestProject);
+        if (part == TestPart.Quick)
+            Session.SayLast($"{counts.Left} scenarios were left out: ./build.sh {nameof(TestScenarios)} plays them");
+        Session.SayLast($"{counts.Passed} passed, {counts.Failed} failed, {counts.Skipped} skipped");
+        if (counts.Failed > 0)
+            throw new StageException($"{Durations.Count(counts.Failed, "test")} failed.", "their output is in artifacts/tests");
+    });
 }

@@ -13,6 +13,7 @@ public sealed class DryRunTests(Ward ward)
     private static readonly string[] LookingOnly =
     [
         "Bench", "Connect", "Docs", "Mutate", "Rehearse", "Test", "TestContainers", "Verify", "New", "Pack", "TestFormat", "Update",
+        "TestScenarios",
         .. Command.Of(BuildSchema.Targets, Given.Read("")).OfType<View>().Select(view => view.Name),
     ];
 

@@ -7,6 +7,7 @@ using Quorum.Secrets;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>A failure prints a command; the test runs it, and the failure is gone.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
 {
     private readonly Deployment _shared = cluster.Deployment;

@@ -14,6 +14,7 @@ using Quorum.Testing;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>From a green cluster to applications and people that use it, by the commands of the documentation.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
 {
     private const string Shop = "./build.sh Application --application-name shop";

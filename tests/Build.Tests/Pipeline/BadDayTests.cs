@@ -12,6 +12,7 @@ namespace Quorum.Pipeline.Tests;
 /// <summary>
 /// Days on which something is lost. Each is made on the embedded AWS, and the commands of its page bring the cluster back.
 /// </summary>
+[Trait("Kind", "Scenario")]
 public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
 {
     private const string Folder = "docs/runbooks/";

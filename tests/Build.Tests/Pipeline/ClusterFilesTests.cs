@@ -5,6 +5,7 @@ using Quorum.Foundation;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>Files as people write and publish them, each with its right result. The samples are kept outside the repository.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
 {
     private const string Samples = "../shared/cluster-files", SettingsSet = "public/settings";

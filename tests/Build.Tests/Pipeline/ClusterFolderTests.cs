@@ -8,6 +8,7 @@ using Quorum.Secrets;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>The life of a folder <c>cluster/</c>, beginning with the files of its page.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class ClusterFolderTests : IAsyncDisposable
 {
     private const string Events = "cluster/index-templates/events.json", Password = "ChosenByTheTeam2026";

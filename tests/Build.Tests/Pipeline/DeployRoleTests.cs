@@ -15,6 +15,7 @@ namespace Quorum.Pipeline.Tests;
 /// AWS saw them, against the policies of the deploy role as infra/ makes them: every call is allowed with its resource and conditions, and
 /// no statement is there for nothing.
 /// </summary>
+[Trait("Kind", "Scenario")]
 public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<DeployRoleTests.Run>
 {
     [Fact]

@@ -5,6 +5,7 @@ namespace Quorum.Pipeline.Tests;
 
 /// <summary>A cluster taken down and deployed again: with its data when it was kept, and as a new one when it was not.</summary>
 [Collection<MortalCluster>]
+[Trait("Kind", "Scenario")]
 public sealed class DestroyTests(DeployedCluster cluster)
 {
     private static readonly string[] Volumes = ["es-a1-data", "es-b1-data", "es-c1-data"];

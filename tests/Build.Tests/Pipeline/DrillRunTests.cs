@@ -3,6 +3,7 @@ using Quorum.Foundation;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>Drills over the wire on simulated nodes; TestContainers does the same on real ones.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class DrillRunTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
 {
     private readonly Deployment _deployment = cluster.Deployment;

@@ -6,6 +6,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Pipeline.Tests;
 
+[Trait("Kind", "Scenario")]
 public sealed class FirstYearTests
 {
     private const string Deploy = "./build.sh Deploy --profile prod", Indices = "/_cat/indices?v&s=store.size:desc";

@@ -9,6 +9,7 @@ using Quorum.Rollout;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>Only one run changes a cluster at a time. Each run is a process of its own, as a colleague's would be.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class OneAtATimeTests(OneAtATimeTests.HeldRoll roll) : IClassFixture<OneAtATimeTests.HeldRoll>
 {
     [Theory]

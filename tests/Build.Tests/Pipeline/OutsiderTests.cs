@@ -9,6 +9,7 @@ using Quorum.Snapshots;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>The node that is asked first runs on another cluster's state. The other two are the cluster.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class OutsiderTests : IAsyncDisposable
 {
     private const string Outsider = "es-a1", Index = "books";

@@ -7,6 +7,7 @@ namespace Quorum.Pipeline.Tests;
 /// <summary>
 /// A new AMI and a larger instance type: provisioned, told of by a deployment, brought out slot by slot under the write proof.
 /// </summary>
+[Trait("Kind", "Scenario")]
 public sealed class RefreshInstancesTests : IAsyncDisposable
 {
     private const string Ami = "ami-0fedcba9876543210";

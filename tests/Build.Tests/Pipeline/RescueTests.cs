@@ -7,6 +7,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Pipeline.Tests;
 
+[Trait("Kind", "Scenario")]
 public sealed class RescueTests(DeployedCluster shared) : IClassFixture<DeployedCluster>
 {
     private const string Security = ".security-7";

@@ -5,6 +5,7 @@ using Quorum.ContainerTests;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>A cluster's way through several shapes, by the real build, under the writes of clients that are not the pipeline's.</summary>
+[Trait("Kind", "Scenario")]
 public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : IAsyncDisposable
 {
     private readonly Deployment _deployment = new(slotsPerZone: 1);

@@ -5,6 +5,7 @@ using Quorum.Settings;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>Other roles and other machines for slots that stay.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class ReshapeTests : IAsyncDisposable
 {
     private readonly Deployment _deployment = new(slotsPerZone: 1);

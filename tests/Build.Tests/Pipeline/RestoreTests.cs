@@ -7,6 +7,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Pipeline.Tests;
 
+[Trait("Kind", "Scenario")]
 public sealed class RestoreTests(DeployedCluster shared) : IClassFixture<DeployedCluster>
 {
     private const string Allocation = "cluster.routing.allocation.enable", Buckets = "search.max_buckets";

@@ -7,6 +7,7 @@ using Quorum.Foundation;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>Six slots without a tunnel: how many commands it takes, and what Systems Manager keeps of them.</summary>
+[Trait("Kind", "Scenario")]
 public sealed partial class RunCommandTests
 {
     private const string Content = "a customer wrote this";

@@ -13,6 +13,7 @@ using Quorum.Secrets;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>TLS, users and their rotation, over the wire.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class SecurityTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
 {
     private readonly Deployment _deployment = cluster.Deployment;

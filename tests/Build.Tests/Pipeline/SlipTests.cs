@@ -8,6 +8,7 @@ using Quorum.Settings;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>Slips that could cost a cluster, on six slots that hold documents.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class SlipTests : IAsyncDisposable
 {
     private const int Documents = 20;

@@ -14,6 +14,7 @@ using Quorum.Settings;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>The embedded AWS after an update of Quorum, and in a checkout that was copied, moved or deleted.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class TakeOverTests
 {
     private const string Index = "books", Released = "shared/released/4be3468";

@@ -10,6 +10,7 @@ using Quorum.Testing;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>A cluster's life through AWS's own plugin, as the deploy role. An administrator pushes and provisions.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class TunnelScenarioTests
 {
     private readonly HashSet<int> _plugins = [];

@@ -10,6 +10,7 @@ using Quorum.Settings;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>New versions, from end to end.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class UpgradeTests
 {
     /// <summary>

@@ -12,6 +12,7 @@ namespace Quorum.Pipeline.Tests;
 
 /// <summary>The preflight with the execution role's rights.</summary>
 [Collection<MortalCluster>]
+[Trait("Kind", "Scenario")]
 public sealed class VerifyTests(DeployedCluster cluster)
 {
     private readonly Deployment _deployment = cluster.Deployment;

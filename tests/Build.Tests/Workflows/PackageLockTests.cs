@@ -4,6 +4,7 @@ using Quorum.Verification;
 namespace Build.Tests.Workflows;
 
 /// <summary>A package that is published again under the same version must not run with production's credentials.</summary>
+[Trait("Kind", "Scenario")]
 public sealed partial class PackageLockTests
 {
     [Fact]

@@ -75,7 +75,8 @@ public sealed partial class WorkflowTests
     [Fact]
     public void Targets_OfTheWorkflows_ExistAndAreAllThatPeopleExpect()
     {
-        string[] expected = ["Deploy", "NextPatch", "PinAmi", "PinBaseImage", "Plan", "RefreshInstances", "RestoreDrill", "Smoke", "Test"];
+        string[] expected =
+            ["Deploy", "NextPatch", "PinAmi", "PinBaseImage", "Plan", "RefreshInstances", "RestoreDrill", "Smoke", "Test", "TestScenarios"];
         var reached = Jobs.SelectMany(job => job.Targets).ToHashSet();
         Assert.Empty(reached.Except(BuildSchema.Targets));
         Assert.Empty(expected.Except(reached));
