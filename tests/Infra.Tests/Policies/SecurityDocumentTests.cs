@@ -87,8 +87,8 @@ public sealed class SecurityDocumentTests
         from key in test.Value.EnumerateObject()
         let values = Code(key.Value, " or ")
         select test.Name == "Null"
-            ? $"`{key.Name}` {(values == "`true`" ? "absent" : "given")}"
-            : $"`{key.Name}` = {values}{(test.Name.EndsWith("IfExists", StringComparison.Ordinal) ? " if given" : "")}");
+            ? $"{key.Name} {(values == "`true`" ? "absent" : "given")}"
+            : $"{key.Name} = {values}{(test.Name.EndsWith("IfExists", StringComparison.Ordinal) ? " if given" : "")}");
 
     // TheInstanceJoinsItsCluster → the instance joins its cluster. A number that only makes a repeated reason unique goes.
     private static string Sentence(string reason, HashSet<string> reasons)
