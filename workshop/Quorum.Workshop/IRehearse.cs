@@ -50,11 +50,12 @@ public interface IRehearse : IStage
         var seeds = (int)Math.Min(int.MaxValue, Number(nameof(Seeds), Seeds, DefaultSeeds));
         var first = Number(nameof(Seed), Seed, 1);
         if (Replay is { } file && !File.Exists(file))
-            problems.Add(new(nameof(Replay), file, "a trace file that an earlier Rehearse wrote below artifacts/rehearsal"));
+            problems.Add(new(nameof(Replay), file, "expected a trace file that an earlier Rehearse wrote below artifacts/rehearsal"));
         if (Replay is not null && FromLive)
-            problems.Add(new(nameof(Replay), Replay, "either a trace or --from-live: a trace has its own cluster"));
+            problems.Add(new(nameof(Replay), Replay, "expected either a trace or --from-live: a trace has its own cluster"));
         if (Reshaping && FromLive)
-            problems.Add(new(nameof(Reshaping), "true", "either --reshaping or --from-live: a reshaping seed makes its own cluster"));
+            problems.Add(new(
+                nameof(Reshaping), "true", "expected either --reshaping or --from-live: a reshaping seed makes its own cluster"));
         if (problems.Count > 0) throw new InputException(problems);
         return new RehearsalOptions(
             first,
@@ -67,7 +68,7 @@ public interface IRehearse : IStage
         {
             if (text is null) return otherwise;
             if (ulong.TryParse(text, System.Globalization.NumberStyles.None, null, out var number) && number > 0) return number;
-            problems.Add(new(name, text, "a whole number from 1, in digits"));
+            problems.Add(new(name, text, "expected a whole number from 1, in digits"));
             return otherwise;
         }
     }

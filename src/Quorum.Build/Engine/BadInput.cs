@@ -39,7 +39,7 @@ internal static class BadInput
     {
         // Nuke passes over a name that it cannot skip, and runs everything.
         var possible = plan.Where(target => !target.Invoked).Select(target => target.Name).ToList();
-        var expected = possible.Count == 0 ? "nothing: this run has no other target" : $"one of {string.Join(", ", possible)}";
+        var expected = possible.Count == 0 ? "this run has no other target" : $"expected one of {string.Join(", ", possible)}";
         var unskippable = input.Items(BuildShape.Skip).Except(possible).Select(name => new InputProblem(BuildShape.Skip, name, expected));
         if (unskippable.Concat(CommandRunner.Problems(commands)).ToList() is [_, ..] problems)
             throw new InputException([.. GivenSettings.AllProblems(input), .. problems]);

@@ -72,7 +72,7 @@ internal static class BuildMembers
     private static string? Flaw(Type type, string text)
     {
         if (Choices(type) is { } choices)
-            return choices.Contains(text, StringComparer.OrdinalIgnoreCase) ? null : $"one of {string.Join(", ", choices)}";
+            return choices.Contains(text, StringComparer.OrdinalIgnoreCase) ? null : $"expected one of {string.Join(", ", choices)}";
         try
         {
             if (TypeDescriptor.GetConverter(type).ConvertFromInvariantString(text) is not null) return null;
@@ -82,7 +82,7 @@ internal static class BuildMembers
             // A converter may throw anything, and its message may quote a secret.
         }
 
-        return type == typeof(int) || type == typeof(long) ? "a whole number in digits" : $"a value of type {type.Name}";
+        return type == typeof(int) || type == typeof(long) ? "expected a whole number in digits" : $"expected a value of type {type.Name}";
     }
 
     // By name, because the converters take any number for an enum, and make the engine's only host.

@@ -95,7 +95,7 @@ internal static class EngineInput
         // The second is thrown where nobody can be asked for the password.
         catch (Exception error) when (error is TargetInvocationException or InvalidOperationException)
         {
-            const string right = "a value that nuke :secrets has encrypted, and its password";
+            const string right = "expected a value that nuke :secrets has encrypted, and its password";
             throw new InputException([new(value.Parameter.Name, InputProblem.Secret, right) { Place = value.Place }]);
         }
     }

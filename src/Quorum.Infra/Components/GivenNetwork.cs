@@ -48,12 +48,12 @@ internal sealed class GivenNetwork
         {
             try
             {
-                problems.AddRange((await look()).Select(right => new ConfigProblem(key, id, right)));
+                problems.AddRange((await look()).Select(right => new ConfigProblem(key, id, $"expected {right}")));
             }
             catch (Exception missing)
             {
                 // The provider's own words: there is none, or the credentials may not look.
-                problems.Add(new(key, id, $"one that can be read: {missing.Message}"));
+                problems.Add(new(key, id, $"it cannot be read: {missing.Message}"));
             }
         }
     }

@@ -111,7 +111,7 @@ public sealed record InfraConfig
             if (value(key.Name) is { } text)
             {
                 if (key.Set(config, text) is { } read) config = read;
-                else problems.Add(new(key.Name, text, key.Right));
+                else problems.Add(new(key.Name, text, $"expected {key.Right}"));
             }
             else if (key.Required) problems.Add(new(key.Name, "", $"must be set: pulumi config set quorum:{key.Name} …"));
         }

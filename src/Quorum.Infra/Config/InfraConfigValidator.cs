@@ -36,7 +36,7 @@ internal static class InfraConfigValidator
 
     public static IEnumerable<ConfigProblem> Validate(InfraConfig config) =>
         Texts(config).Concat(Numbers(config)).Concat(Instances(config)).Concat(Addresses(config))
-            .Where(rule => !rule.Holds).Select(rule => new ConfigProblem(rule.Key, rule.Value, rule.Right))
+            .Where(rule => !rule.Holds).Select(rule => new ConfigProblem(rule.Key, rule.Value, $"expected {rule.Right}"))
             .Concat(NodeGroupRules.Problems(config));
 
     /// <returns>What to write instead; null when Elasticsearch can run on the type.</returns>

@@ -19,7 +19,7 @@ internal sealed class NodeGroupReader
     {
         if (text.Length > MaxLength)
         {
-            Refuse($"({text.Length} characters)", $"at most {MaxLength} characters");
+            Refuse($"({text.Length} characters)", $"expected at most {MaxLength} characters");
             return;
         }
 
@@ -32,7 +32,7 @@ internal sealed class NodeGroupReader
         // The others are thrown for JSON that is no object, and for half a character.
         catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
         {
-            Refuse(text, $$"""a JSON object of groups, e.g. { "master": { "Roles": "master" }, "hot": {{Example}} }""");
+            Refuse(text, $$"""expected a JSON object of groups, e.g. { "master": { "Roles": "master" }, "hot": {{Example}} }""");
         }
     }
 
@@ -45,10 +45,11 @@ internal sealed class NodeGroupReader
     private void ReadGroup(string name, JsonElement json)
     {
         if (!Is(name, NodeGroup.NamePattern))
-            Refuse(name, "a group name of up to 20 lower-case letters, digits and single hyphens, beginning with a letter, e.g. hot");
+            Refuse(
+                name, "expected a group name of up to 20 lower-case letters, digits and single hyphens, beginning with a letter, e.g. hot");
         if (json.ValueKind != JsonValueKind.Object)
         {
-            Refuse($"{name}={json}", $"an object, e.g. {Example}");
+            Refuse($"{name}={json}", $"expected an object, e.g. {Example}");
             return;
         }
 
@@ -57,11 +58,11 @@ internal sealed class NodeGroupReader
         {
             var path = $"{name}.{member.Name}";
             if (NodeGroup.Keys.FirstOrDefault(key => key.Name == member.Name) is not { } known)
-                Refuse(path, $"one of the keys {string.Join(", ", NodeGroup.Keys.Select(key => key.Name))}");
+                Refuse(path, $"expected one of the keys {string.Join(", ", NodeGroup.Keys.Select(key => key.Name))}");
             else if (member.Value.ValueKind != JsonValueKind.Null) known.SetValue(group, Value(known, path, member.Value));
         }
 
-        if (group is { PerZone: not null, Count: not null }) Refuse(name, "PerZone or Count, not both");
+        if (group is { PerZone: not null, Count: not null }) Refuse(name, "expected PerZone or Count, not both");
         if (group is { Roles: null, Name: not (NodeGroup.Data or NodeGroup.Master) })
             Refuse($"{name}.Roles", "must be set, e.g. \"data_hot data_content\", or [] for nodes that only coordinate");
         Groups.Add(group);
@@ -75,12 +76,13 @@ internal sealed class NodeGroupReader
         {
             nameof(NodeGroup.Roles) => Roles(path, json),
             nameof(NodeGroup.Attributes) when json.ValueKind == JsonValueKind.Object => Attributes(path, json),
-            nameof(NodeGroup.Attributes) => Refuse(given, """an object, e.g. { "storage": "fast" }"""),
-            nameof(NodeGroup.InstanceType) => InfraConfigValidator.WhyNoNodeType(text) is { } right ? Refuse(given, right) : text,
-            nameof(NodeGroup.LoadBalancer) => bool.TryParse(text, out var flag) ? flag : Refuse(given, "true or false"),
+            nameof(NodeGroup.Attributes) => Refuse(given, """expected an object, e.g. { "storage": "fast" }"""),
+            nameof(NodeGroup.InstanceType) =>
+                InfraConfigValidator.WhyNoNodeType(text) is { } right ? Refuse(given, $"expected {right}") : text,
+            nameof(NodeGroup.LoadBalancer) => bool.TryParse(text, out var flag) ? flag : Refuse(given, "expected true or false"),
             nameof(NodeGroup.Heap) => Is(text, NodeGroup.HeapPattern)
                 ? int.Parse(text[..^1], CultureInfo.InvariantCulture) * (text[^1] is 'g' or 'G' ? 1024 : 1)
-                : Refuse(given, "a size like 4g or 1536m"),
+                : Refuse(given, "expected a size like 4g or 1536m"),
             _ => Number(key.GetCustomAttribute<RangeAttribute>()!),
         };
 
@@ -88,7 +90,7 @@ internal sealed class NodeGroupReader
         object? Number(RangeAttribute range) =>
             int.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) && range.IsValid(number)
                 ? number
-                : Refuse(given, $"a whole number from {range.Minimum} to {range.Maximum}");
+                : Refuse(given, $"expected a whole number from {range.Minimum} to {range.Maximum}");
     }
 
     /// <returns>In a fixed order: writing them in another one must not restart the nodes.</returns>
@@ -98,7 +100,7 @@ internal sealed class NodeGroupReader
         var roles = Regex.Split(text, @"[\s,+]").Where(role => role.Length > 0).ToList();
         if (roles is [] or [SlotSpec.CoordinatingOnly]) return [SlotSpec.CoordinatingOnly];
         foreach (var unknown in roles.Except(NodeRole.All))
-            Refuse($"{path}={unknown}", $"a role that Elasticsearch knows: {string.Join(", ", NodeRole.All)}");
+            Refuse($"{path}={unknown}", $"expected a role that Elasticsearch knows: {string.Join(", ", NodeRole.All)}");
         if (roles.Contains(NodeRole.VotingOnly) && !roles.Contains(NodeRole.Master))
             Refuse($"{path}={text}", "voting_only needs the role master too");
         return [.. NodeRole.All.Intersect(roles).DefaultIfEmpty(SlotSpec.CoordinatingOnly)];
@@ -112,10 +114,10 @@ internal sealed class NodeGroupReader
             var name = member.Name;
             var value = member.Value.ValueKind == JsonValueKind.String ? member.Value.GetString()! : member.Value.GetRawText();
             // Elasticsearch takes only such names from the environment.
-            if (!Is(name, "[a-z][a-z0-9_]{0,63}")) Refuse($"{path}.{name}", "a name of up to 64 lower-case letters, digits and _");
-            else if (name == "zone") Refuse($"{path}.{name}", "another name: zone is always the slot's availability zone");
+            if (!Is(name, "[a-z][a-z0-9_]{0,63}")) Refuse($"{path}.{name}", "expected a name of up to 64 lower-case letters, digits and _");
+            else if (name == "zone") Refuse($"{path}.{name}", "expected another name: zone is always the slot's availability zone");
             else if (member.Value.ValueKind == JsonValueKind.Null || !Is(value, "[A-Za-z0-9_.:/-]{1,128}"))
-                Refuse($"{path}.{name}={value}", "1 to 128 letters, digits and _ . : / -");
+                Refuse($"{path}.{name}={value}", "expected 1 to 128 letters, digits and _ . : / -");
             else attributes[name] = value;
         }
 

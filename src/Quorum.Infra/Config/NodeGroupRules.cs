@@ -27,11 +27,14 @@ internal static class NodeGroupRules
     {
         var (iops, throughput) = ((long)slot.VolumeSize * IopsPerGiB, slot.VolumeIops / IopsPerThroughput);
         if (slot.VolumeIops > iops)
-            yield return ($"{slot.Group}.VolumeIops={slot.VolumeIops}", $"at most {IopsPerGiB} for each GiB of VolumeSize: {iops}");
+            yield return (
+                $"{slot.Group}.VolumeIops={slot.VolumeIops}", $"expected at most {IopsPerGiB} for each GiB of VolumeSize: {iops}");
         if (slot.VolumeThroughput > throughput)
-            yield return ($"{slot.Group}.VolumeThroughput={slot.VolumeThroughput}", $"at most a quarter of VolumeIops: {throughput}");
+            yield return (
+                $"{slot.Group}.VolumeThroughput={slot.VolumeThroughput}", $"expected at most a quarter of VolumeIops: {throughput}");
         if (InstanceTypes.Find(slot.InstanceType)?.MaxHeapMiB is { } most && (slot.HeapMiB < MinHeapMiB || slot.HeapMiB > most))
-            yield return ($"{slot.Group}.Heap={slot.HeapMiB}m", $"{MinHeapMiB}m to {most}m, half the memory of {slot.InstanceType}");
+            yield return (
+                $"{slot.Group}.Heap={slot.HeapMiB}m", $"expected {MinHeapMiB}m to {most}m, half the memory of {slot.InstanceType}");
     }
 
     private static IEnumerable<(string Value, string Right)> Masters(InfraConfig config, List<SlotSpec> masters)
@@ -39,11 +42,12 @@ internal static class NodeGroupRules
         if (config.Zones.Except(masters.Select(slot => slot.Zone)).ToList() is [_, ..] without)
             yield return ($"no master in {string.Join(", ", without)}", "give a group the role master and a slot in each zone");
         else if (masters.CountBy(slot => slot.Zone).FirstOrDefault(zone => zone.Value * 2 >= masters.Count) is { Value: > 0 } crowded)
-            yield return ($"{crowded.Value} of {masters.Count} masters in {crowded.Key}", "fewer than half, to survive the zone's loss");
+            yield return (
+                $"{crowded.Value} of {masters.Count} masters in {crowded.Key}", "expected fewer than half, to survive the zone's loss");
         else if (Zones(masters.Where(slot => !slot.Roles.Contains(NodeRole.VotingOnly))) < 2)
             yield return ("too many voting_only masters", "two zones need a master without voting_only, which can be elected");
         if (masters.Count > MaxMasters)
-            yield return ($"{masters.Count} masters", $"at most {MaxMasters}; give the role master to a small group of its own");
+            yield return ($"{masters.Count} masters", $"expected at most {MaxMasters}; give the role master to a small group of its own");
     }
 
     // An index of the frozen tier needs no replica: its data is in a snapshot.
@@ -62,7 +66,7 @@ internal static class NodeGroupRules
 
     private static IEnumerable<(string Value, string Right)> Whole(InfraConfig config, IReadOnlyList<SlotSpec> slots)
     {
-        if (slots.Count > NodeGroup.MaxSlots) yield return ($"{slots.Count} slots", $"at most {NodeGroup.MaxSlots}");
+        if (slots.Count > NodeGroup.MaxSlots) yield return ($"{slots.Count} slots", $"expected at most {NodeGroup.MaxSlots}");
         if (config.LoadBalancer && slots.Any(slot => slot is { HoldsData: true, Balanced: false })
             && Zones(slots.Where(slot => slot.Balanced)) < 2)
             yield return ("too few slots behind the load balancer", "set LoadBalancer to true for a group with at least 2 slots");

@@ -72,9 +72,9 @@ internal static class DecisionText
         if (cluster.Unread is null && !cluster.Joined.Overlaps(set)) return "out of the cluster already: nothing to lose";
         var isVersionChange = record.ChangesVersion(goal);
         if (isVersionChange && slot.Phase == RollPhase.MasterEligible) return "a new version: master-eligible slots go last and one by one";
-        if (record.SetsDone == 0 && set.Count == 1) return "canary: one slot alone first";
+        if (record.SetsDone == 0 && set.Count == 1) return "one slot goes first, so that a bad change stops there";
         var what = isVersionChange ? $"{slot.Phase.Words()}, zone {slot.Zone}" : $"zone {slot.Zone}";
         var last = set.Contains(cluster.ElectedMaster) ? "; the elected master's zone is last" : "";
-        return $"{what}: all that the rules allow at once{last}";
+        return $"{what}: as many slots as can safely restart together{last}";
     }
 }

@@ -76,7 +76,7 @@ public static class GivenSettings
     private static IEnumerable<InputProblem> UnknownNames(QuorumSettings settings)
     {
         var known = settings.KnownVersions.Names;
-        var right = $"names of known problems: {string.Join(", ", known)}";
+        var right = $"expected names of known problems: {string.Join(", ", known)}";
         return SkippableRules.Problems(settings)
             .Concat(settings.AllowVersions.Except(known).Select(name => new InputProblem("AllowVersions", name, right)));
     }

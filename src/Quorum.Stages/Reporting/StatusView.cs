@@ -163,7 +163,7 @@ public static class StatusView
             {
                 { InCluster: false } => new(Or(slot.TaskStatus.ToLowerInvariant(), "absent"), new Style(Color.Red)),
                 { IsMaster: true } => new("master", new Style(Color.Green)),
-                _ => new("in", new Style(Color.Green)),
+                _ => new("joined", new Style(Color.Green)),
             },
             new(Roles(slot, wide) + (slot.Votes ? "*" : "")),
             new(slot.Version),

@@ -117,7 +117,7 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
 
     /// <inheritdoc cref="TaskDefinitions.WithActiveRevisionsAsync"/>
     public Task<Goal> WithActiveRevisionsAsync(Goal goal, bool register, CancellationToken cancellation) => AwsFailures.Explain(
-        "The earlier task definitions could not be registered anew", "ecs:*TaskDefinition, iam:PassRole",
+        "The earlier task definitions could not be registered again", "ecs:*TaskDefinition, iam:PassRole",
         () => _definitions.WithActiveRevisionsAsync(goal, register, cancellation));
 
     /// <summary>Every slot with its present revision, on an instance of its launch template's newest version.</summary>

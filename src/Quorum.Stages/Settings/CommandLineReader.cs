@@ -38,7 +38,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         if (named is null && _targets.Count == 0) RefuseSwallowedTargets();
         else if (named is null) _values.Add(new(build.FindParameter(BuildShape.Target)!, _targets, InputPlace.CommandLine));
         else if (_targets.Except(named.Normalized(build).Items).FirstOrDefault() is { } other)
-            Refuse(other, "all targets after --target, or all without it");
+            Refuse(other, "put all targets after --target, or all without it");
         return _values;
     }
 
@@ -79,9 +79,9 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         while (NextWord is { } word && Takes(parameter, word, first: words.Count == 0)) words.Add(_rest.Dequeue());
         if (words.Count == 0 && parameter.Kind == ParameterKind.Switch) words.Add("true");
 
-        if (_values.Exists(value => value.Parameter == parameter)) Refuse(option, "only once");
+        if (_values.Exists(value => value.Parameter == parameter)) Refuse(option, "give it only once");
         // Alone, --skip leaves out all dependencies.
-        else if (words.Count == 0 && parameter.Name != BuildShape.Skip) Refuse(option, $"a value after it: {option} VALUE");
+        else if (words.Count == 0 && parameter.Name != BuildShape.Skip) Refuse(option, $"expected a value after it: {option} VALUE");
         else if (words.Find(HidesWord) is { } joined)
             problems.Add(parameter.Problem(joined, "a pasted space joins two arguments; type it again", InputPlace.CommandLine));
         else _values.Add(new(parameter, words, InputPlace.CommandLine));
@@ -123,7 +123,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
             var hint = build.NearestParameter(name) is { } near ? $"did you mean --{InputProblem.Kebab(near)}? " : "";
             Refuse(option, $"no parameter of this build; {hint}{Advice.Help} lists them");
         }
-        else if (parts[0].All(char.IsAscii)) Refuse(option, $"a space between name and value: {string.Join(' ', parts)}");
+        else if (parts[0].All(char.IsAscii)) Refuse(option, $"expected a space between name and value: {string.Join(' ', parts)}");
         else Refuse(option, $"this has a typographic dash; type plain hyphens: {parameter.Option}");
     }
 

@@ -32,16 +32,16 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
     /// <summary>What is wrong with a normalized value.</summary>
     internal IEnumerable<InputProblem> Problems(BuildShape build) =>
         Parameter.Kind is ParameterKind.Text or ParameterKind.Switch && Items.Count > 1
-            ? [Parameter.Problem(Text, "one value, not a list", Place)]
+            ? [Parameter.Problem(Text, "expected one value, not a list", Place)]
             : from item in Items let right = Flaw(item, build) where right is not null select Parameter.Problem(item, right, Place);
 
     private string? Flaw(string item, BuildShape build) => Parameter.Kind switch
     {
         _ when IsEncrypted => null,
-        _ when item.Contains('\0') => "text without a null character",
-        ParameterKind.Switch => TypedText.Truth(item) is null ? "true or false (yes, on, 1 and no, off, 0 work too)" : null,
+        _ when item.Contains('\0') => "expected text without a null character",
+        ParameterKind.Switch => TypedText.Truth(item) is null ? "expected true or false (yes, on, 1 and no, off, 0 work too)" : null,
         ParameterKind.Names when NamesTargets => build.Targets.Contains(item) ? null : build.NoTarget(item),
-        ParameterKind.Names => item is [var first, ..] && TypedText.IsDash(first) ? "a name, without a dash in front" : null,
+        ParameterKind.Names => item is [var first, ..] && TypedText.IsDash(first) ? "expected a name, without a dash in front" : null,
         _ => Parameter.Flaw(item),
     };
 }

@@ -36,15 +36,17 @@ public static partial class InfraOptions
         var seen = new HashSet<string>();
         foreach (var pair in Pairs(text))
         {
-            if (pair.Split('=', 2) is not [{ Length: > 0 } key, { Length: > 0 } value]) Refuse(pair, "key=value, e.g. natGateways=one");
-            else if (!seen.Add(key)) Refuse(pair, $"{key} once");
+            if (pair.Split('=', 2) is not [{ Length: > 0 } key, { Length: > 0 } value])
+                Refuse(pair, "expected key=value, e.g. natGateways=one");
+            else if (!seen.Add(key)) Refuse(pair, $"give {key} only once");
             else if (key == "allow") options = options with { Allow = TypedText.Items(value) };
             else if (key == "refresh" && TypedText.Truth(value) is { } refresh) options = options with { Refresh = refresh };
-            else if (key == "refresh") Refuse(pair, "refresh=true or refresh=false");
+            else if (key == "refresh") Refuse(pair, "expected refresh=true or refresh=false");
             else if (Setting.OfKey(key) is { } setting) Refuse(key, $"is given by the parameter {setting.Parameter}");
-            else if (key == OfThePipeline || InfraConfigKeys.Find(key) is not { } known) Refuse(key, $"one of {string.Join(", ", Keys)}");
+            else if (key == OfThePipeline || InfraConfigKeys.Find(key) is not { } known)
+                Refuse(key, $"expected one of {string.Join(", ", Keys)}");
             else if (known.Set(infra, Normalized(key, value)) is { } changed) infra = changed;
-            else Refuse(pair, known.Right);
+            else Refuse(pair, $"expected {known.Right}");
         }
 
         return settings with { Infra = infra, Provision = options };

@@ -43,7 +43,7 @@ public static class InputReader
 
     private static string? RootOf(GivenValue? given, InputSources sources, List<InputProblem> problems)
     {
-        const string right = "a repository with a .nuke folder";
+        const string right = "expected a repository with a .nuke folder";
         if (given is not null)
         {
             if (sources.IsRoot(given.Text)) return Path.TrimEndingDirectorySeparator(Path.GetFullPath(given.Text, sources.WorkingFolder));
@@ -68,7 +68,7 @@ public static class InputReader
             {
                 if (sources.ReadFile(Path.Combine(root, name)) is { } text) files.Add(new(name, text));
                 else if (profile is not null && ParameterFile.For(profile) != ParameterFile.Common)
-                    problems.Add(profiles!.Parameter.Problem(profile, $"a profile with a file: there is no {name}", profiles.Place));
+                    problems.Add(profiles!.Parameter.Problem(profile, $"no such profile: {name} does not exist", profiles.Place));
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {

@@ -27,7 +27,7 @@ public sealed record ParameterFile(string Name, string Text)
         }
 
         var (line, why) = json.Problem ?? (json.LineOf(json.Root), $"it holds a JSON {json.Root.ValueKind.ToString().ToLowerInvariant()}");
-        problems.Add(new(Name, "(unreadable)", $"a JSON object: {why}") { Place = new(Name, line) });
+        problems.Add(new(Name, "(unreadable)", $"expected a JSON object: {why}") { Place = new(Name, line) });
         return values;
 
         void Add(string key, InputPlace place, JsonElement value)
@@ -48,7 +48,7 @@ public sealed record ParameterFile(string Name, string Text)
     }
 
     private static string Expected(BuildParameter parameter) => parameter.Kind == ParameterKind.Pairs
-        ? """one plain value or list for each key, e.g. { "natGateways": "one" }"""
+        ? """expected one plain value or list for each key, e.g. { "natGateways": "one" }"""
         : "text, a number, true or false";
 
     /// <returns>Null in the place of whatever is nested too deeply.</returns>

@@ -27,8 +27,8 @@ public static class SettingsReader
             var (read, right) = Parse(setting.Form, text);
             if (read is not null) setting.Property.SetValue(settings, read);
             if (text.Length == 0 && !setting.Form.Type.IsEnum)
-                problems.Add(new(name, "", $"must be set: --{InputProblem.Kebab(name)}, the environment, or {ParameterFile.For(profile)}"));
-            else if (read is null) problems.Add(new(name, text, right));
+                problems.Add(new(name, "", $"must be set with --{InputProblem.Kebab(name)} or in {ParameterFile.For(profile)}"));
+            else if (read is null) problems.Add(new(name, text, $"expected {right}"));
         }
 
         settings = InfraOptions.Apply(settings, value(InfraOptions.Parameter), problems);

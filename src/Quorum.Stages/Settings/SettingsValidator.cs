@@ -30,7 +30,7 @@ internal static class SettingsValidator
         (setting.Form, setting.Property.GetValue(settings)) switch
         {
             ({ Range: var (min, max) } form, int number) when number < min || number > max =>
-                new(setting.Parameter, $"{number}", $"a whole number from {min} to {max}") { Instead = form.Clamped(number) },
+                new(setting.Parameter, $"{number}", $"expected a whole number from {min} to {max}") { Instead = form.Clamped(number) },
             ({ Choices: { } choices }, (string or int) and var value) when !choices.Contains($"{value}") =>
                 TypedText.OneOf(setting.Parameter, $"{value}", choices),
             _ => null,
@@ -40,7 +40,9 @@ internal static class SettingsValidator
     {
         const int zones = InfraConfigValidator.ZoneCount;
         const string why = "one master-eligible node in each of three zones survives the loss of a zone; fewer cannot, more add none";
-        return settings.ZoneCount == zones ? null : new("ZoneCount", $"{settings.ZoneCount}", $"{zones}: {why}") { Instead = $"{zones}" };
+        return settings.ZoneCount == zones
+            ? null
+            : new("ZoneCount", $"{settings.ZoneCount}", $"expected {zones}: {why}") { Instead = $"{zones}" };
     }
 
     private static InputProblem? Region(QuorumSettings settings)
@@ -58,11 +60,11 @@ internal static class SettingsValidator
         ? new(
             "DeployAccount",
             LocalAccount,
-            $"the account to deploy into ({LocalAccount} is the embedded AWS); set it in {ParameterFile.NameOf(settings.Profile)}")
+            $"expected the account to deploy into ({LocalAccount} is the embedded AWS); set it in {ParameterFile.NameOf(settings.Profile)}")
         : null;
 
     private static InputProblem? Security(QuorumSettings settings) => settings is { Cloud: CloudKind.Aws, Security: "off" }
-        ? new("ClusterSecurity", "off", "on: a cluster on AWS has TLS and passwords")
+        ? new("ClusterSecurity", "off", "expected on: a cluster on AWS has TLS and passwords")
         : null;
 
     // The URI is a valid name too: ECR would make a second repository of it.
@@ -70,23 +72,27 @@ internal static class SettingsValidator
     {
         if (Regex.Match(settings.RepositoryName, RepositoryUri) is not { Success: true } uri) return null;
         var name = uri.Groups["name"] is { Success: true } found ? found.Value : null;
-        return new("RepositoryName", settings.RepositoryName, "the repository's name without the registry's address") { Instead = name };
+        return new("RepositoryName", settings.RepositoryName, "expected the repository's name without the registry's address")
+        {
+            Instead = name,
+        };
     }
 
     private static IEnumerable<InputProblem> Image(QuorumSettings settings)
     {
         var (image, version) = (settings.BaseImage, settings.ElasticsearchVersion);
         var isVersion = Regex.IsMatch(version, Version);
-        if (!isVersion) yield return new("ElasticsearchVersion", version, "major.minor.patch without leading zeros, e.g. 8.19.26");
+        if (!isVersion) yield return new("ElasticsearchVersion", version, "expected major.minor.patch without leading zeros, e.g. 8.19.26");
         // An image that follows the version is wrong only when the version is.
         if (image == QuorumSettings.OfficialImages + version) yield break;
         var colon = image.LastIndexOf(':');
         var tag = colon > image.LastIndexOf('/') ? image[(colon + 1)..] : "";
         if (image.Contains('@') || tag.Length == 0)
             yield return new(
-                "BaseImage", image, "repository:tag without a digest (the digest is kept in images/elasticsearch/base.lock.json)");
+                "BaseImage", image, "expected repository:tag without a digest (the digest is kept in images/elasticsearch/base.lock.json)");
         else if (isVersion && tag != version)
-            yield return new("BaseImage", image, $"the tag {version}, like ElasticsearchVersion; or leave it out, for Elastic's own image");
+            yield return new(
+                "BaseImage", image, $"expected the tag {version}, like ElasticsearchVersion; or leave it out, for Elastic's own image");
     }
 
     // A Graviton instance cannot run an amd64 image: ECS would place the task and the container would die with "exec format error".
@@ -98,7 +104,8 @@ internal static class SettingsValidator
         return settings.Platforms.Contains(needed) ? null : new(
             "ImagePlatform",
             settings.Platform,
-            $"{needed}, alone or in linux/amd64+linux/arm64, because SlotInstanceType {settings.InstanceType} has {processors} processors");
+            $"expected {needed}, alone or in linux/amd64+linux/arm64, "
+                + $"because SlotInstanceType {settings.InstanceType} has {processors} processors");
     }
 
     // On the embedded AWS every slot runs on this machine's processor, whatever its type.
@@ -108,7 +115,7 @@ internal static class SettingsValidator
         var missing = needed.FirstOrDefault(slots => !settings.Platforms.Contains(slots.Key))?.First();
         if (missing is null || settings.Cloud == CloudKind.Local) return null;
         var all = string.Join('+', needed.Select(slots => slots.Key).Order(StringComparer.Ordinal));
-        return new("ImagePlatform", settings.Platform, $"{all}, because the group {missing.Group} runs on {missing.InstanceType}");
+        return new("ImagePlatform", settings.Platform, $"expected {all}, because the group {missing.Group} runs on {missing.InstanceType}");
     }
 
     private static IEnumerable<InputProblem> Roles(QuorumSettings settings) =>
@@ -118,5 +125,5 @@ internal static class SettingsValidator
         select new InputProblem(
             nameof(settings.NodeGroups),
             $"{each.Name}.Roles={role}",
-            $"a role that Elasticsearch {settings.ElasticsearchVersion} knows; this one needs {NodeRole.Since(role)}");
+            $"expected a role that Elasticsearch {settings.ElasticsearchVersion} knows; this one needs {NodeRole.Since(role)}");
 }

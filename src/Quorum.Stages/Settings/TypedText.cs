@@ -10,7 +10,10 @@ public static class TypedText
 
     /// <summary>A value that is none of the possible ones; the one that is meant is found where only a letter or two differ.</summary>
     public static InputProblem OneOf(string parameter, string value, IReadOnlyList<string> choices) =>
-        new(parameter, value, $"one of {string.Join(", ", choices)}") { Instead = value.Length == 0 ? null : Nearest(value, choices) };
+        new(parameter, value, $"expected one of {string.Join(", ", choices)}")
+        {
+            Instead = value.Length == 0 ? null : Nearest(value, choices),
+        };
 
     /// <summary>The name with the fewest typos; null when none is close, or two are equally close.</summary>
     internal static string? Nearest(string name, IEnumerable<string> known) => Closest(name, known) is [var only] ? only : null;

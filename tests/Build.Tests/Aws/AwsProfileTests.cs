@@ -67,7 +67,7 @@ public sealed class AwsProfileTests
         var plan = await PlayAsync("plan.yml", "plan / staging", "bash build.sh Plan");
         foreach (var said in (string[])["nothing to build or push", "\nnothing to change\n", "GetProducts) is not modelled"])
             Assert.Contains(said, plan, StringComparison.Ordinal);
-        Assert.DoesNotContain("cannot be told", plan, StringComparison.Ordinal);
+        Assert.DoesNotContain("not known yet", plan, StringComparison.Ordinal);
         Assert.DoesNotContain("s3:PutObject", await account.ActionsAsync($"{Role}-nightly"));
 
         // A CLI that cannot keep the volumes is refused while the cluster still runs.

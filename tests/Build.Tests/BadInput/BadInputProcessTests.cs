@@ -10,18 +10,18 @@ public sealed class BadInputProcessTests
 {
     /// <summary>arguments | environment NAME=VALUE or empty | what is said</summary>
     [Theory]
-    [InlineData("Deploy --zone-count 2", "", "ZoneCount = 2: 3")]
-    [InlineData("Deploy --zone-count 2 --volume-size 1", "", "VolumeSize = 1: a whole number from 10")]
-    [InlineData("Deploy --zone-count=3", "", "Argument = --zone-count=3: a space between name and value")]
-    [InlineData("Deploy --local-port", "", "Argument = --local-port: a value after it")]
-    [InlineData("Deploy --verbosity loud", "", "Verbosity = loud: one of verbose, normal, minimal, quiet")]
-    [InlineData("Deploy --profile nosuch", "", "Profile = nosuch: a profile with a file: there is no .nuke/parameters.nosuch.json")]
+    [InlineData("Deploy --zone-count 2", "", "ZoneCount = 2: expected 3")]
+    [InlineData("Deploy --zone-count 2 --volume-size 1", "", "VolumeSize = 1: expected a whole number from 10")]
+    [InlineData("Deploy --zone-count=3", "", "Argument = --zone-count=3: expected a space between name and value")]
+    [InlineData("Deploy --local-port", "", "Argument = --local-port: expected a value after it")]
+    [InlineData("Deploy --verbosity loud", "", "Verbosity = loud: expected one of verbose, normal, minimal, quiet")]
+    [InlineData("Deploy --profile nosuch", "", "Profile = nosuch: no such profile: .nuke/parameters.nosuch.json does not exist")]
     [InlineData(
         "Deploy --skip Status",
         "",
-        "Skip = Status: one of LocalUp, BuildImage, PushToEcr, ProvisionInfra, RollService, SmokeTestCluster")]
-    [InlineData("Deploy", "NUKE_SKIP=SmokeTestCluster+Deploy", "Skip = Deploy: one of LocalUp,")]
-    [InlineData("Deploy", "NUKE_HOST=foo", "Host = foo: one of ")]
+        "Skip = Status: expected one of LocalUp, BuildImage, PushToEcr, ProvisionInfra, RollService, SmokeTestCluster")]
+    [InlineData("Deploy", "NUKE_SKIP=SmokeTestCluster+Deploy", "Skip = Deploy: expected one of LocalUp,")]
+    [InlineData("Deploy", "NUKE_HOST=foo", "Host = foo: expected one of ")]
     [InlineData("Deploi", "", "Argument = Deploi: no target of this build; did you mean Deploy?")]
     [InlineData("Deploy --since .nuke/parameters.json", "", "this file is not a result of Smoke")]
     [InlineData(
@@ -33,8 +33,8 @@ public sealed class BadInputProcessTests
         "PinAmi --slot-instance-type q9.large --infra-options amiId=newest",
         "",
         "amiId=newest: an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
-    [InlineData("Deploy", "LOCAL_PORT=abc", "LocalPort = abc: a whole number in digits")]
-    [InlineData("Deploy --cloud aws", "", "DeployAccount = 000000000000: the account to deploy into")]
+    [InlineData("Deploy", "LOCAL_PORT=abc", "LocalPort = abc: expected a whole number in digits")]
+    [InlineData("Deploy --cloud aws", "", "DeployAccount = 000000000000: expected the account to deploy into")]
     [InlineData("Deploy --profile staging", "", "DeployAccount = (empty)")]
     public async Task Input_Wrong_IsSaidAndNothingChanges(string arguments, string variable, string said)
     {
@@ -52,7 +52,7 @@ public sealed class BadInputProcessTests
     [InlineData("{ \"Cloud\": ", ".nuke/parameters.json = (unreadable): a JSON object: ")]
     [InlineData("[]", ".nuke/parameters.json = (unreadable): a JSON object: it holds a JSON array")]
     [InlineData("", ".nuke/parameters.json = (unreadable): a JSON object: the file is empty")]
-    [InlineData("{}", "ZoneCount = (empty): must be set: --zone-count, the environment, or .nuke/parameters.json")]
+    [InlineData("{}", "ZoneCount = (empty): must be set with --zone-count or in .nuke/parameters.json")]
     [InlineData("{ \"Clowd\": \"local\" }", "Key = Clowd: no parameter of this build; did you mean Cloud?")]
     public async Task ParametersFile_Corrupt_IsSaidAndNothingChanges(string text, string said)
     {
@@ -146,7 +146,7 @@ public sealed class BadInputProcessTests
 
         var run = await copy.RunWithAsync(environment, ["Deploy"]);
 
-        Refused(run, "ZoneCount = 2: 3");
+        Refused(run, "ZoneCount = 2: expected 3");
         Assert.Contains(run.Lines, line => line.StartsWith("::error file=.nuke/parameters.json,line=9,", StringComparison.Ordinal));
         Assert.Contains("Refused, nothing was changed", await File.ReadAllTextAsync(runner.At("summary")), StringComparison.Ordinal);
         Assert.Contains("failed", await File.ReadAllTextAsync(runner.At("output")), StringComparison.Ordinal);

@@ -32,9 +32,9 @@ public sealed class TeamBuildTests : IDisposable
     {
         var run = await RunAsync("""{ "Day": 9 }""", "Announce --offset x --hook=sesame", new() { ["PORTS"] = "80,http" });
 
-        BadInputProcessTests.Refused(run, "Offset = x: a whole number in digits (command line)");
-        Assert.Contains("Ports = http: a whole number in digits (environment variable PORTS)", run.Error);
-        Assert.Contains("Day = 9: one of sunday, monday,", run.Error);
+        BadInputProcessTests.Refused(run, "Offset = x: expected a whole number in digits (command line)");
+        Assert.Contains("Ports = http: expected a whole number in digits (environment variable PORTS)", run.Error);
+        Assert.Contains("Day = 9: expected one of sunday, monday,", run.Error);
         Assert.Contains("--hook=(secret)", run.Error);
         Assert.DoesNotContain("sesame", run.All);
     }

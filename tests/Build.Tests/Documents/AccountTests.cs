@@ -88,7 +88,7 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
     {
         var before = await _account.RunAsync(["Plan"], credentials: false);
         Assert.True(before.ExitCode == 0, before.All);
-        Assert.Contains("cannot be told: there are no AWS credentials", before.Output, StringComparison.Ordinal);
+        Assert.Contains("not known yet: there are no AWS credentials", before.Output, StringComparison.Ordinal);
         Assert.Matches(@"A month costs \d+ USD in us-east-1:(?s).*Quorum's table for us-east-1 of .*no account answers", before.Output);
         File.Move(_copy.At("artifacts/plan.json"), _copy.At("base.json"), overwrite: true);
 

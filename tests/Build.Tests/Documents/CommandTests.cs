@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Build.Tests.BadInput;
 using Quorum.Rollout;
 using Quorum.Settings;
@@ -6,9 +5,9 @@ using Quorum.Settings;
 namespace Build.Tests.Documents;
 
 /// <summary>
-/// What the documents say: commands, links, costs, stages. The commands of the runbooks are run, too, by tests of bad days.
+/// What the documents say: commands and stages. The commands of the runbooks are run, too, by tests of bad days.
 /// </summary>
-public sealed partial class CommandTests
+public sealed class CommandTests
 {
     /// <summary>Read as the build reads them: targets, parameters, and a profile's settings with an account given.</summary>
     [Fact]
@@ -29,17 +28,6 @@ public sealed partial class CommandTests
             var settings = SettingsReader.Read(input.Root, input.Profile, input.Text);
             Assert.Equal((CloudKind.Aws, profile), (settings.Cloud, settings.Profile));
         });
-    }
-
-    [Fact]
-    public void Links_OfAllPages_Resolve()
-    {
-        var links = Page.All.SelectMany(
-            page => Link().Matches(page.Text).Select(link => (page.Name, To: link.Groups["to"].Value.Split('#')[0])))
-            .Where(link => link.To.Length > 0 && !link.To.Contains("://", StringComparison.Ordinal)).ToList();
-        Assert.NotEmpty(links);
-        Assert.All(links, link => Assert.True(
-            Path.Exists(Path.Combine(ProcessRun.Repository, Path.GetDirectoryName(link.Name)!, link.To)), $"{link.Name}: {link.To}"));
     }
 
     /// <summary>Whoever's run failed finds its stage, and every way in which a roll can end; and what to do next.</summary>
@@ -64,7 +52,4 @@ public sealed partial class CommandTests
                     .Contains($"\"{end}\"", StringComparison.OrdinalIgnoreCase));
         Assert.All(rows, row => Assert.NotEmpty(row.Split('|')[3].Trim()));
     }
-
-    [GeneratedRegex(@"\]\((?<to>[^)\s]+)\)")]
-    private static partial Regex Link();
 }

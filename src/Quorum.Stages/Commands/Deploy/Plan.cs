@@ -92,7 +92,7 @@ public sealed class Plan(StageContext context)
         if (why is not null)
         {
             var content = await _build.TagAsync(cancellation);
-            var roll = $"cannot be told: {why}{Environment.NewLine}";
+            var roll = $"not known yet: {why}{Environment.NewLine}";
             return new(Warned(Name(content)), infra.Render(infra.RenderDiff()), roll, infra.Mermaid, Changes: true, Keep(content, infra))
             {
                 Declared = (await _declarations.PlanAsync(cluster: null, cancellation)).Text,

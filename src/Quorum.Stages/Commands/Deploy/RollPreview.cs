@@ -43,7 +43,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         }
         catch (StageException unknown)
         {
-            return new($"cannot be told yet: {unknown.Message}{Environment.NewLine}", true, cluster);
+            return new($"not known yet: {unknown.Message}{Environment.NewLine}", true, cluster);
         }
     }
 

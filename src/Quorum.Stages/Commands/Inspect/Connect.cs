@@ -35,8 +35,8 @@ public sealed class Connect(StageContext context, ProvisionedCluster cluster, st
     {
         var (number, problems) = (LocalProxy.FreePort(TaskDefinitionSpec.HttpPort), new List<InputProblem>());
         if (port is not null && !(int.TryParse(port, out number) && number is >= Limits.MinPort and <= Limits.MaxPort))
-            problems.Add(new("ConnectPort", port, $"a number from {Limits.MinPort} to {Limits.MaxPort}"));
-        if (account is not null && Account.NameProblem(account) is { } expected) problems.Add(new("ConnectAs", account, expected));
+            problems.Add(new("ConnectPort", port, $"expected a number from {Limits.MinPort} to {Limits.MaxPort}"));
+        if (account is not null && Account.NameProblem(account) is { } right) problems.Add(new("ConnectAs", account, $"expected {right}"));
         return problems.Count == 0 ? number : throw new InputException(problems);
     }
 

@@ -24,7 +24,7 @@ public sealed class Curl(ProvisionedCluster cluster)
         if ((int)answer.Status < 300) return Encoding.UTF8.GetString(answer.Bytes);
         var refusal = answer.Error();
         throw new StageException(
-            refusal.Message, $"{Advice.ListNodes} is one that works; without --curl-as, the user may only look", refusal);
+            refusal.Message, $"{Advice.ListNodes} is one that works; without --curl-as, the user is read-only", refusal);
     }
 
     /// <param name="user"><c>elastic</c>, an application or a reader; null for the user who only looks.</param>

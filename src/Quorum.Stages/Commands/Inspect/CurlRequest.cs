@@ -23,11 +23,11 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
         if (method is not null && !Methods.Contains(method.ToUpperInvariant()))
             problems.Add(TypedText.OneOf("CurlMethod", method, Methods));
         else if (IsWrite(method) && user is null)
-            problems.Add(new("CurlAs", "", $"the user who sends the {method}: {LoginReader.Superuser}, or an application"));
-        if (user is not null && Account.NameProblem(user) is { } right) problems.Add(new("CurlAs", user, right));
-        if (body is ['@', .. var file] && !File.Exists(file)) problems.Add(new("CurlBody", body, "@ and a file that exists"));
+            problems.Add(new("CurlAs", "", $"expected the user who sends the {method}: {LoginReader.Superuser}, or an application"));
+        if (user is not null && Account.NameProblem(user) is { } right) problems.Add(new("CurlAs", user, $"expected {right}"));
+        if (body is ['@', .. var file] && !File.Exists(file)) problems.Add(new("CurlBody", body, "expected @ and a file that exists"));
         else if (body is not (null or ['@' or '{' or '[', ..]))
-            problems.Add(new("CurlBody", InputProblem.Secret, "JSON in single quotes, or @ and a file's name"));
+            problems.Add(new("CurlBody", InputProblem.Secret, "expected JSON in single quotes, or @ and a file's name"));
         if (problems.Count > 0) throw new InputException(problems);
     }
 

@@ -20,15 +20,17 @@ public sealed partial record AccountRequest(AccountKind Kind, string? Name, Logi
     {
         var problems = new List<InputProblem>();
         var right = kind == AccountKind.Application ? Account.ApplicationNameProblem(name ?? "") : Account.NameProblem(name ?? "");
-        if ((name ?? action ?? indices) is not null && right is not null) problems.Add(new($"{kind}Name", name ?? "", right));
+        if ((name ?? action ?? indices) is not null && right is not null)
+            problems.Add(new($"{kind}Name", name ?? "", $"expected {right}"));
 
         var chosen = LoginAction.Create;
         if (action is not null && !(action.All(char.IsAsciiLetter) && Enum.TryParse(action, ignoreCase: true, out chosen)))
-            problems.Add(new(nameof(LoginAction), action, "create, rotate, retire or remove"));
+            problems.Add(new(nameof(LoginAction), action, "expected create, rotate, retire or remove"));
 
         string[] patterns = indices is null ? [] : [.. TypedText.Items(indices)];
         problems.AddRange(patterns.Where(pattern => !IndexPattern().IsMatch(pattern))
-            .Select(pattern => new InputProblem("ReaderIndices", pattern, "an index's name or a pattern in lower case, e.g. shop-*")));
+            .Select(pattern => new InputProblem(
+                "ReaderIndices", pattern, "expected an index's name or a pattern in lower case, e.g. shop-*")));
         if (indices is not null && chosen != LoginAction.Create)
             problems.Add(new("ReaderIndices", indices, $"leave it out with --login-action {action}"));
         return problems.Count == 0 ? new(kind, name, chosen, patterns) : throw new InputException(problems);

@@ -117,7 +117,7 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
     {
         var indices = string.Join(", ", wanted.OwnRole!.Indices.Select(rights => rights.Pattern));
         if (present is null && indices.Length == 0)
-            throw new InputException([new("ReaderIndices", "", $"what {wanted.Name} may read, e.g. --reader-indices \"shop-*\"")]);
+            throw new InputException([new("ReaderIndices", "", $"expected what {wanted.Name} may read, e.g. --reader-indices \"shop-*\"")]);
         var keepsRights = present is not null && (present.Declared || indices.Length == 0);
         return Outcome(
             await accounts.EnsureAsync(keepsRights ? present! : wanted, cancellation),

@@ -38,7 +38,7 @@ public sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<strin
                 .. unknown.Select(name => new InputProblem(
                     "DeleteData",
                     name,
-                    $"one of {string.Join(", ", precious.Select(resource => resource.Name))}")),
+                    $"expected one of {string.Join(", ", precious.Select(resource => resource.Name))}")),
             ]);
 
         var masters = OutputsReader.Read(graph.Outputs).Slots.Where(slot => slot.Seed).Select(slot => DriftGuard.VolumeOf(slot.Name))

@@ -33,7 +33,7 @@ public sealed class Drill(StageContext context, string? kind, string? slot)
         !DrillKinds.Names.Contains(kind ?? "") ? throw new InputException([TypedText.OneOf("DrillKind", kind ?? "", DrillKinds.Names)])
         : writeProbe ? Enum.Parse<DrillKind>(kind!, ignoreCase: true)
         : throw new InputException(
-            [new("WriteProbe", "false", "true: a drill writes to an index of its own, to prove that nothing is lost")]);
+            [new("WriteProbe", "false", "expected true: a drill writes to an index of its own, to prove that nothing is lost")]);
 
     /// <exception cref="StageException">The drill was refused, and nothing was done; or it failed.</exception>
     public async Task<StageRun<DrillResult>> RunAsync(

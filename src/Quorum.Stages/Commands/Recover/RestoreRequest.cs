@@ -37,14 +37,16 @@ public sealed partial record RestoreRequest(string? Snapshot, string[] Indices, 
             .. Unlike(Place(), "RestoreFrom", [from], "a cluster's name, its snapshot bucket, or a folder of our own bucket, e.g. moved/"),
         ];
         if (request.Prefix.StartsWith("quorum-", StringComparison.Ordinal))
-            problems.Add(new("RestorePrefix", request.Prefix, "one without quorum- in front: Quorum deletes such indices as its own"));
+            problems.Add(new("RestorePrefix", request.Prefix, "must not begin with quorum-: Quorum deletes such indices as its own"));
         if (request is { Prefix: not "", Features: not [] })
-            problems.Add(new("RestorePrefix", request.Prefix, "none with RestoreFeatures: a feature's state cannot get another name"));
+            problems.Add(new(
+                "RestorePrefix", request.Prefix, "leave it out with RestoreFeatures: a feature's state cannot get another name"));
         return problems.Count == 0 ? request : throw new InputException(problems);
     }
 
     private static IEnumerable<InputProblem> Unlike(Regex form, string parameter, IEnumerable<string?> values, string right) =>
-        values.OfType<string>().Where(value => !form.IsMatch(value)).Select(value => new InputProblem(parameter, value, right));
+        values.OfType<string>().Where(value => !form.IsMatch(value))
+            .Select(value => new InputProblem(parameter, value, $"expected {right}"));
 
     [GeneratedRegex("""^(?![-_])[^\p{Lu}\p{C}\s\\/?"<>|,#]{1,255}\z""")]
     private static partial Regex Name();

@@ -14,7 +14,8 @@ internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
     public override string Example => "--slot-to-wipe es-a1";
 
     // Only the stack knows all names, because it also has the slots that are leaving.
-    public override void Check() => _ = SlotToWipe ?? throw new InputException([new(nameof(SlotToWipe), "", "a slot's name, e.g. es-a1")]);
+    public override void Check() =>
+        _ = SlotToWipe ?? throw new InputException([new(nameof(SlotToWipe), "", "expected a slot's name, e.g. es-a1")]);
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run) =>
         await new WipeSlot(run.Context, await run.ClusterAsync(), SlotToWipe).PreviewAsync(run.Cancellation);
@@ -36,7 +37,7 @@ public sealed class WipeSlot(StageContext context, ProvisionedCluster cluster, s
 
     private int Slot => _present.Slots.Select(slot => slot.Name).ToList().IndexOf(name ?? "") is >= 0 and var found
         ? found
-        : throw new InputException([new("SlotToWipe", name ?? "", $"one of {_present.Names(_present.All)}")]);
+        : throw new InputException([new("SlotToWipe", name ?? "", $"expected one of {_present.Names(_present.All)}")]);
 
     private WipeDecision Decision => new(_present, Slot);
 

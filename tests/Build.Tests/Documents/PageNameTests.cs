@@ -1,0 +1,84 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+
+namespace Build.Tests.Documents;
+
+/// <summary>What a page names exists: links, paths, targets and options. <see cref="CommandTests"/> reads the whole commands.</summary>
+public sealed class PageNameTests
+{
+    /// <summary>What a run or a team makes, and what lies elsewhere: in the image's folder, in a bucket, in SSM.</summary>
+    private const string NotInTheRepository = @"^(artifacts|cluster|config|\.nuke/temp|state|moved|keystore|ilm|roles|ingest"
+        + @"|component-templates|index-templates|slm)/|\.lock\.json$|^\.nuke/parameters\.(second|restored)\.json$|^\.nuke/packages$"
+        + @"|^((container|policy|settings(\.prod)?)\.json|(users(\.prod)?|ops-search-deploy)\.yml)$";
+
+    /// <summary>The changelog tells of things that are gone.</summary>
+    private static readonly Page[] Pages = [.. Page.All.Where(page => page.Name != "CHANGELOG.md")];
+
+    private static readonly string[] Files = [.. FilesBelow(ProcessRun.Repository)];
+
+    [Fact]
+    public void Links_OfAllPages_LeadToAFileAndItsHeading()
+    {
+        var links = Page.All.SelectMany(page => Found(page, @"\]\(([^):\s]+)\)").Select(link => (Page: page.Name, To: link))).ToList();
+        Assert.True(links.Count > 100);
+        Assert.All(links, link => Assert.True(Resolves(link.Page, link.To)));
+    }
+
+    [Fact]
+    public void Paths_OfAllPages_Exist()
+    {
+        var tops = string.Join('|', Directory.GetDirectories(ProcessRun.Repository).Select(top => Regex.Escape(Path.GetFileName(top))));
+        var isPath = new Regex($@"^({tops})/|/$|\w\.(cs|csproj|props|targets|sh|ps1|cmd|md|json|ya?ml|txt|java)$");
+        AssertAllKnown(
+            page => Found(page, @"`([\w.][\w./-]*)[` ]").Concat(Found(page, @"(?m)^    (?:source )?([\w.][\w./-]*/[\w./-]+)"))
+                .Where(word => isPath.IsMatch(word) && !Regex.IsMatch(word, NotInTheRepository) && !word.StartsWith("..")),
+            path => path.Contains('/')
+                ? Path.Exists(Path.Combine(ProcessRun.Repository, path))
+                : Files.Any(file => Path.GetFileName(file) == path));
+    }
+
+    /// <summary>A word like <c>RestoreData</c> is a target, a parameter, or a name that the code still has.</summary>
+    [Fact]
+    public void Targets_OfAllPages_Exist()
+    {
+        var words = Files.Where(file => Path.GetExtension(file) is ".cs" or ".props" or ".csproj" or ".json")
+            .SelectMany(file => Regex.Matches(File.ReadAllText(file), @"\b[A-Z][a-z]\w*").Select(word => word.Value))
+            .ToHashSet();
+        AssertAllKnown(page => Found(page, @"`([A-Z][a-z][A-Za-z]*)`"), words.Contains);
+        AssertAllKnown(page => Found(page, @"`([A-Z][a-z]\w*) (?:--|/)"), BuildSchema.Targets.Contains);
+    }
+
+    [Fact]
+    public void Options_OfAllPages_Exist()
+    {
+        string[] others = ["help", "profile", "root", "skip", "shell-completion", "name", "workflows-repository", "workflows-commit"];
+        var options = BuildSchema.Parameters.Keys.Select(InputProblem.Kebab).Concat(others).ToHashSet();
+        AssertAllKnown(page => Found(page, @"`(?:[A-Z]\w+ )?--([a-z-]+)"), options.Contains);
+    }
+
+    private static void AssertAllKnown(Func<Page, IEnumerable<string>> namesOf, Func<string, bool> isKnown)
+    {
+        var named = Pages.SelectMany(page => namesOf(page).Distinct().Select(name => (Page: page.Name, Name: name))).ToList();
+        Assert.True(named.Count > 3, $"only {named.Count} names were found");
+        var unknown = named.Where(each => !isKnown(each.Name)).Select(each => $"{each.Page}: {each.Name}").ToList();
+        Assert.True(unknown.Count == 0, string.Join('\n', unknown));
+    }
+
+    private static IEnumerable<string> Found(Page page, string pattern) =>
+        Regex.Matches(page.Text, pattern).Select(match => match.Groups[1].Value);
+
+    private static bool Resolves(string page, string link)
+    {
+        var file = link.StartsWith('#') ? page : Path.Combine(Path.GetDirectoryName(page)!, link.Split('#')[0]);
+        if (!Path.Exists(Path.Combine(ProcessRun.Repository, file))) return false;
+        return link.Split('#') is not [_, var anchor] || Found(new Page(file), @"(?m)^#+ (.*)$").Select(Anchor).Contains(anchor);
+    }
+
+    /// <summary>As GitHub makes it.</summary>
+    private static string Anchor(string heading) => Regex.Replace(heading.ToLowerInvariant(), @"[^\w -]", "").Replace(' ', '-');
+
+    private static IEnumerable<string> FilesBelow(string folder) => Directory.GetFiles(folder).Concat(
+        Directory.GetDirectories(folder)
+            .Where(below => Path.GetFileName(below) is not (".git" or "bin" or "obj" or "temp" or "artifacts"))
+            .SelectMany(FilesBelow));
+}
