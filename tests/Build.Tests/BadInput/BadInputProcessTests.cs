@@ -32,7 +32,7 @@ public sealed class BadInputProcessTests
     [InlineData(
         "PinAmi --slot-instance-type q9.large --infra-options amiId=newest",
         "",
-        "amiId=newest: an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
+        "amiId=newest: expected an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
     [InlineData("Deploy", "LOCAL_PORT=abc", "LocalPort = abc: expected a whole number in digits")]
     [InlineData("Deploy --cloud aws", "", "DeployAccount = 000000000000: expected the account to deploy into")]
     [InlineData("Deploy --profile staging", "", "DeployAccount = (empty)")]
@@ -49,9 +49,9 @@ public sealed class BadInputProcessTests
     }
 
     [Theory]
-    [InlineData("{ \"Cloud\": ", ".nuke/parameters.json = (unreadable): a JSON object: ")]
-    [InlineData("[]", ".nuke/parameters.json = (unreadable): a JSON object: it holds a JSON array")]
-    [InlineData("", ".nuke/parameters.json = (unreadable): a JSON object: the file is empty")]
+    [InlineData("{ \"Cloud\": ", ".nuke/parameters.json = (unreadable): expected a JSON object: ")]
+    [InlineData("[]", ".nuke/parameters.json = (unreadable): expected a JSON object: it holds a JSON array")]
+    [InlineData("", ".nuke/parameters.json = (unreadable): expected a JSON object: the file is empty")]
     [InlineData("{}", "ZoneCount = (empty): must be set with --zone-count or in .nuke/parameters.json")]
     [InlineData("{ \"Clowd\": \"local\" }", "Key = Clowd: no parameter of this build; did you mean Cloud?")]
     public async Task ParametersFile_Corrupt_IsSaidAndNothingChanges(string text, string said)
@@ -113,7 +113,7 @@ public sealed class BadInputProcessTests
                     "\"Cloud\"", $"\"InfraOptions\": \"{wrong}\",\n\"Cloud\"", StringComparison.Ordinal));
         var environment = new Dictionary<string, string?> { ["INFRA_OPTIONS"] = file ? null : wrong };
 
-        Refused(await copy.RunWithAsync(environment, ["Deploy", "--infra-options", "natGateways=one"]), $"{wrong}: an AMI id");
+        Refused(await copy.RunWithAsync(environment, ["Deploy", "--infra-options", "natGateways=one"]), $"{wrong}: expected an AMI id");
     }
 
     [Fact]

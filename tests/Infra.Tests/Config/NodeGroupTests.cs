@@ -33,15 +33,15 @@ public sealed class NodeGroupTests
     }
 
     [Theory]
-    [InlineData("hot", "hot: a JSON object")]
+    [InlineData("hot", "hot: expected a JSON object")]
     [InlineData("{'data':{},'data':{}}", "data: is given twice")]
-    [InlineData("{'data':{},'hot':3}", "hot=3: an object")]
+    [InlineData("{'data':{},'hot':3}", "hot=3: expected an object")]
     [InlineData("{'data':{},'hot':{}}", "hot.Roles: must be set")]
     [InlineData("{'data':{},'a-name-of-21-letters1':{'Roles':'ml'}}", "up to 20")]
-    [InlineData("{'data':{},'x':{'Roles':'search'}}", "x.Roles=search: a role that")]
+    [InlineData("{'data':{},'x':{'Roles':'search'}}", "x.Roles=search: expected a role that")]
     [InlineData("{'data':{},'x':{'Roles':'voting_only'}}", "needs the role master")]
-    [InlineData("{'data':{'Size':1}}", "data.Size: one of the keys Roles, PerZone")]
-    [InlineData("{'data':{'PerZone':1.5}}", "data.PerZone=1.5: a whole number from 1 to 40")]
+    [InlineData("{'data':{'Size':1}}", "data.Size: expected one of the keys Roles, PerZone")]
+    [InlineData("{'data':{'PerZone':1.5}}", "data.PerZone=1.5: expected a whole number from 1 to 40")]
     [InlineData("{'data':{'PerZone':1,'Count':3}}", "not both")]
     [InlineData("{'data':{'InstanceType':'t3.small'}}", "4096 MiB")]
     [InlineData("{'data':{'VolumeSize':10,'VolumeIops':5001}}", "VolumeSize: 5000")]
@@ -54,11 +54,11 @@ public sealed class NodeGroupTests
     [InlineData("{'data':{'LoadBalancer':false}}", "too few slots behind the load balancer")]
     [InlineData("{'data':{},'master':{'Count':2}}", "no master in eu-west-1c")]
     [InlineData("{'data':{},'master':{'Count':4}}", "2 of 4 masters in eu-west-1a")]
-    [InlineData("{'data':{},'master':{'PerZone':8}}", "24 masters: at most 21")]
+    [InlineData("{'data':{},'master':{'PerZone':8}}", "24 masters: expected at most 21")]
     [InlineData("{'data':{},'master':{'Roles':'master voting_only'}}", "too many voting_only")]
     [InlineData("{'hot':{'Roles':'master data_hot'}}", "no slot for data_content")]
     [InlineData("{'hot':{'Roles':'master data_hot data_content'},'warm':{'Roles':'data_warm','Count':1}}", "data_warm in one zone")]
-    [InlineData("{'data':{'Count':118},'master':{}}", "121 slots: at most 120")]
+    [InlineData("{'data':{'Count':118},'master':{}}", "121 slots: expected at most 120")]
     public void Validate_OneMistake_IsOneLine(string groups, string said) =>
         Assert.Contains(said, $"{Assert.Single((Configs.Small with { NodeGroups = groups.Replace('\'', '"') }).Validate())}");
 
