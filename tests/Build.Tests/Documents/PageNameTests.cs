@@ -6,10 +6,10 @@ namespace Build.Tests.Documents;
 /// <summary>What a page names exists: links, paths, targets and options. <see cref="CommandTests"/> reads the whole commands.</summary>
 public sealed class PageNameTests
 {
-    /// <summary>What a run or a team makes, and what lies elsewhere: in the image's folder, in a bucket, in SSM.</summary>
+    /// <summary>What a run or a team makes, and what lies elsewhere: in the image's folder, in a bucket, in SSM, in CloudWatch.</summary>
     private const string NotInTheRepository = @"^(artifacts|cluster|config|\.nuke/temp|state|moved|keystore|ilm|roles|ingest"
-        + @"|component-templates|index-templates|slm)/|\.lock\.json$|^\.nuke/parameters\.(second|restored)\.json$|^\.nuke/packages$"
-        + @"|^((container|policy|settings(\.prod)?)\.json|(users(\.prod)?|ops-search-deploy)\.yml)$";
+        + @"|component-templates|index-templates|slm|CLUSTER)/|\.lock\.json$|^\.nuke/parameters\.(second|restored)\.json$"
+        + @"|^\.nuke/packages$|^((container|policy|settings(\.prod)?)\.json|(users(\.prod)?|ops-search-deploy)\.yml)$";
 
     /// <summary>The changelog tells of things that are gone.</summary>
     private static readonly Page[] Pages = [.. Page.All.Where(page => page.Name != "CHANGELOG.md")];
