@@ -28,6 +28,7 @@ public static class Areas
         Ecr.EcrArea.Map(app, world, operations);
         Elasticsearch.ElasticsearchArea.Map(app, world);
         Containers.RuntimeArea.Map(world);
+        Kibana.SimulatedKibana.Map(world);
         Faults.FaultArea.Map(app, world);
     }
 }

@@ -49,6 +49,11 @@ public interface IClusterParameters : INukeBuild
     [Parameter("Name of the ECR repository")]
     sealed string? RepositoryName => TryGetValue(() => RepositoryName);
 
+    // The target has the plain name.
+    [Parameter("Whether the cluster has Kibana (./build.sh Docs kibana)", Name = "Kibana")]
+    [ReadAs(ParameterKind.Switch)]
+    sealed string? HasKibana => TryGetValue(() => HasKibana);
+
     [Parameter("Elasticsearch version to run, e.g. 8.19.26")]
     sealed string? ElasticsearchVersion => TryGetValue(() => ElasticsearchVersion);
 

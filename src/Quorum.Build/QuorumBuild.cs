@@ -35,6 +35,11 @@ public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IInspect, ISna
         .Description("Writes what was made by hand in the cluster into cluster/, without secrets; overwrites no file")
         .Executes(((IStage)this).RunAsync<ExportCommand>);
 
+    /// <summary>In the class for the same reason.</summary>
+    public Target Kibana => _ => _
+        .Description("Opens Kibana on 127.0.0.1 until Ctrl+C; --connect-as NAME gives you that person's login")
+        .Executes(((IStage)this).RunAsync<KibanaCommand>);
+
     /// <summary>For targets of your own, e.g. <c>Parameters.ClusterName</c> and <c>Parameters.DryRun</c>.</summary>
     protected IClusterParameters Parameters => this;
 

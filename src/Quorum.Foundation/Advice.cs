@@ -34,7 +34,8 @@ internal sealed record Advice(string Target, string? Argument = null)
     public bool Needs(Carry kind) => Target switch
     {
         nameof(Docs) or "--help" => false,
-        nameof(Status) or nameof(Logs) or nameof(Snapshot) or nameof(Rollback) or "Curl" or "LocalDown" => kind == Carry.Address,
+        nameof(Status) or nameof(Logs) or nameof(Snapshot) or nameof(Rollback) or "Curl" or "Kibana" or "LocalDown" =>
+            kind == Carry.Address,
         _ => kind != Carry.Never,
     };
 

@@ -12,6 +12,11 @@ internal sealed class Invocation(string profile, IReadOnlyList<string> typed, IR
     /// <summary>Advice adds to these lists. If it replaced them, the earlier refusal would come back.</summary>
     private static readonly string[] Growing = ["--skip-rules", "--allow"];
 
+    private static readonly string[] Truths = ["true", "false", "yes", "no", "on", "off", "1", "0"];
+
+    /// <summary>The options that need no value, so that a target may follow them.</summary>
+    public IReadOnlyList<string> Switches { get; init; } = [];
+
     /// <summary>The build sets it once, when it has read its input. In any other program it is null, and advice stays bare.</summary>
     public static Invocation? OfThisProcess { get; set; }
 
@@ -27,11 +32,19 @@ internal sealed class Invocation(string profile, IReadOnlyList<string> typed, IR
         if (!advice.Needs(Carry.Address) || own[Profile].Any(other => other != profile)) return [];
         var words = from option in options
                     where advice.Needs(option.Carry) && !own.Contains(option.Name)
-                    let at = ValueAt(typed, option.Name)
-                    where at > 0
-                    from word in (string[])[option.Name, typed[at], .. typed.Skip(at + 1).TakeWhile(IsPairOrPlatform)]
+                    from word in AsTyped(option.Name)
                     select word;
         return (profile == DefaultProfile || own.Contains(Profile) ? words : [Profile, profile, .. words]).Select(Quoted);
+    }
+
+    /// <summary>The option with its value; empty when it was not typed.</summary>
+    private string[] AsTyped(string option)
+    {
+        // The added word lets a switch be the last one.
+        string[] line = [.. typed, "-"];
+        return ValueAt(line, option) is not (> 0 and var at) ? []
+            : line[at].StartsWith('-') || (Switches.Contains(option) && !Truths.Contains(line[at].ToLowerInvariant())) ? [option]
+            : [option, line[at], .. line.Skip(at + 1).TakeWhile(IsPairOrPlatform)];
     }
 
     private List<string> Repeated(Advice advice)

@@ -104,9 +104,12 @@ internal sealed class ContainerRuntime(
 
     private static IPEndPoint? HttpAddressOf(TaskLaunch launch) =>
         launch.EntryPoint.Count == 0
-        && IPEndPoint.TryParse($"{launch.Address}:{launch.Environment.GetValueOrDefault("http.port", "9200")}", out var address)
+        && IPEndPoint.TryParse($"{launch.Address}:{HttpPortOf(launch)}", out var address)
             ? address
             : null;
+
+    private static string HttpPortOf(TaskLaunch launch) =>
+        launch.FargatePort is { } port ? $"{port}" : launch.Environment.GetValueOrDefault("http.port", "9200");
 
     /// <summary>Removes this world's containers that belong to no task, such as those that a killed process left.</summary>
     /// <param name="keep">Null removes all.</param>

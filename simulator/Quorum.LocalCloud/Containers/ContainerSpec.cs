@@ -41,6 +41,8 @@ public static class ContainerSpec
                     .Environment.Concat(launch.Secrets)
                     .OrderBy(pair => pair.Key, StringComparer.Ordinal)
                     .Select(pair => $"{pair.Key}={(pair.Key == ReadinessSetting ? ReadinessPort(launch.Address) : pair.Value)}"),
+                // On Fargate each task has a network of its own. Here two Kibanas would meet on one port.
+                .. launch.FargatePort is null ? [] : new[] { $"SERVER_HOST={launch.Address}" },
             ],
             Cmd = launch.Command.Count > 0 ? [.. launch.Command] : null!, // null: the image's own
             Entrypoint = launch.EntryPoint.Count > 0 ? [.. launch.EntryPoint] : null!,

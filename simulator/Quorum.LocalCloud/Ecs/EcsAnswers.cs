@@ -37,7 +37,7 @@ internal static class EcsAnswers
         status = definition.IsInactive ? "INACTIVE" : "ACTIVE",
         registeredAt = definition.RegisteredAt,
         requiresAttributes = definition.RequiredAttributes.Select(name => new { name }),
-        compatibilities = new[] { "EXTERNAL", "EC2" },
+        compatibilities = definition.Spec.NetworkMode == FargateRules.Network ? ["EC2", FargateRules.Name] : new[] { "EXTERNAL", "EC2" },
     });
 
     public static JsonNode? TagsOf(string? document) => JsonNode.Parse(document ?? "{}")!["tags"]?.DeepClone();
@@ -51,7 +51,7 @@ internal static class EcsAnswers
         desiredCount = service.DesiredCount,
         runningCount = service.Running,
         pendingCount = service.PendingTasks,
-        launchType = "EC2",
+        launchType = LaunchType(service.Spec.OnFargate),
         schedulingStrategy = "REPLICA",
         taskDefinition = service.Primary.Definition.Arn,
         deploymentConfiguration = new
@@ -72,7 +72,7 @@ internal static class EcsAnswers
             failedTasks = deployment.FailedTasks,
             createdAt = deployment.CreatedAt,
             updatedAt = deployment.UpdatedAt,
-            launchType = "EC2",
+            launchType = LaunchType(service.Spec.OnFargate),
             rolloutState = deployment.RolloutState,
             rolloutStateReason = deployment.RolloutReason,
         }),
@@ -89,11 +89,11 @@ internal static class EcsAnswers
         taskArn = task.Arn,
         clusterArn = task.Cluster.Arn,
         taskDefinitionArn = task.Definition.Arn,
-        containerInstanceArn = task.InstanceArn,
+        containerInstanceArn = task.Instance.IsFargate ? null : task.InstanceArn,
         availabilityZone = task.Instance.Zone,
         group = task.Group,
         startedBy = task.StartedBy,
-        launchType = "EC2",
+        launchType = LaunchType(task.Instance.IsFargate),
         connectivity = task.Instance.AgentConnected ? "CONNECTED" : "DISCONNECTED",
         cpu = $"{task.Definition.Cpu}",
         memory = $"{task.Definition.Memory}",
@@ -123,11 +123,14 @@ internal static class EcsAnswers
         runtimeId = task.StartedAt is null ? null : task.Id,
         lastStatus = task.LastStatus < EcsTaskStatus.Running ? "PENDING"
             : task.LastStatus < EcsTaskStatus.Deprovisioning ? "RUNNING" : "STOPPED",
+        networkInterfaces = task.Instance.IsFargate ? new[] { new { privateIpv4Address = task.InstanceSpec.Address } } : null,
         exitCode = task.ExitCode,
         reason = task.ContainerReason,
         healthStatus = container == task.Definition.Main ? task.Health : EcsHealth.Unknown,
         cpu = $"{container.Cpu}",
     };
+
+    private static string LaunchType(bool onFargate) => onFargate ? FargateRules.Name : "EC2";
 
     private static object[] Resources(int cpu, int memory, IEnumerable<int> ports) =>
     [

@@ -1,5 +1,6 @@
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Protocol;
+using Quorum.LocalCloud.Resources;
 using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Ecs;
@@ -16,6 +17,7 @@ internal static class EcsArea
         var model = new EcsModel(world.Queue, world.Random, EcsTimings.Quick, options, new RuntimeSwitch(world), new TaskPreparer(world))
         {
             Region = world.Region ?? options.Region,
+            FargateAddresses = () => world.Get<Inventory>().FargateAddresses,
         };
         var store = new EcsStore(world, model);
         world.Set(model);
@@ -78,13 +80,15 @@ internal static class EcsArea
 
         Add("CreateService", r =>
         {
-            var service = model.CreateService(ClusterOf(r), ServiceReader.Create(r));
-            return new { service = EcsAnswers.Service(service) };
+            var (cluster, spec) = (ClusterOf(r), ServiceReader.Create(r));
+            if (model.FindTaskDefinition(spec.TaskDefinition) is { } definition) FargateRules.Check(spec, definition, r);
+            return new { service = EcsAnswers.Service(model.CreateService(cluster, spec)) };
         });
         Add("UpdateService", r =>
         {
             var name = r.Required("service", "InvalidParameterException");
             var before = EcsModel.FindService(ClusterOf(r), name) ?? throw EcsException.ServiceNotFound();
+            if (model.FindTaskDefinition(r.Text("taskDefinition") ?? "") is { } next) FargateRules.Check(before.Spec, next, r);
             return new { service = EcsAnswers.Service(model.UpdateService(before.Cluster, name, ServiceReader.Update(r, before.Spec))) };
         });
         Add("DeleteService", r =>
@@ -187,15 +191,5 @@ internal static class EcsArea
                 : $"arn:aws:ecs:{r.Region}:{World.Account}:{kind}/{cluster.Name}/{nameOrArn}",
             reason,
         };
-    }
-
-    /// <summary>Whichever runtime the world was given; areas register in any order.</summary>
-    private sealed class RuntimeSwitch(World world) : ITaskRuntime
-    {
-        public void Start(TaskLaunch launch, ITaskEvents events) => world.Get<ITaskRuntime>().Start(launch, events);
-
-        public void Stop(string taskArn, TimeSpan stopTimeout) => world.Get<ITaskRuntime>().Stop(taskArn, stopTimeout);
-
-        public void Kill(string taskArn) => world.Get<ITaskRuntime>().Kill(taskArn);
     }
 }

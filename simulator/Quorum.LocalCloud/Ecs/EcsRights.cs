@@ -21,6 +21,20 @@ internal static class EcsRights
         string Part(string kind, string? nameOrArn) => Arn($"{kind}/{cluster}/{Last(nameOrArn ?? "")}");
         List<Right> Each(string kind, IEnumerable<string?> parts) =>
             [.. parts.Select(part => new Right(action, Part(kind, part), inCluster))];
+        // A condition holds one value here, so each subnet is asked for by itself.
+        List<Right> OnService(string? name) => request.Body["networkConfiguration"]?["awsvpcConfiguration"] is not { } network
+            ? Each("service", [name])
+            :
+            [
+                .. AwsRequest.Items(network["subnets"]).Select(subnet => new Right(
+                    action,
+                    Part("service", name),
+                    new Dictionary<string, string>(inCluster)
+                    {
+                        ["ecs:subnet"] = $"{subnet}",
+                        ["ecs:auto-assign-public-ip"] = $"{network["assignPublicIp"]}" == "ENABLED" ? "true" : "false",
+                    })),
+            ];
         return request.Operation switch
         {
             "CreateCluster" or "ListClusters" or "ListTaskDefinitions" or "DescribeTaskDefinition" or "DeregisterTaskDefinition" =>
@@ -37,10 +51,11 @@ internal static class EcsRights
             "DeregisterContainerInstance" or "ListContainerInstances" => [new(action, Arn("cluster/" + cluster))],
             "DescribeContainerInstances" => Each("container-instance", request.Texts("containerInstances")),
             "DescribeServices" => Each("service", request.Texts("services")),
-            "DeleteService" or "UpdateService" => Each("service", [request.Text("service")]),
+            "DeleteService" => Each("service", [request.Text("service")]),
+            "UpdateService" => OnService(request.Text("service")),
             "CreateService" =>
             [
-                .. Each("service", [request.Text("serviceName")]),
+                .. OnService(request.Text("serviceName")),
                 .. request.Items("tags").Count > 0
                     ? [new Right("ecs:TagResource", Part("service", request.Text("serviceName")))]
                     : Array.Empty<Right>(),

@@ -19,7 +19,7 @@ internal static class ServiceReader
     /// <summary>The one value that is modelled.</summary>
     private static readonly (string Path, string Value)[] Only =
     [
-        ("launchType", "EC2"), ("schedulingStrategy", "REPLICA"), ("deploymentController.type", "ECS"),
+        ("schedulingStrategy", "REPLICA"), ("deploymentController.type", "ECS"),
         ("deploymentConfiguration.strategy", "ROLLING"), ("deploymentConfiguration.lifecycleHooks", "[]"),
         ("deploymentConfiguration.alarms.enable", "false"),
     ];
@@ -28,14 +28,17 @@ internal static class ServiceReader
     private static readonly string[] Kept =
     [
         "availabilityZoneRebalancing", "enableECSManagedTags", "propagateTags", "enableExecuteCommand", "healthCheckGracePeriodSeconds",
-        "tags",
+        "networkConfiguration", "tags",
     ];
 
     public static EcsServiceSpec Create(AwsRequest request)
     {
         Check(request);
+        if (request.Text("launchType") is { } type and not ("EC2" or FargateRules.Name))
+            throw AwsException.NotModelled($"{request.Operation}: launchType {type}", Unsupported);
         return new()
         {
+            OnFargate = request.Text("launchType") == FargateRules.Name,
             Name = request.Required("serviceName", "InvalidParameterException"),
             TaskDefinition = request.Required("taskDefinition", "InvalidParameterException"),
             DesiredCount = request.Number("desiredCount") ?? 0,

@@ -42,9 +42,9 @@ internal static class TaskDefinitionReader
         if (family.Length is 0 or > MaxFamilyLength || !family.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
             throw EcsException.Client($"Family name '{family}' is not valid.");
         if (request.Items("containerDefinitions").Count == 0) throw EcsException.Client("Container list cannot be empty.");
-        if (request.Texts("requiresCompatibilities").Contains("FARGATE")) throw NotModelled("requiresCompatibilities FARGATE");
+        var onFargate = request.Texts("requiresCompatibilities").Contains(FargateRules.Name);
         var network = request.Text("networkMode") ?? "bridge";
-        if (network is not ("host" or "bridge" or "none")) throw NotModelled($"networkMode {network}");
+        if (network is not ("host" or "bridge" or "none") && !onFargate) throw NotModelled($"networkMode {network}");
 
         var document = new JsonObject();
         foreach (var name in Kept) if (request.Body[name] is { } value) document[name] = value.DeepClone();
@@ -54,7 +54,7 @@ internal static class TaskDefinitionReader
         var containers = Items(document["containerDefinitions"]).Select(c => Container(c, network, volumes)).ToList();
         if (request.Text("executionRoleArn") is null && containers.Exists(container => container.Secrets.Count > 0))
             throw EcsException.Client("When you are specifying container secrets, you must also specify a value for 'executionRoleArn'.");
-        return new EcsTaskDefinitionSpec
+        var spec = new EcsTaskDefinitionSpec
         {
             Family = family,
             Containers = containers,
@@ -65,6 +65,8 @@ internal static class TaskDefinitionReader
             CpuArchitecture = (string?)request.Body["runtimePlatform"]?["cpuArchitecture"],
             Document = document.ToJsonString(HostJson.Wire),
         };
+        if (onFargate) FargateRules.Check(spec, request);
+        return spec;
     }
 
     private static string Source(JsonObject volume) =>
@@ -90,9 +92,10 @@ internal static class TaskDefinitionReader
         {
             var containerPort = (int?)mapping["containerPort"] ?? 0;
             var hostPort = (int?)mapping["hostPort"] ?? 0;
-            if (network == "host" && hostPort != 0 && hostPort != containerPort)
-                throw EcsException.Client($"The 'hostPort' of container '{name}' must equal its 'containerPort' in host network mode.");
-            mapping["hostPort"] = network == "host" ? containerPort : hostPort;
+            var isDirect = network is "host" or FargateRules.Network;
+            if (isDirect && hostPort != 0 && hostPort != containerPort)
+                throw EcsException.Client($"The 'hostPort' of container '{name}' must equal its 'containerPort' in {network} mode.");
+            mapping["hostPort"] = isDirect ? containerPort : hostPort;
             mapping["protocol"] ??= "tcp";
         }
         return new EcsContainerSpec

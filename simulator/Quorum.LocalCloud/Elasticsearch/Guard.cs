@@ -12,7 +12,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// </summary>
 internal sealed class Guard(World world)
 {
-    private const string BasicScheme = "Basic ", NoIndex = "-*";
+    private const string BasicScheme = "Basic ", BearerScheme = "Bearer ", NoIndex = "-*";
     private const int MaxSeen = 1000;
 
     private static readonly TimeSpan CacheLife = TimeSpan.FromMinutes(20);
@@ -71,6 +71,9 @@ internal sealed class Guard(World world)
 
     private Caller Authenticate(NodeSecurity security, RestCall call)
     {
+        if (call.Authorization?.StartsWith(BearerScheme, StringComparison.OrdinalIgnoreCase) is true)
+            return world.Do(() => ServiceTokens.Authenticate(call.Node.Cluster, call.Authorization[BearerScheme.Length..].Trim()))
+                ?? throw Unauthorized($"failed to authenticate service account [{ServiceTokens.Account}]");
         if (call.Authorization?.StartsWith(BasicScheme, StringComparison.OrdinalIgnoreCase) is not true)
             throw Unauthorized($"missing authentication credentials for REST request [{call.Path}]");
         string[] parts;

@@ -72,9 +72,15 @@ public sealed partial class Rest
                 throw RestError.IndexNotFound(missing);
             if (kept.Lacking.Keys.FirstOrDefault(name => Matches(wanted, name)) is { } partial)
                 throw Unrestorable(call, $"index [{partial}] wasn't fully snapshotted - cannot restore");
-            restored = [.. content.Where(index => index.Name != SecurityDocuments.Index && Matches(wanted, index.Name)).Select(change)];
+            var ordinary = content.Where(index => index.Name != SecurityDocuments.Index && !IsOfKibana(index.Name));
+            restored = [.. ordinary.Where(index => Matches(wanted, index.Name)).Select(change)];
             foreach (var same in restored.GroupBy(index => index.Name)) Check(call, state, [.. same]);
-            var asked = AskedOf(kept, call, json);
+            var (asked, features) = AskedOf(snapshot, kept, call, json);
+            if (features.Contains(KibanaFeature))
+            {
+                foreach (var index in state.Indices.Select(each => each.Name).Where(IsOfKibana).ToList()) model.DeleteIndex(master, index);
+                restored.AddRange(content.Where(index => IsOfKibana(index.Name)));
+            }
             if (asked.Global is not null) RestoredGlobalState = master;
             if (asked.Security is not null)
             {
@@ -104,15 +110,16 @@ public sealed partial class Rest
     }
 
     // Unless features are named, all of them come with the global state.
-    private static SnapshotState AskedOf(SnapshotState kept, RestCall call, JsonObject json)
+    private static (SnapshotState State, string[] Features) AskedOf(Snapshot snapshot, SnapshotState kept, RestCall call, JsonObject json)
     {
-        var (global, features) = ((bool?)json["include_global_state"] == true, Names(json["feature_states"]) ?? "");
+        var (global, named) = ((bool?)json["include_global_state"] == true, Names(json["feature_states"]) ?? "");
         if (global && kept.Global is null)
             throw Unrestorable(call, "cannot restore global state since the snapshot was created without global state");
-        if (features is not ("" or "none") && (features != SecurityFeature || kept.Security is null))
-            throw Unrestorable(call, $"requested feature states [[{features}]] are not present in snapshot");
-        var security = features == SecurityFeature || (global && features == "");
-        return kept with { Global = global ? kept.Global : null, Security = security ? kept.Security : null };
+        var present = Features(snapshot, kept).Select(feature => feature.Key);
+        string[] features = named switch { "" when global => [.. present], "" or "none" => [], _ => named.Split(',') };
+        if (features.Except(present).Any()) throw Unrestorable(call, $"requested feature states [[{named}]] are not present in snapshot");
+        var security = features.Contains(SecurityFeature) ? kept.Security : null;
+        return (kept with { Global = global ? kept.Global : null, Security = security }, features);
     }
 
     private static void Check(RestCall call, ClusterState state, SnapshotIndex[] ofOneName)

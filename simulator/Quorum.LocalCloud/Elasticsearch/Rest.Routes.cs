@@ -53,6 +53,7 @@ public sealed partial class Rest
 
         new("GET", "/_ssl/certificates", "cluster:monitor/xpack/ssl/certificates/get", Here(Certificates)),
         new("GET", "/_security/_authenticate", "", Here(Authenticated)),
+        new("GET", "/_security/user/_privileges", "", Here(OwnPrivileges)),
         new("GET", "/_security/user/{name?}", "cluster:admin/xpack/security/user/get", FromState(User)),
         new("PUT|POST", "/_security/user/{name}", "cluster:admin/xpack/security/user/put", PutUserAsync, "refresh"),
         new("PUT|POST", "/_security/user/{name}/_password", "cluster:admin/xpack/security/user/change_password", PutPasswordAsync,
@@ -76,6 +77,7 @@ public sealed partial class Rest
         new("POST", "/_snapshot/{repository}/{snapshot}/_restore", "cluster:admin/snapshot/restore", RestoreAsync, "wait_for_completion"),
         new("POST", "/_snapshot/{repository}/{snapshot}/_mount", "cluster:admin/snapshot/mount", MountAsync, "wait_for_completion"),
 
+        .. ServiceTokenRoutes,
         .. DefinitionRoutes,
         .. DataStreamRoutes,
 

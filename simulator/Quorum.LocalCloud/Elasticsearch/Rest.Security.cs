@@ -33,6 +33,22 @@ public sealed partial class Rest
         };
     }
 
+    private static object OwnPrivileges(RestCall call)
+    {
+        var roles = Known(call).Rights;
+        return new
+        {
+            cluster = roles.SelectMany(role => role.Cluster).Distinct(),
+            global = Array.Empty<object>(),
+            indices = roles.SelectMany(role => role.Indices).Select(Shown),
+            applications = roles.SelectMany(role => role.Applications as JsonArray ?? []),
+            run_as = roles.SelectMany(role => role.RunAs).Distinct(),
+        };
+    }
+
+    private static object Shown(StoredIndexRights index) =>
+        new { names = index.Names, privileges = index.Privileges, allow_restricted_indices = index.AllowRestrictedIndices };
+
     private static object User(RestCall call, ClusterState state) =>
         SecurityListing(call, state, SecurityDocuments.UserId(""), [SecurityDocuments.Elastic], name =>
             SecurityDocuments.User(state, name) is not { } user ? null : new
@@ -48,12 +64,7 @@ public sealed partial class Rest
             SecurityDocuments.Role(state, name) is not { } role ? null : new
             {
                 cluster = role.Cluster,
-                indices = role.Indices.Select(index => new
-                {
-                    names = index.Names,
-                    privileges = index.Privileges,
-                    allow_restricted_indices = index.AllowRestrictedIndices,
-                }),
+                indices = role.Indices.Select(Shown),
                 applications = role.Applications ?? new JsonArray(),
                 run_as = role.RunAs,
                 metadata = role.Metadata ?? new JsonObject(),

@@ -12,8 +12,8 @@ public sealed partial class Rest
 
     private const int MostMetadataBytes = 1024;
 
-    /// <summary>The one feature that has a state here.</summary>
-    private const string SecurityFeature = "security";
+    /// <summary>The features that have a state here.</summary>
+    private const string SecurityFeature = "security", KibanaFeature = "kibana";
 
     private static IEnumerable<SnapshotRepository> FindRepositories(RestCall call, ClusterState state) =>
         call["repository"] is null or "_all" ? state.Repositories.Values : [Repository(call, state)];
@@ -107,9 +107,7 @@ public sealed partial class Rest
                 index => index.Name, index => new { shard_count = index.Documents.Count, size_in_bytes = ClusterModel.BytesOf(index) }),
             data_streams = Array.Empty<string>(),
             include_global_state = kept.Global is not null,
-            feature_states = kept.Security is null
-                ? []
-                : new[] { new { feature_name = SecurityFeature, indices = new[] { SecurityDocuments.Index } } },
+            feature_states = Features(snapshot, kept).Select(feature => new { feature_name = feature.Key, indices = feature }),
             state = ended is null ? "IN_PROGRESS" : failed > 0 ? "PARTIAL" : "SUCCESS",
             start_time = Iso(DateTimeOffset.FromUnixTimeMilliseconds(kept.StartedMillis) - world.Epoch),
             start_time_in_millis = kept.StartedMillis,
@@ -122,6 +120,14 @@ public sealed partial class Rest
                 : JsonNode.Parse(kept.Metadata ?? "null"),
         };
     }
+
+    /// <summary>The indices of each feature state. They come with the global state.</summary>
+    private static ILookup<string, string> Features(Snapshot snapshot, SnapshotState kept) =>
+        snapshot.Indices.Where(index => kept.Global is not null && IsOfKibana(index))
+            .Concat(kept.Security is null ? [] : [SecurityDocuments.Index])
+            .ToLookup(index => IsOfKibana(index) ? KibanaFeature : SecurityFeature);
+
+    private static bool IsOfKibana(string index) => index.StartsWith(".kibana_", StringComparison.Ordinal);
 
     private object SnapshotStatus(RestCall call, ClusterState state) => new
     {

@@ -27,7 +27,7 @@ internal sealed partial class RegistryImages(World world, RegistryStore store) :
     /// <summary>
     /// On an image that nobody built: its one layer is the build context, as the pipeline packs it without a Docker engine.
     /// </summary>
-    private const string PackedLabel = "org.quorum.packed-context";
+    public const string PackedLabel = "org.quorum.packed-context";
 
     private const string PackedConfigFile = "config/elasticsearch.yml";
     private const string BuiltConfigFile = "usr/share/elasticsearch/config/elasticsearch.yml";

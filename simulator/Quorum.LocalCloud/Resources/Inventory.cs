@@ -117,6 +117,8 @@ public sealed class Inventory(World world) : IStatePart
 
     public string BalancerAddress => Address(BalancerHost);
 
+    public IEnumerable<string> FargateAddresses => Enumerable.Range(1, BalancerHost - 1).Select(Address);
+
     public void Changed() => world.State.Changed(Name);
 
     /// <summary>Zones in which nothing new starts.</summary>

@@ -120,7 +120,7 @@ internal sealed class SessionArea(World world)
     // The agent looks the host up once. On AWS a slot's next instance has another address, which this session never learns.
     private Dial Resolve(string host, string port)
     {
-        var address = BastionShell.Nodes(world).FirstOrDefault(node => node.Name == host).Address;
+        var address = IPAddress.TryParse(host, out _) ? host : BastionShell.Nodes(world).FirstOrDefault(node => node.Name == host).Address;
         string? Instance() => world.Do(() => world.Get<Inventory>().InstanceOf(host.Split('.')[0])?.Id);
         var first = Instance();
         return cancellation => address is null || Instance() != first

@@ -80,6 +80,9 @@ public sealed class EcsInstance
 
     public string Zone => Spec.Attributes.GetValueOrDefault(ZoneAttribute, "");
 
+    /// <summary>It is the machine of one task on Fargate.</summary>
+    [JsonIgnore] public bool IsFargate => Spec.Ec2InstanceId.Length == 0;
+
     public bool Placeable => Status == EcsInstanceStatus.Active && AgentConnected;
 
     /// <summary>Resources as the scheduler counts them: a task on its way to STOPPED counts as gone.</summary>

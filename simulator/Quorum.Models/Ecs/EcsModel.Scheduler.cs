@@ -108,7 +108,9 @@ public sealed partial class EcsModel
         }
         for (; missing > 0; missing--)
         {
-            var (instance, reason, closest) = EcsPlacement.Choose(service, primary.Definition);
+            var (instance, reason, closest) = service.Spec.OnFargate
+                ? (FargateMachine(service.Cluster, primary.Definition), "RESOURCE:ENI", null)
+                : EcsPlacement.Choose(service, primary.Definition);
             service.Steady = false;
             if (instance is null)
             {
@@ -118,6 +120,18 @@ public sealed partial class EcsModel
             var task = StartTask(instance, service, primary);
             Say(service, $"has started 1 tasks: (task {task.Id}).");
         }
+    }
+
+    /// <returns>Null when no address is free.</returns>
+    private EcsInstance? FargateMachine(EcsCluster cluster, EcsTaskDefinition definition)
+    {
+        var taken = _tasks.Values.Where(task => task.LastStatus != EcsTaskStatus.Stopped).Select(task => task.InstanceSpec.Address);
+        if (FargateAddresses().Except(taken).FirstOrDefault() is not { } address) return null;
+        var spec = new EcsInstanceSpec
+        {
+            Ec2InstanceId = "", Cpu = definition.Cpu, Memory = definition.Memory, Attributes = NoVariables, Address = address,
+        };
+        return new() { Arn = "", Spec = spec, RegisteredAt = Now, Cluster = cluster };
     }
 
     private void CouldNotPlace(EcsService service, string reason, EcsInstance? closest)

@@ -98,6 +98,7 @@ public sealed partial class EcsModel
             task.Definition.Memory,
             task.StopTimeout)
         {
+            FargatePort = instance.IsFargate ? container.HostPorts is [var port, ..] ? port : 0 : null,
             CpuUnits = container.Cpu,
             Ulimits = container.Ulimits,
             SecurityOptions = container.SecurityOptions,

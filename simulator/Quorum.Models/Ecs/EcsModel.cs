@@ -31,6 +31,9 @@ public sealed partial class EcsModel(
     /// <summary>Called once for each task that reached STOPPED, e.g. by a rehearsal's checks.</summary>
     public Action<EcsTask>? TaskStopped { get; set; }
 
+    /// <summary>The addresses that tasks on Fargate can get.</summary>
+    public Func<IEnumerable<string>> FargateAddresses { get; set; } = () => [];
+
     public DateTimeOffset Now => _options.Epoch + _queue.Now;
 
     public IReadOnlyList<EcsCluster> Clusters => _clusters;

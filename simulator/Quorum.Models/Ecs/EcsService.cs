@@ -36,6 +36,10 @@ public sealed record EcsServiceSpec
 
     public IReadOnlyList<EcsPlacementConstraint> Constraints { get; init; } = [];
 
+    /// <summary>Each task gets a machine of its own, which the cluster does not list.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OnFargate { get; init; }
+
     /// <summary>The rest of the request as the caller's wire knows it; the model only keeps it.</summary>
     public string? Document { get; init; }
 }

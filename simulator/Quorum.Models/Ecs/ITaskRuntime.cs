@@ -63,6 +63,9 @@ public sealed record TaskLaunch(
     int MemoryMiB,
     TimeSpan StopTimeout)
 {
+    /// <summary>On Fargate: the container's first port, or 0. Null on an instance.</summary>
+    public int? FargatePort { get; init; }
+
     /// <summary>CPU units (1024 = one processor); 0 when not limited.</summary>
     public int CpuUnits { get; init; }
 

@@ -87,7 +87,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCre
         var shape = BuildMembers.ShapeOf(build);
         var input = EngineInput.Read(shape);
         var profile = input.Items(BuildShape.Profile) is [_, _, ..] several ? string.Join('+', several) : input.Profile;
-        Invocation.OfThisProcess = new(profile, Environment.GetCommandLineArgs()[1..], Setting.Options);
+        Invocation.OfThisProcess = Setting.Run(profile, Environment.GetCommandLineArgs()[1..]);
         DataOutput.ReserveFor(input);
         try
         {

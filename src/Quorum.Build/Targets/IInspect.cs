@@ -35,7 +35,7 @@ public interface IInspect : ILocalCloud, IPlan
     [Parameter("Curl: elastic, an application or a reader; a read-only user when not given")]
     sealed string? CurlAs => TryGetValue(() => CurlAs);
 
-    [Parameter("Logs: name of the slot; all when not given")]
+    [Parameter("Logs: name of the slot, or kibana; all when not given")]
     sealed string? LogsOf => TryGetValue(() => LogsOf);
 
     Target IPlan.Plan => _ => _

@@ -6,10 +6,10 @@ namespace Quorum.Build;
 /// <summary>Upkeep between deployments: secrets, rights, access, instances, and the way back.</summary>
 public interface IOperate : ISmokeTestCluster
 {
-    [Parameter("Connect: the port on 127.0.0.1; when not given, 9200 or any free one")]
+    [Parameter("Connect, Kibana: the port on 127.0.0.1; when not given, 9200 or 5601, or any free one")]
     sealed string? ConnectPort => TryGetValue(() => ConnectPort);
 
-    [Parameter("Connect: the application or person to act as; without it, a user who sees the cluster's state and no documents")]
+    [Parameter("Connect, Kibana: the application or person to act as; without it, Connect shows the cluster's state and no documents")]
     sealed string? ConnectAs => TryGetValue(() => ConnectAs);
 
     [Parameter("Rollback: skips the Elasticsearch checks while the cluster does not answer; use it only if the cluster is down")]

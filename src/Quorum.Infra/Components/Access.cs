@@ -21,14 +21,13 @@ public sealed class Access : Part
         var execution = Output.Tuple(observability.Logs.Arn, key).Apply(arns => ExecutionRights(arns.Item1, arns.Item2));
         var task = Output.Tuple(snapshots.Bucket.Arn, key).Apply(arns => TaskRights(arns.Item1, arns.Item2));
         var bastion = key.Apply(BastionRights);
+        var kibana = Output.Tuple(observability.Logs.Arn, key)
+            .Apply(arns => AgentRights(Kibana.RepositoryArn(config), arns.Item1, arns.Item2, "ca-certificate", $"{Kibana.Name}/*"));
 
         // Made before the roles and apart from them: who may give a role rights must not be who says how far they may go.
-        boundary = config.PermissionsBoundary switch
-        {
-            "off" => null,
-            "own" => AddBoundary(new[] { instance, execution, task, bastion }.SkipLast(config.Bastion ? 0 : 1)),
-            var arn => Output.Create(arn),
-        };
+        boundary = Boundary(
+            "boundary", "At most what the cluster's roles do together",
+            new[] { instance, execution, task, bastion }.SkipLast(config.Bastion ? 0 : 1));
         InstanceProfile = AddProfile("instance", AddRole("instance", "ec2", "Instances of the slots", instance));
         ExecutionRole = AddRole(
             "execution", "ecs-tasks", "ECS agent: pulls the image, writes the log, reads the secrets", execution, VerifiedBy);
@@ -36,6 +35,12 @@ public sealed class Access : Part
         if (config.Bastion)
             BastionProfile = AddProfile(
                 "bastion", AddRole("bastion", "ec2", "Bastion: Session Manager, and the parameters that curl needs", bastion));
+        if (config.Kibana)
+        {
+            // The other roles' boundary has no room left. Kibana itself calls no service of AWS, so its task has no role.
+            boundary = Boundary(KibanaRights.BoundaryName, "At most what Kibana's role does", [kibana]);
+            KibanaRole = AddRole(Kibana.Name, "ecs-tasks", "ECS agent of Kibana's task", kibana);
+        }
         RegisterOutputs();
     }
 
@@ -47,6 +52,8 @@ public sealed class Access : Part
 
     public Role TaskRole { get; }
 
+    internal Role? KibanaRole { get; }
+
     // ./build.sh Verify looks with this role's own rights. The root principal alone lets nobody in: a caller needs sts:AssumeRole on the
     // role besides.
     private Statement VerifiedBy =>
@@ -55,14 +62,19 @@ public sealed class Access : Part
             Principal = ("AWS", $"arn:aws:iam::{Config.AccountId}:root"),
         };
 
-    private Output<string> AddBoundary(IEnumerable<Output<Statement[]>> rights) =>
-        new Pulumi.Aws.Iam.Policy("policy-boundary", new()
+    private Output<string>? Boundary(string name, string description, IEnumerable<Output<Statement[]>> rights) =>
+        Config.PermissionsBoundary switch
         {
-            Name = Config.RoleName("boundary"),
-            Description = "At most what the cluster's roles do together",
-            Tags = Tags("policy-boundary"),
-            PolicyDocument = Output.All(rights).Apply(all => Document(Joined(all.SelectMany(each => each)).Select(Shortened))),
-        }, Child).Arn;
+            "off" => null,
+            "own" => new Pulumi.Aws.Iam.Policy($"policy-{name}", new()
+            {
+                Name = Config.RoleName(name),
+                Description = description,
+                Tags = Tags($"policy-{name}"),
+                PolicyDocument = Output.All(rights).Apply(all => Document(Joined(all.SelectMany(each => each)).Select(Shortened))),
+            }, Child).Arn,
+            var arn => Output.Create(arn),
+        };
 
     /// <summary>The same rights in fewer statements, because IAM takes 6144 characters.</summary>
     private static IEnumerable<Statement> Joined(IEnumerable<Statement> statements) => statements
@@ -126,16 +138,16 @@ public sealed class Access : Part
             Allow("EbsUsesTheKeyForTheAttachedVolume", "kms:CreateGrant", [keyArn], ("Bool", "kms:GrantIsForAWSResource", ["true"]))),
     ];
 
-    private Statement[] ExecutionRights(string logsArn, string keyArn) =>
+    private Statement[] ExecutionRights(string logsArn, string keyArn) => AgentRights(
+        Config.Arn("ecr", $"repository/{Config.RepositoryName}"), logsArn, keyArn,
+        "bootstrapped", "ca-certificate", "elastic-password", "keystore/*", "tls/*", Discovery.InitialMasters, Discovery.SeedHosts);
+
+    private Statement[] AgentRights(string repositoryArn, string logsArn, string keyArn, params string[] secrets) =>
     [
         Allow("TokenIsForTheWholeRegistry", "ecr:GetAuthorizationToken", ["*"]),
-        Allow("PullsTheImage", "ecr:BatchCheckLayerAvailability BatchGetImage GetDownloadUrlForLayer",
-            [Config.Arn("ecr", $"repository/{Config.RepositoryName}")]),
+        Allow("PullsTheImage", "ecr:BatchCheckLayerAvailability BatchGetImage GetDownloadUrlForLayer", [repositoryArn]),
         Allow("StreamsAreNamedByTask", "logs:CreateLogStream PutLogEvents", [$"{logsArn}:*"]),
-        Allow("SecretsOfThisClustersTasks", "ssm:GetParameters",
-            Parameters(
-                "bootstrapped", "ca-certificate", "elastic-password", "keystore/*", "tls/*",
-                Discovery.InitialMasters, Discovery.SeedHosts)),
+        Allow("SecretsOfThisClustersTasks", "ssm:GetParameters", Parameters(secrets)),
         .. When(keyArn.Length > 0, Allow("ParametersAreEncrypted", "kms:Decrypt", [keyArn])),
     ];
 

@@ -64,6 +64,11 @@ public sealed class Cluster : ComponentResource
             ["unsettled"] = config.Kept is not { Seeds: [], Targets: [] },
             ["mastersInParameters"] = true,
         };
+        if (config.Kibana)
+        {
+            Outputs[Kibana.Name] = new Kibana(config, network, firewall, access, this).Outputs;
+            trust?.LetDeployKibana(access.KibanaRole!, network);
+        }
         RegisterOutputs();
     }
 

@@ -5,6 +5,18 @@ namespace Quorum.Infra.Components;
 /// <summary>What the workflows' roles may do.</summary>
 internal static class DeployPolicies
 {
+    public const string ReadsImages =
+        """
+        ecr:BatchCheckLayerAvailability DescribeImageScanFindings DescribeImages DescribeRepositories GetDownloadUrlForLayer
+        BatchGetImage GetLifecyclePolicy
+        """;
+
+    public const string PushesImages =
+        """
+        ecr:BatchDeleteImage BatchGetImage CompleteLayerUpload CreateRepository InitiateLayerUpload PutImage
+        PutImageScanningConfiguration PutImageTagMutability PutLifecyclePolicy StartImageScan TagResource UploadLayerPart
+        """;
+
     private const string LookupsOfAGivenNetwork =
         " DescribePrefixLists DescribeRouteTables DescribeSubnets DescribeVpcAttribute DescribeVpcEndpoints DescribeVpcs";
 
@@ -21,12 +33,7 @@ internal static class DeployPolicies
             .. state.Write,
             Allow("WritesReachThePrivateClusterByRunCommand", "ssm:SendCommand",
                 [$"arn:aws:ssm:{config.Region}::document/AWS-RunShellScript"]),
-            Allow("PushesChecksAndProtectsImages",
-                """
-                ecr:BatchDeleteImage BatchGetImage CompleteLayerUpload CreateRepository InitiateLayerUpload PutImage
-                PutImageScanningConfiguration PutImageTagMutability PutLifecyclePolicy StartImageScan TagResource UploadLayerPart
-                """,
-                [config.Arn("ecr", $"repository/{config.RepositoryName}")]),
+            Allow("PushesChecksAndProtectsImages", PushesImages, [config.Arn("ecr", $"repository/{config.RepositoryName}")]),
             Allow("EnhancedScansHaveNoResourceLevel", "inspector2:ListCoverage ListFindings", ["*"]),
             Allow("ServicesAndTasksOfThisClusterOnly",
                 "ecs:CreateService DeleteService PutAttributes StopTask TagResource UpdateContainerInstancesState UpdateService",
@@ -98,6 +105,7 @@ internal static class DeployPolicies
         Allow("APlanSeesWhichSecureSettingsChanged", "ssm:GetParametersByPath", [Keystore(config)]),
         Allow("SecureSettingsStaySecret", "kms:Decrypt", ["*"],
             ("StringLike", "kms:EncryptionContext:PARAMETER_ARN", [$"{Keystore(config)}/*"])) with { Effect = "Deny" },
+        .. When(config.Kibana, Allow("APlanLooksUpKibanasImage", "ecr:DescribeImages", [Kibana.RepositoryArn(config)])),
         Allow("TheRecommendedAmiToPin", "ssm:GetParameter", EcsAmi.ParameterArns(config.Region)),
         .. When(made.Key.Length > 0,
             Allow("ParametersAreEncrypted", "kms:Decrypt", [made.Key], ProvisioningRights.OnlyThroughItsServices(config))),
@@ -116,12 +124,7 @@ internal static class DeployPolicies
             pricing:GetProducts ssm:DescribeInstanceInformation GetCommandInvocation sts:GetCallerIdentity
             """,
             ["*"]),
-        Allow("TheImageItsScanAndItsRetention",
-            """
-            ecr:BatchCheckLayerAvailability DescribeImageScanFindings DescribeImages DescribeRepositories GetDownloadUrlForLayer
-            BatchGetImage GetLifecyclePolicy
-            """,
-            [config.Arn("ecr", $"repository/{config.RepositoryName}")]),
+        Allow("TheImageItsScanAndItsRetention", ReadsImages, [config.Arn("ecr", $"repository/{config.RepositoryName}")]),
         Allow("PartsOfThisClusterOnly",
             """
             ecs:DescribeClusters DescribeContainerInstances DescribeServiceDeployments DescribeServices DescribeTasks ListAttributes

@@ -47,6 +47,7 @@ public sealed class Firewall : Part
                 From(config.BastionSshCidr, "bastion-ssh", Bastion, SshPort, "SSH from the configured block");
         }
 
+        if (config.Kibana) Kibana = AddKibana();
         if (config.InterfaceEndpoints)
         {
             Endpoints = Group("endpoints", "Interface endpoints of AWS services");
@@ -69,6 +70,21 @@ public sealed class Firewall : Part
     public SecurityGroup? Bastion { get; }
 
     public SecurityGroup? Endpoints { get; }
+
+    internal SecurityGroup? Kibana { get; }
+
+    private SecurityGroup AddKibana()
+    {
+        const int port = Components.Kibana.Port;
+        var kibana = Group("kibana", "Kibana");
+        Out("kibana-https", kibana, "AWS services and the image registry through NAT or endpoints");
+        Between("kibana-elasticsearch", kibana, Balancer ?? Slots, HttpPort, "Elasticsearch HTTP from Kibana");
+        Between("clients-kibana", Clients, kibana, port, "Kibana from the clients of the cluster");
+        if (Bastion is null) return kibana;
+        Between("bastion-kibana", Bastion, kibana, port, "Kibana from the bastion");
+        Between("slots-kibana", Slots, kibana, port, "Kibana from a slot that stands in for the bastion");
+        return kibana;
+    }
 
     private static string InAName(string cidr) => cidr.Replace('.', '-').Replace('/', '-');
 

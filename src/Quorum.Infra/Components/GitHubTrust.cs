@@ -55,6 +55,11 @@ public sealed class GitHubTrust : Part
 
     public Role NightlyRole { get; }
 
+    internal void LetDeployKibana(Role role, Network network) => AddManagedPolicy(
+        KibanaRights.PolicyName, DeployRole, "Kibana's image, service and tunnel",
+        Output.All(network.PrivateSubnets.Select(subnet => subnet.Id).Prepend(role.Arn))
+            .Apply(ids => KibanaRights.Deploy(Config, ids[0], [.. ids.Skip(1)])));
+
     private Role AddRole(
         string name, Output<string> provider, string[] subjects, string description, int sessionSeconds) => new($"role-{name}", new()
     {

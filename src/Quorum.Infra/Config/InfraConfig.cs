@@ -56,6 +56,7 @@ public sealed record InfraConfig
     public IReadOnlyList<string> RestoreKeys { get; init; } = [];
     public string AlarmTopicArn { get; init; } = "";
     public string RepositoryName { get; init; } = "quorum/elasticsearch";
+    public bool Kibana { get; init; }
 
     public string GitHubRepository { get; init; } = "";
     public string GitHubEnvironment { get; init; } = "production";
@@ -79,6 +80,8 @@ public sealed record InfraConfig
     /// <summary><see cref="AmiId"/> is for slots with the processor architecture of this type.</summary>
     internal string AmiInstanceType => Slots.FirstOrDefault(slot => NodeRole.IsInTier(slot.Roles, NodeRole.Content))?.InstanceType
         ?? InstanceType;
+
+    internal string KibanaRepositoryName => $"{RepositoryName}/kibana";
 
     public string DnsZone => $"{ClusterName}.internal";
 

@@ -66,6 +66,8 @@ internal static class InfraConfigValidator
         yield return (Is(config.RepositoryName, @"^(?=.{2,256}\z)[a-z0-9]+([._-][a-z0-9]+)*(/[a-z0-9]+([._-][a-z0-9]+)*)*\z"),
             "repositoryName", config.RepositoryName, "an ECR repository name: 2 to 256 lower-case letters, digits, and . _ - between them, "
             + "parts separated by /, e.g. quorum/elasticsearch");
+        yield return (!config.Kibana || config.KibanaRepositoryName.Length <= 256, "repositoryName", config.RepositoryName,
+            "a shorter one: Kibana's repository has /kibana added, and ECR takes 256 characters");
         yield return (config.AmiId == "" || EcsAmi.IsId(config.AmiId), "amiId", config.AmiId,
             "an AMI id, e.g. ami-0123456789abcdef0, or nothing");
         yield return (KeptSlots.Read(config.KeptSlots) is not null, "keptSlots", "(unreadable)", "what ./build.sh ProvisionInfra writes");

@@ -83,7 +83,8 @@ public static class GraphExport
             {
                 Project = InfraProgram.Project,
                 stack,
-                Config = Sorted(config.ToKeys().ToDictionary()),
+                // A cluster without Kibana has no trace of it.
+                Config = Sorted(config.ToKeys().Where(pair => pair is not ("kibana", "false")).ToDictionary()),
                 Resources = nodes.OrderBy(node => node.Urn, StringComparer.Ordinal),
                 Outputs = Sorted(outputs),
             },

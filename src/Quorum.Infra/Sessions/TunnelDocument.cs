@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 
 namespace Quorum.Infra.Components;
@@ -13,26 +14,32 @@ internal static class TunnelDocument
 
     public static string Name(string clusterName) => $"{SmokeDocument.Name(clusterName)[..^"smoke".Length]}tunnel";
 
+    public static string KibanaName(string clusterName) => $"{Name(clusterName)}-{Kibana.Name}";
+
+    /// <summary>Kibana's task has no name, and all other hosts have one.</summary>
+    public static string NameFor(string clusterName, string host) =>
+        IPAddress.TryParse(host, out _) ? KibanaName(clusterName) : Name(clusterName);
+
     public static string Arn(InfraConfig config) => config.Arn("ssm", $"document/{Name(config.ClusterName)}");
 
     public static bool IsBalancer(string host) => host.StartsWith(Discovery.ClientName(""), StringComparison.Ordinal);
 
-    public static string Content(InfraConfig config) => JsonSerializer.Serialize(new
+    // A pattern and not a list: only an administrator changes documents, and a new slot needs none.
+    public static string Content(InfraConfig config) => Content(
+        $"the Elasticsearch cluster {config.ClusterName}", Firewall.HttpPort, "A slot or the load balancer, by its private name",
+        $"^(es-([a-z0-9-]{{1,20}}-)?[a-z][0-9]{{1,2}}|elasticsearch)[.]{config.DnsZone.Replace(".", "[.]")}$");
+
+    // On this port the security groups let the bastion reach Kibana and nothing else.
+    public static string KibanaContent(InfraConfig config) => Content(
+        $"Kibana of {config.ClusterName}", Kibana.Port, "The private address of its task", "^[0-9]{1,3}([.][0-9]{1,3}){3}$");
+
+    private static string Content(string what, int port, string host, string pattern) => JsonSerializer.Serialize(new
     {
         schemaVersion = "1.0",
-        description = $"Forwards a port to the Elasticsearch cluster {config.ClusterName}",
+        description = $"Forwards a port to {what}",
         sessionType = "Port",
-        parameters = new
-        {
-            host = new
-            {
-                type = "String",
-                description = "A slot or the load balancer, by its private name",
-                // A pattern and not a list: only an administrator changes documents, and a new slot needs none.
-                allowedPattern = $"^(es-([a-z0-9-]{{1,20}}-)?[a-z][0-9]{{1,2}}|elasticsearch)[.]{config.DnsZone.Replace(".", "[.]")}$",
-            },
-        },
+        parameters = new { host = new { type = "String", description = host, allowedPattern = pattern } },
         // With 0 the plugin takes a free port.
-        properties = new { type = "LocalPortForwarding", host = "{{ host }}", portNumber = $"{Firewall.HttpPort}", localPortNumber = "0" },
+        properties = new { type = "LocalPortForwarding", host = "{{ host }}", portNumber = $"{port}", localPortNumber = "0" },
     });
 }

@@ -24,10 +24,12 @@ internal sealed class EmbeddedNetwork(QuorumSettings settings)
     /// Connects through the embedded AWS's SOCKS proxy. The SOCKS client of .NET would report a node that refuses as a failed proxy, and
     /// callers would not know that they may try the next node.
     /// </summary>
-    public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
+    public ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation) =>
+        ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, cancellation);
+
+    public async ValueTask<Stream> ConnectAsync(string host, int port, CancellationToken cancellation)
     {
-        if (!IPAddress.TryParse(context.DnsEndPoint.Host, out var address)) throw new SocketException((int)SocketError.HostNotFound);
-        var port = context.DnsEndPoint.Port;
+        if (!IPAddress.TryParse(host, out var address)) throw new SocketException((int)SocketError.HostNotFound);
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {

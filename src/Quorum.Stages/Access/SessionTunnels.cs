@@ -43,9 +43,7 @@ internal sealed class SessionTunnels(
         try
         {
             if (_isChosen) return;
-            if (plugin is null) throw new NoTunnelException($"{SessionPlugin.Name} is not installed");
-            if (await plugin.RefusalAsync(cancellation) is { } refusal) throw new NoTunnelException(refusal);
-            await TunnelAsync(host, broken: null).WaitAsync(cancellation);
+            await RequireAsync(host, cancellation);
             _isChosen = Work = true;
         }
         catch (NoTunnelException why)
@@ -63,7 +61,16 @@ internal sealed class SessionTunnels(
         }
     }
 
-    /// <param name="host">A name in the cluster's private zone.</param>
+    /// <summary>Opens the tunnel to a host ahead of its first connection.</summary>
+    /// <inheritdoc cref="ConnectAsync"/>
+    public async Task RequireAsync(string host, CancellationToken cancellation)
+    {
+        if (plugin is null) throw new NoTunnelException($"{SessionPlugin.Name} is not installed");
+        if (await plugin.RefusalAsync(cancellation) is { } refusal) throw new NoTunnelException(refusal);
+        await TunnelAsync(host, broken: null).WaitAsync(cancellation);
+    }
+
+    /// <param name="host">A name in the cluster's private zone, or the address of Kibana's task.</param>
     /// <exception cref="NoTunnelException">No tunnel could be opened.</exception>
     /// <exception cref="HttpRequestException">No instance answers.</exception>
     public async ValueTask<Stream> ConnectAsync(string host, CancellationToken cancellation)
@@ -131,17 +138,17 @@ internal sealed class SessionTunnels(
             }
             catch (Exception e) when (e is AmazonServiceException or AmazonClientException)
             {
-                throw new NoTunnelException(Explain(e));
+                throw new NoTunnelException(Explain(e, TunnelDocument.NameFor(clusterName, host)));
             }
         }
     }
 
-    private string Explain(Exception failure) => failure switch
+    private static string Explain(Exception failure, string document) => failure switch
     {
         InvalidDocumentException =>
-            $"the SSM document {TunnelDocument.Name(clusterName)} is missing; an administrator's {Advice.ProvisionInfra} makes it",
+            $"the SSM document {document} is missing; an administrator's {Advice.ProvisionInfra} makes it",
         AmazonServiceException { ErrorCode: "AccessDeniedException" } =>
-            $"ssm:StartSession with {TunnelDocument.Name(clusterName)} is not allowed; an administrator's {Advice.ProvisionInfra} "
+            $"ssm:StartSession with {document} is not allowed; an administrator's {Advice.ProvisionInfra} "
                 + "allows it to the workflows' roles",
         _ => $"Session Manager did not start a session: {failure.Message}",
     };
@@ -151,7 +158,7 @@ internal sealed class SessionTunnels(
         var session = await StartAsync(new()
         {
             Target = instance,
-            DocumentName = TunnelDocument.Name(clusterName),
+            DocumentName = TunnelDocument.NameFor(clusterName, host),
             Reason = "quorum",
             Parameters = new() { [TunnelDocument.Host] = [host] },
         });

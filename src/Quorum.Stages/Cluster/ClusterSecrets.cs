@@ -19,5 +19,6 @@ internal sealed class ClusterSecrets(StageContext context, InfraOutputs infra)
     public RescueLogin Rescue => new(Store, Names);
 
     /// <summary>Quorum's own users in the cluster.</summary>
-    public ClusterUsers Users(Func<ClusterLogin, ElasticsearchClient> connect) => new(Store, Names, Logins, connect);
+    public ClusterUsers Users(Func<ClusterLogin, ElasticsearchClient> connect) =>
+        new(Store, Names, Logins, connect) { HasKibana = infra.Kibana is not null };
 }

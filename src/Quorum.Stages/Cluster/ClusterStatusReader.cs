@@ -36,6 +36,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
             IsBeingChanged = isUnderWay,
             Reshaping = new ShapeChange(context, cluster).Unfinished(changing) is { } what ? [what] : [],
             KeptVolumes = await KeptVolumesAsync(cancellation),
+            Kibana = cluster.Kibana is { } kibana ? await kibana.StatusAsync(cancellation) : null,
         };
         var symptoms = await new SymptomReader(context, cluster, client).ReadAsync(seen, expected, cancellation);
         status = status with

@@ -31,6 +31,9 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
 
     internal ClusterStatusReader Status => new(context, this);
 
+    /// <summary>Null when the cluster has none.</summary>
+    internal ClusterKibana? Kibana => Infra.Kibana is null ? null : new(context, this);
+
     /// <summary>Base addresses of the slots that have an instance.</summary>
     public async ValueTask<IReadOnlyList<Uri>> NodesAsync(CancellationToken cancellation)
     {

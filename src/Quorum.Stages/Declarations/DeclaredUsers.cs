@@ -18,6 +18,12 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         ["own_role"] = ownRole?.DeepClone(),
     };
 
+    /// <summary>The same definition for a cluster with Kibana.</summary>
+    public static Definition WithKibana(Definition definition) =>
+        definition.Account?.WithKibana(true) is { OwnRole.UsesKibana: true } reader
+            ? definition with { Account = reader, Body = Body(reader.Roles, reader.OwnRole.ToJson()) }
+            : definition;
+
     /// <summary>Joins the two users of each account, so that a rotation is no change.</summary>
     public static IEnumerable<Definition> Join(IEnumerable<Definition> users, IReadOnlyDictionary<Id, Definition> stored)
     {

@@ -12,6 +12,8 @@ public sealed record NativeUser(string Username, IReadOnlyList<string> Roles, Js
 // Roles and users of the native realm. Passwords are sent in bodies only, and no exception or log contains a body.
 public sealed partial class ElasticsearchClient
 {
+    private const string KibanaCredentials = "/_security/service/elastic/kibana/credential";
+
     /// <summary>The user that the cluster sees; null when this Elasticsearch has no security.</summary>
     public Task<Authentication?> AuthenticateAsync(CancellationToken cancellation) =>
         GetIfKnownAsync<Authentication>("/_security/_authenticate", cancellation);
@@ -73,6 +75,20 @@ public sealed partial class ElasticsearchClient
     /// <summary>Deletes the user if it exists.</summary>
     public Task DeleteUserAsync(string user, CancellationToken cancellation) =>
         DeleteAsync($"/_security/user/{Escape(user)}", cancellation);
+
+    /// <summary>Names of the tokens of Kibana's service account.</summary>
+    internal async Task<IReadOnlyCollection<string>> KibanaTokensAsync(CancellationToken cancellation) =>
+        [.. (await GetAsync<JsonObject>(KibanaCredentials, cancellation))["tokens"]!.AsObject().Select(token => token.Key)];
+
+    /// <returns>Its value, which Elasticsearch tells only once. So the call is never repeated.</returns>
+    internal async Task<string> CreateKibanaTokenAsync(string name, CancellationToken cancellation)
+    {
+        var call = new ElasticsearchCall(HttpMethod.Post, $"{KibanaCredentials}/token/{Escape(name)}", MayRepeat: false);
+        return $"{(await SendAsync<JsonObject>(call, cancellation))["token"]!["value"]}";
+    }
+
+    internal Task DeleteKibanaTokenAsync(string name, CancellationToken cancellation) =>
+        DeleteAsync($"{KibanaCredentials}/token/{Escape(name)}", cancellation);
 
     private Task SendSecretAsync(HttpMethod method, string path, JsonObject body, SecretInBody? secret, CancellationToken cancellation) =>
         _transport.SendAsync(new ElasticsearchCall(method, path) { Body = Json(body), Secret = secret }, cancellation);

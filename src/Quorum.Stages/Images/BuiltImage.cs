@@ -15,6 +15,9 @@ public sealed record BuiltImage(string Tag, BuildContext Context, string? BaseDi
 
     /// <summary>Set when no Docker engine could build: PushToEcr then pushes this instead.</summary>
     public PackedContext? Packed { get; init; }
+
+    /// <summary>Kibana's image; null when the cluster has no Kibana.</summary>
+    internal BuiltImage? Kibana { get; init; }
 }
 
 /// <summary>The image of one platform.</summary>

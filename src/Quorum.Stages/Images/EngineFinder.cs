@@ -31,14 +31,17 @@ public sealed class EngineFinder(string? host = null)
     /// <exception cref="StageException">An engine is needed and none is usable.</exception>
     public async Task<(DockerEngine? Engine, string? WhyNone)> FindAsync(QuorumSettings settings, CancellationToken cancellation)
     {
-        if (settings.LocalRuntime == "containers") return (await DockerAsync(cancellation), null);
+        if (settings is { LocalRuntime: "containers", AreOfKibana: false }) return (await DockerAsync(cancellation), null);
         if (settings.LocalRuntime == "simulated") return (null, "LocalRuntime is simulated");
         try
         {
             var engine = await DockerAsync(cancellation);
-            if (await CanHaveAsync(engine, settings.BaseImage, cancellation)) return (engine, null);
+            // Kibana's image is over a gigabyte, and nobody has asked for it by name.
+            var pulls = !settings.AreOfKibana;
+            if (await CanHaveAsync(engine, settings.BaseImage, pulls, cancellation)) return (engine, null);
             engine.Dispose();
-            return (null, $"the Docker engine at {engine.Address} does not have {settings.BaseImage} and cannot reach its registry");
+            var lacks = $"the Docker engine at {engine.Address} does not have {settings.BaseImage}";
+            return (null, pulls ? $"{lacks} and cannot reach its registry" : lacks);
         }
         catch (StageException error)
         {
@@ -99,7 +102,7 @@ public sealed class EngineFinder(string? host = null)
     }
 
     // The image must be there, or its registry reachable. The build pulls it and shows the progress.
-    private static async Task<bool> CanHaveAsync(DockerEngine engine, string image, CancellationToken cancellation)
+    private static async Task<bool> CanHaveAsync(DockerEngine engine, string image, bool pulls, CancellationToken cancellation)
     {
         try
         {
@@ -108,7 +111,7 @@ public sealed class EngineFinder(string? host = null)
         }
         catch (DockerApiException)
         {
-            // Not there: ask its registry.
+            if (!pulls) return false;
         }
 
         try

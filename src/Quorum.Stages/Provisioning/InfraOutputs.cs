@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Infra.Components;
@@ -63,6 +64,10 @@ public sealed record InfraOutputs
     /// <summary>The load balancer's address where it is known beforehand (embedded AWS); null on AWS.</summary>
     public string? BalancerAddress { get; init; }
 
+    /// <summary>Null when the cluster has no Kibana.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal KibanaOutputs? Kibana { get; init; }
+
     /// <summary>Name of the cluster's endpoint in the private zone; null without a load balancer.</summary>
     public string? EndpointName => LoadBalancerDnsName is null ? null : Discovery.ClientName(DiscoveryZone);
 
@@ -72,6 +77,9 @@ public sealed record InfraOutputs
 
     public string ParameterArn(string name) => $"arn:aws:ssm:{Region}:{AccountId}:parameter{name}";
 }
+
+/// <summary>Where and as whom Kibana's task runs.</summary>
+internal sealed record KibanaOutputs(string ExecutionRoleArn, string SecurityGroupId, IReadOnlyList<string> SubnetIds);
 
 /// <summary>One slot: one instance, one data volume, one ECS service of the same name.</summary>
 public sealed record SlotOutputs

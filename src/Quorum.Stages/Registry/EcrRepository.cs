@@ -10,6 +10,9 @@ namespace Quorum.Registry;
 public sealed record PushedImage(string RepositoryUri, string Tag, string Digest)
 {
     public string ByDigest => $"{RepositoryUri}@{Digest}";
+
+    /// <summary>Kibana's image; null when the cluster has no Kibana.</summary>
+    internal PushedImage? Kibana { get; init; }
 }
 
 /// <summary>The profile's repository in ECR.</summary>

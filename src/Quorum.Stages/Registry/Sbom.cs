@@ -28,8 +28,8 @@ public static class Sbom
         subject["purl"] = $"pkg:oci/{settings.RepositoryName.Split('/')[^1]}@{Uri.EscapeDataString(digest)}"
             + $"?repository_url={Uri.EscapeDataString(repository)}&tag={image.Tag}";
         var basis = Component("container", "base-image", settings.BaseImage[..^(baseTag.Length + 1)], baseTag, image.BaseDigest);
-        var elasticsearch = Component("application", "elasticsearch", "elasticsearch", settings.ElasticsearchVersion, null);
-        elasticsearch["purl"] = $"pkg:generic/elasticsearch@{settings.ElasticsearchVersion}";
+        var product = Component("application", settings.Product, settings.Product, settings.ElasticsearchVersion, null);
+        product["purl"] = $"pkg:generic/{settings.Product}@{settings.ElasticsearchVersion}";
         var files = image.Context.Entries.Where(entry => entry.Kind == ContextKind.File)
             .Select(entry => Component("file", $"file:{entry.Path}", entry.Path, null, entry.Content.Digest));
         var document = new JsonObject
@@ -43,9 +43,9 @@ public static class Sbom
                 ["component"] = subject,
                 ["properties"] = new JsonArray(new JsonObject { ["name"] = "quorum:platform", ["value"] = settings.Platform }),
             },
-            ["components"] = new JsonArray([basis, elasticsearch, .. files]),
+            ["components"] = new JsonArray([basis, product, .. files]),
             ["compositions"] = new JsonArray(
-                new JsonObject { ["aggregate"] = "incomplete", ["assemblies"] = new JsonArray("base-image", "elasticsearch") }),
+                new JsonObject { ["aggregate"] = "incomplete", ["assemblies"] = new JsonArray("base-image", settings.Product) }),
         };
         return Encoding.UTF8.GetBytes(document.ToJsonString(Json) + "\n");
     }

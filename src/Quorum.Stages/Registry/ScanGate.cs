@@ -44,6 +44,9 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
 
     private const int ShownFindings = 20;
 
+    /// <summary>Whose image it is.</summary>
+    internal string Product { get; init; } = "elasticsearch";
+
     // A scan starts some time after the push. An older image may have no scan at all.
     private static readonly TimeSpan Poll = TimeSpan.FromSeconds(3), StartLimit = TimeSpan.FromSeconds(30), Limit = TimeSpan.FromMinutes(5);
 
@@ -92,7 +95,7 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
             throw new StageException(
                 string.Join(Environment.NewLine, [$"{blocking.Count} scan findings of {repository} block:", .. shown]),
                 $"Take a base image without them ({Advice.To("PinBaseImage")}), or except them by name, with an end date and a reason, in "
-                    + $"images/elasticsearch/{ScanException.FileName}.");
+                    + $"images/{Product}/{ScanException.FileName}.");
         }
 
         if (findings.Count == 0) return "scanned, no findings";

@@ -17,7 +17,7 @@ public static partial class NextCommand
     /// <param name="arguments">What this run was started with.</param>
     public static string For(string text, string profile, IEnumerable<string> arguments)
     {
-        var run = new Invocation(profile, [.. arguments], Setting.Options);
+        var run = Setting.Run(profile, [.. arguments]);
         text = Target().Replace(text, match => string.Join(' ', [match.Value, .. run.Carried(Read(match.Groups["target"].Value, match))]));
         return Same().Replace(text, match => run.Write(Read(Advice.Again.Target, match)));
     }

@@ -111,6 +111,7 @@ public static class StatusView
             foreach (var line in list.Lines)
                 yield return new Text($"{list.What}: {line}\n", new Style(list.Colour));
         if (status.KeptVolumes.Count > 0) yield return new Text($"volumes of removed slots: {string.Join(", ", status.KeptVolumes)}\n");
+        if (status.Kibana is { } kibana) yield return new Text($"Kibana: {kibana}\n");
         if (status.LastRoll.Length > 0) yield return new Text($"last roll: {status.LastRoll}\n");
     }
 

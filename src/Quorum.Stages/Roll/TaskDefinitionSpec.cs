@@ -142,17 +142,19 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
             new Ulimit { Name = UlimitName.Nofile, SoftLimit = OpenFiles, HardLimit = OpenFiles },
             new Ulimit { Name = UlimitName.Nproc, SoftLimit = Processes, HardLimit = Processes },
         ],
-        LogConfiguration = new LogConfiguration
-        {
-            LogDriver = LogDriver.Awslogs,
-            Options = new Dictionary<string, string>
-            {
-                ["awslogs-group"] = infra.LogGroup,
-                ["awslogs-region"] = infra.Region,
-                ["awslogs-stream-prefix"] = slot.Name,
-            },
-        },
+        LogConfiguration = Logging(infra, slot.Name),
         HealthCheck = Health(address),
+    };
+
+    internal static LogConfiguration Logging(InfraOutputs infra, string streamPrefix) => new()
+    {
+        LogDriver = LogDriver.Awslogs,
+        Options = new Dictionary<string, string>
+        {
+            ["awslogs-group"] = infra.LogGroup,
+            ["awslogs-region"] = infra.Region,
+            ["awslogs-stream-prefix"] = streamPrefix,
+        },
     };
 
     // Asks only the local node and accepts any HTTP answer: if the check looked at the cluster's state, ECS would kill healthy nodes during

@@ -25,6 +25,12 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     public static Account Reader(string name, IEnumerable<string> indices) =>
         With(name, $"quorum_reader_{name}", indices, ["read", "view_index_metadata"]);
 
+    internal bool IsReader => Roles.Intersect(Reader(Name, []).Roles).Any();
+
+    /// <summary>A reader may use the cluster's Kibana, if it has one.</summary>
+    internal Account WithKibana(bool hasKibana) =>
+        hasKibana && IsReader && OwnRole is not null ? this with { OwnRole = OwnRole with { UsesKibana = true } } : this;
+
     /// <returns>What a right name looks like; null when this is one.</returns>
     public static string? NameProblem(string name) =>
         !ValidName().IsMatch(name) ? "up to 40 lower-case letters, digits and . _ -, beginning with a letter, e.g. shop"

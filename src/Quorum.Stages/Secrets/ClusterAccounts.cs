@@ -49,8 +49,9 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>Adds what an earlier release did not give to the roles that commands made. Declared ones follow their file.</summary>
+    /// <param name="hasKibana">Readers get their rights in it.</param>
     /// <returns>The roles that changed.</returns>
-    internal async Task<IReadOnlyList<string>> UpdateRolesAsync(CancellationToken cancellation)
+    internal async Task<IReadOnlyList<string>> UpdateRolesAsync(bool hasKibana, CancellationToken cancellation)
     {
         var changed = new List<string>();
         foreach (var account in (await ListAsync(cancellation)).Where(account => !account.Declared))
@@ -58,10 +59,10 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             if (account.Roles.Intersect(OwnRoles(account.Name)).FirstOrDefault() is not { } name) continue;
             var path = $"/_security/role/{Uri.EscapeDataString(name)}";
             if ((await client.DefinitionsAsync(path, cancellation))?[name] is not JsonObject role) continue;
-            var rights = role["cluster"]!.AsArray();
-            var missing = Account.Greeting.Except(rights.GetValues<string>()).ToList();
-            if (missing.Count == 0) continue;
-            foreach (var right in missing) rights.Add((JsonNode)right);
+            var (before, rights) = (role.DeepClone(), role["cluster"]!.AsArray());
+            foreach (var right in Account.Greeting.Except(rights.GetValues<string>()).ToList()) rights.Add((JsonNode)right);
+            if (hasKibana && account.IsReader && role["applications"] is JsonArray { Count: 0 } none) none.Add(ClusterRole.InKibana);
+            if (JsonNode.DeepEquals(before, role)) continue;
             await client.DefineAsync(path, role, cancellation);
             changed.Add(name);
         }

@@ -10,8 +10,26 @@ public sealed record IndexRights(string Pattern, string[] Rights, bool Restricte
 /// <param name="Cluster">Named privileges of Elasticsearch, or its actions.</param>
 public sealed record ClusterRole(string Name, string[] Cluster, IndexRights[] Indices)
 {
+    /// <summary>A reader's rights in Kibana. Discover shows nothing without a data view, so a reader may make those.</summary>
+    internal static JsonObject InKibana => new()
+    {
+        ["application"] = "kibana-.kibana",
+        ["privileges"] = new JsonArray(
+            "feature_discover.read", "feature_dashboard.read", "feature_visualize.read", "feature_indexPatterns.all"),
+        ["resources"] = new JsonArray("space:default"),
+    };
+
+    internal bool UsesKibana { get; init; }
+
     /// <summary>Body of <c>PUT /_security/role/&lt;name&gt;</c>.</summary>
-    public JsonObject ToJson() => JsonSerializer.SerializeToNode(new
+    public JsonObject ToJson()
+    {
+        var body = OnTheCluster();
+        if (UsesKibana) body["applications"] = new JsonArray(InKibana);
+        return body;
+    }
+
+    private JsonObject OnTheCluster() => JsonSerializer.SerializeToNode(new
     {
         cluster = Cluster,
         indices = Indices.Select(index => new

@@ -10,6 +10,8 @@ namespace Quorum.Secrets;
 /// <param name="connect">Makes a client for a login.</param>
 public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginReader logins, Func<ClusterLogin, ElasticsearchClient> connect)
 {
+    internal bool HasKibana { get; init; }
+
     /// <summary>Creates and updates the roles and users that this version of the pipeline needs.</summary>
     /// <returns>What changed; empty when nothing did. Null when this Elasticsearch has no users.</returns>
     public async Task<IReadOnlyList<string>?> EnsureAsync(CancellationToken cancellation)
@@ -20,7 +22,7 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         var actives = await Task.WhenAll(
             ClusterRoles.All.Select(each => store.ReadAsync(names.ActiveUser(ClusterRoles.Of(each.Use)), cancellation)));
         // All at once: through the bastion each turn takes a second or two.
-        var accounts = new ClusterAccounts(store, names, admin).UpdateRolesAsync(cancellation);
+        var accounts = new ClusterAccounts(store, names, admin).UpdateRolesAsync(HasKibana, cancellation);
         var own = Task.WhenAll(ClusterRoles.All.Select(LookAsync));
         await Task.WhenAll(own, accounts);
         foreach (var (use, role, active, put, hasUser) in await own)

@@ -78,6 +78,24 @@ public sealed record QuorumSettings
     [Setting(Carry.Shape)]
     public required string RepositoryName { get => Infra.RepositoryName; init => Infra = Infra with { RepositoryName = value }; }
 
+    /// <summary>Whether the cluster has Kibana.</summary>
+    [Setting(Carry.Shape)]
+    public bool Kibana { get => Infra.Kibana; init => Infra = Infra with { Kibana = value }; }
+
+    /// <summary>Whose image these settings describe: <c>elasticsearch</c>, or in <see cref="OfKibana"/> <c>kibana</c>.</summary>
+    internal string Product { get; private init; } = "elasticsearch";
+
+    internal bool AreOfKibana => Product == "kibana";
+
+    /// <summary>The settings with which Kibana's image is pinned, built and pushed. Fargate has either processor.</summary>
+    internal QuorumSettings OfKibana => this with
+    {
+        Product = "kibana",
+        RepositoryName = Infra.KibanaRepositoryName,
+        BaseImage = $"docker.elastic.co/kibana/kibana:{ElasticsearchVersion}",
+        Platform = Platforms[0],
+    };
+
     /// <summary>Elasticsearch version, e.g. <c>8.19.26</c>; the base image's tag must agree.</summary>
     [Setting(Carry.Shape)]
     public required string ElasticsearchVersion { get; init; }
@@ -151,7 +169,7 @@ public sealed record QuorumSettings
 
     public ProvisionOptions Provision { get; init; } = new();
 
-    public string ImageFolder => Path.Combine(Root, "images", "elasticsearch");
+    public string ImageFolder => Path.Combine(Root, "images", Product);
 
     public string ArtifactsFolder => Path.Combine(Root, "artifacts");
 

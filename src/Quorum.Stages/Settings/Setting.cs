@@ -33,6 +33,12 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, Carry Ca
         ($"--{InputProblem.Kebab(InfraOptions.Parameter)}", Carry.Address),
     ];
 
+    /// <summary>A run that was started with these words.</summary>
+    public static Invocation Run(string profile, IReadOnlyList<string> typed) => new(profile, typed, Options)
+    {
+        Switches = [.. All.Zip(Options).Where(each => each.First.Form.Type == typeof(bool)).Select(each => each.Second.Name)],
+    };
+
     /// <summary>Set where the infrastructure holds and checks the value.</summary>
     public InfraConfigKey? Key { get; } =
         InfraConfigKeys.All.FirstOrDefault(key => key.Property.Name == Property.Name || key.Property.Name == Parameter);

@@ -43,6 +43,10 @@ public sealed record ClusterStatus(
     [JsonInclude]
     internal IReadOnlyList<TierRoom> Room { get; init; } = [];
 
+    /// <summary>Its version and health, or what is wrong with it; null when the cluster has none.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Kibana { get; init; }
+
     /// <summary>The shards could not be read, so their counts mean nothing.</summary>
     internal bool CopiesAreUnknown { get; init; }
 

@@ -16,6 +16,14 @@ public sealed partial class PrintedCommandTests
     ];
 
     [Theory]
+    [InlineData("Deploy --kibana", "--kibana")]
+    [InlineData("--kibana Deploy", "--kibana")]
+    [InlineData("Deploy --kibana --write-proof off", "--kibana --write-proof off")]
+    [InlineData("Deploy --kibana false", "--kibana false")]
+    public void Switch_WithOrWithoutAValue_IsCarriedAsItWasTyped(string typed, string carried) =>
+        Assert.Equal($"./build.sh Plan {carried}", Setting.Run("local", typed.Split(' ')).Write(Advice.Plan));
+
+    [Theory]
     [InlineData("local", "Deploy --cluster-name other")]
     [InlineData("staging", "Deploy --profile staging --cluster-name other --infra-options natGateways=one")]
     public void Commands_OfAllMessages_AreAcceptedAndMeanTheSameCluster(string profile, string typed)

@@ -257,7 +257,7 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
         }
 
         // What roles called is their own affair: the execution role's in the preflight.
-        private static async Task<IReadOnlyList<Call>> RecordedAsync(Deployment deployment)
+        internal static async Task<IReadOnlyList<Call>> RecordedAsync(Deployment deployment)
         {
             using var http = new LocalAccessKey(deployment.Settings.LocalKeyFile).Client();
             var record = JsonNode.Parse(await http.GetStringAsync(new Uri($"{deployment.Settings.LocalEndpoint}/_quorum/calls")))!;

@@ -82,11 +82,14 @@ public sealed class DeployRightsTests
         Assert.Equal((uses, compares), (allowed.Contains("kms:CreateGrant"), allowed.Contains("kms:GetKeyPolicy")));
     }
 
-    [Fact]
-    public async Task Policies_LongestNames_FitIamsSizesAndHaveEachSidOnce()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Policies_LongestNames_FitIamsSizesAndHaveEachSidOnce(bool kibana)
     {
         const int managedPolicy = 6144, inlinePoliciesOfARole = 10_240, policyName = 128;
-        var graph = await Configs.LongestNames.GraphAsync();
+        var longest = Configs.LongestNames;
+        var graph = await (kibana ? longest with { Kibana = true, RepositoryName = longest.RepositoryName[7..] } : longest).GraphAsync();
         Assert.All(graph.OfType("aws:iam/policy:Policy"), policy =>
         {
             Assert.InRange(policy.Text("policy")!.Length, 1, managedPolicy);

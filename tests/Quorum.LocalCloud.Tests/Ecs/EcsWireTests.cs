@@ -111,8 +111,8 @@ public sealed class EcsWireTests
         var missing = await ecs.Client.DescribeServicesAsync(new() { Cluster = Graphs.Cluster, Services = ["none"] });
         Assert.Equal("MISSING", Assert.Single(missing.Failures).Reason);
         var refused = await Assert.ThrowsAsync<UnsupportedFeatureException>(() => ecs.Client.CreateServiceAsync(
-            new() { Cluster = Graphs.Cluster, ServiceName = "x", TaskDefinition = "f", LaunchType = LaunchType.FARGATE }));
-        Assert.Contains("FARGATE", refused.Message);
+            new() { Cluster = Graphs.Cluster, ServiceName = "x", TaskDefinition = "f", LaunchType = "EXTERNAL" }));
+        Assert.Contains("EXTERNAL", refused.Message);
     }
 
     [Fact]

@@ -66,6 +66,10 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.DefinitionsAsync("/_security/role", default));
         await Call(() => Client.DeleteUserAsync("ann", default));
         await Call(() => Client.DeleteRoleAsync("quorum_smoke", default));
+        await Call(() => Client.CreateKibanaTokenAsync("first", default));
+        await Call(() => Client.KibanaTokensAsync(default));
+        await Call(() => Client.DeleteKibanaTokenAsync("first", default));
+        await cluster.SucceedAsync("GET", "/_security/user/_privileges");
         await Call(() => Client.CertificatesAsync(default));
     }
 

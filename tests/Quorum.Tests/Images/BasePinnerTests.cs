@@ -134,6 +134,28 @@ public sealed class BasePinnerTests
         Assert.Equal(refusal is null, BaseLock.Read(settings.Root).Images.ContainsKey(reference));
     }
 
+    [Fact]
+    public async Task Kibana_OncePinned_IsPinnedWithEachPatchWhateverTheProfile()
+    {
+        using var root = new TempFolder().Write("images/elasticsearch/base.lock.json", """{"images":{}}""")
+            .Write(".nuke/parameters.json", "{}");
+        var settings = EngineFinderTests.Settings(root.Path) with { BaseImage = "r.test/es:8.17.2", SkipRules = [ImageSignature.Rule] };
+        using var registry = new Registry(request => request.RequestUri!.Segments[^1] is "8.17.2" or "8.17.3"
+            ? WithDigest(Digest)
+            : new(HttpStatusCode.NotFound));
+        var pinner = new BasePinner(new HttpClient(registry), new ManualClock());
+
+        await pinner.RunAsync(settings, TestContext.Current.CancellationToken);
+        Assert.Empty(Pinned());
+        await pinner.RunAsync(settings with { Kibana = true }, TestContext.Current.CancellationToken);
+        await pinner.NextPatchAsync(settings, TestContext.Current.CancellationToken);
+
+        Assert.Equal(["8.17.2", "8.17.3"], Pinned());
+
+        IEnumerable<string> Pinned() =>
+            BaseLock.Read(root.Path).Images.Keys.Where(image => image.Contains("/kibana/kibana:")).Select(image => image.Split(':')[1]);
+    }
+
     /// <summary>The registry has two more patches of 8.17, and 8.18.</summary>
     [Theory]
     [InlineData("""{"ElasticsearchVersion": "8.17.2", "BaseImage": "r.test/es:8.17.2"}""")]

@@ -101,7 +101,7 @@ public sealed class ConfigurationPropertyTests : IDisposable
     }
 
     // Sample's seed fixes only its first case.
-    private static void ForSeeds<T>(int count, Gen<T> cases, Action<T> check)
+    internal static void ForSeeds<T>(int count, Gen<T> cases, Action<T> check)
     {
         var random = new PCG(1, 2026);
         for (var index = 0; index < count; index++)

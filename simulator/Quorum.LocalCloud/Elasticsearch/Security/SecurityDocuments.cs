@@ -37,7 +37,7 @@ public sealed record StoredRole(IReadOnlyList<string> Cluster, IReadOnlyList<Sto
 
     public string? Description { get; init; }
 
-    /// <summary>Only kept: no modelled call depends on it, or on <see cref="RunAs"/>.</summary>
+    /// <summary>Only kept and shown: no modelled call is decided by it, or by <see cref="RunAs"/>.</summary>
     public JsonNode? Applications { get; init; }
 
     public IReadOnlyList<string> RunAs { get; init; } = [];
@@ -73,7 +73,13 @@ public static class SecurityDocuments
             "apm_system" or "beats_system" or "kibana_system" or "logstash_system" => new(["monitor"], []),
             _ => new([], []),
         };
-        return rights with { Metadata = Reserved };
+        var inKibana = name switch { SuperuserRole or "kibana_admin" or "editor" => "all", "viewer" => "read", _ => null };
+        var application = new { application = "kibana-.kibana", privileges = new[] { inKibana }, resources = new[] { "*" } };
+        return rights with
+        {
+            Metadata = Reserved,
+            Applications = inKibana is null ? null : JsonSerializer.SerializeToNode(new[] { application }),
+        };
     });
 
     /// <summary>The metadata of what is built in.</summary>

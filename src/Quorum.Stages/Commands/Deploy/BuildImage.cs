@@ -25,14 +25,20 @@ public sealed class BuildImage(StageContext context)
     public const string TagLabel = "org.quorum.content-tag";
 
     private readonly QuorumSettings _settings = context.Settings;
-    private readonly EcrRepository _repository = new(context.Aws.Ecr, context.Settings);
 
     // The previews of three stages ask for it.
     private string? _tag;
 
+    private BuildImage(StageContext context, QuorumSettings settings) : this(context) => _settings = settings;
+
     /// <summary>The image's folder, read once.</summary>
     /// <exception cref="StageException">It is refused.</exception>
-    public ImageSource Source => field ??= ReadSource(_settings);
+    public ImageSource Source => field ??= _settings.AreOfKibana ? KibanaSource.Read(_settings) : ReadSource(_settings);
+
+    /// <summary>The same for Kibana's image; null when the cluster has no Kibana.</summary>
+    internal BuildImage? Kibana => field ??= _settings is { Kibana: true, AreOfKibana: false } ? new(context, _settings.OfKibana) : null;
+
+    private EcrRepository Repository => new(context.Aws.Ecr, _settings);
 
     /// <exception cref="StageException">Refused (configuration, unpinned base, no engine) or failed; nothing was pushed.</exception>
     public async Task<StageRun<BuiltImage>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -41,6 +47,16 @@ public sealed class BuildImage(StageContext context)
         var declarations = new ClusterDeclarations(context);
         await context.RequireAccountOnAwsAsync(progress, cancellation);
         var upgrade = await context.Upgrade.RequireAsync(cancellation);
+        if (Kibana is not null) await Kibana.TagAsync(cancellation, _settings.Cloud == CloudKind.Aws);
+        var (outcome, image) = await BuildAsync(digest => declarations.CheckAsync(digest, cancellation), progress, cancellation);
+        var kibana = Kibana is null ? null : await Kibana.BuildAsync(check: null, progress, cancellation);
+        return new(outcome.With(upgrade).WithKibana(kibana?.Outcome), image with { Kibana = kibana?.Value });
+    }
+
+    /// <param name="check">Gets the digest, if the registry has the image, before anything is built. It returns warnings.</param>
+    private async Task<StageRun<BuiltImage>> BuildAsync(
+        Func<string?, Task<KeyValuePair<string, string>[]>>? check, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
         var (image, arguments, found, whyNone) = await ReadAsync(_settings.Cloud == CloudKind.Aws, cancellation);
         using var _ = found;
         var tag = image.Tag;
@@ -50,8 +66,8 @@ public sealed class BuildImage(StageContext context)
             ("platform", _settings.Platform),
         ];
         progress.Report(new("tag", tag, null, $"{image.Context.Entries.Count} entries"));
-        var digest = (await _repository.ImageAsync(tag, cancellation))?.ImageDigest;
-        var warnings = await declarations.CheckAsync(digest, cancellation);
+        var digest = (await Repository.ImageAsync(tag, cancellation))?.ImageDigest;
+        var warnings = check is null ? [] : await check(digest);
         if (digest is not null)
             return Ended(
                 StageOutcome.Unchanged(nameof(BuildImage), "the registry has this content", [.. facts, ("digest", digest)]),
@@ -63,7 +79,9 @@ public sealed class BuildImage(StageContext context)
             // The Dockerfile would set the version's label, but it is not run here.
             labels["org.opencontainers.image.version"] = _settings.ElasticsearchVersion;
             var files = Durations.Count(image.Context.Entries.Count(entry => entry.Kind == ContextKind.File), "file");
-            var said = $"packed {files}; simulated nodes need no Docker build";
+            var said = _settings.AreOfKibana
+                ? $"simulated, because {whyNone}"
+                : $"packed {files}; simulated nodes need no Docker build";
             return Ended(
                 StageOutcome.Changed(nameof(BuildImage), said, [.. facts, ("why not built", whyNone)]),
                 image with { Packed = new(new(image.Context.OpenTar), labels) });
@@ -76,7 +94,7 @@ public sealed class BuildImage(StageContext context)
         foreach (var part in image.Parts)
         {
             // A platform's image that an interrupted run pushed needs no second build. Only the content tag says that all are there.
-            if (await _repository.ImageAsync(part.Tag, cancellation) is not null || await IsOnEngineAsync(part)) continue;
+            if (await Repository.ImageAsync(part.Tag, cancellation) is not null || await IsOnEngineAsync(part)) continue;
             steps.AddRange(await builder.BuildAsync(part, arguments, labels, progress, cancellation));
         }
 
@@ -88,7 +106,7 @@ public sealed class BuildImage(StageContext context)
             image);
 
         StageRun<BuiltImage> Ended(StageOutcome outcome, BuiltImage made) =>
-            new(outcome.With([upgrade, .. Source.Facts, .. warnings]), made);
+            new(outcome.With([.. Source.Facts, .. warnings]), made);
 
         async Task<bool> IsOnEngineAsync(ImagePart part)
         {
@@ -108,16 +126,16 @@ public sealed class BuildImage(StageContext context)
     public async Task<StageOutcome> PreviewAsync(CancellationToken cancellation)
     {
         context.Upgrade.RequireVersion();
-        var found = Source.Facts;
+        KeyValuePair<string, string>[] found = [.. Source.Facts, .. Kibana?.Source.Facts ?? []];
         if (await LocalUp.IsNeededAsync(context, cancellation))
             return StageOutcome.Planned(nameof(BuildImage), $"would build, unless the registry has this content: {LocalUp.NotRunning}")
                 .With(found);
         var upgrade = await context.Upgrade.RequireAsync(cancellation);
         var (tag, digest) = await LookAsync(cancellation);
         var outcome = digest is null
-            ? StageOutcome.Planned(nameof(BuildImage), $"would build {_settings.RepositoryName}:{tag}", ("tag", tag))
+            ? StageOutcome.Planned(nameof(BuildImage), $"would build {Name(tag)}", ("tag", tag))
             : StageOutcome.Unchanged(nameof(BuildImage), "the registry has this content", ("tag", tag), ("digest", digest));
-        return outcome.With([upgrade, .. found]);
+        return outcome.With([upgrade, .. found]).WithKibana(Kibana is null ? null : await Kibana.PreviewAsync(cancellation));
     }
 
     /// <summary>Reads only: the tag for the present input, and its digest when the registry has it.</summary>
@@ -125,7 +143,7 @@ public sealed class BuildImage(StageContext context)
     public async Task<(string Tag, string? Digest)> LookAsync(CancellationToken cancellation)
     {
         var tag = _tag ??= await TagAsync(cancellation, _settings.Cloud == CloudKind.Aws);
-        return (tag, (await _repository.ImageAsync(tag, cancellation))?.ImageDigest);
+        return (tag, (await Repository.ImageAsync(tag, cancellation))?.ImageDigest);
     }
 
     /// <summary>The tag for the present input. Asks no registry.</summary>
@@ -136,6 +154,8 @@ public sealed class BuildImage(StageContext context)
         engine?.Dispose();
         return image.Tag;
     }
+
+    internal string Name(string tag) => $"{_settings.RepositoryName}:{tag}";
 
     /// <summary>The previews of three stages share one, so that the image's folder is read once.</summary>
     internal static BuildImage Of(CommandRun run) => run.Values.Find<BuildImage>() ?? run.Values.Keep(new BuildImage(run.Context));

@@ -27,8 +27,11 @@ internal sealed class ClusterDeclarations(StageContext context)
         .SelectMany(definition => JsonTree.Flat(definition.Body).Select(value => ($"{definition.Id}: {value.Key}", value.Value)))
         .ToDictionary();
 
-    public static IReadOnlyList<Definition> Read(QuorumSettings settings) =>
-        ClusterFolder.Read(settings.Root, ElasticsearchVersion.Parse(settings.ElasticsearchVersion), ProfileNames.Of(settings));
+    public static IReadOnlyList<Definition> Read(QuorumSettings settings)
+    {
+        var read = ClusterFolder.Read(settings.Root, ElasticsearchVersion.Parse(settings.ElasticsearchVersion), ProfileNames.Of(settings));
+        return settings.Kibana ? [.. read.Select(DeclaredUsers.WithKibana)] : read;
+    }
 
     public bool DiffersFrom(Dictionary<string, string>? earlier) => !(Hashes ?? []).ToHashSet().SetEquals(earlier ?? []);
 

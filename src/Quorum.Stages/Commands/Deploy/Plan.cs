@@ -21,7 +21,8 @@ internal sealed record PlanCommand(string Root, string? Since) : View
     {
         var plan = await new Plan(run.Context).RunAsync(Since, run.Cancellation);
         (string, string Text)[] parts = [("Image", plan.Image), ("Infrastructure", plan.Infra), ("Roll", plan.Roll)];
-        foreach (var (title, text) in plan.Declared.Length == 0 ? parts : [.. parts, ("cluster/", plan.Declared)])
+        (string, string Text)[] extras = [("cluster/", plan.Declared), ("Kibana", plan.Kibana is null ? "" : $"{plan.Kibana}\n")];
+        foreach (var (title, text) in parts.Concat(extras.Where(part => part.Text.Length > 0)))
             Console.WriteLine($"{title}\n{new string('─', title.Length)}\n{text}");
         var refusal = plan.Refusal is null ? "" : $"Deploy would say: {plan.Refusal}\n\n";
         Console.Write(refusal);
@@ -37,6 +38,7 @@ internal sealed record PlanCommand(string Root, string? Since) : View
                 $"## Plan of {Markdown.Inline(run.Settings.Profile)}\n\nImage: {Markdown.Inline(plan.Image)}\n\n"
                     + $"{Markdown.Block($"{refusal}{plan.Infra}\nRoll: {plan.Roll}")}\n"
                     + (plan.Declared.Length > 0 ? $"cluster/:\n\n{Markdown.Block(plan.Declared)}\n" : "")
+                    + (plan.Kibana is null ? "" : $"Kibana: {Markdown.Inline(plan.Kibana)}\n\n")
                     + Markdown.Block(plan.Mermaid, "mermaid"));
     }
 }
@@ -51,6 +53,9 @@ public sealed record DeploymentPlan(string Image, string Infra, string Roll, str
 
     /// <summary>What the folder <c>cluster/</c> would change; empty without one.</summary>
     public string Declared { get; init; } = "";
+
+    /// <summary>What would happen to Kibana; null when nothing would.</summary>
+    internal string? Kibana { get; init; }
 }
 
 /// <summary>What <c>artifacts/plan.json</c> keeps of a plan.</summary>
@@ -65,6 +70,10 @@ public sealed record KeptPlan(
     /// <summary>The values in <c>cluster/</c>, without those that look like secrets.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, string>? Values { get; init; }
+
+    /// <summary>Of Kibana's image; null without Kibana.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? KibanaTag { get; set; }
 }
 
 [JsonSerializable(typeof(KeptPlan))]
@@ -77,8 +86,15 @@ public sealed class Plan(StageContext context)
     private readonly ClusterDeclarations _declarations = new(context);
 
     /// <param name="since">The file of an earlier plan to compare with; null compares with the cluster.</param>
-    public Task<DeploymentPlan> RunAsync(string? since, CancellationToken cancellation) =>
-        EarlierResult.OfPlan(context.Settings.Root, since) is { } earlier ? CompareAsync(earlier, cancellation) : MakeAsync(cancellation);
+    public async Task<DeploymentPlan> RunAsync(string? since, CancellationToken cancellation)
+    {
+        var earlier = EarlierResult.OfPlan(context.Settings.Root, since);
+        var tag = _build.Kibana is null ? null : await _build.Kibana.TagAsync(cancellation);
+        var plan = earlier is null ? await MakeAsync(cancellation) : await CompareAsync(earlier, cancellation);
+        if (earlier is not null && earlier.KibanaTag != tag)
+            plan = plan with { Kibana = tag is null ? "removed" : earlier.KibanaTag is null ? "added" : "a new task, for another image" };
+        return plan with { Changes = plan.Changes || plan.Kibana is not null, Kept = plan.Kept with { KibanaTag = tag } };
+    }
 
     /// <summary>What a deployment would do to the cluster that is there.</summary>
     private async Task<DeploymentPlan> MakeAsync(CancellationToken cancellation)
@@ -92,8 +108,8 @@ public sealed class Plan(StageContext context)
         if (why is not null)
         {
             var content = await _build.TagAsync(cancellation);
-            var roll = $"not known yet: {why}{Environment.NewLine}";
-            return new(Warned(Name(content)), infra.Render(infra.RenderDiff()), roll, infra.Mermaid, Changes: true, Keep(content, infra))
+            var (name, roll) = (Warned(_build.Name(content)), $"not known yet: {why}{Environment.NewLine}");
+            return new(name, infra.Render(infra.RenderDiff()), roll, infra.Mermaid, Changes: true, Keep(content, infra))
             {
                 Declared = (await _declarations.PlanAsync(cluster: null, cancellation)).Text,
             };
@@ -110,7 +126,9 @@ public sealed class Plan(StageContext context)
         }
 
         var (tag, digest) = await _build.LookAsync(cancellation);
-        var image = digest is null ? $"build and push {Name(tag)}" : $"nothing to build or push: {Name(tag)} is in the registry";
+        var image = digest is null
+            ? $"build and push {_build.Name(tag)}"
+            : $"nothing to build or push: {_build.Name(tag)} is in the registry";
         var (order, rolls, cluster, refusal) = await RollPreview.MakeAsync(context, _build, cancellation);
         order = await context.Upgrade.ChecklistAsync(cluster, cancellation) + order;
         var declared = await _declarations.PlanAsync(cluster, cancellation, isNew: present is null, keepsImage: !rolls);
@@ -118,6 +136,7 @@ public sealed class Plan(StageContext context)
         return new(Warned(image), infra.Render(diff), order, infra.Mermaid, digest is null || changes || rolls, Keep(tag, infra))
         {
             Declared = declared.Text,
+            Kibana = await ClusterKibana.PlanAsync(context, cluster, _build, cancellation),
             // On an account the guards are part of the stack's preview, which has passed.
             Refusal = refusal ?? (kept.Cloud == CloudKind.Local ? await RefusalAsync(infra.Diff, kept.Provision, cancellation) : null),
         };
@@ -145,7 +164,7 @@ public sealed class Plan(StageContext context)
         var same = tag == since.Tag;
         var declared = _declarations.Since(since.Declared, since.Values);
         return new(
-            Warned(same ? "the same as before" : $"another one: {Name(tag)}"),
+            Warned(same ? "the same as before" : $"another one: {_build.Name(tag)}"),
             infra.RenderComparison(),
             same ? $"none for the image{Environment.NewLine}" : $"every slot, for the image{Environment.NewLine}",
             infra.Mermaid,
@@ -171,8 +190,6 @@ public sealed class Plan(StageContext context)
         new(tag, JsonElement.Parse(infra.Json), _declarations.Hashes) { Values = _declarations.Values };
 
     private string Warned(string image) => image + string.Concat(_build.Source.Warnings.Select(warning => $"\n  warning: {warning}"));
-
-    private string Name(string tag) => $"{context.Settings.RepositoryName}:{tag}";
 
     // Before there are credentials, a plan still tells resources and cost.
     private async Task<string?> WhyNoAccountAsync(CancellationToken cancellation)

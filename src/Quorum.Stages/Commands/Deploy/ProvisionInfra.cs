@@ -3,6 +3,7 @@ using Pulumi.Automation;
 using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Provisioning;
+using Quorum.Roll;
 using Quorum.Secrets;
 using Quorum.Settings;
 
@@ -84,6 +85,12 @@ public sealed class ProvisionInfra(StageContext context)
             await guard.RequireAsync(plan, token);
             var addresses = plan.Count(step => step is { Operation: OperationType.Create, Type: AddressQuota.Type });
             await RequireAddressesAsync(addresses, progress, token);
+            if (!plan.Any(step => step is { Operation: OperationType.Delete, Name: "sg-kibana" })) return;
+            // The other guards come later, and a plan that they stop must have changed nothing.
+            DriftGuard.Require(plan, options.Allow);
+            if (options.AsDeployRole) DriftGuard.RequireNothingByHand(plan, context.Settings.Profile);
+            progress.Report(new("kibana", "stopping"));
+            await new KibanaService(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock).DeleteAsync(token);
         }
     }
 

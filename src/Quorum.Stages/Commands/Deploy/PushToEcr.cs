@@ -30,12 +30,24 @@ public sealed class PushToEcr(StageContext context, BuiltImage built)
     private readonly EcrRepository _repository = new(context.Aws.Ecr, context.Settings);
     private readonly RegistryLogin _login = new(context.Aws.Ecr, context.Clock);
 
+    private PushToEcr(StageContext context, BuiltImage built, QuorumSettings settings) : this(context, built) =>
+        (_settings, _repository) = (settings, new(context.Aws.Ecr, settings));
+
     /// <exception cref="StageException">The image was not pushed, or must not be deployed (scan).</exception>
     public async Task<StageRun<PushedImage>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         await using var change = await context.BeginChangeAsync(progress, cancellation);
         var upgrade = await context.Upgrade.RequireAsync(cancellation);
         var account = await context.RequireAccountAsync(progress, cancellation);
+        var (outcome, image) = await EnsureAsync(progress, cancellation);
+        var kibana = built.Kibana is null
+            ? null
+            : await new PushToEcr(context, built.Kibana, _settings.OfKibana).EnsureAsync(progress, cancellation);
+        return new(outcome.With(account, upgrade).WithKibana(kibana?.Outcome), image with { Kibana = kibana?.Value });
+    }
+
+    private async Task<StageRun<PushedImage>> EnsureAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
         var (uri, changes) = await _repository.EnsureAsync(cancellation);
         var done = new List<string>(changes);
         using var registry = new OciRegistry(uri, _login);
@@ -46,7 +58,8 @@ public sealed class PushToEcr(StageContext context, BuiltImage built)
         if (await retention.KeepAsync(image, built.Tag, cancellation)) done.Add("protected from the lifecycle policy");
         var scan = await ScanAsync(justPushed: existing is null, progress, cancellation);
         var document = Sbom.Create(_settings, built, uri, image.ImageDigest);
-        var file = Path.Combine(Directory.CreateDirectory(_settings.ArtifactsFolder).FullName, Sbom.FileName);
+        var name = _settings.AreOfKibana ? $"{_settings.Product}-{Sbom.FileName}" : Sbom.FileName;
+        var file = Path.Combine(Directory.CreateDirectory(_settings.ArtifactsFolder).FullName, name);
         await File.WriteAllBytesAsync(file, document, cancellation);
         if (await Sbom.AttachAsync(registry, image.ImageDigest, document, cancellation)) done.Add("SBOM attached");
         var released = await retention.ReleaseAsync(image.ImageDigest, context.DeployedImages.DigestsAsync, cancellation);
@@ -61,7 +74,7 @@ public sealed class PushToEcr(StageContext context, BuiltImage built)
         var outcome = done.Count == 0
             ? StageOutcome.Unchanged(nameof(PushToEcr), "the registry has this image", facts)
             : StageOutcome.Changed(nameof(PushToEcr), string.Join("; ", done), facts);
-        return new(outcome.With(account, upgrade), pushed);
+        return new(outcome, pushed);
     }
 
     public static async Task<StageOutcome> PreviewAsync(StageContext context, BuildImage build, CancellationToken cancellation)
@@ -69,9 +82,10 @@ public sealed class PushToEcr(StageContext context, BuiltImage built)
         if (await LocalUp.IsNeededAsync(context, cancellation))
             return StageOutcome.Planned(nameof(PushToEcr), $"would push what BuildImage builds: {LocalUp.NotRunning}");
         var (tag, digest) = await build.LookAsync(cancellation);
-        return digest is null
-            ? StageOutcome.Planned(nameof(PushToEcr), $"would push {context.Settings.RepositoryName}:{tag}", ("tag", tag))
+        var outcome = digest is null
+            ? StageOutcome.Planned(nameof(PushToEcr), $"would push {build.Name(tag)}", ("tag", tag))
             : StageOutcome.Unchanged(nameof(PushToEcr), "the registry has this image", ("tag", tag), ("digest", digest));
+        return outcome.WithKibana(build.Kibana is null ? null : await PreviewAsync(context, build.Kibana, cancellation));
     }
 
     private async Task<ImageDetail> PushAsync(
@@ -135,7 +149,7 @@ public sealed class PushToEcr(StageContext context, BuiltImage built)
     // ECR scans images, not an index.
     private async Task<string> ScanAsync(bool justPushed, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var gate = new ScanGate(context.Aws.Ecr, context.Clock, ScanException.Read(_settings.ImageFolder));
+        var gate = new ScanGate(context.Aws.Ecr, context.Clock, ScanException.Read(_settings.ImageFolder)) { Product = _settings.Product };
         var said = new List<string>();
         foreach (var part in built.Parts)
         {

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.Images;
 using Quorum.Registry;
 using Quorum.Roll;
 using Quorum.Rollout;
@@ -51,19 +52,27 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
         var outcome = rolled.Outcome.With([conditions, .. snapshot, await _snapshot.SetUpAsync(progress, cancellation)]);
         if (data is not null) outcome = outcome.With("Data before the upgrade", data);
         if (users is not null) outcome = outcome.With("Users", users);
-        try
-        {
-            outcome = await declarations.ApplyAsync(cluster, outcome, progress, cancellation);
-        }
-        catch (Exception failure) when (failure is StageException or ElasticsearchException)
-        {
-            throw new AfterRollException(failure) { Evidence = rolled.Value };
-        }
+        outcome = await AfterTheRollAsync(declarations.ApplyAsync(cluster, outcome, progress, cancellation));
         var after = LeavingSlots.AreIn(cluster.Infra)
             ? await new LeavingSlots(context).RemoveAsync(cluster, progress, cancellation)
             : cluster;
+        if (after.Kibana is { } kibana && image.Kibana is { } its)
+            outcome = outcome.WithKibana(
+                await AfterTheRollAsync(kibana.DeployAsync(KibanaTask.Of(its.ByDigest, context.Settings), progress, cancellation)));
         string[] next = [await after.Site.OnOldInstancesAsync(cancellation), LeavingSlots.HowToDeleteVolumes(after.Infra) ?? ""];
         return new(outcome with { Next = [.. outcome.Next, .. next.Where(line => line.Length > 0)] }, rolled.Value with { After = after });
+
+        async Task<StageOutcome> AfterTheRollAsync(Task<StageOutcome> step)
+        {
+            try
+            {
+                return await step;
+            }
+            catch (Exception failure) when (failure is StageException or ElasticsearchException)
+            {
+                throw new AfterRollException(failure) { Evidence = rolled.Value };
+            }
+        }
     }
 
     public static async Task<StageOutcome> PreviewAsync(StageContext context, BuildImage build, CancellationToken cancellation)
@@ -76,7 +85,9 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
         if (cluster is not null) await context.Upgrade.RequireDataAsync(cluster, ClusterUse.Smoke, cancellation);
         var (declared, changes) = await declarations.PlanAsync(cluster, cancellation);
         if (declared.Length > 0) text = $"{text.TrimEnd()}\ncluster/:\n{declared}";
-        return rolls || changes
+        var kibana = await ClusterKibana.PlanAsync(context, cluster, build, cancellation);
+        if (kibana is not null) text = $"{text.TrimEnd()}\nKibana: {kibana}";
+        return rolls || changes || kibana is not null
             ? StageOutcome.Planned(nameof(RollService), text.TrimEnd())
             : StageOutcome.Unchanged(nameof(RollService), text.TrimEnd());
     }

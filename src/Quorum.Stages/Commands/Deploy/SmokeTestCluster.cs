@@ -68,6 +68,7 @@ public sealed class SmokeTestCluster(StageContext context, ProvisionedCluster cl
             : null;
         var result = await new SmokeStage(client, context.Clock, writer) { LooksOnce = LeavingSlots.AreIn(cluster.Infra) }.TestAsync(
             expected, async () => (await cluster.Status.ExpectationAsync(digest, cancellation)).Expected, progress, cancellation);
+        if (cluster.Kibana is { } kibana) result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(cancellation)] };
         var doubts = context.Settings.KnownVersions.Doubts(context.Settings.ElasticsearchVersion, context.Clock.Now);
         // Warnings, not failures, and none after a roll: an alarm speaks of the minutes before.
         var alarms = digest is null ? await cluster.Status.AlarmsAsync(cancellation) : [];

@@ -1,3 +1,4 @@
+using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Secrets;
 
@@ -40,7 +41,8 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
         {
             await snapshots.EnsureAsync(progress, cancellation);
             var taken = await snapshots.TakeAsync(why, null, progress, cancellation);
-            return [new(Fact, $"{taken.Repository}/{taken.Snapshot}: {taken.State}, {taken.Shards} shards")];
+            var features = cluster.Kibana is null ? "" : await FeaturesAsync(taken, cancellation);
+            return [new(Fact, $"{taken.Repository}/{taken.Snapshot}: {taken.State}, {taken.Shards} shards{features}")];
         }
         catch (StageException none)
         {
@@ -50,6 +52,16 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
                     + Advice.Again.With("--skip-rules", SkippableRules.SnapshotBeforeUpgrade),
                 none);
         }
+    }
+
+    /// <summary>The global state brings every feature state with it. That of Kibana is the only way back from its migration.</summary>
+    private async Task<string> FeaturesAsync(SnapshotInfo taken, CancellationToken cancellation)
+    {
+        var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        var content = (await client.SnapshotContentsAsync(taken.Repository, taken.Snapshot, cancellation)).Single();
+        return content.FeatureStates.Any(feature => feature.FeatureName == "kibana")
+            ? ", with the feature state kibana"
+            : "; Kibana has no indices yet";
     }
 
     /// <summary>

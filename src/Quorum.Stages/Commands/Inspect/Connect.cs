@@ -31,9 +31,9 @@ public sealed class Connect(StageContext context, ProvisionedCluster cluster, st
     private readonly int _port = ReadPort(port, account);
 
     /// <exception cref="InputException">The port or the account's name is wrong.</exception>
-    internal static int ReadPort(string? port, string? account)
+    internal static int ReadPort(string? port, string? account, int usual = TaskDefinitionSpec.HttpPort)
     {
-        var (number, problems) = (LocalProxy.FreePort(TaskDefinitionSpec.HttpPort), new List<InputProblem>());
+        var (number, problems) = (LocalProxy.FreePort(usual), new List<InputProblem>());
         if (port is not null && !(int.TryParse(port, out number) && number is >= Limits.MinPort and <= Limits.MaxPort))
             problems.Add(new("ConnectPort", port, $"expected a number from {Limits.MinPort} to {Limits.MaxPort}"));
         if (account is not null && Account.NameProblem(account) is { } right) problems.Add(new("ConnectAs", account, $"expected {right}"));
@@ -66,7 +66,9 @@ public sealed class Connect(StageContext context, ProvisionedCluster cluster, st
         using var http = new HttpMessageInvoker(cluster.Connections.Reach(login));
         using var proxy = new LocalProxy(http, nodes, _port);
         proxy.Start();
-        var file = await WriteTokenAsync(proxy.Token, cancellation);
+        // For curl's -K: whoever may read the file may use the port.
+        var options = $"header = \"{LocalProxy.TokenHeader}: {proxy.Token}\"\nnoproxy = \"127.0.0.1\"\n";
+        var file = await WriteSecretAsync(context.Settings, "connect.curl", options, cancellation);
         try
         {
             var way = cluster.ThroughSsm ? "through the bastion" : "directly";
@@ -100,24 +102,24 @@ public sealed class Connect(StageContext context, ProvisionedCluster cluster, st
     /// <returns>The file, relative to the root.</returns>
     private async Task<string> WriteCaAsync(ClusterLogin login, CancellationToken cancellation)
     {
-        var file = TempFile("ca.crt");
+        var file = TempFile(context.Settings, "ca.crt");
         await File.WriteAllTextAsync(file, login.CaPem, cancellation);
         return Path.GetRelativePath(context.Settings.Root, file);
     }
 
-    private string TempFile(string name) => Path.Combine(
-        Directory.CreateDirectory(Path.Combine(context.Settings.Root, ".nuke", "temp")).FullName, $"{context.Settings.ClusterName}-{name}");
-
-    /// <summary>For curl's <c>-K</c>: whoever may read the file may use the port.</summary>
-    private async Task<string> WriteTokenAsync(string token, CancellationToken cancellation)
+    /// <summary>Writes a file that only this user may read.</summary>
+    internal static async Task<string> WriteSecretAsync(QuorumSettings settings, string name, string text, CancellationToken cancellation)
     {
-        var file = TempFile("connect.curl");
+        var file = TempFile(settings, name);
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         // An existing file would keep its rights when it is written over.
         File.Delete(file);
         await using var writer = new StreamWriter(new FileStream(file, options));
-        await writer.WriteAsync($"header = \"{LocalProxy.TokenHeader}: {token}\"\nnoproxy = \"127.0.0.1\"\n".AsMemory(), cancellation);
+        await writer.WriteAsync(text.AsMemory(), cancellation);
         return file;
     }
+
+    private static string TempFile(QuorumSettings settings, string name) =>
+        Path.Combine(Directory.CreateDirectory(Path.Combine(settings.Root, ".nuke", "temp")).FullName, $"{settings.ClusterName}-{name}");
 }

@@ -89,6 +89,7 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
         if (present is { Declared: true } && (request.Action == LoginAction.Remove || request.Indices.Count > 0))
             throw new StageException($"{name} is declared in cluster/users.yml.", $"change it there, then {Advice.Deploy}");
         var wanted = request.Kind == AccountKind.Application ? Account.Application(name) : Account.Reader(name, request.Indices);
+        wanted = wanted.WithKibana(cluster.Infra.Kibana is not null);
         if (present is not null && IsApplication(present) != IsApplication(wanted))
             throw new StageException(
                 $"The name {name} belongs to {(IsApplication(present) ? "an application" : "a person")}.",
@@ -122,7 +123,7 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
         return Outcome(
             await accounts.EnsureAsync(keepsRights ? present! : wanted, cancellation),
             keepsRights ? $"{wanted.Name} has a login" : $"{wanted.Name} may {(IsApplication(wanted) ? "use" : "read")} {indices}",
-            Advice.To("Connect").With("--connect-as", wanted.Name));
+            Advice.To(wanted.OwnRole.UsesKibana ? "Kibana" : "Connect").With("--connect-as", wanted.Name));
     }
 
     private async Task<StageOutcome> HandOutAsync(StageOutcome outcome, string name, string? caPem, CancellationToken cancellation)

@@ -31,6 +31,9 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
         var nodes = await cluster.NodesAsync(cancellation);
         var users = cluster.Secrets.Users(login => cluster.Connect(login, nodes));
 
+        var kibana = cluster.Kibana;
+        if (kibana is not null) await kibana.AddTokenAsync(cancellation);
+
         progress.Report(new("passwords", "rotating"));
         var rotated = string.Join(", ", await users.RotateAsync(cancellation));
         progress.Report(new("passwords", "rotated", Detail: rotated));
@@ -44,6 +47,7 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
         // Whoever read the former users' passwords had at least a roll's time to finish.
         await users.RetireAsync(cancellation);
         cluster.ForgetLogins();
+        if (kibana is not null) await kibana.RenewAsync(progress, cancellation);
         var outcome = until is null ? WaitsForClients(rotated) : StageOutcome.Changed(
             nameof(RotateSecrets),
             $"new passwords of {rotated}; new certificates until {until:yyyy-MM-dd}",
@@ -51,6 +55,7 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
             ("Rescue login", "new, on every node"),
             ("Certificates", $"of a new CA, until {until:yyyy-MM-dd}"),
             ("Rolls", "trust, then certificates"));
+        if (kibana is not null) outcome = outcome.With("Kibana", "a new service token; its encryption keys stay");
         return new(outcome with { Started = started }, rolled);
 
         async Task RollAsync(string what, CancellationToken stop)
@@ -61,6 +66,8 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
             var policy = RollPolicies.For(context.Settings);
             var run = await new ProvedRoll(context, cluster).RunAsync(nameof(RollService), goal, policy, progress, stop);
             rolled = run.Value;
+            // Kibana must trust the new CA before the second roll.
+            if (kibana is not null) await kibana.RenewAsync(progress, stop);
         }
     }
 

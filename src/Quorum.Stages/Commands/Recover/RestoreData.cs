@@ -48,7 +48,11 @@ public sealed class RestoreData(StageContext context, ProvisionedCluster cluster
         var declarations = request.IsWholeCluster || request.Features.Length > 0 ? new ClusterDeclarations(context) : null;
         await using var change = await context.BeginChangeAsync(progress, cancellation);
         var outcome = await WithPlanAsync(changes: true, plan => RestoreAsync(plan, progress, cancellation), cancellation);
-        return declarations is null ? outcome : await declarations.ApplyAsync(cluster, outcome, progress, cancellation);
+        if (declarations is null) return outcome;
+        outcome = await declarations.ApplyAsync(cluster, outcome, progress, cancellation);
+        // The restored users may lack its token.
+        if (cluster.Kibana is { } kibana) await kibana.RenewAsync(progress, cancellation);
+        return outcome;
     }
 
     /// <summary>The plan alone. Another cluster's repository is registered while it is read, which needs the lock.</summary>
@@ -134,6 +138,8 @@ public sealed class RestoreData(StageContext context, ProvisionedCluster cluster
         var record = _record ?? await BeginAsync(plan, progress, cancellation);
         if (plan.Features.Count > 0 && !record.HasState)
         {
+            // Kibana must not write while its indices are replaced.
+            if (plan.Features.Contains("kibana") && cluster.Kibana is { } running) await running.Service.StopAsync(cancellation);
             if (plan.Features.Contains(GlobalState)) await RestoreGlobalStateAsync(record, progress, cancellation);
             await RestoreFeaturesAsync(plan, watch, progress, cancellation);
             record = record with { HasState = true };

@@ -15,7 +15,18 @@ public sealed class BasePinner(HttpClient http, IClock clock)
     /// <exception cref="StageException">
     /// The registry lacks the tag, requires a login, or cannot be reached; the file is unchanged.
     /// </exception>
-    public async Task<StageOutcome> RunAsync(QuorumSettings settings, CancellationToken cancellation, bool write = true)
+    public async Task<StageOutcome> RunAsync(QuorumSettings settings, CancellationToken cancellation, bool write = true) =>
+        (await PinAsync(settings, write, cancellation)).WithKibana(await PinKibanaAsync(settings, write, cancellation));
+
+    // The workflow that refreshes the pins names no profile, so a pin that is there counts too.
+    private async Task<StageOutcome?> PinKibanaAsync(QuorumSettings settings, bool write, CancellationToken cancellation)
+    {
+        var repository = settings.OfKibana.BaseImage.Split(':')[0];
+        var isPinned = BaseLock.Read(settings.Root).Images.Keys.Any(image => image.Split(':')[0] == repository);
+        return settings.Kibana || isPinned ? await PinAsync(settings.OfKibana, write, cancellation) : null;
+    }
+
+    private async Task<StageOutcome> PinAsync(QuorumSettings settings, bool write, CancellationToken cancellation)
     {
         const string stage = "PinBaseImage";
         var image = settings.BaseImage;
@@ -52,13 +63,15 @@ public sealed class BasePinner(HttpClient http, IClock clock)
             ("release notes", $"https://github.com/elastic/elasticsearch/releases/tag/v{newest}"),
         ];
         if (!write) return StageOutcome.Planned(stage, $"would configure Elasticsearch {newest}", facts);
+        var kibana = await PinKibanaAsync(settings with { ElasticsearchVersion = $"{newest}" }, write, cancellation);
         var parameters = Path.Combine(settings.Root, ".nuke", "parameters.json");
         var text = (await File.ReadAllTextAsync(parameters, cancellation))
             .Replace($"\"{settings.ElasticsearchVersion}\"", $"\"{newest}\"", StringComparison.Ordinal)
             .Replace($"\"{settings.BaseImage}\"", $"\"{repository}:{newest}\"", StringComparison.Ordinal);
         await File.WriteAllTextAsync(parameters, text, cancellation);
         BaseLock.Write(settings.Root, $"{repository}:{newest}", digest, clock.Now);
-        return StageOutcome.Changed(stage, $"Elasticsearch {newest} is configured: read its release notes and commit it", facts);
+        return StageOutcome.Changed(stage, $"Elasticsearch {newest} is configured: read its release notes and commit it", facts)
+            .WithKibana(kibana);
 
         static ElasticsearchVersion Next(ElasticsearchVersion version) => version with { Patch = version.Patch + 1 };
     }

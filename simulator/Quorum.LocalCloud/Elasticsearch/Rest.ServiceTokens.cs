@@ -1,0 +1,60 @@
+using System.Text.RegularExpressions;
+using Quorum.LocalCloud.Elasticsearch.Security;
+using Quorum.Models.Elasticsearch;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+// The tokens of Kibana's service account.
+public sealed partial class Rest
+{
+    private const string Credentials = $"/_security/service/{ServiceTokens.Account}/credential";
+    private const string OfServiceAccounts = "cluster:admin/xpack/security/service_account";
+
+    private Route[] ServiceTokenRoutes =>
+    [
+        new("GET", Credentials, $"{OfServiceAccounts}/credential/get", FromState(Tokens)),
+        new("PUT|POST", $"{Credentials}/token/{{name}}", $"{OfServiceAccounts}/token/create", CreateTokenAsync, "refresh"),
+        new("DELETE", $"{Credentials}/token/{{name}}", $"{OfServiceAccounts}/token/delete", DeleteTokenAsync, "refresh"),
+    ];
+
+    private static object Tokens(RestCall call, ClusterState state)
+    {
+        Known(call);
+        RequireSecurityIndex(state);
+        var tokens = state.Security.Keys.Where(id => id.StartsWith(ServiceTokens.IdPrefix, StringComparison.Ordinal))
+            .ToDictionary(id => id[ServiceTokens.IdPrefix.Length..], _ => new { });
+        var nodes = new { total = state.Nodes.Count, successful = state.Nodes.Count, failed = 0 };
+        return new
+        {
+            service_account = ServiceTokens.Account,
+            count = tokens.Count,
+            tokens,
+            nodes_credentials = new { _nodes = nodes, file_tokens = new { } },
+        };
+    }
+
+    private Task<RestReply> CreateTokenAsync(RestCall call)
+    {
+        Known(call);
+        var name = call["name"]!;
+        if (!TokenName.IsMatch(name)) throw RestError.Invalid($"invalid service token name [{name}]");
+        var (id, (value, document)) = (ServiceTokens.IdPrefix + name, ServiceTokens.Make(name));
+        return PutAsync(
+            call,
+            id,
+            state => state.Security.ContainsKey(id)
+                ? throw new RestError(409, "version_conflict_engine_exception", $"[{id}]: version conflict, document already exists")
+                : document,
+            _ => new { created = true, token = new { name, value } });
+    }
+
+    private Task<RestReply> DeleteTokenAsync(RestCall call)
+    {
+        Known(call);
+        var id = ServiceTokens.IdPrefix + call["name"];
+        return PutAsync(call, id, _ => null, known => RestReply.Of(new { found = known }, known ? 200 : 404));
+    }
+
+    [GeneratedRegex(@"^[A-Za-z0-9-][A-Za-z0-9_-]{0,255}\z")]
+    private static partial Regex TokenName { get; }
+}

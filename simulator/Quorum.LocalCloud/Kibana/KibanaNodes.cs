@@ -1,0 +1,90 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Network;
+using Quorum.LocalCloud.Ssm;
+using Quorum.Models.Ecs;
+
+namespace Quorum.LocalCloud.Kibana;
+
+/// <summary>The nodes as a simulated Kibana reaches them: over the private network, with the CAs and the token of its start.</summary>
+internal sealed class KibanaNodes : IDisposable
+{
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
+
+    private readonly HttpClient _http;
+    private readonly Uri[] _hosts;
+    private readonly AuthenticationHeaderValue? _token;
+    private bool _isMigrated;
+
+    public KibanaNodes(World world, TaskLaunch launch)
+    {
+        Version = Version.Parse(launch.ImageConfig.Labels["org.opencontainers.image.version"]);
+        _hosts = JsonSerializer.Deserialize<Uri[]>(launch.Environment["QUORUM_HOSTS"])!;
+        _token = launch.Secrets.TryGetValue("QUORUM_TOKEN", out var token) ? new("Bearer", token) : null;
+        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        trust.CustomTrustStore.ImportFromPem(launch.Secrets.GetValueOrDefault("QUORUM_TLS_CA", ""));
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            SslOptions = { CertificateChainPolicy = trust },
+            ConnectCallback = async (to, cancellation) =>
+            {
+                var address = world.Do(() => BastionShell.Nodes(world)).FirstOrDefault(node => node.Name == to.DnsEndPoint.Host).Address
+                    ?? throw new IOException($"{to.DnsEndPoint.Host} was not found");
+                return await world.Get<PrivateNetwork>().ConnectAsync(new(IPAddress.Parse(address), to.DnsEndPoint.Port), cancellation);
+            },
+        };
+        _http = new(handler) { Timeout = AnswerLimit };
+    }
+
+    public Version Version { get; }
+
+    public bool HasSecurity => _token is not null;
+
+    /// <summary>Also makes its index, as a migration would.</summary>
+    /// <returns>Why Kibana is not available; null when it is.</returns>
+    public async Task<string?> ProblemAsync(CancellationToken cancellation)
+    {
+        var (status, answer) = await AskAsync(HttpMethod.Get, "/_nodes?filter_path=nodes.*.version,nodes.*.name", _token, cancellation);
+        if (status != HttpStatusCode.OK) return $"Unable to retrieve version information from Elasticsearch nodes. {Reason(answer)}";
+        var unfit = from node in answer["nodes"]!.AsObject()
+                    let version = Version.Parse($"{node.Value!["version"]}")
+                    where version.Major != Version.Major || version.Minor < Version.Minor
+                    select $"v{version} @ {node.Value!["name"]}";
+        if (string.Join(", ", unfit) is { Length: > 0 } nodes) return $"Kibana v{Version} is incompatible with these nodes: {nodes}";
+        if (_isMigrated) return null;
+        (status, answer) = await AskAsync(HttpMethod.Put, $"/.kibana_{Version}_001", _token, cancellation);
+        _isMigrated = status == HttpStatusCode.OK || $"{answer["error"]?["type"]}" == "resource_already_exists_exception";
+        return _isMigrated ? null : $"The saved objects cannot be migrated. {Reason(answer)}";
+    }
+
+    /// <returns>The first node's answer; 503 when none answers.</returns>
+    public async Task<(HttpStatusCode Status, JsonNode Answer)> AskAsync(
+        HttpMethod method, string path, AuthenticationHeaderValue? login, CancellationToken cancellation)
+    {
+        var why = "it has no hosts";
+        foreach (var host in _hosts)
+        {
+            try
+            {
+                using var request = new HttpRequestMessage(method, new Uri(host, path)) { Headers = { Authorization = login } };
+                using var response = await _http.SendAsync(request, cancellation);
+                return (response.StatusCode, JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellation))!);
+            }
+            catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException)
+            {
+                cancellation.ThrowIfCancellationRequested();
+                why = $"{host.Host}: {failure.GetBaseException().Message}";
+            }
+        }
+        return (HttpStatusCode.ServiceUnavailable, new JsonObject { ["error"] = new JsonObject { ["reason"] = why } });
+    }
+
+    public static string Reason(JsonNode answer) => $"{(answer["error"] as JsonObject)?["reason"]}";
+
+    public void Dispose() => _http.Dispose();
+}

@@ -1,0 +1,82 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Quorum.LocalCloud.Foundation;
+
+namespace Quorum.LocalCloud.Kibana;
+
+/// <summary>What a simulated Kibana serves: its status, and a page that tries a login and shows what it may read.</summary>
+internal sealed class KibanaPage(KibanaNodes nodes)
+{
+    private const string Form = """
+        <form method="post">
+        <p><label>Username <input name="username" autofocus></label></p>
+        <p><label>Password <input name="password" type="password"></label></p>
+        <p><button>Log in</button></p>
+        </form>
+        """;
+
+    private static readonly string[] Discovering = ["*", "all", "read", "feature_discover.read", "feature_discover.all"];
+
+    public async Task ServeAsync(HttpContext context)
+    {
+        var (request, cancellation) = (context.Request, context.RequestAborted);
+        if (request.Path == "/api/status")
+        {
+            var isUp = await nodes.ProblemAsync(cancellation) is null;
+            var status = new { status = new { overall = new { level = isUp ? "available" : "unavailable" } } };
+            await HostJson.WriteAsync(context, status, isUp ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
+            return;
+        }
+        var (code, content) = !nodes.HasSecurity ? await DiscoverAsync(login: null, cancellation)
+            : request.HasFormContentType ? await LogInAsync(await request.ReadFormAsync(cancellation), cancellation)
+            : (HttpStatusCode.OK, Form);
+        (context.Response.StatusCode, context.Response.ContentType) = ((int)code, "text/html; charset=utf-8");
+        await context.Response.WriteAsync(Page(content), cancellation);
+    }
+
+    private string Page(string content) => $$"""
+        <!doctype html>
+        <html lang="en">
+        <title>Simulated Kibana</title>
+        <style>
+        body { font: 16px/1.5 system-ui; max-width: 44em; margin: 3em auto }
+        td, th { padding-right: 1.5em; text-align: left }
+        </style>
+        <h1>Kibana {{nodes.Version}} is simulated</h1>
+        <p>This page only tries your login and your rights. The real Kibana runs on AWS. It also runs here when the nodes are containers,
+        after <code>docker pull docker.elastic.co/kibana/kibana:{{nodes.Version}}</code> and another Deploy.</p>
+        {{content}}
+        """;
+
+    private async Task<(HttpStatusCode, string)> LogInAsync(IFormCollection form, CancellationToken cancellation)
+    {
+        var pair = Encoding.UTF8.GetBytes($"{form["username"]}:{form["password"]}");
+        var login = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(pair));
+        var (status, rights) = await nodes.AskAsync(HttpMethod.Get, "/_security/user/_privileges", login, cancellation);
+        if (status != HttpStatusCode.OK) return (status, $"<p>The login failed: {Text(KibanaNodes.Reason(rights))}</p>{Form}");
+        var granted = rights["applications"]!.AsArray().Where(each => $"{each!["application"]}" is "*" or "kibana-.kibana")
+            .SelectMany(each => each!["privileges"]!.AsArray().GetValues<string>());
+        return granted.Intersect(Discovering).Any()
+            ? await DiscoverAsync(login, cancellation)
+            : (HttpStatusCode.Forbidden, $"<p>{Text(form["username"]!)} may not use Discover. A Reader may.</p>{Form}");
+    }
+
+    private async Task<(HttpStatusCode, string)> DiscoverAsync(AuthenticationHeaderValue? login, CancellationToken cancellation)
+    {
+        var (status, found) = await nodes.AskAsync(HttpMethod.Get, "/_search", login, cancellation);
+        if (status != HttpStatusCode.OK) return (status, $"<p>The search failed: {Text(KibanaNodes.Reason(found))}</p>");
+        var rows = found["hits"]!["hits"]!.AsArray().Select(hit => Row(hit!["_index"], hit["_id"], hit["_source"]?.ToJsonString()));
+        return (status, $"""
+            <h2>Discover</h2>
+            <p>Documents that you may read: {found["hits"]!["total"]!["value"]}</p>
+            <table><tr><th>index<th>id<th>document{string.Concat(rows)}</table>
+            """);
+    }
+
+    private static string Row(params JsonNode?[] cells) => $"<tr>{string.Concat(cells.Select(cell => $"<td>{Text($"{cell}")}"))}";
+
+    private static string Text(string text) => WebUtility.HtmlEncode(text);
+}

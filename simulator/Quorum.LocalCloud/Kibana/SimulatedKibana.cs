@@ -1,0 +1,117 @@
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Quorum.LocalCloud.Ecs;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Logs;
+using Quorum.LocalCloud.Network;
+using Quorum.LocalCloud.Oci;
+using Quorum.Models.Ecs;
+
+namespace Quorum.LocalCloud.Kibana;
+
+/// <summary>
+/// Plays Kibana's task where no engine has its image. Like the real one it is healthy while the nodes accept its token and its version.
+/// </summary>
+internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisposable
+{
+    private const int MinKeyLength = 32, ExitBadConfiguration = 78, ExitNotPossible = 1;
+
+    /// <summary>Looks in a row that may fail: while it starts, and once it has been healthy.</summary>
+    private const int StartRetries = 10, Retries = 30;
+
+    private static readonly TimeSpan StartPause = TimeSpan.FromMilliseconds(100), Pause = TimeSpan.FromSeconds(1);
+    private static readonly string[] Keys = ["QUORUM_SESSION_KEY", "QUORUM_REPORTING_KEY", "QUORUM_SAVED_OBJECTS_KEY"];
+
+    private readonly Dictionary<string, (CancellationTokenSource Stop, Task Work)> _tasks = [];
+    private bool _isClosing;
+
+    public static void Map(World world) => world.Set<IFargateRuntime>(new SimulatedKibana(world));
+
+    public bool Takes(TaskLaunch launch) => launch.FargatePort is not null
+        && (launch.ImageConfig.Labels.ContainsKey(RegistryImages.PackedLabel) || world.Find<Containers.ContainerRuntime>() is null);
+
+    public void Start(TaskLaunch launch, ITaskEvents events)
+    {
+        if (_isClosing) return;
+        var stop = new CancellationTokenSource();
+        _tasks[launch.TaskArn] = (stop, Task.Run(async () =>
+        {
+            var exitCode = await RunAsync(launch, events, stop.Token);
+            world.Do(() =>
+            {
+                _tasks.Remove(launch.TaskArn);
+                if (!_isClosing) events.Exited(launch.TaskArn, exitCode, null);
+            });
+        }));
+    }
+
+    public void Stop(string taskArn, TimeSpan stopTimeout) => Kill(taskArn);
+
+    public void Kill(string taskArn) => _ = _tasks.GetValueOrDefault(taskArn).Stop?.CancelAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        var running = world.Do(() =>
+        {
+            _isClosing = true;
+            return _tasks.Values.ToList();
+        });
+        foreach (var (stop, _) in running) await stop.CancelAsync();
+        await Task.WhenAll(running.Select(task => task.Work));
+    }
+
+    /// <returns>The exit code.</returns>
+    private async Task<int> RunAsync(TaskLaunch launch, ITaskEvents events, CancellationToken stop)
+    {
+        world.Do(() => events.Running(launch.TaskArn));
+        if (Array.Find(Keys, key => launch.Secrets.GetValueOrDefault(key, "").Length < MinKeyLength) is { } weak)
+        {
+            Log(launch, $"FATAL {weak} must have at least {MinKeyLength} characters");
+            return ExitBadConfiguration;
+        }
+        try
+        {
+            using var nodes = new KibanaNodes(world, launch);
+            var builder = WebApplication.CreateEmptyBuilder(new());
+            builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+            await using var app = builder.Build();
+            app.RefuseWebPages();
+            app.Run(new KibanaPage(nodes).ServeAsync);
+            await app.StartAsync(CancellationToken.None);
+            var port = new Uri(app.Urls.First()).Port;
+            using var route = world.Get<PrivateNetwork>().Open(
+                new(IPAddress.Parse(launch.Address), launch.FargatePort!.Value), dial => PrivateNetwork.DialLoopbackAsync(port, dial));
+            Log(launch, $"Kibana {nodes.Version} is starting (simulated)");
+            await WatchAsync(launch, events, nodes, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await app.StopAsync(CancellationToken.None);
+            Log(launch, $"Kibana {nodes.Version} has stopped");
+            return 0;
+        }
+        catch (Exception failure)
+        {
+            // Whatever it is: a task that goes on running without a port keeps everybody waiting.
+            Log(launch, $"FATAL {failure.Message}");
+            return ExitNotPossible;
+        }
+    }
+
+    private async Task WatchAsync(TaskLaunch launch, ITaskEvents events, KibanaNodes nodes, CancellationToken stop)
+    {
+        var (told, failures, wasHealthy) = ("", 0, false);
+        while (true)
+        {
+            var problem = await nodes.ProblemAsync(stop);
+            if (problem != told) Log(launch, problem is null ? $"Kibana {nodes.Version} is now available" : $"ERROR {problem}");
+            (told, failures, wasHealthy) = (problem, problem is null ? 0 : failures + 1, wasHealthy || problem is null);
+            var retries = wasHealthy ? Retries : StartRetries;
+            if (failures == 0 || failures >= retries) world.Do(() => events.Health(launch.TaskArn, failures == 0));
+            await Task.Delay(wasHealthy ? Pause : StartPause, stop);
+        }
+    }
+
+    private void Log(TaskLaunch launch, string text) => world.Do(() =>
+    {
+        if (launch.Log is { } log) world.Get<LogStore>().Append(log.Group, log.Stream, [(world.UtcNow.ToUnixTimeMilliseconds(), text)]);
+    });
+}

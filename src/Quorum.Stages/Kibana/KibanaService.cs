@@ -1,0 +1,101 @@
+using Amazon.ECS;
+using Amazon.ECS.Model;
+using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Infra.Components;
+using Quorum.Provisioning;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Roll;
+
+/// <summary>Starts and stops Kibana's ECS service, and waits for it. Each step can be repeated.</summary>
+internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock)
+{
+    /// <summary>As many as ECS's circuit breaker counts. It counts only during a deployment.</summary>
+    private const int FailedTasks = 3;
+
+    /// <summary>A migration of many saved objects takes long, and ECS must not end it for its health.</summary>
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(30), StopLimit = TimeSpan.FromMinutes(10);
+
+    private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
+
+    private readonly EcsClusterReader _reader = new(ecs, cluster);
+
+    public static Advice Logs => Advice.Logs.With("--logs-of", Kibana.Name);
+
+    public Task<KibanaState> ReadAsync(CancellationToken cancellation) => AwsFailures.Explain(
+        "Kibana's service could not be read", "ecs:Describe*, ecs:List*", () => KibanaState.ReadAsync(_reader, cancellation));
+
+    /// <summary>Ends when the revision is healthy and every other task has stopped. Until then a former task goes on serving.</summary>
+    /// <exception cref="StageException">It does not become healthy.</exception>
+    public async Task RunAsync(string revision, KibanaOutputs place, CancellationToken cancellation)
+    {
+        var now = await ReadAsync(cancellation);
+        var earlier = now.Tasks.Except(now.Left).Select(task => task.TaskArn).ToHashSet();
+        if (now.Service is null) await ChangeAsync(() => ecs.CreateServiceAsync(Creation(revision, place), cancellation), cancellation);
+        else await UpdateAsync(new() { TaskDefinition = revision, DesiredCount = 1, ForceNewDeployment = now.HasGivenUp }, cancellation);
+        await foreach (var _ in new Wait("Kibana to be healthy", StartLimit, Pauses, clock).LooksAsync(cancellation))
+        {
+            now = await ReadAsync(cancellation);
+            if (now.Healthy is not null && now.Left.All(task => task.TaskDefinitionArn == revision)) return;
+            var failed = now.Tasks.Except(now.Left).Count(task => task.TaskDefinitionArn == revision && !earlier.Contains(task.TaskArn));
+            if (failed >= FailedTasks || (failed > 0 && now.HasGivenUp)) break;
+        }
+        throw new StageException(
+            $"Kibana does not start: {now}. Elasticsearch stays as it is.", $"{Logs} tells why; then {Advice.Again}");
+    }
+
+    /// <summary>Ends when every task has stopped.</summary>
+    /// <exception cref="StageException">One does not.</exception>
+    public async Task StopAsync(CancellationToken cancellation)
+    {
+        if ((await ReadAsync(cancellation)).Service is not null) await UpdateAsync(new() { DesiredCount = 0 }, cancellation);
+        var wait = new Wait("Kibana's tasks to stop", StopLimit, Pauses, clock);
+        if (await wait.UntilAsync(async () => !(await ReadAsync(cancellation)).Left.Any(), cancellation)) return;
+        throw new StageException($"Kibana's tasks did not stop within {Durations.Text(StopLimit)}.", Advice.Again);
+    }
+
+    /// <summary>AWS deletes no security group that a task uses.</summary>
+    public async Task DeleteAsync(CancellationToken cancellation)
+    {
+        await StopAsync(cancellation);
+        if ((await ReadAsync(cancellation)).Service is null) return;
+        await ChangeAsync(() => ecs.DeleteServiceAsync(new() { Cluster = cluster, Service = Kibana.Name }, cancellation), cancellation);
+    }
+
+    private CreateServiceRequest Creation(string revision, KibanaOutputs place) => new()
+    {
+        Cluster = cluster,
+        ServiceName = Kibana.Name,
+        TaskDefinition = revision,
+        DesiredCount = 1,
+        LaunchType = LaunchType.FARGATE,
+        HealthCheckGracePeriodSeconds = (int)StartLimit.TotalSeconds,
+        NetworkConfiguration = new()
+        {
+            AwsvpcConfiguration = new()
+            {
+                Subnets = [.. place.SubnetIds],
+                SecurityGroups = [place.SecurityGroupId],
+                AssignPublicIp = AssignPublicIp.DISABLED,
+            },
+        },
+        // ECS must not roll back: an older Kibana may not open what a newer one has migrated.
+        DeploymentConfiguration = new()
+        {
+            MinimumHealthyPercent = 100,
+            MaximumPercent = 200,
+            DeploymentCircuitBreaker = new() { Enable = true, Rollback = false },
+        },
+        Tags = [new() { Key = "quorum:cluster", Value = cluster }],
+    };
+
+    private Task UpdateAsync(UpdateServiceRequest request, CancellationToken cancellation)
+    {
+        (request.Cluster, request.Service) = (cluster, Kibana.Name);
+        return ChangeAsync(() => ecs.UpdateServiceAsync(request, cancellation), cancellation);
+    }
+
+    private static Task<T> ChangeAsync<T>(Func<Task<T>> call, CancellationToken cancellation) => AwsFailures.Explain(
+        "Kibana's service could not be changed", KibanaState.Rights, () => AwsFailures.Classify("ECS", call, cancellation));
+}

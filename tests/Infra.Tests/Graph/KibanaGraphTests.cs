@@ -1,0 +1,60 @@
+using Infra.Tests.Policies;
+using Quorum.Infra;
+using Quorum.LocalCloud.Iam;
+using Quorum.Provisioning.Policies;
+
+namespace Infra.Tests.Graph;
+
+public sealed class KibanaGraphTests
+{
+    private static readonly InfraConfig With = Configs.Full with { Kibana = true };
+
+    [Fact]
+    public async Task Graph_WithoutKibana_HasNoTraceOfIt() =>
+        Assert.DoesNotContain("kibana", await GraphExport.ExportAsync(Configs.Full, "dev"), StringComparison.OrdinalIgnoreCase);
+
+    [Fact]
+    public async Task Graph_WithKibana_BreaksNoPolicyAndLetsOnlyTheClustersGroupsIn()
+    {
+        var graph = await With.GraphAsync();
+
+        Assert.Empty(GraphPolicies.Check(graph));
+        Assert.Equal(
+            ["sg-bastion-id", "sg-clients-id", "sg-slots-id"],
+            graph.OfType("aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule")
+                .Where(rule => rule.Text("securityGroupId") == "sg-kibana-id")
+                .Select(rule => rule.Text("referencedSecurityGroupId")).Order());
+    }
+
+    [Theory]
+    [InlineData("policy-kibana", "kibana/session-key", true)]
+    [InlineData("policy-kibana", "elastic-password", false)]
+    [InlineData("policy-kibana", "tls/1/es-a1/key", false)]
+    [InlineData("policy-kibana-boundary", "kibana/tokens/quorum-1", true)]
+    [InlineData("policy-execution", "kibana/session-key", false)]
+    [InlineData("policy-bastion", "kibana/tokens/quorum-1", false)]
+    [InlineData("policy-nightly", "kibana/tokens/quorum-1", false)]
+    public async Task Secret_IsReadByItsOwnRoleAlone(string policy, string name, bool reads) =>
+        Assert.Equal(reads, await AllowsAsync([policy], "ssm:GetParameters", With.Arn("ssm", $"parameter{With.ParameterPath}/{name}"), []));
+
+    [Theory]
+    [InlineData(true, "false", true)]
+    [InlineData(true, "true", false)]
+    [InlineData(false, "false", false)]
+    public async Task DeployRole_PutsTasksOnlyIntoThePrivateSubnets(bool isOurs, string publicAddress, bool may)
+    {
+        var subnet = isOurs ? $"{(await With.GraphAsync()).Outputs.GetProperty("kibana").GetProperty("subnetIds")[1]}" : "subnet-other";
+        Assert.Equal(may, await AllowsAsync(
+            [.. RolePolicies.Of["deploy"], "policy-deploy-kibana"],
+            "ecs:CreateService",
+            With.Arn("ecs", "service/quorum-test/any"),
+            new() { ["ecs:subnet"] = subnet, ["ecs:auto-assign-public-ip"] = publicAddress }));
+    }
+
+    private static async Task<bool> AllowsAsync(string[] policies, string action, string resource, Dictionary<string, string> context)
+    {
+        var graph = await With.GraphAsync();
+        var documents = policies.Select(name => graph.Resources.Single(each => each.Name == name).Text("policy")!);
+        return PolicyEvaluator.Evaluate(documents, action, resource, context) == Ruling.Allowed;
+    }
+}

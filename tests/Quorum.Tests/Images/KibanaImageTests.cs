@@ -1,0 +1,85 @@
+using System.Diagnostics;
+using System.Text;
+using CsCheck;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Settings;
+using YamlDotNet.Serialization;
+
+namespace Quorum.Tests.Images;
+
+public sealed class KibanaImageTests : IDisposable
+{
+    private readonly TempFolder _root = new();
+
+    private QuorumSettings Settings => EngineFinderTests.Settings(_root.Path).OfKibana;
+
+    public void Dispose() => _root.Dispose();
+
+    [Theory]
+    [InlineData("server.port: 80", "line 1: Quorum sets or needs server.port")]
+    [InlineData("# ours\nelasticsearch:\n  hosts: [http://old:9200]", "line 3: Quorum sets or needs elasticsearch.hosts")]
+    [InlineData("xpack.actions.preconfigured.mail.secrets.user: hunter2", "is a secret")]
+    [InlineData("monitoring.ui.elasticsearch: { password: hunter2 }", "monitoring.ui.elasticsearch.password is a secret")]
+    [InlineData("server.name: ${HOST}", "has no variable ${HOST}")]
+    [InlineData("a: 1\na: 2", "line 2: not valid YAML (Duplicate key")]
+    [InlineData("a: 1\n---\nb: 2", "a second document")]
+    [InlineData("telemetry.optIn=false", "this is no setting")]
+    [InlineData("a: [1", "not valid YAML")]
+    public void File_WithWhichKibanaWouldNotWork_IsRefusedWithItsLine(string text, string problem)
+    {
+        var refusal = Assert.Throws<StageException>(() => Read(text)).Message;
+
+        Assert.StartsWith("images/kibana/kibana.yml line ", refusal);
+        Assert.Contains(problem, refusal);
+        Assert.DoesNotContain("hunter2", refusal);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("# nothing yet\n")]
+    [InlineData("---\nlogging.loggers:\n  - name: plugins\n    level: debug\nserver.name: ${NAME:search}\n")]
+    public void File_AsWindowsSavesIt_ReachesTheImageAsPlainText(string text) => Assert.Equal(
+        text, Encoding.UTF8.GetString(Read($"\uFEFF{text.ReplaceLineEndings("\r\n")}").Context.Entries[0].Content.Head(int.MaxValue)));
+
+    [Fact]
+    public void File_OfAnyPieces_IsReadOrRefused() => ConfigurationPropertyTests.ForSeeds(
+        2000,
+        Gen.OneOf("a", "server", ": ", " ", "\n", "\n  ", "- ", "[", "]", "{", "}", ",", "? ", "&x ", "*x", "!", "---", "${A}", "'", "<<: ")
+            .Array[0, 12],
+        pieces => Assert.IsType<StageException>(Record.Exception(() => Read(string.Concat(pieces))) ?? new StageException("read", "")));
+
+    [Fact]
+    public async Task EntryPoint_WithSecrets_PutsThemIntoAFileOfItsOwnAndNowhereElse()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "it is a script for Linux");
+        _root.Write(KibanaSource.Script, EntryPointFiles.Read($"Kibana.{KibanaSource.Script}"))
+            .Write("tini", "#!/bin/bash\necho \"$*\"\nenv\n", executable: true);
+        var start = new ProcessStartInfo("bash", [_root[KibanaSource.Script], "kibana-docker"]) { RedirectStandardOutput = true };
+        foreach (var name in (string[])["TOKEN", "SESSION_KEY", "REPORTING_KEY", "SAVED_OBJECTS_KEY"])
+            start.Environment[$"QUORUM_{name}"] = $"hunter2+{name}/";
+        (start.Environment["QUORUM_HOSTS"], start.Environment["QUORUM_TLS_CA"]) = ("""["https://a:9200"]""", "one\ntwo");
+        (start.Environment["KBN_PATH_CONF"], start.Environment["PATH"]) = (_root.Path, $"{_root.Path}:{start.Environment["PATH"]}");
+
+        using var process = Process.Start(start)!;
+        var output = await process.StandardOutput.ReadToEndAsync();
+
+        Assert.StartsWith($"-- kibana-docker --config {_root["kibana.yml"]} --config {_root["quorum.yml"]}\n", output);
+        Assert.DoesNotContain("hunter2", output);
+        var written = new Deserializer().Deserialize<Dictionary<string, object>>(await File.ReadAllTextAsync(_root["quorum.yml"]));
+        Assert.Equal("hunter2+TOKEN/", written["elasticsearch.serviceAccountToken"]);
+        Assert.Equal("hunter2+SAVED_OBJECTS_KEY/", written["xpack.encryptedSavedObjects.encryptionKey"]);
+        Assert.Equal(["https://a:9200"], (List<object>)written["elasticsearch.hosts"]);
+        var authorities = Assert.Single((List<object>)written["elasticsearch.ssl.certificateAuthorities"]);
+        Assert.Equal("one\ntwo\n", await File.ReadAllTextAsync($"{authorities}"));
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, TempFolder.Mode(_root["quorum.yml"]));
+        // A team cannot set what the entry point sets.
+        Assert.All(written.Keys, name => Assert.Throws<StageException>(() => Read($"{name}: x")));
+    }
+
+    private ImageSource Read(string text)
+    {
+        _root.Write("images/kibana/kibana.yml", text);
+        return KibanaSource.Read(Settings);
+    }
+}
