@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Deploys the configured version with its official image on the embedded AWS, plays what needs real security, and upgrades to 9.x.
+# Kibana runs beside it from the start.
 # TO: the version to upgrade to.
 set -euo pipefail
 from=$(jq -r .ElasticsearchVersion .nuke/parameters.json)
@@ -8,7 +9,7 @@ image=docker.elastic.co/elasticsearch/elasticsearch
 cluster=$(jq -r .ClusterName .nuke/parameters.json)
 cloud=.nuke/temp/local/local
 
-build() { ./build.sh "$@" --local-runtime containers --slots-per-zone 1 --elasticsearch-version "$from"; }
+build() { ./build.sh "$@" --kibana true --local-runtime containers --slots-per-zone 1 --elasticsearch-version "$from"; }
 send() { build Curl "$2" --curl-method "$1" ${3:+--curl-body "$3"} --curl-as elastic --confirm "$cluster"; }
 holds() { build Curl "$1" --curl-as elastic | jq --exit-status "$2"; }
 ecs() {
@@ -36,8 +37,37 @@ status_says() {
 
 deploy() {
   docker pull --quiet "$image:$1"
-  ./build.sh Deploy --local-runtime containers --slots-per-zone 1 --elasticsearch-version "$1"
+  docker pull --quiet "docker.elastic.co/kibana/kibana:$1"
+  ./build.sh Deploy --kibana true --local-runtime containers --slots-per-zone 1 --elasticsearch-version "$1"
 }
+
+# A reader logs in as the login page does, makes a data view, and counts the documents of its own index. It runs in a shell of its own.
+try_kibana() (
+  login=.nuke/temp/$cluster-kibana-ann.txt
+  cookies=$(mktemp)
+  ask() {
+    curl --silent --show-error --fail --noproxy '*' --cookie "$cookies" --cookie-jar "$cookies" --header 'kbn-xsrf: true' \
+      --header 'x-elastic-internal-origin: Kibana' --header 'Content-Type: application/json' "http://127.0.0.1:5699$1" "${@:2}"
+  }
+  ./build.sh Reader --reader-name ann --reader-indices 'books*' --local-runtime containers
+  ./build.sh Kibana --connect-as ann --connect-port 5699 --local-runtime containers &
+  opened=$!
+  trap 'kill "$opened"; wait "$opened" || true; rm "$cookies"' EXIT
+  for _ in {1..60}; do [ -s "$login" ] || sleep 1; done
+  jq --raw-input --slurp '[splits("\n") | split(": ")[1]] | {providerType: "basic", providerName: "basic", currentURL: "/",
+    params: {username: .[0], password: .[1]}}' "$login" | ask /internal/security/login --data @-
+  ask /api/status | jq --exit-status '.status.overall.level != "unavailable"'
+  ask /api/core/capabilities --data '{"applications":[]}' | jq --exit-status '.discover.show or .discover_v2.show'
+  ask /api/data_views/data_view --data '{"override":true,"data_view":{"title":"books*"}}' | jq --exit-status '.data_view.fields.title'
+  ask /internal/search/es --header 'elastic-api-version: 1' --data '{"params":{"index":"books*"}}' |
+    jq --exit-status '.rawResponse.hits.hits | length == 1'
+  for container in $(docker ps --quiet --filter "name=ecs-$cluster-kibana"); do
+    if docker top "$container" -o pid,args | grep -iE 'token|encryptionKey'; then
+      echo "Kibana's process list holds a secret" >&2
+      exit 1
+    fi
+  done
+)
 
 # TLS, a keystore with the bootstrap password, and tools that find the settings of both.
 try_tools() {
@@ -95,7 +125,9 @@ declare_folder
 deploy "$from"
 try_tools
 rotate_and_restore
+try_kibana
 one_node_has_not_joined
 two_voters_are_down
 deploy "$to"
 try_tools
+try_kibana

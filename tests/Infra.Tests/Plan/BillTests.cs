@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Quorum.Infra;
 using Quorum.Pricing;
 using Quorum.Provisioning;
@@ -44,13 +43,11 @@ public sealed class BillTests
         await ChangeAsync(Configs.Small, Configs.Small with { InterfaceEndpoints = true }));
 
     [Fact]
-    public async Task Change_AServiceOnFargate_IsOneTaskOfKibana()
+    public async Task Change_Kibana_IsOneTaskOnFargate()
     {
-        var before = await Configs.Small.GraphAsync();
-        var service = new GraphResource(
-            "aws:ecs/service:Service", "kibana", "urn", null, true, JsonElement.Parse("""{ "launchType": "FARGATE" }"""), null, [], false);
+        var (before, after) = (await Configs.Small.GraphAsync(), await (Configs.Small with { Kibana = true }).GraphAsync());
 
-        var change = Bill.RenderChange(before, before with { Resources = [.. before.Resources, service] }, Prices.Table);
+        var change = Bill.RenderChange(before, after, Prices.Table);
 
         Assert.StartsWith("+ 36 USD a month: 1 × Kibana\n", change);
     }

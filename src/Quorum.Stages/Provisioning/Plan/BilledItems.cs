@@ -25,8 +25,7 @@ public static partial class BilledItems
         BilledItem[] items =
         [
             .. types.CountBy(type => type).Select(type => new BilledItem(type.Key, type.Value, [Product.Instance(type.Key)])),
-            new("Kibana", graph.OfType("aws:ecs/service:Service").Count(service => service.Text("launchType") == "FARGATE"),
-                [Product.FargateCpu, Product.FargateGB, Product.FargateGB]),
+            new("Kibana", Count("quorum:index:Kibana"), [Product.FargateCpu, Product.FargateGB, Product.FargateGB]),
             new("GiB of gp3 volumes", Over(0, "size") + (rootGiB ?? 0), [Product.VolumeGiB], IsMeasure: true),
             new("IOPS over the free ones", Over(FreeIops, "iops"), [Product.VolumeIops], IsMeasure: true),
             new("MiB/s over the free ones", Over(FreeMiBs, "throughput"), [Product.VolumeMiBs], IsMeasure: true),
