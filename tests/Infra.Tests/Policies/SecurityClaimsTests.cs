@@ -54,7 +54,7 @@ public sealed class SecurityClaimsTests
         gitHubRepository=octo-org@1234/other@9999 gitHubEnvironment=live gitHubBranch=release gitHubPlans=true createGitHubProvider=false
         clientCidrs=10.9.0.0/16 endpointPrincipals=arn:aws:iam::222222222222:root
         restoreFrom=other-snapshots restoreKeys=arn:aws:kms:us-west-2:222222222222:key/other
-        stateBackend=s3://other secretsProvider=awskms://alias/other httpsCertificate=/team/https
+        stateBackend=s3://other secretsProvider=awskms://alias/other httpsCertificate=/team/https kibana=true
         nodeGroups={"master":{},"hot":{"Roles":"data","InstanceType":"r7g.large"}}
         keptSlots={"leaving":[],"volumes":[],"seeds":["es-a1"],"targets":[],"newProcessor":[]}
         """;
