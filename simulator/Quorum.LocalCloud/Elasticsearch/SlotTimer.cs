@@ -28,6 +28,7 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         var inventory = world.Get<Inventory>();
         foreach (var volume in inventory.Volumes) nodes.GrowFileSystem(volume);
         foreach (var instance in inventory.Instances.Where(instance => instance.Runs && instance.Slot.Length > 0)) Report(instance);
+        foreach (var service in world.Get<Models.Ecs.EcsModel>().Clusters.SelectMany(cluster => cluster.Services)) Report(service);
         world.Get<AlarmStore>().EndReport();
         Start();
     });
@@ -75,6 +76,14 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         void OfCluster(string metric, double value) => Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster)]), value);
         void OfSlot(string metric, double value) =>
             Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster), ("Slot", instance.Slot)]), value);
+    }
+
+    /// <summary>What ECS tells of a service on Fargate, while it has a task.</summary>
+    private void Report(Models.Ecs.EcsService service)
+    {
+        if (service is not { Spec.OnFargate: true, Running: > 0 }) return;
+        (string, string)[] dimensions = [("ClusterName", service.Cluster.Name), ("ServiceName", service.Name)];
+        Put(Alarm.MetricKey("AWS/ECS", "CPUUtilization", dimensions), ProcessorPercent);
     }
 
     private void Put(string metric, double value)

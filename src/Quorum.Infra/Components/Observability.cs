@@ -16,7 +16,7 @@ public sealed class Observability : Part
     internal const string DiskUsedBytes = "DiskUsedBytes", DiskUsedPercent = "DiskUsedPercent";
 
     private const int Minute = 60, Report = 300, Quarter = 900, Hour = 3600;
-    private const int SlotDownMinutes = 5, CreditReports = 3, BusyQuarters = 3, BusyPercent = 80, BusyMasterPercent = 50;
+    private const int SlotDownMinutes = 5, CreditReports = 3, KibanaDownReports = 2, BusyQuarters = 3, BusyPercent = 80, BusyMasterPercent = 50;
 
     /// <summary>Half an hour at full load. A new instance has no credits, and borrows a few to start.</summary>
     private const int BorrowedCreditsPerCpu = 30;
@@ -61,6 +61,7 @@ public sealed class Observability : Part
                 .Append((DiskUsedBytes, "Maximum", "Cluster,Slot"))),
         }, Child);
         foreach (var watched in OfCluster) Alarm(watched, null);
+        if (config.Kibana) WatchKibana();
         RegisterOutputs();
     }
 
@@ -109,6 +110,19 @@ public sealed class Observability : Part
                 TreatMissingData = Unknown,
             });
     }
+
+    // ECS reports a service's processor only while a task runs, also without Container Insights.
+    private void WatchKibana() => Alarm(Kibana.Name, null, KibanaDownReports, new()
+    {
+        Namespace = "AWS/ECS",
+        MetricName = "CPUUtilization",
+        Dimensions = new Dictionary<string, string> { ["ClusterName"] = Config.ClusterName, ["ServiceName"] = Kibana.Name },
+        Statistic = "SampleCount",
+        Period = Report,
+        ComparisonOperator = "LessThanThreshold",
+        Threshold = 1,
+        TreatMissingData = "breaching",
+    });
 
     /// <param name="slot">Null for an alarm of the whole cluster.</param>
     private void Alarm(Watched watched, string? slot)

@@ -21,7 +21,7 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
     public override void Check() => Connect.ReadPort(ConnectPort, ConnectAs, Kibana.Port);
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
-        throw new StageException("Kibana has no dry run; nothing was changed.", "without --dry-run it opens the port");
+        Task.FromResult(StageOutcome.Planned(Name, "would open Kibana on 127.0.0.1"));
 
     public override async Task<StageOutcome> RunAsync(CommandRun run) =>
         await OpenAsync(run.Context, await run.ClusterAsync(), run.Say, run.Cancellation);

@@ -14,6 +14,7 @@ using EcsTask = Amazon.ECS.Model.Task;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>Kibana's life, on simulated nodes and a simulated Kibana.</summary>
+[Trait("Kind", "Scenario")]
 public sealed class KibanaTests : IAsyncDisposable
 {
     private const string Folder = "/quorum/quorum-test/kibana", Service = "service:kibana";
@@ -48,8 +49,19 @@ public sealed class KibanaTests : IAsyncDisposable
         Assert.All((await _deployment.DeployAsync()).Outcomes.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
         Assert.False((await _deployment.PlanAsync()).Changes);
 
-        // The restored users have neither its token nor its index of today.
+        await _deployment.UntilAlarmAsync("kibana", "OK");
         await _deployment.OnClusterAsync((context, cluster) => new Snapshot(context, cluster).RunAsync(Deployment.Quiet, default));
+        await _deployment.OnClusterAsync(async (_, cluster) =>
+        {
+            await cluster.Kibana!.AddTokenAsync(default);
+            await cluster.Kibana.RenewAsync(Deployment.Quiet, default);
+            await cluster.Kibana.Service.StopAsync(default);
+            return true;
+        });
+        await _deployment.UntilAlarmAsync("kibana", "ALARM");
+        Assert.Contains("kibana: it is stopped", (await Assert.ThrowsAsync<StageException>(() => _deployment.SmokeAsync())).Message);
+
+        // The snapshot has a token that SSM no longer has.
         await _deployment.RestoreAsync(["--restore-features", "kibana+security"]);
         Assert.Contains("Emma", await LogInAsync("ann"));
 

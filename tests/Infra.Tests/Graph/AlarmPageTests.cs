@@ -8,10 +8,12 @@ public sealed class AlarmPageTests
     private const string AlarmType = "aws:cloudwatch/metricAlarm:MetricAlarm";
     private const string Mark = "<!-- The rest is written from AlarmText.cs by AlarmPageTests. -->\n";
 
+    private static readonly Quorum.Infra.InfraConfig All = Configs.Full with { Kibana = true };
+
     [Fact]
     public async Task Description_OfEveryAlarm_HasAHeadlineAndStepsWithinTheLimitOfAws()
     {
-        var alarms = (await Configs.Full.GraphAsync()).OfType(AlarmType).ToList();
+        var alarms = (await All.GraphAsync()).OfType(AlarmType).ToList();
         Assert.NotEmpty(alarms);
         Assert.All(alarms, alarm =>
         {
@@ -32,7 +34,7 @@ public sealed class AlarmPageTests
     {
         var folder = SecurityDocumentTests.Docs;
         var file = Path.Combine(folder, "alarms.md");
-        var names = (await Configs.Full.GraphAsync()).OfType(AlarmType).Select(alarm => alarm.Text("name")!.Split('/')).ToList();
+        var names = (await All.GraphAsync()).OfType(AlarmType).Select(alarm => alarm.Text("name")!.Split('/')).ToList();
         var expected = $"{Read().Split(Mark)[0]}{Mark}\n| alarm | condition | what to do |\n| --- | --- | --- |\n"
             + string.Concat(AlarmText.All.Select(Row));
         if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1") await File.WriteAllTextAsync(file, expected);
