@@ -28,7 +28,7 @@ internal sealed class PlayedRepository : IDisposable
     private string _commit = "", _without = "", _files = ProcessRun.Repository;
 
     // What all machines see: the repository, the stacks, and what the doubles were asked.
-    private string Outside => _folder.Path;
+    public string Outside => _folder.Path;
 
     private string Origin => PlayedCheckout.Bare(Outside, Name);
 

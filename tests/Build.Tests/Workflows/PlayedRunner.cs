@@ -97,6 +97,7 @@ internal sealed partial class PlayedRunner(
             esac
             case "$*" in
             {{string.Join("|", failing.Append("none").Select(each => $"'{each}'"))}}) result=failed ;;
+            Smoke*) [ ! -f '{{outside}}/room' ] || cat '{{outside}}/room' >>"$GITHUB_OUTPUT" ;;
             PinBaseImage) sed -i 's/"digest": null/"digest": "sha256:0"/' images/elasticsearch/base.lock.json ;;
             Pack*) mkdir -p artifacts/packages && touch "artifacts/packages/Quorum.Build.${3#v}${QUORUM_PACKAGES#real}.nupkg" ;;
             'Deploy --profile '*--dry-run) ;;

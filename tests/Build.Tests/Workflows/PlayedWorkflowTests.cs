@@ -118,6 +118,18 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Nightly_WithDisksThatFillUp_PassesAndOpensTheirIssue()
+    {
+        SetUp("staging", "nightly");
+        await File.WriteAllTextAsync(Path.Combine(_repository.Outside, "room"), "room<<end\nhot: 75 % used\nwarm: 9 % used\nend\n");
+
+        var jobs = await _repository.PlayAsync("nightly.yml");
+
+        Assert.All(jobs, job => Assert.Equal("success", job.Result));
+        Assert.Matches("gh issue create.*The disks of prod.*\nhot: 75 % used\nwarm: 9 % used\n", string.Join('\n', _repository.Calls));
+    }
+
+    [Fact]
     public async Task Nightly_ThatRunsOutOfTime_OpensTheIssue()
     {
         _repository.TimingOut = "nightly / restore";
