@@ -54,14 +54,14 @@ public sealed class BaselineTests
     {
         var text = new StringBuilder(
             "| slots | method | steps | time | one at a time takes | elections | red moments | writes refused | "
-                + "acknowledged and lost |\n|---:|---|---:|---:|---:|---:|---:|---:|---:|\n");
+                + "lost |\n|---:|---|---:|---:|---:|---:|---:|---:|---:|\n");
         foreach (var it in results.Where(result => result.IsLoaded == isLoaded))
         {
             var (method, times) = it.Method switch
             {
                 RollMethod.Quorum => ("Quorum", $"{Times(results, it):0.0} ×"),
-                RollMethod.OneAtATime => ("one at a time, green between", ""),
-                _ => ("plain ECS, 66/100", ""),
+                RollMethod.OneAtATime => ("one at a time", ""),
+                _ => ("plain ECS", ""),
             };
             text.Append($"| {it.Slots} | {method} | {it.Steps} | {it.Took:h\\:mm\\:ss} | {times} | {it.Elections} | {it.RedMoments} | ")
                 .Append($"{it.Refused} of {it.Writes} | {it.Lost} |\n");

@@ -15,11 +15,12 @@ public sealed record RestartTimes(string Slots, IReadOnlyList<DateTimeOffset> Ma
     public IEnumerable<double> Seconds => Marks.Zip(Marks.Skip(1), (from, to) => (to - from).TotalSeconds);
 
     /// <param name="processes">When each slot's new process started.</param>
-    internal static IReadOnlyList<RestartTimes> Of(RollReport roll, IReadOnlyDictionary<string, DateTimeOffset> processes)
+    internal static IReadOnlyList<RestartTimes> Of(
+        IReadOnlyList<JournalEntry> journal, IReadOnlyDictionary<string, DateTimeOffset> processes)
     {
-        var decided = roll.Steps.Where(step => step.TookSeconds is null).ToList();
+        var decided = journal.Where(step => step.TookSeconds is null).ToList();
         var opened = decided.Where(step => step.Kind == nameof(DecisionKind.OpenSet)).ToList();
-        var ends = opened.Skip(1).Select(step => step.At).Append(roll.Started.AddSeconds(roll.Seconds));
+        var ends = opened.Skip(1).Select(step => step.At).Append(journal[^1].At);
         return [.. opened.Zip(ends, Set)];
 
         RestartTimes Set(JournalEntry open, DateTimeOffset end)

@@ -36,7 +36,7 @@ public sealed class RollRace(string repository, string version) : IAsyncDisposab
         var run = await RollTests.DeployedAsync(_lab, default);
         Require(run.Proof is not null, "the roll had no write proof");
         var nodes = await (await _lab.ClientAsync()).NodesAsync(default);
-        return new(RestartTimes.Of(run.Roll!, nodes.ToDictionary(node => node.Name, node => node.Started!.Value)), run.Proof!);
+        return new(RestartTimes.Of(run.Roll!.Steps, nodes.ToDictionary(node => node.Name, node => node.Started!.Value)), run.Proof!);
     }
 
     public async Task<Restarts> LoopAsync()

@@ -77,7 +77,7 @@ internal static class RollTests
         Require(proof.LongestWriteGap.TotalSeconds < ClassAGapSeconds, $"the longest write gap was {proof.WorstWrite}");
         // From the first set on: the scripts' write proof, too, has begun when their time does.
         var begun = run.Roll!.Steps.First(step => step.Kind == nameof(DecisionKind.OpenSet)).At;
-        return new(Sets(run), proof, (run.Roll.Started - begun).TotalSeconds + run.Roll.Seconds);
+        return new(Sets(run), proof, (run.Roll.Steps[^1].At - begun).TotalSeconds);
     }
 
     internal static async Task<HashSet<string>> NodeIdsAsync(TestLab lab, CancellationToken cancellation) =>

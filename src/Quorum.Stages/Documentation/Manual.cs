@@ -30,7 +30,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     private static readonly string[] OwnPages =
     [
         "architecture", "benchmarks", "mutation", "real-node-results", "rehearsal", "rehearsal-checks", "reshaping-checks",
-        "roll-comparison", "speed",
+        "roll-comparison",
     ];
 
     public IReadOnlyList<ManualPage> Pages { get; } = [.. pages.OrderBy(page => page.Name, StringComparer.Ordinal)];
