@@ -64,7 +64,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         var (seen, version) = (await Service.ReadAsync(cancellation), context.Settings.ElasticsearchVersion);
         var finding = seen.Trouble is { } trouble ? Smoke.Finding.Fail(trouble)
             : seen.Runs?.Version != version ? Smoke.Finding.Fail($"it runs {seen.Runs?.Version}, not {version}")
-            : Smoke.Finding.Pass($"{seen}: /api/status answers 200");
+            : Smoke.Finding.Pass($"{seen}");
         return SmokeStage.Result(Kibana.Name, $"{KibanaService.Logs} tells why; {Advice.Deploy} starts it again", [finding]);
     }
 
@@ -77,9 +77,10 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         var seen = cluster?.Kibana is { } kibana ? await kibana.Service.ReadAsync(cancellation) : null;
         var version = context.Settings.ElasticsearchVersion;
         if (build.Kibana is null) return seen is null ? null : "stop it and remove its service; its indices and keys stay";
+        // Until then the role that plans has no right on Kibana's repository.
+        if (seen?.Runs is not { } runs) return $"start {version} after the roll";
         var (_, digest) = await build.Kibana.LookAsync(cancellation);
-        return seen?.Runs is not { } runs ? $"start {version} after the roll"
-            : runs.Version != version ? $"after the snapshot and the roll, stop {runs.Version}, then start {version}"
+        return runs.Version != version ? $"after the snapshot and the roll, stop {runs.Version}, then start {version}"
             : runs.Image.Split('@')[^1] != digest ? "after the roll, start a task with the new image, then stop the former one"
             : seen.Trouble is { } trouble ? $"start it again after the roll: {trouble}"
             : null;

@@ -5,6 +5,7 @@ using Amazon.ECS;
 using Amazon.ECS.Model;
 using Quorum.Infra.Components;
 using Quorum.Provisioning;
+using Quorum.Rollout;
 using Quorum.Settings;
 
 namespace Quorum.Roll;
@@ -19,6 +20,9 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
 
     /// <summary>The longest start period that ECS takes. Then Kibana may be unavailable for five minutes before it is replaced.</summary>
     private const int HealthStartSeconds = 300, HealthIntervalSeconds = 30, HealthTimeoutSeconds = 10, HealthRetries = 10;
+
+    /// <summary>Both answer only once Kibana has reached the nodes and migrated its indices. An older status page needs a login.</summary>
+    private string HealthPath => ElasticsearchVersion.Parse(Version) >= new ElasticsearchVersion(8, 16, 0) ? "api/status" : "login";
 
     public static KibanaTask Of(string image, QuorumSettings settings) =>
         new(image, settings.ElasticsearchVersion, settings.OfKibana.Platform == "linux/arm64" ? "ARM64" : "X86_64");
@@ -54,10 +58,9 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
             Secrets = [.. secrets.Select(secret => new Secret { Name = secret.Key, ValueFrom = infra.ParameterArn(secret.Value) })],
             DockerLabels = new() { [TaskDefinitionSpec.VersionLabel] = Version },
             LogConfiguration = TaskDefinitionSpec.Logging(infra, Kibana.Name),
-            // It answers 200 only when its token works and its indices are migrated.
             HealthCheck = new()
             {
-                Command = ["CMD-SHELL", $"curl -sf -o /dev/null http://${{SERVER_HOST:-localhost}}:{Kibana.Port}/api/status || exit 1"],
+                Command = ["CMD-SHELL", $"curl -sf -o /dev/null http://${{SERVER_HOST:-localhost}}:{Kibana.Port}/{HealthPath} || exit 1"],
                 Interval = HealthIntervalSeconds,
                 Timeout = HealthTimeoutSeconds,
                 Retries = HealthRetries,

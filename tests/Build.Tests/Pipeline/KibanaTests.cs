@@ -115,6 +115,26 @@ public sealed class KibanaTests : IAsyncDisposable
         Assert.Contains("RunCommand would keep it in its history", refused.Message);
     }
 
+    [Fact]
+    public async Task Kibana_AddedByTheDeployRole_WaitsForAnAdministratorAndThenDeploys()
+    {
+        var without = _deployment.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
+        await _deployment.DeployAsync(without);
+        var settings = without with { Kibana = true };
+        using var administrator = new StageContext(settings, SystemClock.Instance);
+        var role = await TunnelScenarioTests.AssumeAsync(administrator);
+        using var workflow = new StageContext(settings, SystemClock.Instance) { Aws = new(settings) { Role = role } };
+
+        var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImage(workflow).RunAsync(Deployment.Quiet, default));
+        Assert.Contains("ProvisionInfra", refused.WayOut);
+
+        var infra = (await new ProvisionInfra(administrator).RunAsync(Deployment.Quiet, default)).Value.Cluster.Infra;
+        var built = (await new BuildImage(workflow).RunAsync(Deployment.Quiet, default)).Value;
+        var pushed = (await new PushToEcr(workflow, built).RunAsync(Deployment.Quiet, default)).Value;
+        var rolled = await new RollService(workflow, new(workflow, infra), pushed).RunAsync(Deployment.Quiet, default);
+        Assert.EndsWith("Kibana: 8.17.2 started", rolled.Outcome.Summary);
+    }
+
     private async Task UpgradeAsync()
     {
         Assert.Equal("after the snapshot and the roll, stop 8.16.4, then start 8.17.2", (await _deployment.PlanAsync()).Kibana);

@@ -72,7 +72,7 @@ public sealed class TunnelScenarioTests
         Assert.Equal("the session is ended", (await connected).Summary);
     }
 
-    private static async Task<AWSCredentials> AssumeAsync(StageContext administrator)
+    internal static async Task<AWSCredentials> AssumeAsync(StageContext administrator)
     {
         using var tokens = new GitHubTokens();
         using var http = new LocalAccessKey(administrator.Settings.LocalKeyFile).Client();

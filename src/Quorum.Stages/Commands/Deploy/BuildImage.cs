@@ -47,7 +47,7 @@ public sealed class BuildImage(StageContext context)
         var declarations = new ClusterDeclarations(context);
         await context.RequireAccountOnAwsAsync(progress, cancellation);
         var upgrade = await context.Upgrade.RequireAsync(cancellation);
-        if (Kibana is not null) await Kibana.TagAsync(cancellation, _settings.Cloud == CloudKind.Aws);
+        await RequireKibanaAsync(cancellation);
         var (outcome, image) = await BuildAsync(digest => declarations.CheckAsync(digest, cancellation), progress, cancellation);
         var kibana = Kibana is null ? null : await Kibana.BuildAsync(check: null, progress, cancellation);
         return new(outcome.With(upgrade).WithKibana(kibana?.Outcome), image with { Kibana = kibana?.Value });
@@ -131,6 +131,7 @@ public sealed class BuildImage(StageContext context)
             return StageOutcome.Planned(nameof(BuildImage), $"would build, unless the registry has this content: {LocalUp.NotRunning}")
                 .With(found);
         var upgrade = await context.Upgrade.RequireAsync(cancellation);
+        await RequireKibanaAsync(cancellation);
         var (tag, digest) = await LookAsync(cancellation);
         var outcome = digest is null
             ? StageOutcome.Planned(nameof(BuildImage), $"would build {Name(tag)}", ("tag", tag))
@@ -167,6 +168,22 @@ public sealed class BuildImage(StageContext context)
         var smallest = TaskDefinitionSpec.Smallest(slots.Where(slot => slot.HeapMiB is null).Select(slot => slot.InstanceType)
             .DefaultIfEmpty(slots.Select(slot => slot.InstanceType).MaxBy(TaskDefinitionSpec.MemoryMiB)!));
         return ImageSource.Read(settings, new(smallest, TaskDefinitionSpec.MemoryMiB(smallest), slots.All(slot => slot.Roles.Count > 0)));
+    }
+
+    /// <summary>Its file, its pin and its repository, before anything is built.</summary>
+    private async Task RequireKibanaAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            if (Kibana is not null) await Kibana.LookAsync(cancellation);
+        }
+        catch (Amazon.Runtime.AmazonServiceException denied) when (denied.ErrorCode == "AccessDeniedException")
+        {
+            throw new StageException(
+                $"This role may not use Kibana's repository {_settings.OfKibana.RepositoryName} yet. Nothing was changed.",
+                $"log in as an administrator of the account and run {Advice.ProvisionInfra} once; then {Advice.Again}",
+                denied);
+        }
     }
 
     private async Task<(BuiltImage Image, Dictionary<string, string> Arguments, DockerEngine? Engine, string? WhyNone)> ReadAsync(
