@@ -35,7 +35,6 @@ internal static partial class WaysIn
                 bench.Add(new(point, "all", "", []) { Skipped = "session-manager-plugin is not installed" });
                 continue;
             }
-            var unchanged = await CountAsync(sandbox, way, "Deploy");
             File.AppendAllText(Path.Combine(sandbox.ConfigFolder, "elasticsearch.yml"), $"\n# {way.Name}\n");
             var roll = await CountAsync(sandbox, way, "Deploy");
             var (seconds, writes) = (sandbox.Seconds("RollService"), Writes(roll.Said));
@@ -45,12 +44,15 @@ internal static partial class WaysIn
                 bench.Add(new(point, $"a roll ({writes:N0} writes in its proof)", "s", [seconds]));
                 continue;
             }
-            var drill = await CountAsync(sandbox, way, "RestoreDrill", "--drill-index", "books");
-            bench.Add(new(point, "commands, unchanged `Deploy`", "", [unchanged.Commands]) { Aim = way.Aims.Unchanged });
-            bench.Add(new(point, "commands, roll", "", [roll.Commands]) { Aim = way.Aims.Roll });
-            bench.Add(new(point, "commands, `RestoreDrill`", "", [drill.Commands]) { Aim = way.Aims.Drill });
             bench.Add(new(point, $"time beside direct ({seconds:0.0} s)", "×", [seconds / direct.Seconds]) { Aim = way.Aims.Time });
             bench.Add(new(point, "writes beside direct", "×", [writes / direct.Writes]) { Aim = way.Aims.Writes, MoreIsBetter = true });
+            bench.Add(new(point, "commands, roll", "", [roll.Commands]) { Aim = way.Aims.Roll });
+            // The delay changes neither of the next two counts.
+            if (way.DelayMilliseconds > 0) continue;
+            var unchanged = await CountAsync(sandbox, way, "Deploy");
+            var drill = await CountAsync(sandbox, way, "RestoreDrill", "--drill-index", "books");
+            bench.Add(new(point, "commands, unchanged `Deploy`", "", [unchanged.Commands]) { Aim = way.Aims.Unchanged });
+            bench.Add(new(point, "commands, `RestoreDrill`", "", [drill.Commands]) { Aim = way.Aims.Drill });
         }
     }
 

@@ -25,7 +25,7 @@ public sealed record RestartTimes(string Slots, IReadOnlyList<DateTimeOffset> Ma
 
         RestartTimes Set(JournalEntry open, DateTimeOffset end)
         {
-            var steps = decided.Where(step => step.At >= open.At && step.At <= end).ToList();
+            var steps = decided.Skip(decided.IndexOf(open) + 1).TakeWhile(step => step.Kind != open.Kind).ToList();
             DateTimeOffset Last(DecisionKind kind) => steps.FindLast(step => step.Kind == $"{kind}")?.At ?? open.At;
             return InOrder(
                 string.Join(' ', open.Slots),
