@@ -16,7 +16,8 @@ public sealed class Observability : Part
     internal const string DiskUsedBytes = "DiskUsedBytes", DiskUsedPercent = "DiskUsedPercent";
 
     private const int Minute = 60, Report = 300, Quarter = 900, Hour = 3600;
-    private const int SlotDownMinutes = 5, CreditReports = 3, KibanaDownReports = 2, BusyQuarters = 3, BusyPercent = 80, BusyMasterPercent = 50;
+    private const int SlotDownMinutes = 5, CreditReports = 3, BusyQuarters = 3, BusyPercent = 80, BusyMasterPercent = 50;
+    private const int KibanaDownReports = 2;
 
     /// <summary>Half an hour at full load. A new instance has no credits, and borrows a few to start.</summary>
     private const int BorrowedCreditsPerCpu = 30;
