@@ -43,7 +43,8 @@ internal sealed class Invocation(string profile, IReadOnlyList<string> typed, IR
         // The added word lets a switch be the last one.
         string[] line = [.. typed, "-"];
         return ValueAt(line, option) is not (> 0 and var at) ? []
-            : line[at].StartsWith('-') || (Switches.Contains(option) && !Truths.Contains(line[at].ToLowerInvariant())) ? [option]
+            : Switches.Contains(option) && !Truths.Contains(line[at].ToLowerInvariant()) ? [option]
+            : at == typed.Count ? []
             : [option, line[at], .. line.Skip(at + 1).TakeWhile(IsPairOrPlatform)];
     }
 

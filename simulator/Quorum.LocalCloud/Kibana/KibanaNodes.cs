@@ -62,18 +62,21 @@ internal sealed class KibanaNodes : IDisposable
         return _isMigrated ? null : $"The saved objects cannot be migrated. {Reason(answer)}";
     }
 
-    /// <returns>The first node's answer; 503 when none answers.</returns>
+    /// <summary>A node that has not joined yet refuses every login, so the next one is asked.</summary>
+    /// <returns>503 when none answers.</returns>
     public async Task<(HttpStatusCode Status, JsonNode Answer)> AskAsync(
         HttpMethod method, string path, AuthenticationHeaderValue? login, CancellationToken cancellation)
     {
         var why = "it has no hosts";
+        (HttpStatusCode Status, JsonNode Answer)? last = null;
         foreach (var host in _hosts)
         {
             try
             {
                 using var request = new HttpRequestMessage(method, new Uri(host, path)) { Headers = { Authorization = login } };
                 using var response = await _http.SendAsync(request, cancellation);
-                return (response.StatusCode, JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellation))!);
+                last = (response.StatusCode, JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellation))!);
+                if (response.StatusCode is not (HttpStatusCode.Unauthorized or HttpStatusCode.ServiceUnavailable)) break;
             }
             catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException)
             {
@@ -81,7 +84,7 @@ internal sealed class KibanaNodes : IDisposable
                 why = $"{host.Host}: {failure.GetBaseException().Message}";
             }
         }
-        return (HttpStatusCode.ServiceUnavailable, new JsonObject { ["error"] = new JsonObject { ["reason"] = why } });
+        return last ?? (HttpStatusCode.ServiceUnavailable, new JsonObject { ["error"] = new JsonObject { ["reason"] = why } });
     }
 
     public static string Reason(JsonNode answer) => $"{(answer["error"] as JsonObject)?["reason"]}";

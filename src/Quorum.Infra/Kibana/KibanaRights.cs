@@ -9,7 +9,6 @@ internal static class KibanaRights
 
     public static string Deploy(InfraConfig config, string role, string[] subnets)
     {
-        const string serviceChanges = "ecs:CreateService UpdateService";
         var policies = new[] { PolicyName, BoundaryName }.Select(name => $"arn:aws:iam::{config.AccountId}:policy/{config.RoleName(name)}");
         var definitions = config.Arn("ecs", $"task-definition/{Kibana.Family(config.ClusterName)}:*");
         var services = config.Arn("ecs", $"service/{config.ClusterName}/*");
@@ -19,11 +18,12 @@ internal static class KibanaRights
             Allow("KibanaRunsOnFargate", "ecs:RegisterTaskDefinition TagResource", [definitions]),
             Allow("KibanaRunsWithItsOwnRole", "iam:PassRole", [role], ("StringEquals", "iam:PassedToService", ["ecs-tasks.amazonaws.com"])),
             // Unlike a task on an instance, one on Fargate can be put into any subnet of the account.
-            Allow("TasksStayInTheClustersSubnets", serviceChanges, [services], ("ForAnyValue:StringNotEquals", "ecs:subnet", subnets))
-                with { Effect = "Deny" },
-            Allow("TasksGetNoPublicAddress", serviceChanges, [services], ("Bool", "ecs:auto-assign-public-ip", ["true"]))
-                with { Effect = "Deny" },
+            DenyServices("TasksStayInTheClustersSubnets", ("ForAnyValue:StringNotEquals", "ecs:subnet", subnets)),
+            DenyServices("TasksGetNoPublicAddress", ("Bool", "ecs:auto-assign-public-ip", ["true"])),
             Allow("ReadsKibanasRoleAndPolicies", "iam:Get* List*", [role, .. policies]),
             Allow("TunnelsToKibana", "ssm:DescribeDocument* GetDocument ListTagsForResource StartSession", [tunnel]));
+
+        Statement DenyServices(string because, (string, string, string[]) when) =>
+            Allow(because, "ecs:CreateService UpdateService", [services], when) with { Effect = "Deny" };
     }
 }

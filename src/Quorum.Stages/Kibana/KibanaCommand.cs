@@ -14,7 +14,7 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
 
     public override Effect Effect => Effect.Reads;
 
-    public override string Example => "--connect-as ann";
+    public override string Example => "--connect-as elastic";
 
     public override bool RunsUntilInterrupted => true;
 

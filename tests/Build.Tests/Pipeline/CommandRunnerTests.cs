@@ -147,7 +147,14 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
         command.Check();
         var console = Terminal.Create(TextWriter.Null, redirected: true, _ => null);
         await using var runner = new CommandRunner(settings ?? _deployment.Settings, [command], console, console) { DryRun = dryRun };
-        await runner.RunAsync(command, default);
+        using var interrupt = new CancellationTokenSource();
+        var run = runner.RunAsync(command, interrupt.Token);
+        // Kibana runs until Ctrl+C. It writes this file when its port is open.
+        var login = _deployment.Copy.At(".nuke/temp/quorum-test-kibana-elastic.txt");
+        while (command is KibanaCommand && !run.IsCompleted && new FileInfo(login) is not { Exists: true, Length: > 0 })
+            await Task.Delay(50);
+        if (command is KibanaCommand) await interrupt.CancelAsync();
+        await run;
     }
 
     /// <returns>The writes, without the heartbeats of the lock's holder.</returns>
@@ -179,14 +186,14 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
         async Task<JsonObject> ReadAsync(string path) => JsonNode.Parse(await http.GetStringAsync(path))!.AsObject();
     }
 
-    /// <summary>A cluster with the index and the snapshot that the examples name.</summary>
+    /// <summary>A cluster with Kibana, and with the index and the snapshot that the examples name.</summary>
     public sealed class Library : IAsyncLifetime
     {
         internal Deployment Deployment { get; } = new(slotsPerZone: 1);
 
         public async ValueTask InitializeAsync()
         {
-            await Deployment.DeployAsync();
+            await Deployment.DeployAsync(Deployment.Settings with { Kibana = true });
             await Deployment.CreateIndexAsync("books");
             using var http = await Deployment.HttpAsync();
             await http.GetStringAsync("_cluster/health/books?wait_for_status=green&timeout=90s");
