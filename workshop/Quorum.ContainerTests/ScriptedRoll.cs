@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
-using Quorum.Rollout;
 using Quorum.Smoke;
 using static Quorum.ContainerTests.PromiseBrokenException;
 

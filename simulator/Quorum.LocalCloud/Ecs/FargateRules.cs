@@ -13,7 +13,11 @@ internal static class FargateRules
     /// <summary>The least and the most GiB of memory, by CPU units.</summary>
     private static readonly Dictionary<int, (double Least, int Most)> Sizes = new()
     {
-        [256] = (0.5, 2), [512] = (1, 4), [1024] = (2, 8), [2048] = (4, 16), [4096] = (8, 30),
+        [256] = (0.5, 2),
+        [512] = (1, 4),
+        [1024] = (2, 8),
+        [2048] = (4, 16),
+        [4096] = (8, 30),
     };
 
     public static void Check(EcsTaskDefinitionSpec spec, AwsRequest request)

@@ -129,7 +129,11 @@ public sealed partial class EcsModel
         if (FargateAddresses().Except(taken).FirstOrDefault() is not { } address) return null;
         var spec = new EcsInstanceSpec
         {
-            Ec2InstanceId = "", Cpu = definition.Cpu, Memory = definition.Memory, Attributes = NoVariables, Address = address,
+            Ec2InstanceId = "",
+            Cpu = definition.Cpu,
+            Memory = definition.Memory,
+            Attributes = NoVariables,
+            Address = address,
         };
         return new() { Arn = "", Spec = spec, RegisteredAt = Now, Cluster = cluster };
     }

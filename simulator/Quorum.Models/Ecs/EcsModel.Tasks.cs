@@ -32,9 +32,17 @@ public sealed partial class EcsModel
         while (_tasks.ContainsKey(arn)); // tasks that were restored may have come from the same chance
         var task = new EcsTask
         {
-            Arn = arn, DefinitionArn = definition.Arn, InstanceArn = instance.Arn, InstanceSpec = instance.Spec,
-            StartedBy = startedBy, Group = group, CreatedAt = Now,
-            Definition = definition, Instance = instance, Service = service, Deployment = deployment,
+            Arn = arn,
+            DefinitionArn = definition.Arn,
+            InstanceArn = instance.Arn,
+            InstanceSpec = instance.Spec,
+            StartedBy = startedBy,
+            Group = group,
+            CreatedAt = Now,
+            Definition = definition,
+            Instance = instance,
+            Service = service,
+            Deployment = deployment,
         };
         _tasks.Add(task.Arn, task);
         instance.Cluster.Tasks.Add(task.Arn, task);

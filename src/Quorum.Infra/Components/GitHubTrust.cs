@@ -29,7 +29,9 @@ public sealed class GitHubTrust : Part
         if (config.CreateGitHubProvider)
             provider = new OpenIdConnectProvider("github-provider", new()
             {
-                Url = $"https://{Issuer}", ClientIdLists = "sts.amazonaws.com", Tags = Tags("github-provider"),
+                Url = $"https://{Issuer}",
+                ClientIdLists = "sts.amazonaws.com",
+                Tags = Tags("github-provider"),
             }, Child).Arn;
         var state = new StateRights(config, Deployment.Instance.StackName);
         DeployRole = AddRole(
@@ -62,19 +64,20 @@ public sealed class GitHubTrust : Part
 
     private Role AddRole(
         string name, Output<string> provider, string[] subjects, string description, int sessionSeconds) => new($"role-{name}", new()
-    {
-        Name = Config.RoleName(name),
-        Description = description,
-        MaxSessionDuration = sessionSeconds,
-        AssumeRolePolicy = provider.Apply(arn => Policy.Document(Policy.Allow(null, "sts:AssumeRoleWithWebIdentity", [],
-            ("StringEquals", $"{Issuer}:aud", ["sts.amazonaws.com"]),
-            ("StringEquals", $"{Issuer}:repository_id", [Config.GitHubRepository.Split('@')[^1]]),
-            ("StringEquals", $"{Issuer}:sub", [.. subjects.SelectMany(subject => new[]
+        {
+            Name = Config.RoleName(name),
+            Description = description,
+            MaxSessionDuration = sessionSeconds,
+            AssumeRolePolicy = provider.Apply(arn => Policy.Document(Policy.Allow(null, "sts:AssumeRoleWithWebIdentity", [],
+                ("StringEquals", $"{Issuer}:aud", ["sts.amazonaws.com"]),
+                ("StringEquals", $"{Issuer}:repository_id", [Config.GitHubRepository.Split('@')[^1]]),
+                ("StringEquals", $"{Issuer}:sub", [.. subjects.SelectMany(subject => new[]
             {
                 $"repo:{Config.GitHubRepository}:{subject}", $"repo:{ByName(Config.GitHubRepository)}:{subject}",
-            })])) with { Principal = ("Federated", arn) })),
-        Tags = Tags($"role-{name}"),
-    }, Child);
+            })])) with
+            { Principal = ("Federated", arn) })),
+            Tags = Tags($"role-{name}"),
+        }, Child);
 
     // owner@1/name@2 → owner/name
     private static string ByName(string immutable) => string.Join('/', immutable.Split('/').Select(part => part.Split('@')[0]));
@@ -83,7 +86,10 @@ public sealed class GitHubTrust : Part
     {
         var policy = new Pulumi.Aws.Iam.Policy($"policy-{name}", new()
         {
-            Name = Config.RoleName(name), Description = description, PolicyDocument = document, Tags = Tags($"policy-{name}"),
+            Name = Config.RoleName(name),
+            Description = description,
+            PolicyDocument = document,
+            Tags = Tags($"policy-{name}"),
         }, Child);
         _ = new RolePolicyAttachment($"policy-{name}-attached", new() { Role = role.Name, PolicyArn = policy.Arn }, Child);
     }

@@ -13,8 +13,12 @@ public sealed partial class GuideTests
 {
     private static readonly Dictionary<string, string> OfTheReader = new()
     {
-        ["YOUR-STATE"] = "octo-state", ["KEY-ID"] = "1234abcd-12ab-34cd-56ef-1234567890ab", ["OWNER-ID"] = "11", ["OWNER"] = "octo",
-        ["NAME@ID"] = "quorum@22", ["NAME"] = "quorum",
+        ["YOUR-STATE"] = "octo-state",
+        ["KEY-ID"] = "1234abcd-12ab-34cd-56ef-1234567890ab",
+        ["OWNER-ID"] = "11",
+        ["OWNER"] = "octo",
+        ["NAME@ID"] = "quorum@22",
+        ["NAME"] = "quorum",
     };
 
     [Fact]

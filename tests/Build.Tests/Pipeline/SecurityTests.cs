@@ -6,7 +6,6 @@ using System.Text.Json.Nodes;
 using Build.Tests.Documents;
 using Quorum.Access;
 using Quorum.Aws;
-using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Secrets;
 

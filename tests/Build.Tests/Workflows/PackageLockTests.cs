@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Quorum.Verification;
 
 namespace Build.Tests.Workflows;
 

@@ -1,6 +1,5 @@
 using Quorum.Infra;
 using Quorum.Pricing;
-using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
 
 namespace Infra.Tests.Plan;

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Quorum.Foundation;
 using Quorum.Images;
-using Quorum.Tests.Registry;
 using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Images;
