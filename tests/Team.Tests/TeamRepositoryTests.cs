@@ -177,7 +177,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
 
     private async Task<string> RollAsync(string team)
     {
-        desk.Edit($"{team}/images/elasticsearch/config/elasticsearch.yml", text => $"{text}indices.recovery.max_bytes_per_sec: 70mb\n");
+        desk.Edit($"{team}/images/elasticsearch/config/elasticsearch.yml", text => $"{text}logger.a.changed.line: info\n");
         var output = await desk.TimeAsync("a changed configuration", team, "./build.sh Deploy");
         Assert.Matches("RollService +Changed", output);
         return output;

@@ -41,7 +41,7 @@ public sealed class AwsProfileTests
 
         // A change of the image and one of the infrastructure. The profile does not have the extra slot.
         desk.Configure(Profile, "\"VolumeSize\": \"120\"");
-        await RunAsync("echo 'indices.recovery.max_bytes_per_sec: 60mb' >>images/elasticsearch/config/elasticsearch.yml");
+        await RunAsync("echo 'logger.a.changed.line: info' >>images/elasticsearch/config/elasticsearch.yml");
         await RunAsync("git commit -qm change .nuke images\ngit push -q origin main");
         foreach (var (environment, role) in new[] { ("staging", "deploy"), ("plan", "nightly") })
         {

@@ -41,7 +41,7 @@ public sealed class DryRunTests(Ward ward)
     {
         var copy = ward.Copy;
         var configuration = await File.ReadAllTextAsync(ward.Configuration);
-        await File.WriteAllTextAsync(ward.Configuration, configuration + "\nindices.recovery.max_bytes_per_sec: 41mb\n");
+        await File.WriteAllTextAsync(ward.Configuration, configuration + "\nlogger.a.changed.line: info\n");
         var before = await StateAsync(copy);
         await using var registry = new BaseRegistry();
         var all = await RunAsync([.. Telling, "--drill-kind", "node", "--restore-features", "global-state"]);
