@@ -15,13 +15,18 @@ public static class ContainerTestRunner
 {
     private static IReadOnlyList<IReadOnlyList<ContainerTest>> Sequences { get; } =
     [
-        [.. RollTests.Upgrade8, .. DrillTests.All, .. FailureTests.All],
+        [.. RollTests.SixNodes, .. DrillTests.All, .. FailureTests.All],
+        RollTests.Upgrade8,
         RollTests.Upgrade7,
         BalancerTests.All,
         SlipTests.All,
         [ReshapeTests.Shrink],
         [ReshapeTests.ChangeMasters],
-        [RollTests.Small, ApplicationTests.Samples, .. RestoreTests.All],
+        [
+            RollTests.Small,
+            ApplicationTests.Samples,
+            .. RestoreTests.All,
+        ],
         .. BadDay.All.Where(day => day.OnRealNodes).Select(day => (ContainerTest[])[OnItsOwnCluster(day)]),
     ];
 
@@ -59,7 +64,7 @@ public static class ContainerTestRunner
     private static ContainerTest OnItsOwnCluster(BadDay day) => new(
         $"day-{day.Name}", $"{day.Story}: the printed commands lead to a green cluster", async (lab, cancellation) =>
     {
-        await using var clusters = new SettledClusters(lab.Repository, lab.Parameters["LocalRuntime"]);
+        await using var clusters = new SettledClusters(lab.Repository, lab.Runtime);
         return new Sight(await day.PlayAsync(clusters, cancellation));
     });
 

@@ -69,9 +69,8 @@ internal static class FailureTests
 
     private static async Task<Sight> VersionCannotStartAsync(TestLab lab, CancellationToken cancellation)
     {
-        const string broken = "8.18.0";
-        var image = $"quorum.test/elasticsearch:{broken}";
-        await TestImages.MakeBrokenAsync($"quorum.test/elasticsearch:{lab.Version}", image, cancellation);
+        const string broken = TestImages.BrokenVersion, image = TestImages.Broken;
+        await TestImages.MakeBrokenAsync(TestImages.Usual, image, cancellation);
         try
         {
             var run = await lab.DeployAsync(cancellation, change: settings =>

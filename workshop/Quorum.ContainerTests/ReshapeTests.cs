@@ -15,7 +15,7 @@ internal static class ReshapeTests
     private static async Task<Sight> ShrinkAsync(TestLab lab, CancellationToken cancellation)
     {
         await RollTests.DeployedAsync(lab, cancellation);
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var http = await lab.HttpAsync();
         lab.SlotsPerZone = 1;
         return new(await ReshapeAsync(lab, Clients(lab, http), Three, handovers: 0, cancellation));
     }
@@ -24,7 +24,7 @@ internal static class ReshapeTests
     {
         lab.SlotsPerZone = 1;
         await RollTests.DeployedAsync(lab, cancellation);
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var http = await lab.HttpAsync();
         var clients = Clients(lab, http);
         lab.InfraOptions = "dedicatedMasters=true";
         var on = await ReshapeAsync(lab, clients, Masters, handovers: 1, cancellation);

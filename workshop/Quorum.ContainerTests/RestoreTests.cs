@@ -56,10 +56,10 @@ internal static class RestoreTests
 
     private static async Task<Sight> WipeAsync(TestLab lab, CancellationToken cancellation)
     {
-        const string broken = "8.18.0", image = $"quorum.test/elasticsearch:{broken}", index = "poems";
+        const string broken = TestImages.BrokenVersion, image = TestImages.Broken, index = "poems";
         var (original, client) = (await FillAsync(lab, index, cancellation), await lab.ClientAsync());
         var nodes = await client.NodesAsync(cancellation);
-        await TestImages.MakeBrokenAsync($"quorum.test/elasticsearch:{lab.Version}", image, cancellation);
+        await TestImages.MakeBrokenAsync(TestImages.Usual, image, cancellation);
         try
         {
             var run = await lab.DeployAsync(cancellation, change: now => now with { ElasticsearchVersion = broken, BaseImage = image });

@@ -10,10 +10,10 @@ internal static class RollTests
 {
     private const double ClassAGapSeconds = 5;
 
-    public static readonly IReadOnlyList<ContainerTest> Upgrade8 =
+    public static readonly IReadOnlyList<ContainerTest> SixNodes =
     [
         new("first-deployment", "six nodes in three zones form one cluster; a second Deploy changes nothing",
-            FirstAsync("8.16.6"), Short: true),
+            FirstAsync(TestLab.UsualVersion), Short: true),
         new("config-roll",
             "a configuration change is rolled: nothing lost, never red, one zone at a time, write gap < 5 s; path.data in it moves no node",
             ConfigRollAsync),
@@ -21,6 +21,11 @@ internal static class RollTests
             ScriptedRoll.CarelessAsync),
         new("by-script", "the same restarts, one node at a time by Elasticsearch's own steps and the AWS CLI, for comparison",
             ScriptedRoll.CarefulAsync),
+    ];
+
+    public static readonly IReadOnlyList<ContainerTest> Upgrade8 =
+    [
+        new("first-deployment-8.16", "six nodes of 8.16.6 form one cluster", FirstAsync("8.16.6"), Short: true),
         new("upgrade-8.16-8.17", "8.16.6 → 8.17.2 is rolled: nothing lost, never red, one zone at a time",
             UpgradeAsync("8.17.2"), Short: true),
         new("refuse-downgrade", "8.17.2 → 8.16.6 is refused before anything changes", RefusedAsync("8.16.6"), Short: true),
@@ -49,7 +54,7 @@ internal static class RollTests
         return new($"{first.Saw}; changed: {push.Summary}; {Sets(changed)}", Proved(changed));
     }
 
-    private static Func<TestLab, CancellationToken, Task<Sight>> FirstAsync(string version) => async (lab, cancellation) =>
+    internal static Func<TestLab, CancellationToken, Task<Sight>> FirstAsync(string version) => async (lab, cancellation) =>
     {
         lab.Version = version;
         var first = await DeployedAsync(lab, cancellation);
@@ -83,7 +88,7 @@ internal static class RollTests
     internal static async Task<HashSet<string>> NodeIdsAsync(TestLab lab, CancellationToken cancellation) =>
         [.. (await (await lab.ClientAsync()).NodesAsync(cancellation)).Select(node => $"{node.Name} {node.Id}")];
 
-    private static Func<TestLab, CancellationToken, Task<Sight>> UpgradeAsync(string version) =>
+    internal static Func<TestLab, CancellationToken, Task<Sight>> UpgradeAsync(string version) =>
         async (lab, cancellation) =>
         {
             lab.Version = version;
@@ -110,7 +115,7 @@ internal static class RollTests
             // Nobody has an image of the version: the refusal must not be about that.
             var wanted = lab.Settings with { ElasticsearchVersion = version, BaseImage = TestLab.BaseOf(version) };
             var lent =
-                lab.Settings.LocalRuntime == "containers"
+                lab.Runtime == "containers"
                 && await TestImages.LendAsync(lab.Settings.BaseImages, wanted.BaseImages, cancellation);
             DeployRun run;
             try

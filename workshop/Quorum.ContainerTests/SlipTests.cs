@@ -66,7 +66,7 @@ internal static class SlipTests
     /// <summary>Master and term. Each election begins a new term, so the same one means that there was a master throughout.</summary>
     private static async Task<string> ElectionAsync(TestLab lab, CancellationToken cancellation)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = (await lab.ClientAsync()).Nodes[0] };
+        using var http = await lab.HttpAsync();
         var state = await http.GetStringAsync("/_cluster/state?filter_path=master_node,metadata.cluster_coordination.term", cancellation);
         Require(state.Contains("term", StringComparison.Ordinal), $"the cluster's state has no term: {state}");
         return state;

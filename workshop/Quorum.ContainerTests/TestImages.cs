@@ -3,12 +3,17 @@ using System.Text;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using Quorum.Foundation;
+using Quorum.Settings;
 
 namespace Quorum.ContainerTests;
 
 /// <summary>Base images of versions that nobody has, for tests in which a version must be refused or cannot start.</summary>
 internal static class TestImages
 {
+    public const string BrokenVersion = "8.19.22";
+    public const string Usual = QuorumSettings.SecureTestImages + TestLab.UsualVersion;
+    public const string Broken = QuorumSettings.SecureTestImages + BrokenVersion;
+
     /// <summary>Another image under the last of the wanted names: enough for a version that is refused before it is built on.</summary>
     /// <returns>False when the engine has one of the wanted already.</returns>
     public static async Task<bool> LendAsync(IReadOnlyList<string> from, IReadOnlyList<string> wanted, CancellationToken cancellation)

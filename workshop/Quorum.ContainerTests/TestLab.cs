@@ -7,6 +7,7 @@ using Quorum.Foundation;
 using Quorum.Local;
 using Quorum.Pipeline;
 using Quorum.Rollout;
+using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Smoke;
 using Task = System.Threading.Tasks.Task;
@@ -27,11 +28,16 @@ internal sealed record DeployRun(
 /// </summary>
 internal sealed class TestLab : IAsyncDisposable
 {
+    /// <summary>The test images of these versions have Elastic's security. An older one is for tests that are about its version.</summary>
+    public const string UsualVersion = "8.19.21", NextMajor = "9.5.3";
+
     private readonly QuorumSettings _base;
 
+    /// <param name="runtime"><c>containers</c> or <c>simulated</c>: what must run the nodes.</param>
     public TestLab(string repository, string runtime)
     {
         Repository = repository;
+        Runtime = runtime;
         foreach (var file in Directory.EnumerateFiles(Path.Combine(repository, "images"), "*", SearchOption.AllDirectories))
         {
             var copy = Path.Combine(Root, Path.GetRelativePath(repository, file));
@@ -47,7 +53,7 @@ internal sealed class TestLab : IAsyncDisposable
             ["DeployRegion"] = "eu-central-1",
             ["DeployAccount"] = "000000000000",
             ["LocalPort"] = $"{FreePort()}",
-            ["LocalRuntime"] = runtime,
+            ["LocalRuntime"] = AsUsersAskFor(runtime),
             ["ZoneCount"] = "3",
             ["SlotsPerZone"] = "2",
             ["SlotInstanceType"] = "m6i.large",
@@ -56,24 +62,28 @@ internal sealed class TestLab : IAsyncDisposable
             ["RepositoryName"] = "quorum/elasticsearch",
             ["ImagePlatform"] = "linux/amd64",
             ["ClusterAccess"] = "direct",
-            ["ClusterSecurity"] = "off",
+            ["ClusterSecurity"] = "on",
             ["WriteProbe"] = "true",
             // 8.17.2 came out before the last 7.17 and 8.16, which the upgrades start from: there are no other images.
-            ["AllowVersions"] = "released-earlier",
+            // The only image of 9.x has a known problem, in a feature that no test uses.
+            ["AllowVersions"] = "released-earlier+time-series-divergence-9.5",
         };
-        _base = SettingsReader.Read(Root, "local", name => name is "ElasticsearchVersion" ? "8.17.2"
-            : name is "BaseImage" ? BaseOf("8.17.2")
+        _base = SettingsReader.Read(Root, "local", name => name is "ElasticsearchVersion" ? UsualVersion
+            : name is "BaseImage" ? BaseOf(UsualVersion)
             : Parameters.GetValueOrDefault(name));
     }
 
     public string Repository { get; }
+
+    /// <summary>What must run the nodes: <c>containers</c> or <c>simulated</c>.</summary>
+    public string Runtime { get; }
 
     public IReadOnlyDictionary<string, string> Parameters { get; }
 
     public string Root { get; } = Directory.CreateTempSubdirectory("quorum-tests-").FullName;
 
     /// <summary>Present version; the next deployment goes to it.</summary>
-    public string Version { get; set; } = "8.17.2";
+    public string Version { get; set; } = UsualVersion;
 
     /// <summary>As given to <c>--infra-options</c>.</summary>
     public string InfraOptions { get; set; } = "";
@@ -86,6 +96,18 @@ internal sealed class TestLab : IAsyncDisposable
         BaseImage = BaseOf(Version),
         SlotsPerZone = SlotsPerZone,
     };
+
+    /// <summary>Users get real nodes by leaving <c>LocalRuntime</c> at <c>auto</c>, so the tests get them that way too.</summary>
+    public static string AsUsersAskFor(string runtime) => runtime == "simulated" ? runtime : "auto";
+
+    /// <summary>With <c>auto</c>, a missing engine or image gives simulated nodes. A test on real nodes must not pass on those.</summary>
+    public static async Task RequireRuntimeAsync(QuorumSettings settings, string runtime)
+    {
+        var cloud = await new LocalCloudProcess(settings, SystemClock.Instance).FindAsync(CancellationToken.None);
+        if (cloud is null) return;
+
+        PromiseBrokenException.Require(cloud.Runtime == runtime, $"the test needs {runtime}, and got {cloud.RuntimeReason}");
+    }
 
     public static string BaseOf(string version) => $"docker.elastic.co/elasticsearch/elasticsearch:{version}";
 
@@ -131,6 +153,7 @@ internal sealed class TestLab : IAsyncDisposable
         try
         {
             var rolled = await deployment.RunAsync(progress, cancellation);
+            await RequireRuntimeAsync(Settings, Runtime);
             return new(outcomes, rolled.Report, rolled.Proof, null, said);
         }
         catch (StageException ended)
@@ -171,11 +194,22 @@ internal sealed class TestLab : IAsyncDisposable
             .ToDictionary(task => task.Group["service:".Length..], task => $"{task.TaskArn} {task.TaskDefinitionArn}");
     }
 
+    /// <summary>Logs in as <c>elastic</c> where the cluster has security.</summary>
     public async Task<ElasticsearchClient> ClientAsync()
     {
         using var context = new StageContext(Settings, SystemClock.Instance);
         var cluster = await context.ReadClusterAsync(CancellationToken.None);
-        return cluster.Connect(login: null, await cluster.NodesAsync(CancellationToken.None));
+        return await cluster.ClientAsync(ClusterUse.Admin, CancellationToken.None);
+    }
+
+    /// <summary>Sends any request as <c>elastic</c>. A relative address goes to the first node.</summary>
+    public async Task<HttpClient> HttpAsync()
+    {
+        using var context = new StageContext(Settings, SystemClock.Instance);
+        var cluster = await context.ReadClusterAsync(CancellationToken.None);
+        var login = await cluster.LoginAsync(ClusterUse.Admin, CancellationToken.None);
+        var nodes = await cluster.NodesAsync(CancellationToken.None);
+        return new HttpClient(cluster.Connections.Reach(login)) { BaseAddress = nodes[0] };
     }
 
     /// <summary>A client of the load balancer; null without one.</summary>

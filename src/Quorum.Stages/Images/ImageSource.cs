@@ -101,7 +101,7 @@ public sealed partial record ImageSource(BuildContext Context, IReadOnlyList<str
     }
 
     private static bool IsStock(string from, Dockerfile dockerfile) =>
-        from.Split(':')[0] + ":" is QuorumSettings.OfficialImages or QuorumSettings.TestImages
+        from.Split(':')[0] + ":" is QuorumSettings.OfficialImages or QuorumSettings.TestImages or QuorumSettings.SecureTestImages
         && !dockerfile.Instructions.Exists(each => each.Is("RUN") || each.Is("ENV"));
 
     // A tag such as 1.0.0 is a team's own numbering.

@@ -105,15 +105,19 @@ public sealed record QuorumSettings
     public string BaseImage { get => field ?? $"{OfficialImages}{ElasticsearchVersion}"; init; }
 
     /// <summary>
-    /// Base images that the embedded AWS can use, best first: the configured one, then the one for tests without a registry.
+    /// Base images that the embedded AWS can use, best first: the configured one, then those for tests without a registry.
     /// </summary>
-    public IReadOnlyList<string> BaseImages => [BaseImage, $"{TestImages}{ElasticsearchVersion}"];
+    public IReadOnlyList<string> BaseImages =>
+        [BaseImage, $"{SecureTestImages}{ElasticsearchVersion}", $"{TestImages}{ElasticsearchVersion}"];
 
     /// <summary>Prefix of Elastic's own images, for a base image that is not given.</summary>
     public const string OfficialImages = "docker.elastic.co/elasticsearch/elasticsearch:";
 
     /// <summary>Prefix of images for tests without a registry. Their Elasticsearch has no x-pack.</summary>
     public const string TestImages = "quorum.test/elasticsearch:";
+
+    /// <summary>Prefix of the test images that have Elastic's security, so TLS and users.</summary>
+    internal const string SecureTestImages = "quorum.test/elasticsearch-security:";
 
     /// <summary><c>linux/amd64</c>, <c>linux/arm64</c>, or both: <c>linux/amd64+linux/arm64</c>.</summary>
     [Setting(Carry.Shape, "ImagePlatform"), AllowedValues("linux/amd64", "linux/arm64", "linux/amd64+linux/arm64")]

@@ -26,7 +26,7 @@ internal sealed record BadDay(string Name, string Story, Func<DayLab, Task> SetU
     /// <summary>Its page in <c>docs/runbooks</c>, without the extension.</summary>
     public string? Runbook { get; init; }
 
-    /// <summary><c>TestContainers</c> plays it too, as <c>day-NAME</c>. Those nodes have no security.</summary>
+    /// <summary><c>TestContainers</c> plays it too, as <c>day-NAME</c>.</summary>
     public bool OnRealNodes { get; init; }
 
     /// <summary>What the parameters file has before the first deployment. The default is three slots.</summary>

@@ -63,13 +63,14 @@ internal sealed class SettledClusters(string repository, string runtime) : IAsyn
         File.Copy(Path.Combine(repository, DayLab.ParameterFile), lab.At(DayLab.ParameterFile));
         (string Name, string Value)[] common =
         [
-            ("ClusterName", DayLab.ClusterName), ("LocalPort", $"{TestLab.FreePort()}"), ("LocalRuntime", runtime), ("SlotsPerZone", "1"),
-            ("VolumeSize", "20"), ("ElasticsearchVersion", "8.17.2"), ("ClusterSecurity", lab.IsReal ? "off" : "on"),
+            ("ClusterName", DayLab.ClusterName), ("LocalPort", $"{TestLab.FreePort()}"), ("SlotsPerZone", "1"), ("VolumeSize", "20"),
+            ("LocalRuntime", TestLab.AsUsersAskFor(runtime)), ("ElasticsearchVersion", lab.IsReal ? TestLab.UsualVersion : "8.17.2"),
         ];
         foreach (var (name, value) in common.Concat(parameters)) lab.Set(name, value);
         // A node without a master opens its port only after this time.
         lab.Configure("discovery.initial_state_timeout: 2s");
         await lab.MustAsync("Deploy");
+        await TestLab.RequireRuntimeAsync(lab.Settings, runtime);
         await lab.FillAsync(DayLab.Books, DayLab.BookCount, replicas: 1);
         await lab.MustAsync("Snapshot");
     }
