@@ -28,7 +28,8 @@ internal sealed class Guard(World world)
     public Caller Admit(NodeSecurity security, RestCall call, Route? route)
     {
         var caller = Authenticate(security, call);
-        foreach (var action in route?.Actions ?? []) Require(caller, action, Indices(caller, action, call));
+        foreach (var action in route?.Actions ?? [])
+            if (!ApiKeyChoice.IsOwnBusiness(caller, action, call)) Require(caller, action, Indices(caller, action, call));
         return caller;
     }
 
@@ -41,11 +42,13 @@ internal sealed class Guard(World world)
         var refused = indices.Where(index => !caller.May(action, index)).ToArray();
         if (refused.Length == 0 && caller.May(action)) return;
         var where = refused.Length == 0 ? "" : $" on indices [{string.Join(",", refused)}]";
+        var who = caller.Key is null
+            ? $"user [{caller.Name}] with effective roles [{string.Join(",", caller.Roles.Order(StringComparer.Ordinal))}]"
+            : $"API key id [{caller.Key.Id}] of user [{caller.Name}]";
         throw new RestError(
             403,
             "security_exception",
-            $"action [{action}] is unauthorized for user [{caller.Name}] with effective roles "
-                + $"[{string.Join(",", caller.Roles.Order(StringComparer.Ordinal))}]{where}, this action is granted by the "
+            $"action [{action}] is unauthorized for {who}{where}, this action is granted by the "
                 + $"{(Privileges.IsOfCluster(action) ? "cluster" : "index")} privileges [{string.Join(",", Privileges.Granting(action))}]");
     }
 
@@ -71,6 +74,8 @@ internal sealed class Guard(World world)
 
     private Caller Authenticate(NodeSecurity security, RestCall call)
     {
+        if (call.Authorization?.StartsWith(ApiKeys.Scheme, StringComparison.OrdinalIgnoreCase) is true)
+            return world.Do(() => ApiKeys.Authenticate(call.Node.Cluster, call.Authorization[ApiKeys.Scheme.Length..], world.UtcNow));
         if (call.Authorization?.StartsWith(BearerScheme, StringComparison.OrdinalIgnoreCase) is true)
             return world.Do(() => ServiceTokens.Authenticate(call.Node.Cluster, call.Authorization[BearerScheme.Length..].Trim()))
                 ?? throw Unauthorized($"failed to authenticate service account [{ServiceTokens.Account}]");

@@ -77,6 +77,7 @@ public sealed partial class Rest
         new("POST", "/_snapshot/{repository}/{snapshot}/_restore", "cluster:admin/snapshot/restore", RestoreAsync, "wait_for_completion"),
         new("POST", "/_snapshot/{repository}/{snapshot}/_mount", "cluster:admin/snapshot/mount", MountAsync, "wait_for_completion"),
 
+        .. ApiKeyRoutes,
         .. ServiceTokenRoutes,
         .. DefinitionRoutes,
         .. DataStreamRoutes,

@@ -35,7 +35,7 @@ public sealed partial class Rest
         var json = call.Json("query", "size", "from", "track_total_hits", "sort");
         if (json["sort"]?.ToJsonString() is { } sort and not "[\"_doc\"]") throw RestError.NotModelled(call, $"sort {sort}");
         var found = Find(call, json);
-        if (call.Query("scroll") is { } keep) return OpenScroll(found with { Owner = call.Caller?.Name }, RestCall.Time("scroll", keep));
+        if (call.Query("scroll") is { } keep) return OpenScroll(found with { Owner = ScrollOwner(call) }, RestCall.Time("scroll", keep));
         for (var skip = Number(call, json, "from", 0); skip > 0 && found.Hits.Count > 0; skip--) found.Hits.Dequeue();
         return Page(found, null);
     }
@@ -115,7 +115,7 @@ public sealed partial class Rest
     {
         var json = call.Json("scroll", "scroll_id");
         var id = $"{json["scroll_id"] ?? throw RestError.Argument("scrollId is missing")}";
-        if (!_scrolls.TryGetValue(id, out var found) || found.Until < model.Now || found.Owner != call.Caller?.Name)
+        if (!_scrolls.TryGetValue(id, out var found) || found.Until < model.Now || found.Owner != ScrollOwner(call))
             throw new RestError(404, "search_context_missing_exception", $"No search context found for id [{id}]");
         if (json["scroll"] is { } keep) found.Until = model.Now + RestCall.Time("scroll", $"{keep}");
         return Page(found, id);

@@ -18,6 +18,7 @@ public sealed partial class Rest
     private static object Authenticated(RestCall call)
     {
         var caller = Known(call);
+        if (caller.Key is not null) return AuthenticatedByKey(caller.Key);
         var realm = ReservedUsers.Contains(caller.Name)
             ? new { name = "reserved", type = "reserved" }
             : new { name = "default_native", type = "native" };
@@ -35,6 +36,8 @@ public sealed partial class Rest
 
     private static object OwnPrivileges(RestCall call)
     {
+        if (Known(call).LimitedBy is not null)
+            throw RestError.Argument("Cannot retrieve privileges for API keys with assigned role descriptors.");
         var roles = Known(call).Rights;
         return new
         {
@@ -61,19 +64,21 @@ public sealed partial class Rest
 
     private static object Role(RestCall call, ClusterState state) =>
         SecurityListing(call, state, SecurityDocuments.RoleId(""), SecurityDocuments.ReservedRoles.Keys, name =>
-            SecurityDocuments.Role(state, name) is not { } role ? null : new
-            {
-                cluster = role.Cluster,
-                indices = role.Indices.Select(Shown),
-                applications = role.Applications ?? new JsonArray(),
-                run_as = role.RunAs,
-                metadata = role.Metadata ?? new JsonObject(),
-                transient_metadata = new { enabled = true },
-                description = role.Description,
-                global = role.Global,
-                remote_indices = role.RemoteIndices,
-                remote_cluster = role.RemoteCluster,
-            });
+            SecurityDocuments.Role(state, name) is not { } role ? null : ShownRole(role));
+
+    private static object ShownRole(StoredRole role) => new
+    {
+        cluster = role.Cluster,
+        indices = role.Indices.Select(Shown),
+        applications = role.Applications ?? new JsonArray(),
+        run_as = role.RunAs,
+        metadata = role.Metadata ?? new JsonObject(),
+        transient_metadata = new { enabled = true },
+        description = role.Description,
+        global = role.Global,
+        remote_indices = role.RemoteIndices,
+        remote_cluster = role.RemoteCluster,
+    };
 
     /// <summary>Those that the path names, or all.</summary>
     private static RestReply SecurityListing(
@@ -133,9 +138,16 @@ public sealed partial class Rest
         Known(call);
         if (SecurityDocuments.ReservedRoles.ContainsKey(call["name"]!))
             throw RestError.Invalid($"Role [{call["name"]}] is reserved and may not be used.");
+        var role = ReadRole(call, call["name"]!, call.Json());
+        return PutAsync(call, SecurityDocuments.RoleId(call["name"]!), _ => role, known => new { role = new { created = !known } });
+    }
+
+    /// <summary>A role of the cluster, or one of an API key.</summary>
+    private static StoredRole ReadRole(RestCall call, string name, JsonObject body)
+    {
         string[] onlyKept = ["global", "remote_indices", "remote_cluster"];
-        var body = call.Json(
-            ["cluster", "indices", "metadata", "description", "applications", "run_as", "transient_metadata", .. onlyKept]);
+        string[] fields = ["cluster", "indices", "metadata", "description", "applications", "run_as", "transient_metadata", .. onlyKept];
+        if (body.FirstOrDefault(field => !fields.Contains(field.Key)).Key is { } unknown) throw RestError.NotModelled(call, unknown);
         foreach (var field in onlyKept.Where(body.ContainsKey)) call.StoresOnly($"a role's {field}");
         if ((body["indices"] as JsonArray ?? []).Any(index => (index!["query"] ?? index["field_security"]) is not null))
             throw new RestError(403, "security_exception", "current license is non-compliant for [field and document level security]");
@@ -152,12 +164,12 @@ public sealed partial class Rest
             RemoteCluster = body["remote_cluster"],
         };
         if (role.Indices.Any(index => index.Names.Count == 0 || index.Privileges.Count == 0))
-            throw RestError.Parse($"failed to parse indices privileges for role [{call["name"]}]. missing [names] or [privileges]");
+            throw RestError.Parse($"failed to parse indices privileges for role [{name}]. missing [names] or [privileges]");
         if (role.Cluster.FirstOrDefault(privilege => !Privileges.IsKnown("cluster:", privilege)) is { } cluster)
             throw RestError.Invalid($"unknown cluster privilege [{cluster}]");
         if (role.Indices.SelectMany(i => i.Privileges).FirstOrDefault(each => !Privileges.IsKnown("indices:", each)) is { } other)
             throw RestError.Invalid($"unknown index privilege [{other}]");
-        return PutAsync(call, SecurityDocuments.RoleId(call["name"]!), _ => role, known => new { role = new { created = !known } });
+        return role;
     }
 
     private Task<RestReply> DeleteRoleAsync(RestCall call)

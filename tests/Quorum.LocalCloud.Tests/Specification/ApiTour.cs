@@ -71,6 +71,14 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.DeleteKibanaTokenAsync("first", default));
         await cluster.SucceedAsync("GET", "/_security/user/_privileges");
         await Call(() => Client.CertificatesAsync(default));
+
+        var roles = Json("""{"reader":{"indices":[{"names":["books"],"privileges":["read"]}]}}""");
+        var key = await Call(() => Client.CreateApiKeyAsync("shop", roles, Json("""{"for":"shop"}"""), days: 90, default));
+        await Call(() => Client.UpdateApiKeyAsync(key.Id, [], [], default));
+        await Call(() => Client.InvalidateApiKeysAsync([key.Id], default));
+        await Call(() => Client.InvalidateApiKeysOfAsync("ann", default));
+        await Call(() => Client.ApiKeysAsync(default));
+        await cluster.SucceedAsync("GET", "/_security/api_key");
     }
 
     private async Task DefinitionsAsync()

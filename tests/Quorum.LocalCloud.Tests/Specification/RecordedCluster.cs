@@ -54,6 +54,13 @@ internal sealed class RecordedCluster : IAsyncDisposable
     public HttpMessageInvoker LogIn(string user) =>
         new(new Recorder(Exchanges) { InnerHandler = DirectAccess.Create(_ca, new(user, Password), new Redaction()) });
 
+    public HttpMessageInvoker LogInWithKey(string encoded)
+    {
+        var client = new HttpClient(DirectAccess.Create(_ca, credentials: null, new Redaction()));
+        client.DefaultRequestHeaders.TryAddWithoutValidation("Authorization", $"ApiKey {encoded}");
+        return client;
+    }
+
     /// <param name="login">Null: the superuser.</param>
     public Task<NodeAnswer> SendAsync(string method, string target, string? body = null, HttpMessageInvoker? login = null) =>
         SendAsync(login ?? _superuser, Client.Nodes[0], method, target, body);

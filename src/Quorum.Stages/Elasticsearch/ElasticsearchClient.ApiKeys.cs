@@ -1,0 +1,85 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Quorum.Elasticsearch;
+
+/// <summary>An API key as the cluster lists it: without its secret.</summary>
+/// <param name="Username">Its owner, who may be long gone.</param>
+/// <param name="Creation">Milliseconds since 1970, like the expiration.</param>
+internal sealed record ApiKeyInfo(
+    string Id, string Username, long Creation, bool Invalidated, string? Name = null, long? Expiration = null, JsonObject? Metadata = null)
+{
+    public DateTimeOffset? Expires => Expiration is { } millis ? DateTimeOffset.FromUnixTimeMilliseconds(millis) : null;
+
+    public bool WorksAt(DateTimeOffset time) => !Invalidated && (Expires is null || Expires > time);
+}
+
+/// <summary>An API key with its secret, which Elasticsearch tells only once.</summary>
+internal sealed record NewApiKey(string Id, string ApiKey)
+{
+    /// <summary>Without the secret, so that no log can show it.</summary>
+    public override string ToString() => Id;
+}
+
+// API keys.
+public sealed partial class ElasticsearchClient
+{
+    private const string ApiKeyPath = "/_security/api_key";
+
+    /// <summary>Everybody's keys. Invalidated and expired ones are listed for another week.</summary>
+    internal async Task<IReadOnlyList<ApiKeyInfo>> ApiKeysAsync(CancellationToken cancellation)
+    {
+        string[] fields = ["id", "name", "username", "creation", "expiration", "invalidated", "metadata"];
+        var filter = string.Join(',', fields.Select(field => $"api_keys.{field}"));
+
+        var answer = await GetAsync<WireApiKeys>($"{ApiKeyPath}?filter_path={filter}", cancellation);
+        return answer.ApiKeys ?? [];
+    }
+
+    /// <summary>Makes a key that this client's user owns. The call is never repeated.</summary>
+    /// <param name="roles">Role name → rights. The key has no others.</param>
+    /// <param name="days">Null: it does not expire.</param>
+    internal Task<NewApiKey> CreateApiKeyAsync(
+        string name, JsonObject roles, JsonObject metadata, int? days, CancellationToken cancellation)
+    {
+        var body = ApiKeyBody(roles, metadata);
+        body["name"] = name;
+        if (days is not null) body["expiration"] = $"{days}d";
+
+        return SendAsync<NewApiKey>(new(HttpMethod.Post, ApiKeyPath, MayRepeat: false) { Body = Json(body) }, cancellation);
+    }
+
+    /// <summary>Replaces the rights of a key that this client's user owns. Its secret stays. Needs Elasticsearch 8.4.</summary>
+    internal Task UpdateApiKeyAsync(string id, JsonObject roles, JsonObject metadata, CancellationToken cancellation) =>
+        ChangeAsync(HttpMethod.Put, $"{ApiKeyPath}/{Escape(id)}", ApiKeyBody(roles, metadata), cancellation);
+
+    /// <summary>Ends these keys on all nodes. One that is unknown or has ended is no error.</summary>
+    internal Task InvalidateApiKeysAsync(IReadOnlyCollection<string> ids, CancellationToken cancellation) => ids.Count == 0
+        ? Task.CompletedTask
+        : InvalidateAsync(new() { ["ids"] = JsonSerializer.SerializeToNode(ids) }, cancellation);
+
+    /// <summary>Ends every key that this user owns. Disabling or deleting the user does not.</summary>
+    internal Task InvalidateApiKeysOfAsync(string user, CancellationToken cancellation) =>
+        InvalidateAsync(new() { ["username"] = user }, cancellation);
+
+    private async Task InvalidateAsync(JsonObject choice, CancellationToken cancellation)
+    {
+        var answer = await _transport.SendAsync(new(HttpMethod.Delete, ApiKeyPath) { Body = Json(choice) }, cancellation);
+
+        // The keys that Elasticsearch could not end are counted inside a 200.
+        var failed = Parse<WireInvalidation>(answer).ErrorCount;
+        if (failed == 0) return;
+        throw new ElasticsearchException(answer.Call, answer.Node, null, "not_invalidated", $"{failed} of the API keys still work");
+    }
+
+    private static JsonObject ApiKeyBody(JsonObject roles, JsonObject metadata)
+    {
+        // Elasticsearch gives a key without any role all rights of its owner.
+        var descriptors = roles.Count > 0 ? roles.DeepClone() : new JsonObject { ["nothing"] = new JsonObject() };
+        return new() { ["role_descriptors"] = descriptors, ["metadata"] = metadata.DeepClone() };
+    }
+
+    private sealed record WireApiKeys(List<ApiKeyInfo>? ApiKeys = null);
+
+    private sealed record WireInvalidation(int ErrorCount);
+}

@@ -1,0 +1,121 @@
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace Quorum.LocalCloud.Tests.Specification;
+
+/// <summary>The API keys of simulated nodes. Each expected answer is that of a real node of 8.19.21.</summary>
+public sealed class ApiKeyTests : IAsyncLifetime
+{
+    private const string Keys = "/_security/api_key", Owner = "owner";
+
+    private readonly RecordedCluster _cluster = new(ApiSpecification.Eight);
+    private HttpMessageInvoker _owner = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        await _cluster.StartAsync();
+        await _cluster.SucceedAsync("PUT", "/books");
+        await _cluster.SucceedAsync("PUT", "/films");
+        await LetOwnerReadAsync("books");
+        await _cluster.Client.PutUserAsync(Owner, new("/password", RecordedCluster.Password), "own", default);
+        _owner = _cluster.LogIn(Owner);
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _owner.Dispose();
+        return _cluster.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Key_WhateverHappensToItsOwner_KeepsItsRightsUntilItIsUpdatedOrInvalidated()
+    {
+        var (id, key) = await MakeAsync("""{"name":"all"}""", _owner);
+        var (_, greedy) = await MakeAsync("""
+            {"name":"greedy","role_descriptors":{"r":{"indices":[{"names":["films"],"privileges":["all"]}]}}}
+            """, _owner);
+        Assert.Equal((403, 403), await ReadAsync(greedy));
+
+        await LetOwnerReadAsync("films");
+        Assert.Equal((200, 403), await ReadAsync(key));
+
+        Assert.Equal(404, await StatusAsync($"PUT {Keys}/{id} {{}}"));
+        Assert.Equal(200, await StatusAsync($"PUT {Keys}/{id} {{}}", _owner));
+        Assert.Equal((403, 200), await ReadAsync(key));
+
+        await _cluster.Client.DeleteUserAsync(Owner, default);
+        Assert.Equal((403, 200), await ReadAsync(key));
+
+        await _cluster.Client.InvalidateApiKeysOfAsync(Owner, default);
+        Assert.Equal((401, 401), await ReadAsync(key));
+    }
+
+    [Fact]
+    public async Task Requests_AtTheEdges_GetTheStatusOfARealNode()
+    {
+        var (id, key) = await MakeAsync("""{"name":"own"}""", _owner);
+        var (narrowId, narrow) = await MakeAsync("""{"name":"narrow","role_descriptors":{"none":{}}}""");
+        var (expiredId, expired) = await MakeAsync("""{"name":"expired","expiration":"0ms"}""");
+        (int Status, HttpMessageInvoker? Login, string Request)[] expected =
+        [
+            (403, narrow, "GET /"),
+            (200, narrow, $"GET {Keys}?id={narrowId}"),
+            (403, narrow, $"GET {Keys}?owner=true"),
+            (400, narrow, "GET /_security/user/_privileges"),
+            (403, narrow, $$"""DELETE {{Keys}} {"ids":["{{narrowId}}"],"owner":true}"""),
+            (403, narrow, """POST /_security/user/elastic/_password {"password":"another-one"}"""),
+            (401, expired, "GET /"),
+            (400, null, $"PUT {Keys}/{expiredId} {{}}"),
+            (401, _cluster.LogInWithKey("xx!"), "GET /"),
+            (401, _cluster.LogInWithKey(Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id}:wrong"))), "GET /"),
+            (400, key, $$"""POST {{Keys}} {"name":"derived"}"""),
+            (200, key, $$$$"""POST {{{{Keys}}}} {"name":"derived","role_descriptors":{"none":{}} }"""),
+            (400, key, $"PUT {Keys}/{id} {{}}"),
+            (403, _owner, $"GET {Keys}"),
+            (403, _owner, $"GET {Keys}?username={Owner}"),
+            (200, _owner, $"GET {Keys}?owner=true"),
+            (403, _owner, $$"""DELETE {{Keys}} {"ids":["{{id}}"]}"""),
+            (404, null, $"GET {Keys}?id=unknown"),
+            (200, null, $"GET {Keys}?name=unknown"),
+            (400, null, $"GET {Keys}?username={Owner}&id={id}"),
+            (400, null, $"POST {Keys} {{}}"),
+            (400, null, $$"""POST {{Keys}} {"name":"_x"}"""),
+            (400, null, $$"""POST {{Keys}} {"name":"x","expiration":"9"}"""),
+            (400, null, $$"""POST {{Keys}} {"name":"x","metadata":{"_a":1} }"""),
+            (400, null, $$"""POST {{Keys}} {"name":"x","role_descriptors":{"r":{"cluster":["nope"]} } }"""),
+            (400, null, $$"""POST {{Keys}} {"name":"x","role_descriptors":{"r":{"metadata":{"_reserved":true} } } }"""),
+            (400, null, $$"""POST {{Keys}} {"name":"x","role_descriptors":{"r":{"foo":1} } }"""),
+            (400, null, $"DELETE {Keys} {{}}"),
+            (400, null, $$"""DELETE {{Keys}} {"ids":[]}"""),
+            (200, null, $$"""DELETE {{Keys}} {"ids":["unknown"]}"""),
+            (200, _owner, $$"""DELETE {{Keys}} {"ids":["{{id}}"],"owner":true}"""),
+            (401, key, "GET /"),
+            (400, _owner, $"PUT {Keys}/{id} {{}}"),
+        ];
+
+        foreach (var (status, login, request) in expected) Assert.Equal((request, status), (request, await StatusAsync(request, login)));
+    }
+
+    private Task LetOwnerReadAsync(string index) => _cluster.SucceedAsync("PUT", "/_security/role/own", $$"""
+        {"cluster":["manage_own_api_key"],"indices":[{"names":["{{index}}"],"privileges":["read"]}]}
+        """);
+
+    private async Task<(string Id, HttpMessageInvoker Login)> MakeAsync(string body, HttpMessageInvoker? owner = null)
+    {
+        var answer = await _cluster.SendAsync("POST", Keys, body, owner);
+        Assert.True(answer.Status == 200, answer.Text);
+
+        var key = JsonNode.Parse(answer.Text)!;
+        return ($"{key["id"]}", _cluster.LogInWithKey($"{key["encoded"]}"));
+    }
+
+    private async Task<(int Books, int Films)> ReadAsync(HttpMessageInvoker login) =>
+        (await StatusAsync("GET /books/_search", login), await StatusAsync("GET /films/_search", login));
+
+    /// <param name="request">Method, path and body, with blanks between them.</param>
+    private async Task<int> StatusAsync(string request, HttpMessageInvoker? login = null)
+    {
+        var parts = request.Split(' ', 3);
+        return (await _cluster.SendAsync(parts[0], parts[1], parts.ElementAtOrDefault(2), login)).Status;
+    }
+}
