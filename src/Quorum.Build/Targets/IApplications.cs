@@ -10,6 +10,9 @@ public interface IApplications : ISmokeTestCluster
     [Parameter("Application: its name, e.g. shop; it may use the indices shop and shop-*")]
     sealed string? ApplicationName => TryGetValue(() => ApplicationName);
 
+    [Parameter("Application: 'narrow', or 'rollover' to allow that too; without it, a new login is narrow and others keep their rights")]
+    sealed string? ApplicationRights => TryGetValue(() => ApplicationRights);
+
     [Parameter("Reader: the person's name, e.g. ann")]
     sealed string? ReaderName => TryGetValue(() => ReaderName);
 

@@ -30,6 +30,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     /// <exception cref="StageException">A file refers to something that does not exist, or would replace what is built in.</exception>
     public static ChangeSet Between(ClusterContent content, IReadOnlyList<Definition> declared, ProfileNames? profiles = null)
     {
+        declared = [.. declared.Select(definition => DeclaredUsers.WithKeptRights(definition, content))];
         var after = content.Stored.Where(pair => !pair.Value.IsDisabled).ToDictionary();
         foreach (var definition in declared) after[definition.Id] = definition;
         Require(content, declared, after, profiles);

@@ -24,6 +24,17 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
             ? definition with { Account = reader, Body = Body(reader.Roles, reader.OwnRole.ToJson()) }
             : definition;
 
+    /// <summary>An application of an earlier release keeps its wide rights until its entry names others. Any other is narrow.</summary>
+    public static Definition WithKeptRights(Definition definition, ClusterContent content)
+    {
+        if (definition.Account is not { KeepsItsRights: true } account) return definition;
+
+        var stored = content.Stored.GetValueOrDefault(new(Kind.Role, account.OwnRole!.Name));
+        var isWide = stored is not null && ApplicationRole.RightsOf(stored.Body) == ApplicationRights.Wide;
+        var kept = account.WithRights(isWide ? ApplicationRights.Wide : ApplicationRights.Narrow);
+        return definition with { Account = kept, Body = Body(kept.Roles, kept.OwnRole!.ToJson()) };
+    }
+
     /// <summary>Joins the two users of each account, so that a rotation is no change.</summary>
     public static IEnumerable<Definition> Join(IEnumerable<Definition> users, IReadOnlyDictionary<Id, Definition> stored)
     {

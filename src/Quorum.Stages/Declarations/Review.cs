@@ -68,7 +68,7 @@ internal sealed partial class Review(SourceFile file)
     {
         if (body is JsonObject map && map.Remove("password", out var password))
             file.Refuse(password, "a password must not be in a file", $"delete it, or write initial_password: ssm:secrets/{name}");
-        if (!Has(body, $"user {name}", "application read[] roles[] initial_password")) return null;
+        if (!Has(body, $"user {name}", "application rights read[] roles[] initial_password")) return null;
         var (application, read, reference) = (body!["application"], body["read"], body["initial_password"]);
         if ((application is null ? Account.NameProblem(name) : Account.ApplicationNameProblem(name)) is { } right)
             file.Refuse(body, $"{name} cannot be a user's name", $"use {right}");
@@ -79,6 +79,7 @@ internal sealed partial class Review(SourceFile file)
         var account = application is not null ? Account.Application(name)
             : read is JsonArray { Count: > 0 } ? Account.Reader(name, JsonTree.Texts(read))
             : new Account(name, []);
+        if (body["rights"] is { } rights) account = WithRights(account, rights);
         account = account with { Roles = [.. account.Roles.Union(JsonTree.Texts(body["roles"]))], Declared = true };
         if (account.Roles.Count == 0) file.Refuse(body, $"user {name} has no rights", "add application, read or roles");
         if (file.IsRefused) return null;
@@ -87,6 +88,15 @@ internal sealed partial class Review(SourceFile file)
             Account = account,
             InitialPassword = reference?.ToString().Split(':')[1],
         };
+    }
+
+    private Account WithRights(Account account, JsonNode word)
+    {
+        var rights = ApplicationRole.Parse($"{word}");
+        if (!account.KeepsItsRights) file.Refuse(word, "rights is only for an application", "delete it, or add application: true");
+        else if (rights is null) file.Refuse(word, $"{word} is no kind of rights", $"write {ApplicationRole.Choices}");
+        else return account.WithRights(rights.Value);
+        return account;
     }
 
     private void CheckSecret(string path, JsonNode? value)

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
 namespace Quorum.Secrets;
@@ -17,9 +18,26 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     /// <summary>It was taken out of that file, and cannot log in until it is back.</summary>
     internal bool IsDisabled { get; init; }
 
-    /// <summary>May use and manage the index of its name and those that begin with its name and a hyphen.</summary>
-    public static Account Application(string name) =>
-        With(name, $"quorum_application_{name}", [name, $"{name}-*"], ["manage", "read", "write"]);
+    /// <summary>An application's rights; null while nobody has chosen them.</summary>
+    internal ApplicationRights? Rights { get; private init; }
+
+    /// <summary>True for an application whose rights nobody has chosen: if it exists, it keeps those that it has.</summary>
+    internal bool KeepsItsRights => Rights is null && JsonNode.DeepEquals(OwnRole?.ToJson(), Application(Name).OwnRole!.ToJson());
+
+    /// <summary>May use the index of its name and those that begin with its name and a hyphen.</summary>
+    public static Account Application(string name)
+    {
+        var role = ApplicationRole.For(name, ApplicationRights.Narrow);
+        return new(name, [role.Name], role);
+    }
+
+    /// <summary>The same application with these rights.</summary>
+    internal Account WithRights(ApplicationRights rights) => this with { Rights = rights, OwnRole = ApplicationRole.For(Name, rights) };
+
+    /// <summary>May add documents, and make the indices or data streams for them. It cannot read, replace or delete a document.</summary>
+    /// <param name="indices">Names or patterns.</param>
+    internal static Account Shipper(string name, IEnumerable<string> indices) =>
+        With(name, $"quorum_shipper_{name}", indices, ["create_doc", "auto_configure"]);
 
     /// <param name="indices">Names or patterns.</param>
     public static Account Reader(string name, IEnumerable<string> indices) =>

@@ -25,11 +25,13 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     ];
 
     /// <summary>Creates the account, or enables it and gives it these roles. An existing password stays.</summary>
+    /// <remarks>So do the rights of an existing <see cref="Account.Application"/>.</remarks>
     /// <returns>False when nothing had to change.</returns>
     /// <exception cref="StageException">Somebody else made a user of its name.</exception>
     public async Task<bool> EnsureAsync(Account account, CancellationToken cancellation)
     {
         var users = await UsersAsync(account.Name, cancellation);
+        account = await WithKeptRightsAsync(account, cancellation);
         var changed = account.OwnRole is { } role && await client.PutRoleIfOtherAsync(role.Name, role.ToJson(), cancellation);
         foreach (var user in users)
         {
@@ -46,6 +48,29 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         var password = login?.Password ?? await store.ReadAsync(names.UserPassword(name), cancellation) ?? Passwords.Make();
         await PublishAsync(account.Name, UserOf(account, name), password, cancellation);
         return true;
+    }
+
+    /// <summary>An application whose rights nobody has chosen gets those that the cluster has for it.</summary>
+    internal async Task<Account> WithKeptRightsAsync(Account account, CancellationToken cancellation)
+    {
+        if (!account.KeepsItsRights) return account;
+
+        var name = account.OwnRole!.Name;
+        var roles = await client.DefinitionsAsync($"/_security/role/{Uri.EscapeDataString(name)}", cancellation);
+        var stored = roles?[name];
+        return account.WithRights(stored is null ? ApplicationRights.Narrow : ApplicationRole.RightsOf(stored));
+    }
+
+    /// <summary>The applications that can log in and have the rights of an earlier release. Reads no secret.</summary>
+    internal async Task<IReadOnlyList<Account>> WideApplicationsAsync(CancellationToken cancellation)
+    {
+        var roles = await client.DefinitionsAsync("/_security/role", cancellation);
+        if (roles is null) return [];
+
+        var accounts = await ListAsync(cancellation);
+        return [.. accounts.Where(account => !account.IsDisabled && IsWide(roles[ApplicationRole.Prefix + account.Name]))];
+
+        static bool IsWide(JsonNode? role) => role is not null && ApplicationRole.RightsOf(role) == ApplicationRights.Wide;
     }
 
     /// <summary>Adds what an earlier release did not give to the roles that commands made. Declared ones follow their file.</summary>

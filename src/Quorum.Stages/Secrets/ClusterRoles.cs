@@ -10,6 +10,8 @@ public sealed record IndexRights(string Pattern, string[] Rights, bool Restricte
 /// <param name="Cluster">Named privileges of Elasticsearch, or its actions.</param>
 public sealed record ClusterRole(string Name, string[] Cluster, IndexRights[] Indices)
 {
+    internal const string RightsKey = "quorum_rights";
+
     /// <summary>A reader's rights in Kibana. Discover shows nothing without a data view, so a reader may make those.</summary>
     internal static JsonObject InKibana => new()
     {
@@ -21,11 +23,15 @@ public sealed record ClusterRole(string Name, string[] Cluster, IndexRights[] In
 
     internal bool UsesKibana { get; init; }
 
+    /// <summary>Stored in the role's metadata. By it a later run knows which rights an application was given.</summary>
+    internal string? RightsMark { get; init; }
+
     /// <summary>Body of <c>PUT /_security/role/&lt;name&gt;</c>.</summary>
     public JsonObject ToJson()
     {
         var body = OnTheCluster();
         if (UsesKibana) body["applications"] = new JsonArray(InKibana);
+        if (RightsMark is not null) body["metadata"]![RightsKey] = RightsMark;
         return body;
     }
 

@@ -17,6 +17,17 @@ public sealed class AccountRequestTests
         "ApplicationName",
         Assert.Throws<InputException>(() => AccountRequest.Read(AccountKind.Application, name, "create")).Problems.Single().Parameter);
 
+    [Theory]
+    [InlineData("shop", null, "wide", "ApplicationRights")]
+    [InlineData("shop", "rotate", "rollover", "ApplicationRights")]
+    [InlineData(null, null, "narrow", "ApplicationName")]
+    public void Application_RightsThatCannotBeGiven_AreRefused(string? name, string? action, string rights, string blamed)
+    {
+        var refusal = Assert.Throws<InputException>(() => AccountRequest.Read(AccountKind.Application, name, action, null, rights));
+
+        Assert.Equal(blamed, refusal.Problems.Single().Parameter);
+    }
+
     [Fact]
     public void Reader_SeveralWrongValues_AreToldAtOnce() => Assert.Equal(
         ["Ann", "3", "/.*/", "-secret"],

@@ -28,6 +28,8 @@ public sealed class ClusterFolderTests
     [InlineData("settings.yml", "xpack.a.password: hunter2", " line 1: xpack.a.password is a secret")]
     [InlineData("users.yml", "ada:\n roles: [a]\n password: hunter2", " line 3: a password must not")]
     [InlineData("users.yml", "ada:\n roles: [a]\n initial_password: hunter2", " line 3: initial_password is not a reference")]
+    [InlineData("users.yml", "ada:\n read: [a]\n rights: narrow", " line 3: rights is only for an application")]
+    [InlineData("users.yml", "shop:\n application: true\n rights: wide", " line 3: wide is no kind of rights")]
     [InlineData("users.yml", "ada: {}", " line 1: user ada has no rights")]
     public void File_Wrong_IsRefusedWithItsPlace(string path, string text, string problem)
     {

@@ -45,6 +45,11 @@ public sealed class Verify(StageContext context, ProvisionedCluster cluster)
             nameof(Verify),
             $"{passed} conditions hold{(skipped == 0 ? "" : $", {skipped} not checked")}",
             [.. result.Checks.Select(check => (check.Name, $"{check.Mark} {check.Evidence}"))]);
+        if (client is not null)
+        {
+            var accounts = new ClusterAccounts(cluster.Secrets.Store, cluster.Secrets.Names, client);
+            outcome = await WideLogins.AddToAsync(outcome, accounts, cancellation);
+        }
         return new(outcome, result);
     }
 }

@@ -15,12 +15,19 @@ public enum LoginAction { Create, Rotate, Retire, Remove }
 /// <param name="Indices">What a reader may read.</param>
 public sealed partial record AccountRequest(AccountKind Kind, string? Name, LoginAction Action, IReadOnlyList<string> Indices)
 {
+    /// <summary>Null leaves an application the rights that it has, and gives a new one the narrow ones.</summary>
+    internal ApplicationRights? Rights { get; init; }
+
     /// <exception cref="InputException">With every wrong value.</exception>
-    public static AccountRequest Read(AccountKind kind, string? name, string? action, string? indices = null)
+    public static AccountRequest Read(AccountKind kind, string? name, string? action, string? indices = null) =>
+        Read(kind, name, action, indices, rights: null);
+
+    /// <exception cref="InputException">With every wrong value.</exception>
+    internal static AccountRequest Read(AccountKind kind, string? name, string? action, string? indices, string? rights)
     {
         var problems = new List<InputProblem>();
         var right = kind == AccountKind.Application ? Account.ApplicationNameProblem(name ?? "") : Account.NameProblem(name ?? "");
-        if ((name ?? action ?? indices) is not null && right is not null)
+        if ((name ?? action ?? indices ?? rights) is not null && right is not null)
             problems.Add(new($"{kind}Name", name ?? "", $"expected {right}"));
 
         var chosen = LoginAction.Create;
@@ -33,7 +40,14 @@ public sealed partial record AccountRequest(AccountKind Kind, string? Name, Logi
                 "ReaderIndices", pattern, "expected an index's name or a pattern in lower case, e.g. shop-*")));
         if (indices is not null && chosen != LoginAction.Create)
             problems.Add(new("ReaderIndices", indices, $"leave it out with --login-action {action}"));
-        return problems.Count == 0 ? new(kind, name, chosen, patterns) : throw new InputException(problems);
+
+        var chosenRights = ApplicationRole.Parse(rights);
+        if (rights is not null && chosenRights is null)
+            problems.Add(new(nameof(ApplicationRights), rights, $"expected {ApplicationRole.Choices}"));
+        else if (rights is not null && chosen != LoginAction.Create)
+            problems.Add(new(nameof(ApplicationRights), rights, $"leave it out with --login-action {action}"));
+
+        return problems.Count == 0 ? new(kind, name, chosen, patterns) { Rights = chosenRights } : throw new InputException(problems);
     }
 
     /// <summary>The command that does something else with the same account.</summary>

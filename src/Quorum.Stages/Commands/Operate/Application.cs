@@ -7,13 +7,14 @@ using Quorum.Settings;
 namespace Quorum.Pipeline;
 
 /// <summary>Gives an application a login for its own indices. Without a name, it lists the logins.</summary>
-internal sealed record ApplicationCommand(string? ApplicationName, string? LoginAction) : LoginCommand
+internal sealed record ApplicationCommand(string? ApplicationName, string? LoginAction, string? ApplicationRights) : LoginCommand
 {
     public override string Example => "--application-name shop";
 
     public override Effect Effect => ApplicationName is null ? Effect.Reads : Effect.ChangesCluster;
 
-    protected override AccountRequest Read() => AccountRequest.Read(AccountKind.Application, ApplicationName, LoginAction);
+    protected override AccountRequest Read() =>
+        AccountRequest.Read(AccountKind.Application, ApplicationName, LoginAction, indices: null, ApplicationRights);
 }
 
 /// <summary>Gives a person a login that may read some indices. Without a name, it lists the logins.</summary>
@@ -51,6 +52,7 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
     public static StageOutcome Preview(AccountRequest request) => StageOutcome.Planned($"{request.Kind}", request switch
     {
         { Name: null } => "would list who has a login",
+        { Rights: { } rights } => $"would create or update the login of {request.Name}, with the rights \"{ApplicationRole.Word(rights)}\"",
         { Action: LoginAction.Create } => $"would create or update the role, user and login of {request.Name}",
         { Action: LoginAction.Rotate } => $"would give {request.Name} a new login, and keep the former one working",
         { Action: LoginAction.Retire } => $"would delete the former login of {request.Name}",
@@ -86,9 +88,11 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
     private async Task<StageOutcome> ChangeAsync(ClusterAccounts accounts, string name, CancellationToken cancellation)
     {
         var present = (await accounts.ListAsync(cancellation)).FirstOrDefault(account => account.Name == name);
-        if (present is { Declared: true } && (request.Action == LoginAction.Remove || request.Indices.Count > 0))
+        var changesRights = request.Indices.Count > 0 || request.Rights is not null;
+        if (present is { Declared: true } && (request.Action == LoginAction.Remove || changesRights))
             throw new StageException($"{name} is declared in cluster/users.yml.", $"change it there, then {Advice.Deploy}");
         var wanted = request.Kind == AccountKind.Application ? Account.Application(name) : Account.Reader(name, request.Indices);
+        if (request.Rights is { } rights) wanted = wanted.WithRights(rights);
         wanted = wanted.WithKibana(cluster.Infra.Kibana is not null);
         if (present is not null && IsApplication(present) != IsApplication(wanted))
             throw new StageException(
@@ -120,10 +124,12 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
         if (present is null && indices.Length == 0)
             throw new InputException([new("ReaderIndices", "", $"expected what {wanted.Name} may read, e.g. --reader-indices \"shop-*\"")]);
         var keepsRights = present is not null && (present.Declared || indices.Length == 0);
-        return Outcome(
-            await accounts.EnsureAsync(keepsRights ? present! : wanted, cancellation),
+        var account = keepsRights ? present! : await accounts.WithKeptRightsAsync(wanted, cancellation);
+        var outcome = Outcome(
+            await accounts.EnsureAsync(account, cancellation),
             keepsRights ? $"{wanted.Name} has a login" : $"{wanted.Name} may {(IsApplication(wanted) ? "use" : "read")} {indices}",
             Advice.To(wanted.OwnRole.UsesKibana ? "Kibana" : "Connect").With("--connect-as", wanted.Name));
+        return account.Rights is { } rights ? outcome.With("Rights", ApplicationRole.Word(rights)) : outcome;
     }
 
     private async Task<StageOutcome> HandOutAsync(StageOutcome outcome, string name, string? caPem, CancellationToken cancellation)
