@@ -38,6 +38,7 @@ jobs:
           persist-credentials: false
           fetch-depth: 0 # the upgrade test and the format check start from the first release
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - run: .github/scripts/install-test-tools.sh
       - run: ./build.sh Test
         env:
           QUORUM_PACKAGES: ${{ matrix.packages }}

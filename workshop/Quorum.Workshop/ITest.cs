@@ -35,7 +35,10 @@ public interface ITest : IStage
 
     private Task RunTestsAsync(TestPart part) => Session.ShowAsync(part.Target, async _ =>
     {
-        var counts = await new TestRun(RootDirectory, part, line => Log.Information("{Line}", line)).RunAsync(TestProject);
+        var run = new TestRun(RootDirectory, part, line => Log.Information("{Line}", line));
+        var counts = await run.RunAsync(TestProject);
+
+        foreach (var line in SkippedTest.Summary(run.Skipped)) Session.SayLast(line);
         if (part == TestPart.Quick)
             Session.SayLast($"{counts.Left} scenarios were left out: ./build.sh {nameof(TestScenarios)} plays them");
         Session.SayLast($"{counts.Passed} passed, {counts.Failed} failed, {counts.Skipped} skipped");

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Xml.Linq;
 using Quorum.Foundation;
 
@@ -30,6 +31,11 @@ internal sealed class TestRun(string root, TestPart part, Action<string> say)
 
     /// <summary>Of the others, these begin first: one that begins last would run alone at the end.</summary>
     private static readonly string[] Longest = ["BadDay.Tests", "Quorum.LocalCloud.Tests", "Quorum.Tests"];
+
+    private readonly ConcurrentQueue<SkippedTest> _skipped = new();
+
+    /// <summary>Of the programs that have ended.</summary>
+    public IEnumerable<SkippedTest> Skipped => _skipped;
 
     /// <exception cref="StageException">The solution does not compile, or no test ran.</exception>
     public async Task<TestCounts> RunAsync(string? only)
@@ -99,8 +105,9 @@ internal sealed class TestRun(string root, TestPart part, Action<string> say)
         if (exit != 0 && failed == 0) failed = 1;
         var counts = new TestCounts(Count("passed"), failed, Count("skipped") + Count("not-run"), left);
         say($"{name}: {counts.Passed} passed, {counts.Failed} failed, {counts.Skipped} skipped in {run!.Attribute("time")!.Value} s");
+        foreach (var test in SkippedTest.In(run)) _skipped.Enqueue(test);
         var lines = output.Split('\n');
-        foreach (var line in lines.Where(line => line.Contains("[SKIP]") || line.Contains("[TIME]"))) say($"  {line.Trim()}");
+        foreach (var line in lines.Where(line => line.Contains("[TIME]"))) say($"  {line.Trim()}");
         foreach (var test in missing) say($"  {test} [FAIL]: it belongs to {part.Target}, but did not run");
         if (failed > 0) say(string.Join('\n', lines.SkipWhile(line => !line.Contains("[FAIL]")).Take(FailureLines)));
         return counts;

@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# Installs what the tests need and GitHub's Ubuntu runner lacks. A test that misses its tool is skipped.
+set -euo pipefail
+
+sudo apt-get update -qq
+sudo apt-get install -y -qq --no-install-recommends fish zsh
+
+# botocore has AWS's API models, which judge our requests. Ubuntu lets pip install only into a virtual environment.
+python=$RUNNER_TEMP/python
+python3 -m venv "$python"
+"$python/bin/pip" install --quiet boto3==1.43.11 botocore==1.43.11
+echo "$python/bin" >>"$GITHUB_PATH"

@@ -1,0 +1,44 @@
+using System.Text.RegularExpressions;
+
+namespace Build.Tests.Workflows;
+
+/// <summary>A test that misses its tool is skipped, and the run stays green. So ci.yml must bring every such tool.</summary>
+public sealed partial class TestToolTests
+{
+    private const string Script = ".github/scripts/install-test-tools.sh";
+
+    /// <summary>From the list of installed software of ubuntu-24.04, in the repository actions/runner-images.</summary>
+    private static readonly string[] OnTheRunner =
+        ["aws", "bash", "flock", "git", "javac", "jq", "node", "openssl", "pwsh", "python3", "shellcheck", "skopeo"];
+
+    [Fact]
+    public void Tools_ThatTestsNeed_AreOnTheRunnerOrInstalled()
+    {
+        var commands = File.ReadLines(Path.Combine(ProcessRun.Repository, Script)).Where(line => !line.StartsWith('#'));
+        var installed = commands.SelectMany(line => line.Split(' ', '='));
+        var needed = Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "tests"), "*.cs", SearchOption.AllDirectories)
+            .SelectMany(File.ReadLines)
+            .Where(line => CanSkip().IsMatch(line))
+            .SelectMany(line => Tool().Matches(line))
+            .Select(match => match.Groups["tool"].Value)
+            .ToHashSet();
+
+        Assert.Superset(new HashSet<string> { "boto3", "botocore", "fish", "skopeo" }, needed);
+        Assert.Empty(needed.Except(OnTheRunner).Except(installed));
+    }
+
+    [Fact]
+    public void Tools_InCi_AreInstalledBeforeTheTests()
+    {
+        var text = File.ReadAllText(Path.Combine(ProcessRun.Repository, ".github", "workflows", "ci.yml"));
+        var runs = Yaml.Parse(text)["jobs"]["test"]["steps"].Items.Select(step => step["run"].Text).OfType<string>();
+
+        Assert.Contains(Script, runs.TakeWhile(run => !run.StartsWith("./build.sh Test", StringComparison.Ordinal)));
+    }
+
+    [GeneratedRegex(@"Assert\.Skip|Tool\.Needs")]
+    private static partial Regex CanSkip();
+
+    [GeneratedRegex("""(?<=OnPath\("|Needs\("|"/usr/bin/|"import |pip install )(?<tool>[\w-]+)""")]
+    private static partial Regex Tool();
+}
