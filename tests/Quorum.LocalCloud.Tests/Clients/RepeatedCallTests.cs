@@ -22,7 +22,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
         ["StartTask"] = aws => aws.Ecs.StartTaskAsync(new() { TaskDefinition = "f" }),
         ["RegisterTaskDefinition"] = aws => aws.Ecs.RegisterTaskDefinitionAsync(new() { Family = "f" }),
         ["UpdateService"] = aws => aws.Ecs.UpdateServiceAsync(new() { Service = "s", ForceNewDeployment = true }),
-        ["CreateRepository"] = aws => aws.Ecr.CreateRepositoryAsync(new() { RepositoryName = "r" }),
+        ["CreateRepository"] = aws => aws.Ecr.CreateRepositoryAsync(new() { RepositoryName = "repo" }),
         ["PutLogEvents"] = aws => aws.Logs.PutLogEventsAsync(new() { LogGroupName = "g" }),
     };
 

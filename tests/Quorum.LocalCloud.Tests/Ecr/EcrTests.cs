@@ -52,7 +52,9 @@ public sealed class EcrTests : IAsyncLifetime
         Assert.Equal($"The repository with name '{Repository}' already exists in the registry with id '000000000000'", exists.Message);
         await Assert.ThrowsAsync<RepositoryNotFoundException>(() => Ecr.DescribeRepositoriesAsync(new() { RepositoryNames = ["none"] }));
         await Assert.ThrowsAsync<RepositoryNotFoundException>(() => Ecr.DescribeImagesAsync(new() { RepositoryName = "none" }));
-        await Assert.ThrowsAsync<InvalidParameterException>(() => Ecr.CreateRepositoryAsync(new() { RepositoryName = "UPPER" }));
+        // The real package's analyzer would warn of a wrong name in a literal.
+        var upper = Repository.ToUpperInvariant();
+        await Assert.ThrowsAsync<InvalidParameterException>(() => Ecr.CreateRepositoryAsync(new() { RepositoryName = upper }));
         await Assert.ThrowsAsync<InvalidParameterException>(() => Ecr.CreateRepositoryAsync(
             new() { RepositoryName = "x1", ImageTagMutability = ImageTagMutability.IMMUTABLE_WITH_EXCLUSION }));
     }

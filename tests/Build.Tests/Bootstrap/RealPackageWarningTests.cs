@@ -1,0 +1,39 @@
+namespace Build.Tests.Bootstrap;
+
+/// <summary>A warning that only the real packages raise must not fail a build: with the stand-ins, nobody sees it coming.</summary>
+public sealed class RealPackageWarningTests
+{
+    private const string Package = "AWSSDK.", OtherWarning = "OTHER1000";
+
+    /// <summary>Each analyzer of AWS has five rules: too short, too long, not the pattern, too small, too large.</summary>
+    private static readonly string[] AnalyzerIds =
+    [
+        .. from folder in Directory.GetDirectories(Path.Combine(ProcessRun.Repository, "workshop", "standins"), $"{Package}*")
+           from rule in Enumerable.Range(1000, 5)
+           select $"{Path.GetFileName(folder)[Package.Length..]}{rule}",
+    ];
+
+    [Theory]
+    [InlineData("Directory.Build.props")]
+    [InlineData("workshop/Template/files/Directory.Build.props")]
+    public async Task Warnings_OfAwsAnalyzers_AreNoErrorsWhereOthersAre(string properties)
+    {
+        Assert.NotEmpty(AnalyzerIds);
+        using var folder = new TemporaryFolder();
+        File.Copy(Path.Combine(ProcessRun.Repository, properties), folder.At("Directory.Build.props"));
+        folder.Write("Directory.Build.targets", "<Project />");
+        folder.Write("Warned.csproj", """<Project Sdk="Microsoft.NET.Sdk" />""");
+        folder.Write("Warned.cs", string.Join('\n', AnalyzerIds.Append(OtherWarning).Select(CodeThatRaises)));
+
+        string[] arguments = ["build", "-p:TreatWarningsAsErrors=true", "-tl:off", "--disable-build-servers"];
+        var run = await ProcessRun.RunAsync(ProcessRun.Start(ProcessRun.OnPath("dotnet")!, folder.Path, arguments, null));
+
+        Assert.DoesNotContain(AnalyzerIds, id => run.Output.Contains($"error {id}:", StringComparison.Ordinal));
+        Assert.All(AnalyzerIds, id => Assert.Contains($"warning {id}:", run.Output));
+        Assert.Contains($"error {OtherWarning}:", run.Output);
+    }
+
+    /// <summary>An obsolete type can have any id for its warning, so the test needs none of the packages.</summary>
+    private static string CodeThatRaises(string id) =>
+        $"""[Obsolete(DiagnosticId = "{id}")] class Old{id}; class Uses{id} : Old{id};""";
+}
