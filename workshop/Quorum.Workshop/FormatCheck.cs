@@ -1,5 +1,4 @@
-using Nuke.Common.Tooling;
-using Nuke.Common.Tools.Git;
+using System.ComponentModel;
 using Quorum.Foundation;
 
 namespace Quorum.Workshop;
@@ -9,24 +8,12 @@ internal static class FormatCheck
 {
     private const string Since = "4be3468";
 
-    /// <exception cref="StageException">The clone lacks the commit to compare with.</exception>
-    public static IReadOnlyList<string> ChangedFiles(string root)
+    /// <exception cref="StageException">There is no git, or the clone lacks the commit to compare with.</exception>
+    public static async Task<IReadOnlyList<string>> ChangedFilesAsync(string root)
     {
-        try
-        {
-            return
-            [
-                .. Git($"diff --name-only --find-renames=100% --diff-filter=AM {Since} -- *.cs"),
-                .. Git("ls-files --others --exclude-standard -- *.cs"),
-            ];
-        }
-        catch (ProcessException error)
-        {
-            throw new StageException($"git cannot compare this clone with {Since}.", "git fetch --unshallow", error);
-        }
-
-        IEnumerable<string> Git(string command) => GitTasks.Git(command, root, logOutput: false, logInvocation: false)
-            .Where(line => line.Type == OutputType.Std).Select(line => line.Text);
+        var changed = await FilesFromGitAsync(root, "diff", "--name-only", "--find-renames=100%", "--diff-filter=AM", Since);
+        var untracked = await FilesFromGitAsync(root, "ls-files", "--others", "--exclude-standard");
+        return [.. changed, .. untracked];
     }
 
     /// <exception cref="StageException">A file is not formatted; the message names each place.</exception>
@@ -35,5 +22,22 @@ internal static class FormatCheck
         string[] verify = fix ? [] : ["--verify-no-changes"];
         if (await DotNet.RunAsync(root, ["format", "Quorum.slnx", .. verify, "--include", .. files]) is (not 0, var output))
             throw new StageException($"dotnet format found:{Environment.NewLine}{output.Trim()}", "./build.sh TestFormat --fix");
+    }
+
+    // Nuke's wrapper for git has another signature in 10.1 than in 8.0, and this code must run on both.
+    private static async Task<IEnumerable<string>> FilesFromGitAsync(string root, params string[] command)
+    {
+        try
+        {
+            var (exit, output) = await DotNet.RunToolAsync("git", root, ["-c", "core.quotePath=false", .. command, "--", "*.cs"]);
+            if (exit != 0) throw new StageException($"git cannot compare this clone with {Since}.", "git fetch --unshallow");
+
+            // The output has git's warnings too.
+            return output.Split(Environment.NewLine).Where(line => File.Exists(Path.Combine(root, line)));
+        }
+        catch (Win32Exception error)
+        {
+            throw new StageException("git could not be started.", $"install git, then {StageException.SameCommand}", error);
+        }
     }
 }

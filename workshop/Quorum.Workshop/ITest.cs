@@ -27,7 +27,7 @@ public interface ITest : IStage
         .Description("Checks the formatting and the using lines of the C# files that changed since the first release")
         .Executes(() => Session.ShowAsync(nameof(TestFormat), async _ =>
         {
-            var files = FormatCheck.ChangedFiles(RootDirectory);
+            var files = await FormatCheck.ChangedFilesAsync(RootDirectory);
             Log.Information("checking {Count} files", files.Count);
             await FormatCheck.RunAsync(RootDirectory, files, Fix);
             Session.SayLast($"{files.Count} files are formatted");

@@ -26,6 +26,8 @@ internal sealed class HostFinder : TypeConverter
         var converter = TypeDescriptor.AddAttributes(typeof(Host), new TypeConverterAttribute(typeof(HostFinder)));
         _ = NukeBuild.Host;
         TypeDescriptor.RemoveProvider(converter, typeof(Host));
+        // The runtime has cached this converter. Nuke 10.1 needs its own again, or it cannot make its schema.
+        TypeDescriptor.Refresh(typeof(Host));
         variables.Remove(nameof(Host));
     }
 

@@ -27,6 +27,11 @@ public sealed class TeamBuildTests : IDisposable
     public async Task Host_UnlessGiven_IsTheOneThatRuns(string line, string variable, string host) =>
         Assert.Contains($"runs on {host}", (await RunAsync("{}", line, new() { [variable] = "true" })).All);
 
+    /// <summary>Nuke 10.1 asks the converter when it makes its schema, and dies of an answer that is not its own.</summary>
+    [Fact]
+    public async Task Host_OnceItIsFound_HasTheEnginesConverterAgain() =>
+        Assert.Contains("hosts are converted by Nuke.Build", (await RunAsync("{}", "Announce", [])).Lines);
+
     [Fact]
     public async Task Parameters_ThatDoNotFitTheirType_AreAllRefused()
     {

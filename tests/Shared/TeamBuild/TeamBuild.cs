@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Nuke.Common;
 using Nuke.Common.IO;
 using Quorum.Build;
@@ -35,6 +36,7 @@ sealed class TeamBuild : CompanyBuild, IChat
         offset {Offset}, {Day}, loud {((IChat)this).Loud}, readers {string.Join('|', Readers)}, ports {string.Join('|', OpenPorts)}
         notes {Notes}, hook {Hook}, host {Environment.GetEnvironmentVariable("HOST")}
         runs on {Host.GetType().Name}
+        hosts are converted by {TypeDescriptor.GetConverter(typeof(Host)).GetType().Assembly.GetName().Name}
         """));
 }
 

@@ -1,0 +1,77 @@
+using Mono.Cecil;
+
+namespace Build.Tests.Bootstrap;
+
+/// <summary>
+/// Our assemblies are compiled against Nuke 8.0.0, and run on any version up to 10.1.0. If a member has changed in between,
+/// the compiler cannot tell: the target that uses it dies.
+/// </summary>
+public sealed class NukeMemberTests
+{
+    private const string Checked = "tests/Build.Tests/Bootstrap/nuke-members.txt";
+
+    private static readonly string BuildFolder = Path.Combine(ProcessRun.Repository, "build", "bin", "Debug");
+
+    /// <summary>The wrappers are generated anew for each release of Nuke, and their signatures change.</summary>
+    [Fact]
+    public void Members_ThatWeUse_AreOfNoToolWrapper() =>
+        Assert.DoesNotContain(NamesOfUsedMembers(), name => name.Contains("Nuke.Common.Tools.", StringComparison.Ordinal));
+
+    [Fact]
+    public void Members_ThatWeUse_WereCheckedAgainstBothVersions()
+    {
+        var file = Path.Combine(ProcessRun.Repository, Checked);
+        var used = NamesOfUsedMembers();
+        if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1") File.WriteAllLines(file, used);
+
+        var listed = File.ReadAllLines(file);
+        var changes = used.Except(listed).Select(name => $"+ {name}").Concat(listed.Except(used).Select(name => $"- {name}")).ToList();
+
+        Assert.True(changes.Count == 0, $"""
+            The build uses other members of Nuke than {Checked} lists:
+            {string.Join('\n', changes)}
+            Check that Nuke 8.0.0 and 10.1.0 both have each new one, with this signature and in this assembly.
+            Then: QUORUM_ACCEPT=1 ./build.sh Test --test-project Build.Tests
+            """);
+    }
+
+    /// <summary>With a full package feed, that is 10.1.0.</summary>
+    [Fact]
+    public void Members_ThatWeUse_ExistInTheVersionThatTheBuildRunsOn()
+    {
+        using var resolver = new DefaultAssemblyResolver();
+        resolver.AddSearchDirectory(BuildFolder);
+
+        var missing = UsedMembers(resolver).Where(member => member.Resolve() is null).Select(Name).ToList();
+
+        Assert.True(missing.Count == 0, $"This version of Nuke lacks:\n{string.Join('\n', missing)}");
+    }
+
+    private static List<string> NamesOfUsedMembers()
+    {
+        using var resolver = new DefaultAssemblyResolver();
+        return [.. UsedMembers(resolver).Select(Name).Distinct().Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Types, methods and fields.</summary>
+    private static List<MemberReference> UsedMembers(IAssemblyResolver resolver)
+    {
+        var reading = new ReaderParameters { AssemblyResolver = resolver, InMemory = true };
+        var members = new List<MemberReference>();
+        foreach (var file in Directory.GetFiles(BuildFolder, "Quorum.*.dll"))
+        {
+            var module = ModuleDefinition.ReadModule(file, reading);
+            members.AddRange(module.GetTypeReferences().Where(IsOfNuke));
+            members.AddRange(module.GetMemberReferences().Where(IsOfNuke));
+        }
+
+        Assert.NotEmpty(members);
+        return members;
+    }
+
+    private static bool IsOfNuke(MemberReference member) => AssemblyOf(member).StartsWith("Nuke.", StringComparison.Ordinal);
+
+    private static string AssemblyOf(MemberReference member) => (member as TypeReference ?? member.DeclaringType).Scope.Name;
+
+    private static string Name(MemberReference member) => $"{AssemblyOf(member)}: {member.FullName}";
+}

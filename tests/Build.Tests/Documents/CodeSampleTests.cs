@@ -1,0 +1,77 @@
+using System.Text.RegularExpressions;
+using Quorum.Pipeline.Tests;
+
+namespace Build.Tests.Documents;
+
+/// <summary>The C# samples of the pages, compiled and run as they stand.</summary>
+public sealed partial class CodeSampleTests
+{
+    private const string SingleStages = "docs/your-repository.md#Take single stages";
+    private const string Resource = "docs/your-repository.md#Add a resource";
+    private const string Command = "CONTRIBUTING.md#Add a command";
+
+    [Fact]
+    public void Samples_OfAllPages_AreRunByThisClass()
+    {
+        var run = new Page(SingleStages, Resource, Command);
+
+        Assert.Empty(Page.All.SelectMany(SamplesOf).Except(SamplesOf(run)));
+    }
+
+    [Fact]
+    [Trait("Kind", "Scenario")]
+    public async Task SingleStages_AsTheWholeBuild_RollsACluster()
+    {
+        await using var deployment = new Deployment(slotsPerZone: 1);
+        var build = new CompiledBuild(deployment.Copy);
+        build.CompileBuild(Assert.Single(SamplesOf(new Page(SingleStages))));
+
+        var output = await build.RunAsync();
+
+        Assert.Matches("RollService +Changed", output);
+        Assert.DoesNotContain("SmokeTestCluster", output);
+    }
+
+    [Fact]
+    [Trait("Kind", "Scenario")]
+    public async Task Resource_InTheProgramOfInfra_IsInThePlan()
+    {
+        await using var deployment = new Deployment(slotsPerZone: 1);
+        var build = new CompiledBuild(deployment.Copy);
+        var sample = Assert.Single(SamplesOf(new Page(Resource)));
+        var program = File.ReadAllText(deployment.Copy.At("infra/Program.cs"));
+        build.CompileInfra(MethodAddTo().Replace(program, _ => sample));
+        build.CompileBuild(File.ReadAllText(Path.Combine(ProcessRun.Repository, "build", "Build.cs")));
+
+        Assert.Matches(@"\+.* audit", await build.RunAsync("Plan"));
+    }
+
+    [Fact]
+    [Trait("Kind", "Scenario")]
+    public async Task Command_WithItsTarget_RunsOnACluster()
+    {
+        const string friend = "Quorum.ContainerTests";
+        await using var deployment = new Deployment(slotsPerZone: 1);
+        var build = new CompiledBuild(deployment.Copy);
+        var samples = SamplesOf(new Page(Command));
+        var component = $$"""
+            using Nuke.Common;
+            using Quorum.Pipeline;
+
+            public interface IFlush : Quorum.Build.IStage { {{samples[1]}} }
+            """;
+        build.CompileInPlaceOf(friend, samples[0], component);
+        build.CompileBuild("class Build : QuorumBuild, IFlush { static int Main() => Run<Build>(); }", $"{friend}.dll");
+        await deployment.DeployAsync();
+
+        Assert.Matches("Flush +Changed .*all indices are flushed", await build.RunAsync("Flush"));
+    }
+
+    private static List<string> SamplesOf(Page page) => [.. Sample().Matches(page.Text).Select(match => match.Groups["code"].Value)];
+
+    [GeneratedRegex(@"(?si)```(csharp|cs|c\#)\n(?<code>.*?)```")]
+    private static partial Regex Sample();
+
+    [GeneratedRegex(@"(?s)public void AddTo\(.*?\n    }")]
+    private static partial Regex MethodAddTo();
+}

@@ -1,0 +1,87 @@
+using System.Xml.Linq;
+using Build.Tests.BadInput;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+
+namespace Build.Tests.Documents;
+
+/// <summary>
+/// A build with other code in <c>build/</c> or <c>infra/</c>, in a copy of the repository. It links the assemblies of our own build,
+/// so it needs no packages and runs on the same version of Nuke.
+/// </summary>
+internal sealed class CompiledBuild
+{
+    private const string Output = "build/bin/Debug", Project = "build/_build.csproj";
+
+    private static readonly string[] ImplicitUsings =
+    [
+        "System", "System.Collections.Generic", "System.IO", "System.Linq", "System.Net.Http", "System.Threading", "System.Threading.Tasks",
+    ];
+
+    /// <summary>Quorum's other assemblies are no API: a team cannot compile against them.</summary>
+    private static readonly string[] TeamsReferences = ["Quorum.Build.dll", "Quorum.Infra.dll", "Nuke.*.dll", "Pulumi*.dll", "Serilog.dll"];
+
+    private readonly RepositoryCopy _copy;
+
+    public CompiledBuild(RepositoryCopy copy)
+    {
+        _copy = copy;
+
+        // Nuke writes its schema only where it finds a project file above the program.
+        copy.Write(Project, File.ReadAllText(Path.Combine(ProcessRun.Repository, Project)));
+        Directory.CreateDirectory(copy.At(Output));
+        foreach (var entry in Directory.EnumerateFileSystemEntries(Path.Combine(ProcessRun.Repository, Output)))
+            File.CreateSymbolicLink(copy.At($"{Output}/{Path.GetFileName(entry)}"), entry);
+    }
+
+    /// <summary>Compiles the text of a <c>build/Build.cs</c>. Call it before the first run.</summary>
+    /// <param name="references">Assemblies beside those that a team has.</param>
+    public void CompileBuild(string code, params string[] references)
+    {
+        var usings = XDocument.Load(_copy.At(Project)).Descendants("Using").SelectMany(item => item.Attribute("Include")!.Value.Split(';'));
+        Compile("_build", OutputKind.ConsoleApplication, [code, GlobalUsings(usings)], [.. TeamsReferences, .. references]);
+    }
+
+    /// <summary>Compiles the text of an <c>infra/Program.cs</c>.</summary>
+    public void CompileInfra(string code) => Compile("Infra", OutputKind.ConsoleApplication, [code], TeamsReferences);
+
+    /// <summary>Compiles code that sees Quorum's internals, in the place of an assembly that may do so.</summary>
+    public void CompileInPlaceOf(string assembly, params string[] files)
+    {
+        string[] references = [.. TeamsReferences, "Quorum.Foundation.dll", "Quorum.Rollout.dll", "Quorum.Stages.dll"];
+        Compile(assembly, OutputKind.DynamicallyLinkedLibrary, files, references);
+    }
+
+    /// <returns>What a run that must succeed has printed.</returns>
+    public async Task<string> RunAsync(params string[] arguments)
+    {
+        var start = _copy.StartOf(null, arguments);
+        start.ArgumentList[0] = _copy.At($"{Output}/_build.dll");
+
+        var run = await ProcessRun.RunAsync(start);
+
+        Assert.True(run.ExitCode == 0, run.All);
+        return run.All;
+    }
+
+    private static string GlobalUsings(IEnumerable<string> names) => string.Concat(names.Select(name => $"global using {name};"));
+
+    private void Compile(string assembly, OutputKind kind, string[] files, string[] references)
+    {
+        var runtime = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
+        var framework = Directory.GetFiles(runtime, "System*.dll").Append(Path.Combine(runtime, "netstandard.dll"));
+        var packages = references.SelectMany(pattern => Directory.GetFiles(_copy.At(Output), pattern));
+        var compilation = CSharpCompilation.Create(
+            assembly,
+            files.Append(GlobalUsings(ImplicitUsings)).Select(code => CSharpSyntaxTree.ParseText(code)),
+            framework.Concat(packages).Select(file => MetadataReference.CreateFromFile(file)),
+            new CSharpCompilationOptions(kind, nullableContextOptions: NullableContextOptions.Enable));
+
+        // Writing through the link would overwrite our own build.
+        var target = _copy.At($"{Output}/{assembly}.dll");
+        File.Delete(target);
+        var result = compilation.Emit(target);
+
+        Assert.Empty(result.Diagnostics.Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error));
+    }
+}
