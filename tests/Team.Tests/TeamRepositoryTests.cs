@@ -114,8 +114,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
     [Fact]
     public async Task Fork_ThatFollowsThePage_KeepsItsCluster()
     {
-        const string release = "4be3468", state = $"../shared/released/{release}/settled.tgz";
-        Assert.SkipUnless(File.Exists(Path.Combine(ProcessRun.Repository, state)), $"{state} is kept outside the repository");
+        const string release = "4be3468", state = $"tests/cases/released/{release}/settled.tgz";
         var fork = await desk.TryAsync("fork", $"git -C \"$CHECKOUT\" archive {release} | tar -x");
         Assert.SkipUnless(fork.ExitCode == 0, $"this clone lacks the commit {release}");
         await desk.RunAsync("fork", $"git init -q; mkdir .nuke/temp; tar -xzf \"$CHECKOUT/{state}\" -C .nuke/temp --exclude pid");

@@ -69,7 +69,7 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
     public void Write(string relative, string text) => _folder.Write(relative, text);
 
     /// <summary>A parameter of the local profile, as a person has it in the file.</summary>
-    public string? Parameter(string name) => (string?)JsonNode.Parse(File.ReadAllText(At(Profile)))![name];
+    public string? Parameter(string name) => JsonNode.Parse(File.ReadAllText(At(Profile)))![name]?.ToString();
 
     public void Configure(params (string Name, string Value)[] parameters)
     {

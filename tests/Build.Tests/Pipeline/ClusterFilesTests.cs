@@ -4,11 +4,12 @@ using Quorum.Foundation;
 
 namespace Quorum.Pipeline.Tests;
 
-/// <summary>Files as people write and publish them, each with its right result. The samples are kept outside the repository.</summary>
+/// <summary>Files as people write and publish them, each with its right result.</summary>
 [Trait("Kind", "Scenario")]
 public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
 {
-    private const string Samples = "../shared/cluster-files", SettingsSet = "public/settings";
+    private const string OwnSamples = "tests/cases/cluster-files", PublicSamples = "../shared/cluster-files";
+    private const string SettingsSet = "public/settings";
 
     /// <summary>The key is a case's folder, or one file of it.</summary>
     private static readonly Dictionary<string, Case> Cases = new()
@@ -87,13 +88,11 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
 
     public static TheoryData<string> Names => [.. Cases.Keys];
 
-    private static string Folder => Path.GetFullPath(Path.Combine(ProcessRun.Repository, Samples));
-
     [Theory]
     [MemberData(nameof(Names))]
     public async Task Case_PlannedAndAppliedTwice_HasItsRightResult(string name)
     {
-        Assert.SkipUnless(Directory.Exists(Folder), $"{Samples} is kept outside the repository");
+        SkipWithout(name);
         var right = Cases[name];
         Put(right.After);
         await ApplyAsync();
@@ -112,13 +111,16 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
         Assert.Matches(stored, await http.GetStringAsync(path));
     }
 
-    [Fact]
-    public void Table_OfCases_HasEverySample()
+    [Theory]
+    [InlineData("small")]
+    [InlineData("public")]
+    public void Table_OfCases_HasEverySample(string set)
     {
-        Assert.SkipUnless(Directory.Exists(Folder), $"{Samples} is kept outside the repository");
+        SkipWithout(set);
         string[] known = [.. Cases.Keys, SettingsSet, "public/SOURCES.tsv"];
+        var ofTheSet = known.Where(name => name.StartsWith(set, StringComparison.Ordinal));
 
-        Assert.Empty(FilesOf("small").Concat(FilesOf("public")).Except(known.SelectMany(FilesOf)));
+        Assert.Empty(FilesOf(set).Except(ofTheSet.SelectMany(FilesOf)));
     }
 
     [Fact]
@@ -156,7 +158,7 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
     [Fact]
     public async Task Settings_FromTheManual_AreAppliedUnlessRefusedOnPurpose()
     {
-        Assert.SkipUnless(Directory.Exists(Folder), $"{Samples} is kept outside the repository");
+        SkipWithout(SettingsSet);
         var applied = 0;
         foreach (var file in FilesOf(SettingsSet).ToList())
         {
@@ -171,7 +173,7 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
     [Fact]
     public async Task Export_OfAClusterFilledByHand_LeavesThePlanOnlyAdoptions()
     {
-        Assert.SkipUnless(Directory.Exists(Folder), $"{Samples} is kept outside the repository");
+        SkipWithout("public");
         Put(null, ("users.yml", "eve: {read: [books]}"));
         await ApplyAsync();
         Put(null);
@@ -249,8 +251,16 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
 
     private static Case Refused(params string[] says) => new(IsRefused: true, says);
 
-    private static IEnumerable<string> FilesOf(string name) => Directory.EnumerateFiles(Folder, "*", SearchOption.AllDirectories)
-        .Select(file => Path.GetRelativePath(Folder, file).Replace('\\', '/'))
+    private static bool IsPublic(string name) => name.StartsWith("public", StringComparison.Ordinal);
+
+    private static string FolderOf(string name) =>
+        Path.GetFullPath(Path.Combine(ProcessRun.Repository, IsPublic(name) ? PublicSamples : OwnSamples));
+
+    private static void SkipWithout(string name) => Assert.SkipWhen(
+        IsPublic(name) && !Directory.Exists(FolderOf(name)), $"other projects' files are kept outside the repository, in {PublicSamples}");
+
+    private static IEnumerable<string> FilesOf(string name) => Directory.EnumerateFiles(FolderOf(name), "*", SearchOption.AllDirectories)
+        .Select(file => Path.GetRelativePath(FolderOf(name), file).Replace('\\', '/'))
         .Where(file => file == name || file.StartsWith($"{name}/", StringComparison.Ordinal));
 
     /// <summary>Makes <c>cluster/</c> hold a case and nothing else. Each file of public/settings is a settings.json.</summary>
@@ -261,7 +271,7 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
         foreach (var file in name is null ? [] : FilesOf(name))
         {
             var path = file.StartsWith("public/settings/", StringComparison.Ordinal) ? "settings.json" : file.Split('/', 3)[2];
-            _deployment.Copy.Write($"cluster/{path}", File.ReadAllText(Path.Combine(Folder, file)));
+            _deployment.Copy.Write($"cluster/{path}", File.ReadAllText(Path.Combine(FolderOf(file), file)));
         }
         foreach (var (path, text) in beside) _deployment.Copy.Write($"cluster/{path}", text);
     }

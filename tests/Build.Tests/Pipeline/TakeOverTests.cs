@@ -17,19 +17,18 @@ namespace Quorum.Pipeline.Tests;
 [Trait("Kind", "Scenario")]
 public sealed class TakeOverTests
 {
-    private const string Index = "books", Released = "shared/released/4be3468";
+    private const string Index = "books";
 
     [Theory]
-    [InlineData("settled.tgz")]
-    [InlineData("mid-roll.tgz")]
+    [InlineData("tests/cases/released/4be3468/settled.tgz")]
+    [InlineData("../shared/released/4be3468/mid-roll.tgz")]
     public async Task ReleasedState_InAnotherFolder_EndsGreenWithItsDocuments(string name)
     {
-        var above = Directory.GetParent(ProcessRun.Repository);
-        while (above is not null && !File.Exists(Path.Combine(above.FullName, Released, name))) above = above.Parent;
-        Assert.SkipWhen(above is null, $"../{Released}/{name} is absent: the released states are kept outside the repository");
+        var file = Path.Combine(ProcessRun.Repository, name);
+        Assert.SkipWhen(name.StartsWith("../", StringComparison.Ordinal) && !File.Exists(file), $"{name} is kept outside the repository");
         await using var deployment = new Deployment(slotsPerZone: 2);
         deployment.Copy.Configure(("ClusterName", "quorum-local"), ("DeployRegion", "us-east-1"));
-        await using (var archive = new GZipStream(File.OpenRead(Path.Combine(above.FullName, Released, name)), CompressionMode.Decompress))
+        await using (var archive = new GZipStream(File.OpenRead(file), CompressionMode.Decompress))
             await TarFile.ExtractToDirectoryAsync(archive, Directory.CreateDirectory(deployment.Copy.At(".nuke/temp")).FullName, false);
         // The process id in it is of another machine, and the clean-up must not kill whoever has it here.
         File.Delete(Path.Combine(deployment.Copy.LocalFolder, "pid"));

@@ -1,9 +1,9 @@
 namespace Quorum.Tests.Images;
 
-/// <summary>Folders as people write them, from <c>../shared/image-files</c>.</summary>
+/// <summary>Folders as people write them, from <c>tests/cases/image-files</c>.</summary>
 public sealed class ImageCaseTests : IDisposable
 {
-    private static readonly string Cases = Path.Combine(Repository.Root, "..", "shared", "image-files");
+    private static readonly string Cases = Path.Combine(Repository.Root, "tests", "cases", "image-files");
 
     private readonly TeamFolder _folder = new();
 
@@ -66,7 +66,6 @@ public sealed class ImageCaseTests : IDisposable
     private TeamFolder Take(string name)
     {
         var folder = Path.Combine(Cases, name);
-        Assert.SkipUnless(Directory.Exists(folder), $"there is no ../shared/image-files/{name}");
         foreach (var file in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
         {
             var (path, text) = (Path.GetRelativePath(folder, file), File.ReadAllText(file));
