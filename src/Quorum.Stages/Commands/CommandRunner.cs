@@ -18,6 +18,7 @@ internal sealed class CommandRunner(QuorumSettings settings, IReadOnlyList<Comma
     : IAsyncDisposable
 {
     private IAsyncDisposable? _hold;
+    private QuorumSettings? _ofLocalUp;
 
     /// <summary>Nothing may change: each command only says what it would do.</summary>
     public bool DryRun { get; init; }
@@ -97,9 +98,10 @@ internal sealed class CommandRunner(QuorumSettings settings, IReadOnlyList<Comma
 
     private async Task<StageOutcome> GuardAsync(Command command, LiveProgress progress, CancellationToken interrupt)
     {
-        // Only LocalUp makes settings: the embedded AWS knows what runs its tasks.
-        if (Values.Find<QuorumSettings>() is { } found && !ReferenceEquals(found, Context.Settings))
+        // LocalUp may have moved to another port, which needs new clients.
+        if (Values.Find<QuorumSettings>() is { } found && !ReferenceEquals(found, _ofLocalUp))
         {
+            _ofLocalUp = found;
             await DisposeAsync();
             (Context, Values[typeof(ProvisionedCluster)]) = (new(found, Context.Clock), null);
         }
@@ -110,6 +112,7 @@ internal sealed class CommandRunner(QuorumSettings settings, IReadOnlyList<Comma
             progress.Clear();
             console.Profile.Out.Writer.WriteLine(line);
         };
+        if (DryRun && command.HoldsLock) await Context.ResolveSettingsAsync(interrupt);
         if (DryRun) return await command.PreviewAsync(run);
 
         if (command.HoldsLock && _hold is null)

@@ -16,9 +16,11 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
     private static readonly TimeSpan RestartLimit = TimeSpan.FromMinutes(2), RestartPoll = TimeSpan.FromSeconds(1);
     private KeyValuePair<string, string>? _account;
     private bool _hasRestartedLocalCloud;
+    private bool _areSettingsResolved;
     private SessionTunnels? _tunnels;
 
-    public QuorumSettings Settings { get; } = settings ?? throw new ArgumentNullException(nameof(settings));
+    /// <summary>On the embedded AWS, they have what only it knows from the moment that it has been reached.</summary>
+    public QuorumSettings Settings { get; private set; } = settings ?? throw new ArgumentNullException(nameof(settings));
 
     public IClock Clock { get; } = clock;
 
@@ -100,6 +102,7 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
 
     /// <summary>
     /// For commands that do not start our embedded AWS: another checkout's may have the port, and its cluster must not be touched.
+    /// It also resolves <see cref="Settings"/>, as <c>LocalUp</c> does for the commands that follow it.
     /// </summary>
     /// <exception cref="StageException">The profile is local, and its embedded AWS does not run.</exception>
     /// <returns>True when an outdated one was running, and the present one has just taken over.</returns>
@@ -110,8 +113,30 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
         var process = new LocalCloudProcess(Settings, Clock);
         var running = await process.FindAsync(cancellation)
             ?? throw new StageException("The embedded AWS of this checkout does not run.", Advice.Deploy);
-        return process.IsOutdated(running)
-            && (_hasRestartedLocalCloud = (await process.EnsureStartedAsync(LocalCloudProgram.Location, cancellation)).Started);
+
+        var hasRestarted = false;
+        if (process.IsOutdated(running))
+            (running, hasRestarted) = await process.EnsureStartedAsync(LocalCloudProgram.Location, cancellation);
+        _hasRestartedLocalCloud |= hasRestarted;
+
+        Resolve(running);
+        return hasRestarted;
+    }
+
+    /// <summary>For a dry run, which starts nothing: resolves <see cref="Settings"/> if the embedded AWS runs.</summary>
+    internal async Task ResolveSettingsAsync(CancellationToken cancellation)
+    {
+        if (Settings.Cloud != CloudKind.Local || _areSettingsResolved) return;
+
+        var process = new LocalCloudProcess(Settings, Clock);
+        var running = await process.FindAsync(cancellation);
+        if (running is not null && !process.IsOutdated(running)) Resolve(running);
+    }
+
+    private void Resolve(LocalCloudHealth running)
+    {
+        if (!_areSettingsResolved) Settings = ResolvedSettings.Of(Settings, running);
+        _areSettingsResolved = true;
     }
 
     public void Dispose()

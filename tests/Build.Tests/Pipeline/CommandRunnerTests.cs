@@ -104,6 +104,30 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
         Assert.Contains("cluster:admin/snapshot/create", writes);
     }
 
+    /// <summary>With <c>auto</c> left in its settings, a command would make other task definitions than <c>Deploy</c>.</summary>
+    [Fact]
+    public async Task Settings_OfEveryCommandThatChangesTheCluster_HaveTheRuntimeOfTheEmbeddedAws()
+    {
+        var given = _deployment.Settings with { LocalRuntime = "auto" };
+        var console = Terminal.Create(TextWriter.Null, redirected: true, _ => null);
+        var runtimes = new Dictionary<string, string>();
+
+        foreach (var command in Examples().Where(ActsOnTheCluster))
+        {
+            await using var runner = new CommandRunner(given, [command], console, console) { DryRun = true };
+            // Some refuse their example, which does not matter here.
+            _ = await Record.ExceptionAsync(() => runner.RunAsync(command, default));
+            runtimes[command.Name] = runner.Context.Settings.LocalRuntime;
+        }
+
+        Assert.Contains("RotateSecrets", runtimes.Keys);
+        Assert.DoesNotContain(runtimes, command => command.Value != "simulated");
+
+        // The stages of Deploy follow LocalUp, and would look for a Docker engine without it.
+        static bool ActsOnTheCluster(Command command) =>
+            command.Effect == Effect.ChangesCluster && command is not (RollServiceCommand or PushToEcrCommand);
+    }
+
     [Fact]
     public async Task Options_WrongForSeveralCommandsAndSettings_AreToldAtOnceBeforeTheFirstTarget()
     {

@@ -50,11 +50,7 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
         }
 
         await RequireRoomAsync(here, cancellation);
-        var found = here with
-        {
-            LocalRuntime = health.Runtime,
-            BaseImage = health.BaseImage is { Length: > 0 } image ? image : settings.BaseImage,
-        };
+        var found = ResolvedSettings.Of(here, health);
         (string, string)[] facts =
         [
             ("Endpoint", here.LocalEndpoint),
