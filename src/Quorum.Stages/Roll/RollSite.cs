@@ -15,6 +15,9 @@ namespace Quorum.Roll;
 /// <summary>What a roll needs from AWS: where the slots are, and which revision each should have.</summary>
 internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOutputs infra, IClock clock)
 {
+    private const string DeployItAgain =
+        "deploy the version or configuration that you want back: a deployment uses the present certificates";
+
     /// <summary>Addresses change only when an instance is replaced, so they are cached for this long.</summary>
     private static readonly TimeSpan AddressLife = TimeSpan.FromSeconds(30);
 
@@ -93,6 +96,7 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
         var now = (await Ecs.ReadAsync(Present, cancellation)).Slots;
         foreach (var slot in record.TouchedSlots)
             await RequireSameRolesAsync(Present.Slots[slot].Name, now[slot], record.PreviousOf(slot), cancellation);
+        await RequireMoreThanARotationAsync(record, cancellation);
         var started = Present.All.Where(index => now[index].Exists) | record.TouchedSlots;
         return new Goal(infra.ClusterName, started.AsEnumerable().Select(index =>
         {
@@ -178,6 +182,28 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
                 $"declare the slots as they were, then {Advice.Deploy}");
     }
 
+    // Taking back a rotation's last roll would restart every slot, change nothing, and look like a success.
+    private async Task RequireMoreThanARotationAsync(RollRecord record, CancellationToken cancellation)
+    {
+        if (await Store.ReadTlsAsync(cancellation) is not { Certificates: > 1 } tls) return;
+
+        var current = await CurrentAsync(cancellation);
+        foreach (var index in record.TouchedSlots)
+        {
+            var slot = Present.Slots[index].Name;
+            if (record.PreviousOf(index) is not { } previous || !current.TryGetValue(slot, out var revision)) continue;
+
+            var before = await _cluster.DefinitionAsync(previous.TaskDefinition, cancellation);
+            var after = await _cluster.DefinitionAsync(revision, cancellation);
+            if (before is null || after is null || !TaskDefinitionContent.OnlyDropsACa(before, after)) continue;
+
+            throw new StageException(
+                $"The last roll only finished a rotation. Before that, {slot} ran with certificates that have been rotated since "
+                    + $"(/tls/{tls.Certificates - 1}/{slot}/certificate)",
+                DeployItAgain);
+        }
+    }
+
     // A rotation deletes the previous certificates, and a revision that names them can no longer start.
     private async Task RequireCertificatesAsync(IEnumerable<string> revisions, CancellationToken cancellation)
     {
@@ -191,7 +217,7 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
                 throw new StageException(
                     $"{revision[(revision.LastIndexOf('/') + 1)..]} ran with certificates that have been rotated since "
                         + $"({named[named.IndexOf("/tls/", StringComparison.Ordinal)..]})",
-                    "deploy the version or configuration that you want back: a deployment uses the present certificates");
+                    DeployItAgain);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Globalization;
 using Amazon.ECS.Model;
 using Amazon.Runtime;
+using Quorum.Secrets;
 
 namespace Quorum.Roll;
 
@@ -28,6 +29,10 @@ public static class TaskDefinitionContent
     public static string Of(RegisterTaskDefinitionRequest request) => Text(request);
 
     public static string Of(TaskDefinition definition) => Text(definition);
+
+    /// <summary>Whether the two differ as those before and after a rotation's last roll do, and in nothing else.</summary>
+    internal static bool OnlyDropsACa(TaskDefinition before, TaskDefinition after) =>
+        Of(before) != Of(after) && Of(before) == Of(after).Replace(TlsState.WithoutFormerCa, "", StringComparison.Ordinal);
 
     private static string Text(object definition) =>
         string.Concat(Compared.Select(name => $"{Of(definition.GetType().GetProperty(name)!.GetValue(definition))}\n"));

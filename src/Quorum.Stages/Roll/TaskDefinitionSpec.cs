@@ -209,7 +209,7 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
         if (address is not null) environment["network.host"] = address;
         // The parameter with the trusted CAs keeps its name. This value changes with its content, which gives the slot a new revision and
         // so a restart.
-        if (secrets.Tls is { } tls) environment["QUORUM_TLS_TRUST"] = $"{tls.Trust}";
+        if (secrets.Tls is { } tls) environment["QUORUM_TLS_TRUST"] = tls.TrustLabel;
         if (secrets.Keystore.Fingerprint is { Length: > 0 } keystore) environment["QUORUM_SECURE_SETTINGS"] = keystore;
         // Only the embedded AWS may run without certificates. The entry point refuses it on any network but loopback.
         if (!secrets.HasTls && settings.Cloud == CloudKind.Local) environment["xpack.security.enabled"] = "false";

@@ -26,7 +26,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         var slots = WithoutCertificate(generation, there);
         if (slots.Count > 0 || !there.Contains(names.TrustedCas))
         {
-            // When slots already have certificates, nobody trusts a new CA yet: that needs a rotation with its two rolls.
+            // When slots already have certificates, nobody trusts a new CA yet: that needs a rotation with its rolls.
             using var ca = await CaAsync(state, made, cancellation);
             if (!there.Contains(names.TrustedCas)
                 && await store.WriteAsync(names.TrustedCas, ca.CertificatePem, overwrite: false, cancellation))

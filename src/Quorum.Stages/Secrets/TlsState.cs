@@ -15,22 +15,35 @@ public enum RotationStep
     /// <summary>Every node should present a certificate of the new CA. Both CAs are still trusted.</summary>
     [JsonStringEnumMemberName("certificates")]
     Certificates,
+
+    /// <summary>No node should trust the old CA any more. SSM has only the new one.</summary>
+    [JsonStringEnumMemberName("distrust")]
+    Distrust,
 }
 
 /// <summary>
 /// What the task definitions say about TLS. A slot's certificate and key are never overwritten: a new pair belongs to a new generation and
 /// has new names. So a task that restarts between two writes always gets a matching pair, and a rollback finds the former one.
 /// </summary>
-/// <param name="Trust">Counts changes of the trusted CAs. Each gives every slot a new revision.</param>
+/// <param name="Trust">Counts the CAs that were added to the trusted ones. Each gives every slot a new revision.</param>
 /// <param name="Certificates">Generation of the slots' certificates.</param>
 /// <param name="Step">Step of the rotation under way; null when there is none.</param>
 /// <param name="Https">Id of the team's own certificate on port 9200; null when the slots' certificates serve there too.</param>
 public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = null, string? Https = null)
 {
+    /// <summary>At the end of <see cref="TrustLabel"/> once a rotation has dropped the former CA.</summary>
+    internal const string WithoutFormerCa = "-without-former-ca";
+
     private static readonly JsonSerializerOptions Json =
         new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
     public static TlsState First { get; } = new(1, 1);
+
+    /// <summary>
+    /// Changes whenever a CA is added or dropped. Earlier releases dropped one without a roll, so the nodes of a cluster that they rotated
+    /// have another label than this, and the next deployment restarts them.
+    /// </summary>
+    internal string TrustLabel => Certificates > 1 && Step is null or RotationStep.Distrust ? $"{Trust}{WithoutFormerCa}" : $"{Trust}";
 
     /// <exception cref="StageException">The parameter cannot be read.</exception>
     public static TlsState Parse(string text)

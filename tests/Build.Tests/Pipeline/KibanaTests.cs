@@ -180,7 +180,7 @@ public sealed class KibanaTests : IAsyncDisposable
         Assert.Equal([HttpStatusCode.OK], answers.Distinct());
         var tasks = (await TasksAsync()).ExceptBy(before.Select(task => task.TaskArn), task => task.TaskArn).ToList();
         var starts = tasks.Select(task => task.Group.Split(':', '-')).Where(words => words[0] == "service").Select(words => words[1]);
-        Assert.Equal("es es es kibana es es es kibana", string.Join(' ', starts));
+        Assert.Equal("es es es kibana es es es es es es kibana", string.Join(' ', starts));
     }
 
     private async Task FailAsync()

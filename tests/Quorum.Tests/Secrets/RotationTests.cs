@@ -151,7 +151,7 @@ public sealed class RotationTests
                 if (killed) await Rotation(material, ssm, cluster).RunAsync(Cancellation);
                 ssm.Wrote = null;
 
-                cluster.Roll();
+                Assert.All(cluster.Trusted, trusted => Assert.DoesNotContain(oldCa.Trim(), trusted, StringComparison.Ordinal));
                 AssertFits(ssm);
                 var state = TlsState.Parse(ssm.Value(Sample.Names.TlsState)!);
                 Assert.Null(state.Step);
@@ -169,6 +169,21 @@ public sealed class RotationTests
             }
         }
         Assert.True(kills > 40, $"only {kills} kills: the rotation was not cut short at its calls");
+    }
+
+    /// <summary>Earlier releases put the number alone into the task definitions, also after they had dropped a CA.</summary>
+    [Theory]
+    [InlineData("""{"trust":1,"certificates":1}""", false)]
+    [InlineData("""{"trust":2,"certificates":1,"step":"trust"}""", false)]
+    [InlineData("""{"trust":2,"certificates":2,"step":"certificates"}""", false)]
+    [InlineData("""{"trust":2,"certificates":2}""", true)]
+    [InlineData("""{"trust":4,"certificates":3}""", true)]
+    public void State_OfAnEarlierRelease_RestartsTheNodesOnlyWhenTheyHaveAFormerCa(string stored, bool restarts)
+    {
+        var state = TlsState.Parse(stored);
+
+        Assert.Equal(restarts, state.TrustLabel != $"{state.Trust}");
+        Assert.Equal(stored, state.ToText());
     }
 
     [Fact]
@@ -258,12 +273,25 @@ public sealed class RotationTests
     {
         private readonly InMemorySsm _ssm;
         private (string Trusted, string Certificate)[] _loaded;
+        private string _revision;
 
-        public Nodes(InMemorySsm ssm) => (_ssm, _loaded) = (ssm, Load(ssm));
+        public Nodes(InMemorySsm ssm)
+        {
+            _ssm = ssm;
+            _loaded = Load(ssm);
+            _revision = Revision();
+        }
+
+        public IEnumerable<string> Trusted => _loaded.Select(node => node.Trusted);
 
         public string[] Certificates => [.. _loaded.Select(node => node.Certificate)];
 
-        public void Roll() => _loaded = Load(_ssm);
+        /// <summary>A roll restarts nothing unless the task definitions change.</summary>
+        public void Roll()
+        {
+            if (Revision() != _revision) _loaded = Load(_ssm);
+            _revision = Revision();
+        }
 
         /// <summary>
         /// Any node may restart at this moment with the present values in SSM. It must still trust all others and be trusted, and so must a
@@ -282,6 +310,12 @@ public sealed class RotationTests
                     Assert.True(Trust.Accepts(_ssm.Value(Sample.Names.TrustedCas)!, _loaded[j].Certificate), "a client distrusts a node");
                 }
             }
+        }
+
+        private string Revision()
+        {
+            var state = TlsState.Parse(_ssm.Value(Sample.Names.TlsState)!);
+            return $"{state.TrustLabel} {state.Certificates}";
         }
 
         private static (string Trusted, string Certificate)[] Load(InMemorySsm ssm)

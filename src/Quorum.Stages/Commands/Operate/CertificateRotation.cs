@@ -5,7 +5,7 @@ namespace Quorum.Secrets;
 
 /// <summary>
 /// Replaces the CA and all certificates while nodes and clients always trust each other. Roll 1 makes every node trust both CAs, roll 2
-/// gives each node its new certificate, and then the old CA is removed. That last step needs no roll: nodes notice at their next start.
+/// gives each node its new certificate, and roll 3 makes every node forget the old CA, because a node reads the CAs only when it starts.
 /// Each step is written to SSM before its roll, so that a killed run can continue, and a node that restarts by itself gets matching
 /// certificates.
 /// </summary>
@@ -33,9 +33,14 @@ public sealed class CertificateRotation(
             if (!ClientsRestarted && state.Https is null && (await store.NamesAsync(names.Logins, cancellation)).Count > 0) return null;
             state = await IssueAsync(state, cancellation);
         }
-        await roll("roll 2: every slot presents its new certificate", cancellation);
-        await rescue.RetireAsync(state, cancellation);
-        await DropOldAsync(state, cancellation);
+        if (state.Step == RotationStep.Certificates)
+        {
+            await roll("roll 2: every slot presents its new certificate", cancellation);
+            await rescue.RetireAsync(state, cancellation);
+            state = await DropOldAsync(state, cancellation);
+        }
+        await roll("roll 3: no slot trusts the old CA", cancellation);
+        await SaveAsync(state with { Step = null }, cancellation);
         return clock.Now + CertificateAuthority.NodeValidity;
     }
 
@@ -58,7 +63,7 @@ public sealed class CertificateRotation(
         return await SaveAsync(state with { Certificates = state.Certificates + 1, Step = RotationStep.Certificates }, cancellation);
     }
 
-    private async Task DropOldAsync(TlsState state, CancellationToken cancellation)
+    private async Task<TlsState> DropOldAsync(TlsState state, CancellationToken cancellation)
     {
         // When there is no next CA, an earlier run has already removed it.
         using (var next = await NextAsync(cancellation))
@@ -76,7 +81,7 @@ public sealed class CertificateRotation(
         if (state.Https is not null) kept.Add(names.Https(state.Https));
         foreach (var name in await store.NamesAsync(names.Tls, cancellation))
             if (!kept.Exists(start => name.StartsWith(start, StringComparison.Ordinal))) await store.DeleteAsync(name, cancellation);
-        await SaveAsync(state with { Step = null }, cancellation);
+        return await SaveAsync(state with { Step = RotationStep.Distrust }, cancellation);
     }
 
     private async Task<CertificateAuthority?> NextAsync(CancellationToken cancellation) =>

@@ -16,10 +16,10 @@ internal sealed record RotateSecretsCommand : Command
         run.Keep(await new RotateSecrets(run.Context, await run.ClusterAsync()).RunAsync(run.Progress, run.Cancellation));
 }
 
-/// <summary>New passwords, then new certificates of a new CA in two rolls. A run that was ended goes on where it was.</summary>
+/// <summary>New passwords, then new certificates of a new CA in three rolls. A run that was ended goes on where it was.</summary>
 public sealed class RotateSecrets(StageContext context, ProvisionedCluster cluster)
 {
-    /// <returns>With the second roll.</returns>
+    /// <returns>With the last roll.</returns>
     public async Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         await using var change = await context.BeginChangeAsync(progress, cancellation);
@@ -54,7 +54,8 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
             ("Passwords", rotated),
             ("Rescue login", "new, on every node"),
             ("Certificates", $"of a new CA, until {until:yyyy-MM-dd}"),
-            ("Rolls", "trust, then certificates"));
+            ("Former CA", "no node trusts it"),
+            ("Rolls", "trust both CAs, new certificates, trust only the new CA"));
         if (kibana is not null) outcome = outcome.With("Kibana", "a new service token; its encryption keys stay");
         return new(outcome with { Started = started }, rolled);
 
@@ -66,7 +67,7 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
             var policy = RollPolicies.For(context.Settings);
             var run = await new ProvedRoll(context, cluster).RunAsync(nameof(RollService), goal, policy, progress, stop);
             rolled = run.Value;
-            // Kibana must trust the new CA before the second roll.
+            // Kibana must trust the new CA before the second roll, and forgets the old one after the third.
             if (kibana is not null) await kibana.RenewAsync(progress, stop);
         }
     }
@@ -88,13 +89,14 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
         await new ShapeChange(context, cluster).RequireFinishedAsync(cancellation);
         var certificates = state.Step switch
         {
-            null => "make a new CA, roll to trust both, roll to new certificates",
-            RotationStep.Trust => "resume: finish the roll to trust both CAs, then roll to new certificates",
-            _ => "resume: finish the roll to new certificates",
+            null => "make a new CA, roll to trust both, roll to new certificates, roll to trust only the new CA",
+            RotationStep.Trust => "resume: finish the roll to trust both CAs, roll to new certificates, roll to trust only the new CA",
+            RotationStep.Certificates => "resume: finish the roll to new certificates, roll to trust only the new CA",
+            _ => "resume: finish the roll to trust only the new CA",
         };
         var users = string.Join(", ", ClusterRoles.All.Select(each => each.Role.Name));
         return StageOutcome.Planned(
             nameof(RotateSecrets),
-            $"would give new passwords to {LoginReader.Superuser} and {users}; would {certificates}; would drop the former CA and users");
+            $"would give new passwords to {LoginReader.Superuser} and {users}; would {certificates}; would drop the former users");
     }
 }

@@ -35,7 +35,7 @@ internal static class HostChecks
                 + "this machine's clock",
             (seen, _) => seen.Stats.Judge(stats => ClockSkew(stats, seen.At))),
         new("tls-expiry",
-            $"{Advice.RotateSecrets} renews the certificates in two rolls with an overlapping trust; https.crt is your own: "
+            $"{Advice.RotateSecrets} renews the certificates in three rolls with an overlapping trust; https.crt is your own: "
                 + Advice.Docs("https-certificate"),
             (seen, expected) => expected.Tls
                 ? seen.Certificates.Judge(certificates => Expiry(certificates, seen.At))
