@@ -37,12 +37,16 @@ def job(order):
 
     def whole(page):
         shards = json.loads(page.get('_shards', '{}'))
-        if shards.get('failed'):
-            reason = f"{shards['failed']} of {shards['total']} shards failed"
+        failed = shards.get('failed', 0)
+        # A search counts shards, and each must answer. A refresh counts copies, of which some may have no node.
+        if 'skipped' in shards:
+            failed = max(failed, shards['total'] - shards['successful'])
+        if failed or 'true' in (page.get('timed_out'), page.get('terminated_early')):
+            reason = f"{failed} of {shards['total']} shards failed" if failed else 'the search was ended early'
             raise Failed(result(dict(error=dict(type='partial_answer', reason=reason)), 500))
         return page
 
-    ask('POST', f'/{index}/_refresh')
+    whole(ask('POST', f'/{index}/_refresh'))
     count = int(whole(ask('GET', f'/{index}/_count'))['count'])
     if count > order['most']:
         return result(dict(count=count, sha256=''))

@@ -79,6 +79,17 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
             throw new StageException($"No slot was touched, because {problem}.", problem.WayOut);
     }
 
+    /// <summary>No user can be checked or made without it, and a roll would wait in vain for a green cluster.</summary>
+    /// <exception cref="StageException">The security index is lost.</exception>
+    public async Task RequireSecurityIndexAsync(CancellationToken cancellation)
+    {
+        if (!await cluster.HasFormedAsync(cancellation) || !await IsRedAsync(cancellation)) return;
+
+        var problem = await LastingProblemAsync(cancellation);
+        if (problem is { Name: Diagnosis.SecurityIsLost })
+            throw new StageException($"No slot was touched, because {problem}.", problem.WayOut);
+    }
+
     /// <summary>The alarms that fire now. Best effort: when they cannot be read, one line says why.</summary>
     public Task<IReadOnlyList<string>> AlarmsAsync(CancellationToken cancellation) => AwsFailures.OrElse<IReadOnlyList<string>>(
         unread => [$"not known: {unread.Message}"], () => FiringAlarms.ReadAsync(context.Settings, cancellation));
@@ -154,6 +165,20 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         return away is null
             ? await SmokeObservation.ReadAsync(client, expected.Tls, context.Clock.Now, cancellation)
             : await SmokeObservation.WithoutMasterAsync(client, away, context.Clock.Now, cancellation);
+    }
+
+    private async Task<bool> IsRedAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+            return (await client.HealthAsync(cancellation)).Status == HealthStatus.Red;
+        }
+        catch (ElasticsearchException)
+        {
+            // What to do with a cluster that does not answer is the roll's decision.
+            return false;
+        }
     }
 
     private async Task<bool> AnyFindsNoMasterAsync(CancellationToken cancellation)

@@ -4,8 +4,10 @@ using Quorum.Logs;
 using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Rollout;
+using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Smoke;
+using Quorum.Snapshots;
 
 namespace Quorum.Pipeline;
 
@@ -31,10 +33,14 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             Uuid = seen.Nodes.Value is null ? null : seen.Coordination.Value?.ClusterUuid,
             WhyAway = seen.Nodes.Error ?? seen.Coordination.Error ?? "",
             Health = seen.Health.Value?.Status ?? HealthStatus.Unavailable,
+            Members = seen.Health.Value?.NumberOfNodes,
+            Partial = seen.Nodes.IsPartial ? seen.Nodes.Error : null,
             Unfinished = record is { End: RollEnd.Running, TouchedSlots.IsEmpty: false } ? ["the last roll was interrupted"] : [],
             Unassigned = await UnassignedAsync(seen.Shards.Value ?? [], cancellation),
             ReadOnly = slots.Any(slot => slot.IsFull) ? await ReadOnlyAsync(cancellation) : [],
             Expiring = seen.Certificates.Value is [_, ..] && expiry.Verdict == Verdict.Fail ? expiry.Evidence : null,
+            Rotation = expected.Tls ? (await site.Store.ReadTlsAsync(cancellation))?.Step : null,
+            WithFormerCa = await WithFormerCaAsync(seen, cancellation),
         };
     }
 
@@ -96,7 +102,8 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     {
         var unassigned = copies.Where(copy => copy.State == ShardState.Unassigned).ToList();
         var explained = unassigned.Exists(copy => copy.Primary) ? unassigned.Where(copy => copy.Primary) : unassigned.Take(1);
-        return await Task.WhenAll(explained.GroupBy(copy => copy.Index).Take(IndicesExplained).Select(async index =>
+        var indices = explained.GroupBy(copy => copy.Index).OrderByDescending(index => UnassignedShards.IsSecurity(index.Key));
+        var found = await Task.WhenAll(indices.Take(IndicesExplained).Select(async index =>
         {
             string[] shards = [.. index.Select(copy => copy.ShardName)];
             try
@@ -109,6 +116,39 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
                 return new UnassignedShards(index.Key, shards, IsLost: false, unread.Message);
             }
         }));
+        if (!found.Any(index => index is { IsLost: true, IsSecurityIndex: false, Index: ['.', ..] })) return found;
+
+        var features = await FeaturesAsync(cancellation);
+        return [.. found.Select(index => index with { Feature = features[index.Index].FirstOrDefault() })];
+    }
+
+    /// <summary>The feature of each system index, as the snapshots tell it. Best effort: empty when they cannot be read.</summary>
+    private async Task<ILookup<string, string>> FeaturesAsync(CancellationToken cancellation)
+    {
+        IReadOnlyList<SnapshotContent> snapshots;
+        try
+        {
+            snapshots = await client.SnapshotContentsAsync(RepositoryGoal.DefaultName, snapshot: null, cancellation);
+        }
+        catch (ElasticsearchException)
+        {
+            snapshots = [];
+        }
+
+        var pairs = from feature in snapshots.SelectMany(snapshot => snapshot.FeatureStates)
+                    from index in feature.Indices
+                    select (Index: index, feature.FeatureName);
+        return pairs.ToLookup(pair => pair.Index, pair => pair.FeatureName);
+    }
+
+    private async Task<string[]> WithFormerCaAsync(SmokeObservation seen, CancellationToken cancellation)
+    {
+        var login = await cluster.LoginAsync(ClusterUse.Smoke, cancellation);
+        if (login is null) return [];
+
+        var former = new FormerCas(login.CaPem);
+        var addresses = seen.Trusted.Where(node => node.Value.Any(former.Include)).Select(node => node.Key);
+        return [.. addresses.Select(address => seen.Roots[address].Value?.Name ?? address).Order(StringComparer.Ordinal)];
     }
 
     private async Task<string[]> ReadOnlyAsync(CancellationToken cancellation)

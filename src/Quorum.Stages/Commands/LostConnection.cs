@@ -28,6 +28,8 @@ public static class LostConnection
             RefusedPortException => Refused(error),
             ElasticsearchException { Status: HttpStatusCode.Unauthorized } => new StageException(
                 $"Elasticsearch refuses the pipeline's password: {error.Message}", $"{Advice.RotateSecrets} makes new ones", error),
+            ElasticsearchException { Type: ElasticsearchException.TypePartial } =>
+                new StageException($"Elasticsearch answered only in part: {error.Message}", Advice.Status, error),
             ElasticsearchException { IsTemporary: true } => new StageException(
                 $"Elasticsearch does not answer: {error.Message}",
                 $"{Advice.Status} says which slots run; when the cluster is down since a roll: {Advice.Rollback.With("--ecs-alone")}",

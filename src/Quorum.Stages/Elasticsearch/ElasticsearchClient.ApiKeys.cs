@@ -64,7 +64,8 @@ public sealed partial class ElasticsearchClient
 
     private async Task InvalidateAsync(JsonObject choice, CancellationToken cancellation)
     {
-        var answer = await _transport.SendAsync(new(HttpMethod.Delete, ApiKeyPath) { Body = Json(choice) }, cancellation);
+        var call = new ElasticsearchCall(HttpMethod.Delete, ApiKeyPath) { Body = Json(choice), ReadsItself = [PartialAnswer.ErrorCount] };
+        var answer = await _transport.SendAsync(call, cancellation);
 
         // The keys that Elasticsearch could not end are counted inside a 200.
         var failed = Parse<WireInvalidation>(answer).ErrorCount;

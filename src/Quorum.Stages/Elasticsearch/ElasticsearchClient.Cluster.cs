@@ -20,15 +20,22 @@ public sealed partial class ElasticsearchClient
     /// <summary>The health after waiting; <see cref="ClusterHealth.TimedOut"/> when it did not come to that.</summary>
     /// <param name="until">E.g. <c>wait_for_status=green</c>.</param>
     /// <param name="index">Only this index; null for the whole cluster.</param>
-    public Task<ClusterHealth> WaitAsync(string until, TimeSpan time, CancellationToken cancellation, string? index = null) =>
+    public Task<ClusterHealth> WaitAsync(string until, TimeSpan time, CancellationToken cancellation, string? index = null)
+    {
+        var path = $"/_cluster/health{(index is null ? "" : $"/{Escape(index)}")}?timeout={Span(time)}&{until}";
         // 408 has a complete health as its body, with timed_out.
-        GetAsync<ClusterHealth>(
-            $"/_cluster/health{(index is null ? "" : $"/{Escape(index)}")}?timeout={Span(time)}&{until}",
-            cancellation, time, HttpStatusCode.RequestTimeout);
+        var call = new ElasticsearchCall(HttpMethod.Get, path)
+        {
+            Waits = time,
+            Accepts = [HttpStatusCode.RequestTimeout],
+            ReadsItself = [PartialAnswer.TimedOut],
+        };
+        return SendAsync<ClusterHealth>(call, cancellation);
+    }
 
     public async Task<IReadOnlyList<NodeInfo>> NodesAsync(CancellationToken cancellation) => (await NodeListAsync(cancellation)).Nodes;
 
-    /// <returns>The members that described themselves, and the number of all members.</returns>
+    /// <returns>The members, and their number as the answer's header gives it.</returns>
     internal async Task<(IReadOnlyList<NodeInfo> Nodes, int Total)> NodeListAsync(CancellationToken cancellation)
     {
         var wire = await GetAsync<WireNodes<WireNode>>("/_nodes/settings,process,jvm?flat_settings=true", cancellation);

@@ -56,6 +56,8 @@ public sealed partial class ElasticsearchClient
         new ElasticsearchCall(HttpMethod.Put, $"/{Escape(index)}/_create/{Escape(id)}", MayRepeat: false)
         {
             Body = Encoding.UTF8.GetBytes(source),
+            // The write is acknowledged although a replica failed: that copy is no longer in sync.
+            ReadsItself = [PartialAnswer.Shards],
         },
         cancellation);
 
@@ -108,6 +110,7 @@ public sealed partial class ElasticsearchClient
         {
             Body = Encoding.UTF8.GetBytes(string.Concat(lines)),
             ContentType = "application/x-ndjson",
+            ReadsItself = [PartialAnswer.Errors],
         };
         var answer = await SendAsync<JsonObject>(call, cancellation);
         return
@@ -169,23 +172,14 @@ public sealed partial class ElasticsearchClient
 
     private static string OnNode(string nodeId) => $"preference={Escape($"_only_nodes:{nodeId}")}";
 
-    // A search answers 200 even when some shards failed. Half an answer must not pass for a whole one.
-    private async Task<WirePage> PageAsync(ElasticsearchCall call, CancellationToken cancellation)
-    {
-        var page = await SendAsync<WirePage>(call, cancellation);
-        return page.Shards is not { Failed: > 0 } shards
-            ? page
-            : throw new ElasticsearchException(
-                call.Name, Nodes[0], HttpStatusCode.OK, "partial_answer", $"{shards.Failed} of {shards.Total} shards failed");
-    }
+    private Task<WirePage> PageAsync(ElasticsearchCall call, CancellationToken cancellation) => SendAsync<WirePage>(call, cancellation);
 
     private sealed record WireShard(
         string Index, int Shard, string Prirep, ShardState State, string? Node = null, string? Id = null,
         [property: JsonPropertyName("unassigned.reason")] string? Reason = null);
 
     private sealed record WirePage(
-        WireHits? Hits = null, long Count = 0, [property: JsonPropertyName("_scroll_id")] string? ScrollId = null,
-        [property: JsonPropertyName("_shards")] WireSearched? Shards = null);
+        WireHits? Hits = null, long Count = 0, [property: JsonPropertyName("_scroll_id")] string? ScrollId = null);
 
     private sealed record WireHits(List<FoundDocument> Hits);
 

@@ -54,6 +54,7 @@ public sealed partial class ElasticsearchClient
             Body = Encoding.UTF8.GetBytes($"{lines}"),
             ContentType = "application/x-ndjson",
             Waits = BulkTime,
+            ReadsItself = [PartialAnswer.Errors],
         };
         var items = (await SendAsync<JsonObject>(call, cancellation))["items"]!.AsArray().Select(item => item!["create"]!);
         // The reason is left out, because it may quote the document.

@@ -31,6 +31,9 @@ public sealed class ElasticsearchException(
     /// <summary>AWS did not take the request to the node, so the call had no effect.</summary>
     internal const string TypeThrottled = "throttled";
 
+    /// <summary>The answer says that some nodes, shards or items are missing from it.</summary>
+    internal const string TypePartial = "partial_answer";
+
     /// <summary>Method and path without the query, e.g. <c>GET /_cluster/health</c>.</summary>
     public string Call { get; } = call;
 
@@ -49,7 +52,8 @@ public sealed class ElasticsearchException(
     /// No complete answer, or one that may be another in a moment. 9.x says 429 of some timeouts, after which a call may still take effect.
     /// </summary>
     public bool IsTemporary =>
-        Status is not { } code || (int)code >= 500 || code is HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests;
+        Type == TypePartial
+        || Status is not { } code || (int)code >= 500 || code is HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests;
 
     /// <summary>True when the call cannot have changed anything: no connection was made, or Elasticsearch refused it for good.</summary>
     public bool HadNoEffect => Type is TypeUnreachable or TypeThrottled || (!IsTemporary && (int)Status! >= 400);

@@ -43,7 +43,7 @@ internal sealed class ElasticsearchTransport(
     internal ElasticsearchTransport Only(Uri node) => new(http, [node], options, clock) { Way = Way };
 
     /// <returns>The first answer with a status that is below 400 or in <paramref name="call"/>'s accepted ones.</returns>
-    /// <exception cref="ElasticsearchException">No node gave such an answer.</exception>
+    /// <exception cref="ElasticsearchException">No node gave such an answer, or it is a partial one.</exception>
     internal async Task<ElasticsearchAnswer> SendAsync(ElasticsearchCall call, CancellationToken cancellation)
     {
         ElasticsearchException? last = null;
@@ -129,7 +129,12 @@ internal sealed class ElasticsearchTransport(
             {
                 Warnings = response.Headers.NonValidated.TryGetValues("Warning", out var warnings) ? [.. warnings] : [],
             };
-            return (int)response.StatusCode < 400 || call.Accepts.Contains(response.StatusCode) ? answer : throw answer.Error();
+            if ((int)response.StatusCode >= 400 && !call.Accepts.Contains(response.StatusCode)) throw answer.Error();
+
+            var missing = PartialAnswer.WhatIsMissing(bytes, call.ReadsItself);
+            if (missing is not null)
+                throw new ElasticsearchException(call.Name, node, response.StatusCode, ElasticsearchException.TypePartial, missing);
+            return answer;
         }
         catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
         {
@@ -177,6 +182,9 @@ internal sealed record ElasticsearchCall(HttpMethod Method, string Path, bool Ma
 
     /// <summary>Statuses from 400 on that are a valid answer to this call.</summary>
     internal IReadOnlyList<HttpStatusCode> Accepts { get; init; } = [];
+
+    /// <summary>Fields of a <see cref="PartialAnswer"/> that the caller judges by itself. Any other makes the call fail.</summary>
+    internal IReadOnlyList<string> ReadsItself { get; init; } = [];
 
     /// <summary>How long Elasticsearch itself was asked to wait before it answers.</summary>
     internal TimeSpan Waits { get; init; }

@@ -91,7 +91,11 @@ public sealed record HealthReport(IReadOnlyDictionary<string, HealthIndicator> I
 public sealed record HealthIndicator(HealthStatus Status, string? Symptom = null);
 
 /// <summary>One certificate a node uses, from <c>GET /_ssl/certificates</c>.</summary>
-public sealed record CertificateInfo(string Path, bool HasPrivateKey, DateTimeOffset Expiry);
+public sealed record CertificateInfo(string Path, bool HasPrivateKey, DateTimeOffset Expiry)
+{
+    [JsonInclude]
+    internal string SubjectDn { get; init; } = "";
+}
 
 /// <summary>The cluster as one node knows it, without asking the master.</summary>
 /// <param name="HasMaster">False: what the node knows may be outdated.</param>

@@ -5,7 +5,7 @@ using Quorum.Foundation;
 namespace Quorum.Secrets;
 
 /// <summary>
-/// Sends a request again with the <see cref="RescueLogin"/> when a node did not let it in, and that node cannot read the security index.
+/// Sends a request again with the <see cref="RescueLogin"/> when a node did not let it in, and the security index is away.
 /// Any other refusal stands: a wrong password must be noticed.
 /// </summary>
 /// <param name="reach">Gives null when the cluster has no rescue login.</param>
@@ -19,17 +19,35 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var answer = await base.SendAsync(request, cancellationToken);
-        if (!await IsLockedOutAsync(answer, cancellationToken) || await RescueAsync(request.RequestUri!, cancellationToken) is not { } http)
-            return answer;
+        if (!await IsLockedOutAsync(request, answer, cancellationToken)) return answer;
+
+        var http = await RescueAsync(request.RequestUri!, cancellationToken);
+        if (http is null) return answer;
+
         answer.Dispose();
         return await http.SendAsync(request, cancellationToken);
     }
 
-    // Newer versions answer elastic with 503.
-    private static async Task<bool> IsLockedOutAsync(HttpResponseMessage answer, CancellationToken cancellation) =>
-        answer.StatusCode == HttpStatusCode.Unauthorized
-        || (answer.StatusCode == HttpStatusCode.ServiceUnavailable
-            && (await answer.Content.ReadAsStringAsync(cancellation)).Contains("retrieve password hash", StringComparison.Ordinal));
+    /// <summary>
+    /// A node that has run for a while still remembers the login. It lets the request in, and passes on the refusal of a node that has
+    /// started since and cannot find the role: as 403 from the master, or inside a 200 when it has asked all nodes.
+    /// </summary>
+    private static async Task<bool> IsLockedOutAsync(HttpRequestMessage request, HttpResponseMessage answer, CancellationToken cancellation)
+    {
+        var asksAllNodes = request.Method == HttpMethod.Get && request.RequestUri!.Segments is [_, "_nodes" or "_nodes/", ..];
+        return answer.StatusCode switch
+        {
+            HttpStatusCode.Unauthorized => true,
+            // Newer versions answer elastic with 503.
+            HttpStatusCode.ServiceUnavailable => await SaysAsync("retrieve password hash"),
+            HttpStatusCode.Forbidden => await SaysAsync("were not found"),
+            HttpStatusCode.OK when asksAllNodes => await SaysAsync("security_exception"),
+            _ => false,
+        };
+
+        async Task<bool> SaysAsync(string words) =>
+            (await answer.Content.ReadAsStringAsync(cancellation)).Contains(words, StringComparison.Ordinal);
+    }
 
     /// <returns>Null unless the rescue login is needed at this node, and works there.</returns>
     private async Task<HttpMessageInvoker?> RescueAsync(Uri node, CancellationToken cancellation)

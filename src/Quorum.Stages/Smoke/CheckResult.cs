@@ -26,6 +26,9 @@ public sealed record Reading<T>(T? Value, string? Error = null, string? NotRead 
     /// <summary>The node answered 401.</summary>
     internal bool IsRefused { get; init; }
 
+    /// <summary>The answer lacked some nodes or shards.</summary>
+    internal bool IsPartial { get; init; }
+
     public static implicit operator Reading<T>(T value) => new(value);
 
     public static implicit operator Reading<T>(Failed failed) => new(null, failed.Error);

@@ -44,6 +44,9 @@ public sealed record SmokeObservation
     /// <summary>Certificates of all nodes that have a private key; empty with plain HTTP.</summary>
     public required Reading<IReadOnlyList<CertificateInfo>> Certificates { get; init; }
 
+    /// <summary>Subjects of the certificates that a node has without their key, such as the CAs that it trusts; by its address.</summary>
+    internal IReadOnlyDictionary<string, string[]> Trusted { get; init; } = new Dictionary<string, string[]>();
+
     /// <summary>Zone by node name; empty for a node without one. Another check reports duplicate names.</summary>
     public IReadOnlyDictionary<string, string> Zones =>
         (Nodes.Value ?? []).DistinctBy(node => node.Name).ToDictionary(node => node.Name, node => node.Zone ?? "", StringComparer.Ordinal);
@@ -55,6 +58,8 @@ public sealed record SmokeObservation
         for (var tries = 1; ; tries++)
         {
             var (seen, answers) = await ReadOnceAsync(client, tls, now, cancellation);
+            // A node that is leaving fails for a moment.
+            if ((seen.Nodes.IsPartial || seen.Stats.IsPartial) && tries < ClusterAnswers.Tries) continue;
             if (seen.Nodes.Error is not null || answers.Disagreement is not { } why) return seen;
             if (answers.Master is null || tries == ClusterAnswers.Tries)
                 return seen with { Nodes = new Failed(seen.Master.Error ?? why), Stats = new Failed(seen.Master.Error ?? why) };
@@ -122,7 +127,8 @@ public sealed record SmokeObservation
         var report = TryAsync(client.HealthReportAsync(cancellation));
         var repositories = TryAsync(client.RepositoriesAsync(cancellation)!);
         var snapshots = TryAsync(SnapshotsAsync(client, cancellation)!);
-        var certificates = OfOneNodeAsync(CertificatesAsync(client, tls, cancellation));
+        var trusted = new Dictionary<string, string[]>();
+        var certificates = OfOneNodeAsync(CertificatesAsync(client, tls, trusted, cancellation));
         var seen = new SmokeObservation
         {
             At = now,
@@ -141,6 +147,7 @@ public sealed record SmokeObservation
             Repositories = await repositories,
             Snapshots = await snapshots,
             Certificates = await certificates,
+            Trusted = trusted,
         };
         if (seen.Health.Value is { } counted) counts.Add(counted.NumberOfNodes);
         string[] names = [.. (seen.Nodes.Value ?? []).Select(node => node.Name)];
@@ -176,7 +183,7 @@ public sealed record SmokeObservation
         // A wrong password is no finding about the cluster.
         catch (ElasticsearchException e) when (e.Status != HttpStatusCode.Unauthorized)
         {
-            return new Failed(e.Message);
+            return new(null, e.Message) { IsPartial = e.Type == ElasticsearchException.TypePartial };
         }
     }
 
@@ -196,14 +203,16 @@ public sealed record SmokeObservation
         return all;
     }
 
+    /// <param name="trusted">Gets what <see cref="Trusted"/> tells.</param>
     private static async Task<IReadOnlyList<CertificateInfo>?> CertificatesAsync(
-        ElasticsearchClient client, bool tls, CancellationToken cancellation)
+        ElasticsearchClient client, bool tls, Dictionary<string, string[]> trusted, CancellationToken cancellation)
     {
         if (!tls) return [];
         var all = new List<CertificateInfo>();
         foreach (var (node, read) in client.Nodes.Select(node => (node, client.Only(node).CertificatesAsync(cancellation))).ToList())
         {
             if (await read is not { } certificates) return null;
+            trusted[node.Authority] = [.. certificates.Where(each => !each.HasPrivateKey).Select(each => each.SubjectDn)];
             all.AddRange(
                 from certificate in certificates
                 where certificate.HasPrivateKey

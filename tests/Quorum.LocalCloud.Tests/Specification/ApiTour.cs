@@ -6,6 +6,9 @@ using Quorum.Secrets;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 
+/// <summary>One call of the tour, and what was said during it.</summary>
+internal sealed record RecordedCall(string Text, Func<Task> Make, IReadOnlyList<Exchange> Exchanges);
+
 /// <summary>Calls each method of the client, and then the routes of the simulated nodes that the client does not use.</summary>
 internal sealed class ApiTour(RecordedCluster cluster)
 {
@@ -17,7 +20,16 @@ internal sealed class ApiTour(RecordedCluster cluster)
     /// <summary>The text of each call of the client that sent something.</summary>
     public List<string> Calls { get; } = [];
 
-    private ElasticsearchClient Client => cluster.Client;
+    public List<RecordedCall> Recorded { get; } = [];
+
+    private ElasticsearchClient Client { get; set; } = cluster.Client;
+
+    /// <summary>After the tour: makes one of its calls again, with another client.</summary>
+    public Task RepeatAsync(RecordedCall call, ElasticsearchClient client)
+    {
+        Client = client;
+        return call.Make();
+    }
 
     public async Task RunAsync()
     {
@@ -228,5 +240,6 @@ internal sealed class ApiTour(RecordedCluster cluster)
         var before = cluster.Exchanges.Count;
         await call();
         if (cluster.Exchanges.Count > before) Calls.Add(text);
+        Recorded.Add(new(text, call, [.. cluster.Exchanges.Skip(before)]));
     }
 }

@@ -1,15 +1,19 @@
 using Quorum.Logs;
 using Quorum.Rollout;
+using Quorum.Secrets;
 using Quorum.Smoke;
 
 namespace Quorum.Tests.Smoke;
 
 public sealed class DiagnosisTests
 {
+    private const string Refused = "1 of 4 nodes failed: security_exception: no role";
+
     private static readonly SlotSymptoms Starting = new("", SlotState.Starting), Member = new("", SlotState.In);
     private static readonly SlotSymptoms Empty = Starting with { IsEmpty = true }, Stranger = Starting with { DataOf = "theirs" };
     private static readonly SlotSymptoms Stopped = new("", SlotState.Stopped), Full = Member with { IsFull = true };
     private static readonly UnassignedShards Lost = new("books", ["books[0]", "books[2]"], IsLost: true, "no copy");
+    private static readonly UnassignedShards Security = new(".security-7", [".security-7[0]"], IsLost: true, "no copy");
 
     /// <summary>What was read, and a pattern of "name | what: why | next".</summary>
     private static readonly Dictionary<string, (Symptoms Seen, string Told)> Table = new()
@@ -34,6 +38,15 @@ public sealed class DiagnosisTests
         ["lost"] = (
             Red(With(Member, Member with { IsYoungest = true }), Lost, Lost with { Index = "notes" }, new("x", [], false, "")),
             @"^shards-lost! \| books\[0\], books\[2\].*b started last.*RestoreData --restore-indices books\+notes$"),
+        ["security lost"] = (Red(With(), Lost, Security), "^security-lost! .*RestoreData --restore-features security$"),
+        ["security lost, seen without the rescue login"] = (Partly(Refused, members: 4), "^security-lost! "),
+        ["security away with a slot"] = (Partly(Refused, members: 3), "^login-refused .*security_exception.*rescue login.*Status$"),
+        ["a node does not answer"] = (Away(Empty, Empty) with { Partial = "1 of 4 nodes failed" }, "^partial-answer .*1 of 4.*Status$"),
+        ["feature lost"] = (Red(With(), Lost with { Feature = "kibana" }), "^shards-lost! .*RestoreData --restore-features kibana$"),
+        ["feature and index lost"] = (Red(With(), Security with { Index = ".k", Feature = "kibana" }, Lost), "--restore-indices books$"),
+        ["rotation waits"] = (With() with { Rotation = RotationStep.Trust }, "^rotating .*restart the applications.*--clients-restarted$"),
+        ["rotation's end"] = (With() with { Rotation = RotationStep.Distrust, WithFormerCa = ["a"] }, "^rotating .*RotateSecrets finishes"),
+        ["former CA"] = (With() with { WithFormerCa = ["a", "b"] }, @"^former-ca \| a, b still trust.*Deploy"),
         ["not lost while a slot starts"] = (Red(With(Starting), Lost), "^starting "),
         ["refused copy"] = (Red(With(), Lost with { IsLost = false, Why = "a filter" }), "^unassigned .*: a filter "),
         ["recovering"] = (Red(With()), "^recovering "),
@@ -78,6 +91,9 @@ public sealed class DiagnosisTests
 
     private static Symptoms Away(params SlotSymptoms[] slots) =>
         With(slots) with { Uuid = null, WhyAway = "nobody answers", Health = HealthStatus.Unavailable };
+
+    private static Symptoms Partly(string lacks, int members) =>
+        Red(Away(Starting, Starting, Starting, Starting), Security) with { Partial = lacks, Members = members };
 
     private static Symptoms Red(Symptoms seen, params UnassignedShards[] shards) =>
         seen with { Health = HealthStatus.Red, Unassigned = shards };

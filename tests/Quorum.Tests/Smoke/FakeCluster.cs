@@ -83,11 +83,12 @@ internal sealed class FakeCluster : HttpMessageHandler
     private (int, string) Answer(string method, Uri uri, string body)
     {
         var path = uri.AbsolutePath.Trim('/').Split('/').Select(Uri.UnescapeDataString).ToArray();
+        var waitsInVain = Health != "green" && uri.Query.Contains("wait_for", StringComparison.Ordinal);
         return (method, path) switch
         {
             ("GET", ["_cluster", "health", ..]) => (
                 200,
-                $$"""{"cluster_name":"q","status":"{{Health}}","timed_out":{{(Health == "green" ? "false" : "true")}}}"""),
+                $$"""{"cluster_name":"q","status":"{{Health}}","timed_out":{{(waitsInVain ? "true" : "false")}}}"""),
             ("GET", ["_nodes", ..]) => (
                 200,
                 new JsonObject

@@ -1,6 +1,8 @@
 using Quorum.Elasticsearch;
+using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Secrets;
+using static Quorum.ContainerTests.PromiseBrokenException;
 
 namespace Quorum.ContainerTests.BadDays;
 
@@ -35,17 +37,29 @@ internal static class RestoreDays
             Prints = ["It lacks notes; all other indices are saved", @"the snapshot lacks what was written to notes\["],
             Documents = [(DayLab.Books, DayLab.BookCount), (Notes, DayLab.BookCount)],
         },
-        new("security-away", "the security index is lost", async lab =>
+        new("security-away", "the security index is lost with its volume", LoseSecurityAsync)
         {
-            await lab.SendAsync("PUT", $"/{Security}", """{"settings":{"number_of_replicas":0}}""");
-            await lab.MustAsync("Snapshot");
-            await LoseAsync(lab, Security);
-        })
-        {
-            Prints = ["--restore-features security"],
-            NeverPrints = ["refuses the pipeline's password"],
+            Runbook = "red",
+            OnRealNodes = true,
+            Prints = ["No slot was touched, because the security index is lost", "--restore-features security"],
+            NeverPrints = ["refuses the pipeline's password", "still starting", "--restore-indices"],
         },
     ];
+
+    private static async Task LoseSecurityAsync(DayLab lab)
+    {
+        const string oneCopy = """{"security":{"index.auto_expand_replicas":"false","index.number_of_replicas":0}}""";
+        if (lab.IsReal) await lab.SendAsync("PUT", "/_security/settings", oneCopy);
+        else await lab.SendAsync("PUT", $"/{Security}", """{"settings":{"number_of_replicas":0}}""");
+        await lab.MustAsync("Snapshot");
+        // Status asks every node. So each remembers its login, and the one that comes back will not.
+        await lab.MustAsync("Status");
+        await LoseAsync(lab, Security);
+
+        var status = await lab.MustAsync("Status");
+        Require(status.Output.Contains("problem: the security index is lost", StringComparison.Ordinal), "Status does not name it");
+        Require(!(await lab.RunAsync("Deploy")).Succeeded, "Deploy did not notice it");
+    }
 
     private static async Task LoseAsync(DayLab lab, string index)
     {
@@ -53,10 +67,25 @@ internal static class RestoreDays
         await lab.SendAsync("PUT", "/books/_settings", """{"index.unassigned.node_left.delayed_timeout":"0s"}""");
         await client.WaitAsync("wait_for_no_relocating_shards=true", TimeSpan.FromMinutes(1), lab.Cancellation);
         await lab.LoseVolumesAsync((await client.ShardsAsync(lab.Cancellation)).First(copy => copy.Index == index).NodeName!);
-        await lab.UntilAsync(status => status.Health == HealthStatus.Red && DayLab.Slots(status).All(slot => slot.InCluster));
-        // The rescue login is read through a context, which must still be open.
-        await lab.UntilAsync(() => lab.OnClusterAsync(async cluster =>
-            (await (await cluster.ClientAsync(ClusterUse.Smoke, lab.Cancellation)).ShardsAsync(lab.Cancellation))
-            .All(copy => copy.Index == index || copy.State == ShardState.Started)));
+        await lab.UntilAsync(() => lab.OnClusterAsync(cluster => LacksOnlyAsync(cluster, index, lab.Cancellation)));
+    }
+
+    // The rescue login is read through the cluster's context, which must still be open.
+    private static async Task<bool> LacksOnlyAsync(ProvisionedCluster cluster, string index, CancellationToken cancellation)
+    {
+        try
+        {
+            var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            var health = await client.HealthAsync(cancellation);
+            var copies = await client.ShardsAsync(cancellation);
+            return health is { Status: HealthStatus.Red, NumberOfInFlightFetch: 0 }
+                && health.NumberOfNodes == cluster.Infra.Slots.Count
+                && copies.All(copy => copy.Index == index || copy.State == ShardState.Started);
+        }
+        catch (ElasticsearchException)
+        {
+            // The node that is starting may have been the master.
+            return false;
+        }
     }
 }

@@ -39,6 +39,7 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
         await cluster.Status.RequireOwnDataAsync(cancellation);
         var away = await cluster.WhyAwayAsync(cancellation);
         if (away is not null) progress.Report(new("cluster", $"does not answer: {away}"));
+        else await cluster.Status.RequireSecurityIndexAsync(cancellation);
         // Before the roll, because a new version of the pipeline may need new rights; after it, when there was no cluster to make users in.
         var users = away is null ? await EnsureUsersAsync(progress, cancellation) : null;
         if (away is null) await declarations.RequireAsync(cluster, cancellation);

@@ -1,19 +1,22 @@
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Secrets;
 
 namespace Quorum.Smoke;
 
 /// <summary>From what was read to what is wrong, why, and the one next command. Pure.</summary>
 internal static class Diagnosis
 {
-    private const string SlotPage = "slot-will-not-start", Restored = "restored";
+    public const string SecurityIsLost = "security-lost";
+
+    private const string SlotPage = "slot-will-not-start", CertificatePage = "expired-certificate", Restored = "restored";
     private const int Shown = 8;
 
     /// <summary>The first that applies is told: causes come before what they bring about.</summary>
     private static readonly Func<Symptoms, Problem?>[] InOrder =
     [
-        BeingChanged, MastersDeleted, QuorumLost, Stopped, WithoutInstance, OtherClustersData, Failing, Starting, NoMaster, NotJoined,
-        ShardsLost, DiskFull, Unfinished, NotGreen, Expiring,
+        BeingChanged, PartlyAnswered, MastersDeleted, QuorumLost, Stopped, WithoutInstance, OtherClustersData, Failing, Starting, NoMaster,
+        NotJoined, SecurityLost, ShardsLost, DiskFull, Unfinished, NotGreen, Rotating, FormerCa, Expiring,
     ];
 
     /// <returns>Null when nothing is wrong.</returns>
@@ -22,6 +25,20 @@ internal static class Diagnosis
     private static Problem? BeingChanged(Symptoms seen) => !seen.IsBeingChanged ? null : new(
         "being-changed", "a change is under way", "another run holds the cluster's lock, which expires if that run has died",
         $"wait, then {Advice.Status}", "runner-died");
+
+    private static Problem? PartlyAnswered(Symptoms seen)
+    {
+        if (seen.Partial is null) return null;
+        if (seen.Members == seen.Slots.Count && SecurityLost(seen) is { } lost) return lost;
+
+        return seen.Partial.Contains("security_exception", StringComparison.Ordinal)
+            ? new(
+                "login-refused", "some nodes refuse the login, as they do while the security index is away", seen.Partial,
+                $"as an administrator, who may read the rescue login: {Advice.Status}", "red")
+            : new(
+                "partial-answer", "some nodes are in the cluster, but do not answer", seen.Partial,
+                $"wait, then {Advice.Status}", SlotPage);
+    }
 
     private static Problem? MastersDeleted(Symptoms seen) => seen.FormedAs is null && Strangers(seen) is [var first, ..] strangers
         ? new(
@@ -89,6 +106,18 @@ internal static class Diagnosis
             Advice.Logs.With("--logs-of", slot.Name), SlotPage)
         : null;
 
+    private static Problem? SecurityLost(Symptoms seen)
+    {
+        var lost = seen.Unassigned.FirstOrDefault(index => index is { IsLost: true, IsSecurityIndex: true });
+        if (lost is null) return null;
+
+        return new(
+            SecurityIsLost, "the security index is lost",
+            $"every slot is in the cluster, and none has a copy of {lost.Index}; nodes will refuse every user, applications too",
+            Advice.To("RestoreData").With("--restore-features", "security"), "red")
+        { IsLasting = true };
+    }
+
     private static Problem? ShardsLost(Symptoms seen)
     {
         if (seen.Unassigned.Where(index => index.IsLost).ToList() is not [_, ..] lost) return null;
@@ -98,8 +127,17 @@ internal static class Diagnosis
         return new(
             "shards-lost", $"{Listed(lost.SelectMany(index => index.Shards))} lost",
             $"every slot is in the cluster, and none has a copy{suspect}",
-            Advice.To("RestoreData").With("--restore-indices", string.Join('+', lost.Select(index => index.Index))), "red")
+            RestoreOf(lost), "red")
         { IsLasting = true };
+    }
+
+    /// <summary>People's indices come first. The next look finds the features that are still missing.</summary>
+    private static Advice RestoreOf(List<UnassignedShards> lost)
+    {
+        var indices = lost.Where(index => index.Feature is null).Select(index => index.Index).ToList();
+        if (indices.Count > 0) return Advice.To("RestoreData").With("--restore-indices", string.Join('+', indices));
+
+        return Advice.To("RestoreData").With("--restore-features", string.Join('+', lost.Select(index => index.Feature).Distinct()));
     }
 
     private static Problem? DiskFull(Symptoms seen)
@@ -125,8 +163,22 @@ internal static class Diagnosis
                 $"if that lasts, correct it; {Advice.Status}", "red")
             : new("recovering", "the cluster is not green yet", "copies are recovering", $"wait, then {Advice.Status}", "red");
 
+    private static Problem? Rotating(Symptoms seen)
+    {
+        if (seen.Rotation is null) return null;
+
+        var next = seen.Rotation == RotationStep.Trust
+            ? $"restart the applications, if there are any, then {Advice.RotateSecrets.With("--clients-restarted")}"
+            : $"{Advice.RotateSecrets} finishes it";
+        return new("rotating", "a rotation is not finished", "until it is, nodes may trust the former CA", next, CertificatePage);
+    }
+
+    private static Problem? FormerCa(Symptoms seen) => seen.WithFormerCa is [] ? null : new(
+        "former-ca", $"{Listed(seen.WithFormerCa)} still trust a former CA", "a node reads the CAs only when it starts",
+        $"{Advice.Deploy} restarts them", CertificatePage);
+
     private static Problem? Expiring(Symptoms seen) =>
-        seen.Expiring is { } which ? new("certificate", "a certificate ends", which, Advice.RotateSecrets, "expired-certificate") : null;
+        seen.Expiring is { } which ? new("certificate", "a certificate ends", which, Advice.RotateSecrets, CertificatePage) : null;
 
     private static bool IsStranger(SlotSymptoms slot, Symptoms seen) =>
         slot is { State: not SlotState.In, DataOf: { } its } && (seen.FormedAs ?? seen.Uuid) is { } ours && its != ours;

@@ -1,4 +1,5 @@
 using Quorum.Rollout;
+using Quorum.Secrets;
 
 namespace Quorum.Smoke;
 
@@ -31,6 +32,12 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
 
     public HealthStatus Health { get; init; }
 
+    /// <summary>How many nodes the master counts; null when it did not say.</summary>
+    public int? Members { get; init; }
+
+    /// <summary>What the list of nodes lacked; null when it was whole. With a partial list, no slot is known to be in or out.</summary>
+    public string? Partial { get; init; }
+
     /// <summary>Another run holds the lock.</summary>
     public bool IsBeingChanged { get; init; }
 
@@ -45,10 +52,25 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
 
     /// <summary>Which certificates end soon; null when none does.</summary>
     public string? Expiring { get; init; }
+
+    /// <summary>The step at which a rotation stands; null when none is under way.</summary>
+    public RotationStep? Rotation { get; init; }
+
+    /// <summary>The nodes that trust a CA that has been replaced.</summary>
+    public IReadOnlyList<string> WithFormerCa { get; init; } = [];
 }
 
 /// <param name="IsLost">No node of the cluster has a copy.</param>
-internal sealed record UnassignedShards(string Index, IReadOnlyList<string> Shards, bool IsLost, string Why);
+internal sealed record UnassignedShards(string Index, IReadOnlyList<string> Shards, bool IsLost, string Why)
+{
+    /// <summary>The feature that a system index belongs to; null for other indices. Only the whole feature can be restored.</summary>
+    public string? Feature { get; init; }
+
+    /// <summary>It has the users and roles.</summary>
+    public bool IsSecurityIndex => IsSecurity(Index);
+
+    public static bool IsSecurity(string index) => index.StartsWith(".security-7", StringComparison.Ordinal);
+}
 
 internal enum SlotState { In, Stopped, WithoutInstance, Failing, Starting, Outside }
 

@@ -1,0 +1,25 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace Quorum.Secrets;
+
+/// <summary>Recognises a CA of Quorum's that a rotation has replaced. A node keeps the CAs of its start until it starts again.</summary>
+internal sealed class FormerCas
+{
+    private readonly List<string> _presentNames = [];
+
+    /// <param name="published">The text of <see cref="SecretNames.TrustedCas"/>.</param>
+    public FormerCas(string published)
+    {
+        var certificates = new X509Certificate2Collection();
+        certificates.ImportFromPem(published);
+        foreach (var certificate in certificates)
+        {
+            using (certificate) _presentNames.Add($"CN={certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false)},");
+        }
+    }
+
+    /// <param name="subject">Of a certificate that a node has without its key. That may also be of a team's own CA.</param>
+    public bool Include(string subject) =>
+        subject.EndsWith("O=Quorum", StringComparison.Ordinal)
+        && !_presentNames.Exists(name => subject.StartsWith(name, StringComparison.Ordinal));
+}
