@@ -53,9 +53,9 @@ internal sealed class ShellConnection(MultiplexedStream shell) : Stream
         return answer[0] is (byte)'y' or (byte)'n' ? answer[0] == 'y' : throw new IOException("the container cannot run bash");
     }
 
-    // Stream's overloads for Memory call these two.
+    // Stream's overloads for Memory call these two. TLS reads into an empty buffer first, which Docker's stream takes for its end.
     public override async Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        (await shell.ReadOutputAsync(buffer, offset, count, cancellationToken)).Count;
+        count == 0 ? 0 : (await shell.ReadOutputAsync(buffer, offset, count, cancellationToken)).Count;
 
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         shell.WriteAsync(buffer, offset, count, cancellationToken);
