@@ -120,7 +120,7 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
     private async Task<Finding> ProbeAsync(SmokeObservation seen, CancellationToken cancellation) =>
         writer is null ? Finding.Skip("this profile only reads (WriteProbe = false)")
         : seen.Master.Value is null ? Finding.Skip("there is no elected master to make an index")
-        : await new WriteProbe(writer, clock).RunAsync(seen.Zones, cancellation);
+        : await new WriteProbe(writer, clock) { Nodes = seen.Nodes.Value ?? [] }.RunAsync(seen.Zones, cancellation);
 
     /// <param name="found">One finding per attempt.</param>
     internal static CheckResult Result(string name, string remedy, List<Finding> found)

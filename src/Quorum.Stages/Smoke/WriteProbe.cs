@@ -21,6 +21,9 @@ public sealed class WriteProbe(ElasticsearchClient client, IClock clock)
     internal const string Remedy =
         "GET /_cluster/health/quorum-smoke-* and /_cluster/allocation/explain; when a copy lacks a document, check its node's disk";
 
+    /// <summary>The cluster's nodes, so that the index can be placed among different versions.</summary>
+    internal IReadOnlyList<NodeInfo> Nodes { get; init; } = [];
+
     /// <param name="zones">Zone by node name.</param>
     public async Task<Finding> RunAsync(IReadOnlyDictionary<string, string> zones, CancellationToken cancellation)
     {
@@ -28,7 +31,7 @@ public sealed class WriteProbe(ElasticsearchClient client, IClock clock)
             CultureInfo.InvariantCulture, $"{IndexPrefix}{clock.Now:yyyyMMddHHmmss}-{Guid.NewGuid().ToString("N")[..8]}");
         try
         {
-            await Task.WhenAll(RemoveAbandonedAsync(cancellation), client.CreateIndexAsync(index, shards: 1, replicas: 1, cancellation));
+            await Task.WhenAll(RemoveAbandonedAsync(cancellation), TestIndex.CreateAsync(client, index, Nodes, cancellation));
             return await ProbeAsync(index, zones, cancellation);
         }
         catch (ElasticsearchException e)

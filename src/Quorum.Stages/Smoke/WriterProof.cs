@@ -190,7 +190,8 @@ public sealed partial class WriterProof : IAsyncDisposable
     private async Task StartAsync(CancellationToken cancellation)
     {
         await RemoveAbandonedAsync(_client, cancellation);
-        await Task.WhenAll(_indices.Select(index => _client.CreateIndexAsync(index, shards: 1, replicas: 1, cancellation)));
+        var nodes = await _client.NodesAsync(cancellation);
+        await Task.WhenAll(_indices.Select(index => TestIndex.CreateAsync(_client, index, nodes, cancellation)));
         foreach (var index in _indices)
         {
             if (!await EveryCopy.GreenAsync(_client, index, _options.GreenWithin, _clock, cancellation))
@@ -198,7 +199,7 @@ public sealed partial class WriterProof : IAsyncDisposable
                     $"The index of the write proof, {index}, was not green within {_options.GreenWithin.TotalSeconds:0} s.",
                     "GET /_cluster/allocation/explain says why");
         }
-        var zones = (await _client.NodesAsync(cancellation)).ExceptBy(_options.Leaving, node => node.Name)
+        var zones = nodes.ExceptBy(_options.Leaving, node => node.Name)
             .ToDictionary(node => node.Name, node => node.Zone ?? "", StringComparer.Ordinal);
 
         if (_client.ByCommands)
