@@ -17,7 +17,7 @@ public sealed partial class Rest
             + "wait_for_events wait_for_no_initializing_shards wait_for_no_relocating_shards"),
         new("GET", "/_cluster/settings", "cluster:monitor/settings", FromState(Settings), "include_defaults flat_settings"),
         new("PUT", "/_cluster/settings", "cluster:admin/settings/update", PutSettingsAsync, "flat_settings timeout"),
-        new("GET", "/_cluster/state/{metric?}/{index?}", "cluster:monitor/state", StateAsync, "local flat_settings"),
+        new("GET", "/_cluster/state/{metric?}/{index?}", "cluster:monitor/state", StateAsync, "local flat_settings expand_wildcards"),
         new("GET", "/_cluster/pending_tasks", "cluster:monitor/task",
             FromState((_, _) => new { tasks = Array.Empty<object>() }), "local"),
         new("GET|POST", "/_cluster/allocation/explain", "cluster:monitor/allocation/explain", FromState(Explain)),

@@ -60,7 +60,8 @@ def run_clients(order, home, log):
         node, before = Node(order['nodes'][at], order['attemptSeconds']), None
         while not stop.is_set():
             if (health := node.ask('GET', '/_cluster/health?local=true')).get('status') == 200:
-                answer = node.ask('GET', order['wholeView'] if json.loads(health['body'])['status'] == 'red' else order['briefView'])
+                view = order['wholeView'] if json.loads(health['body'])['status'] == 'red' else order['briefView']
+                answer = node.ask('GET', view, version8=True)
                 if answer.get('status') == 200:
                     note('view', 0, at, answer, body=None if answer['body'] == before else answer['body'].decode())
                     before = answer['body']

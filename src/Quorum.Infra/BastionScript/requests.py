@@ -7,6 +7,7 @@ CONNECT_SECONDS, GRACE_SECONDS, KEPT_SECONDS, NOTHING_SENT, PARTIAL_CHAIN = 5, 1
 TEMP = os.environ.get('TMPDIR', '/tmp')
 QUOTES_A_DOCUMENT = re.compile(rb"in document with id|Preview of field's value|document_parsing_exception|DocumentParsingException")
 EXPLANATION = re.compile(rb'("(?:reason|details|explanation)"\s*:\s*)"(?![A-Z_]*")(?:[^"\\]|\\.)*"')
+VERSION_8 = {'Accept': 'application/vnd.elasticsearch+json; compatible-with=8'}
 headers, tls = {'Accept': 'application/json'}, ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 
 
@@ -57,7 +58,7 @@ class Node:
     def __init__(self, url, seconds, keeps=True):
         self.url, self.seconds, self.keeps, self.connection = urlsplit(url), seconds, keeps, None
 
-    def ask(self, method, path, body=None, kind='application/json'):
+    def ask(self, method, path, body=None, kind='application/json', version8=False):
         failure = 'unreachable'
         try:
             if not (self.connection and self.connection.sock):
@@ -67,7 +68,8 @@ class Node:
                 self.connection.connect()
                 self.connection.sock.settimeout(self.seconds)
             failure = 'no_answer'
-            self.connection.request(method, path, body, headers if body is None else {**headers, 'Content-Type': kind})
+            sent = {**headers, **VERSION_8} if version8 else headers
+            self.connection.request(method, path, body, sent if body is None else {**sent, 'Content-Type': kind})
             response = self.connection.getresponse()
             answer = dict(status=response.status, type=response.getheader('Content-Type', ''), body=response.read())
         except (OSError, ValueError, http.client.HTTPException) as error:
@@ -92,7 +94,8 @@ def ask_all(order, secret):
         body = unpack(request['body']) if request.get('type') else None
         if secret:
             body = body.replace(b'quorum-secret-here', secret.encode(), 1)
-        answer = Node(request['node'], order['seconds'], keeps=False).ask(request['method'], request['path'], body, request.get('type'))
+        node = Node(request['node'], order['seconds'], keeps=False)
+        answer = node.ask(request['method'], request['path'], body, request.get('type'), request.get('version8'))
         if request.get('own') and QUOTES_A_DOCUMENT.search(answer.get('body', b'')):
             answer['body'] = EXPLANATION.sub(rb'\1"left out, because it may quote a document: see the log of the node"', answer['body'])
         answers[number] = answer

@@ -16,6 +16,9 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
     /// <summary>The parameter whose value the bastion puts into the body.</summary>
     public string? Secret { get; private init; }
 
+    /// <summary>The bastion must ask for the API of version 8, as <see cref="AcceptHeader"/> explains.</summary>
+    public bool AsksForVersion8 { get; private init; }
+
     /// <summary>It kept others waiting. Now it shares a command only with slow reads of the same node.</summary>
     public bool WasLate { get; init; }
 
@@ -43,6 +46,7 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
         {
             Call = request.Options.TryGetValue(CommandWay.Call, out var call) ? call : null,
             Secret = request.Options.TryGetValue(SecretInBody.Key, out var secret) ? secret.Parameter : null,
+            AsksForVersion8 = AcceptHeader.AsksForVersion8(request),
         };
     }
 
@@ -58,6 +62,7 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
         ["body"] = Body,
         ["secret"] = Secret,
         ["own"] = Call is not null,
+        ["version8"] = AsksForVersion8,
     };
 }
 

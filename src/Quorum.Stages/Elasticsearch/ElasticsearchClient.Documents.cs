@@ -26,14 +26,6 @@ public sealed partial class ElasticsearchClient
         ];
     }
 
-    public async Task<IReadOnlyList<IndexSettings>> IndexSettingsAsync(CancellationToken cancellation)
-    {
-        var wire = await GetAsync<Dictionary<string, Dictionary<string, Dictionary<string, JsonElement>>>>(
-            "/_settings?flat_settings=true&expand_wildcards=all", cancellation);
-        return [.. wire.Select(index => new IndexSettings(index.Key, Flat(index.Value["settings"])))
-            .OrderBy(index => index.Name, StringComparer.Ordinal)];
-    }
-
     public Task CreateIndexAsync(string index, int shards, int replicas, CancellationToken cancellation)
     {
         var settings = new JsonObject { ["index.number_of_shards"] = shards, ["index.number_of_replicas"] = replicas };

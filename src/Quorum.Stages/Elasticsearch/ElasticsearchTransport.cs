@@ -112,7 +112,7 @@ internal sealed class ElasticsearchTransport(
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(options.AttemptTimeout + call.Waits);
         using var request = new HttpRequestMessage(call.Method, new Uri(node, call.Path));
-        request.Headers.Accept.ParseAdd("application/json");
+        request.Headers.Accept.ParseAdd(AcceptHeader.For(call.Path));
         request.Options.Set(CommandWay.Call, call);
         if (call.Secret is { } secret) request.Options.Set(SecretInBody.Key, secret);
         if (call.Body is { } body) request.Content = new ByteArrayContent(body) { Headers = { ContentType = new(call.ContentType) } };

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
 using Quorum.Foundation;
 
 namespace Quorum.Secrets;
@@ -56,6 +57,7 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
         {
             if (await _rescue.Value.WaitAsync(cancellation) is not { } http) return null;
             using var question = new HttpRequestMessage(HttpMethod.Get, new Uri(node, SecurityIndex));
+            question.Headers.Accept.ParseAdd(AcceptHeader.For(SecurityIndex));
             using var answer = await http.SendAsync(question, cancellation);
             if (!answer.IsSuccessStatusCode) return null;
             return IsAway(JsonNode.Parse(await answer.Content.ReadAsStringAsync(cancellation))!) ? http : null;

@@ -79,6 +79,16 @@ public sealed class SsmAccessTests : IDisposable
     }
 
     [Fact]
+    public async Task OwnState_ThroughTheBastion_IsAskedForInTheApiOfVersion8()
+    {
+        using var node = new ScriptedNode(200, "{}");
+
+        await Client(node).LocalViewAsync(default);
+
+        Assert.Contains("compatible-with=8", Assert.Single(node.Requests).Headers);
+    }
+
+    [Fact]
     public async Task Output_CutToNothing_IsAnErrorAndNotHalfAnAnswer()
     {
         _bastion.OutputLimit = 20;

@@ -26,6 +26,7 @@ public sealed class ClusterReadingTests : IDisposable
         ["/_cluster/health"] = new { status = "green", number_of_nodes = 1 },
         ["/_cluster/settings"] = new { },
         ["/_cluster/state/metadata"] = new { },
+        ["/_cluster/state/metadata/.*"] = new { },
         ["/_cat/master"] = new[] { new { node = "es-a1" } },
         ["/_cat/shards"] = new[] { new { index = "logs", shard = 0, prirep = "p", state = "STARTED", node = "es-a1", id = "n0" } },
         ["/_snapshot/_status"] = new { snapshots = Array.Empty<object>() },
@@ -82,7 +83,8 @@ public sealed class ClusterReadingTests : IDisposable
     [InlineData(null, false)]
     public async Task Index_WithoutReplicas_PassesOnlyWhenKnownToBeMountedFromASnapshot(string? store, bool passes)
     {
-        if (store is not null) _answers["/_settings"] = new { logs = new { settings = new JsonObject { ["index.store.type"] = store } } };
+        if (store is not null)
+            _answers["/*,-.*/_settings"] = new { logs = new { settings = new JsonObject { ["index.store.type"] = store } } };
         _answers[Layout] = State(1, store: store);
 
         Assert.Equal(

@@ -94,7 +94,8 @@ public sealed class UpgradeObstaclesTests
     {
         using var http = new HttpMessageInvoker(new Scripted(path => path switch
         {
-            "/_settings" => settings,
+            "/*,-.*/_settings" => settings,
+            "/_cluster/state/metadata/.*" => "{}",
             "/_migration/deprecations" => deprecations,
             "/_migration/system_features" => features,
             _ => throw new ArgumentException(path),

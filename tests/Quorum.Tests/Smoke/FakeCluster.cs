@@ -105,7 +105,8 @@ internal sealed class FakeCluster : HttpMessageHandler
                 }.ToJsonString()),
             ("GET", ["_cluster", "state", "master_node,nodes,routing_table"]) => (200, View),
             ("GET", ["_cat", "shards"]) => (200, Shards()),
-            ("GET", ["_settings"]) => (
+            ("GET", ["_cluster", "state", "metadata", ".*"]) => (200, "{}"),
+            ("GET", [_, "_settings"]) => (
                 200,
                 new JsonObject(
                     _indices.Keys.Select(name =>
