@@ -18,12 +18,16 @@ public static class ContainerTestRunner
         [.. RollTests.SixNodes, .. DrillTests.All, .. FailureTests.All],
         RollTests.Upgrade8,
         RollTests.Upgrade7,
+        MajorVersionTests.Upgrade,
+        [MajorVersionTests.FirstDay],
         BalancerTests.All,
         SlipTests.All,
         [ReshapeTests.Shrink],
         [ReshapeTests.ChangeMasters],
         [
             RollTests.Small,
+            TunnelTests.Roll,
+            ClusterFolderTests.Applied,
             ApplicationTests.Samples,
             .. RestoreTests.All,
         ],
@@ -78,7 +82,10 @@ public static class ContainerTestRunner
         var row = new ContainerTestRow(test.Name, test.Promise, Verdict.Held, 0, "");
         try
         {
+            using var deprecations = new DeprecationWatch();
             var saw = await test.Run(lab, cancellation);
+            PromiseBrokenException.Require(
+                deprecations.Warnings is [], $"requests of ours are deprecated: {string.Join("; ", deprecations.Warnings)}");
             row = row with { Seconds = saw.Seconds ?? watch.Elapsed.TotalSeconds, Saw = saw.Saw, Proof = saw.Proof, Drill = saw.Drill };
         }
         catch (NotRunException missing)

@@ -52,7 +52,8 @@ internal sealed partial class DayLab
         using var http = new HttpMessageInvoker(cluster.Connections.Reach(login));
         var transport = new ElasticsearchTransport(http, await cluster.NodesAsync(Cancellation), new(), SystemClock.Instance);
         var call = new ElasticsearchCall(new(method), path) { Body = json is null ? null : System.Text.Encoding.UTF8.GetBytes(json) };
-        return System.Text.Encoding.UTF8.GetString((await transport.SendAsync(call, Cancellation)).Bytes);
+        var answer = await DeprecationWatch.IgnoringAsync(() => transport.SendAsync(call, Cancellation));
+        return System.Text.Encoding.UTF8.GetString(answer.Bytes);
     });
 
     /// <summary>Makes an index of <see cref="Shards"/> shards.</summary>
