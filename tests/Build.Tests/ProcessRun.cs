@@ -42,6 +42,8 @@ internal static class ProcessRun
         start.Environment["TERM"] = "dumb";
         // Whether this machine has the plugin must not choose what is tested. TunnelScenarioTests has the tunnel.
         start.Environment["SESSION_PLUGIN"] = "none";
+        // Nor whether it has a Docker engine, which would be asked to pull Elasticsearch.
+        start.Environment["DOCKER_HOST"] = "unix:///no/engine/docker.sock";
         start.Environment["LANG"] = "C.UTF-8";
         start.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
         start.Environment["POWERSHELL_TELEMETRY_OPTOUT"] = "1";

@@ -192,6 +192,7 @@ internal sealed class ContainerRuntime(
             await EnsureNetworkAsync();
             launch = launch with { Image = await _images.PullAsync(launch.Image, _ending.Token) };
             await PrepareVolumeAsync(launch.VolumePath, launch.VolumeId);
+            launch = FolderVolume.Adapt(launch, world.Folder);
             foreach (var folder in launch.Mounts.Select(launch.HostFolder).Where(folder => folder != launch.VolumePath).Distinct())
                 await OwnAsync(folder);
             while (true)
@@ -243,7 +244,8 @@ internal sealed class ContainerRuntime(
         Directory.CreateDirectory(folder);
         if (OperatingSystem.IsWindows()) return;
         var (exit, _) = await Tool.TryAsync("chown", ["1000:0", folder], CancellationToken.None);
-        if (exit != 0) File.SetUnixFileMode(folder, (UnixFileMode)0b111_111_111);
+        // What the node writes inherits this user's group, so that LocalDown --forget can delete it.
+        if (exit != 0) File.SetUnixFileMode(folder, (UnixFileMode)0b111_111_111 | UnixFileMode.SetGroup);
     }
 
     private async Task WatchHealthAsync(RunningContainer container, CancellationToken ended)

@@ -18,6 +18,9 @@ public sealed record RuntimeChoice(string Name, string Reason, string BaseImage 
     /// <summary>Which of some base images the engine has; null when simulated.</summary>
     public Func<IReadOnlyList<string>, Task<string?>>? FirstOfAsync { get; init; }
 
+    /// <summary>Of the engine's processor, e.g. <c>linux/arm64</c>; null when simulated.</summary>
+    public string? Platform { get; init; }
+
     /// <summary>Set when the engine is Podman.</summary>
     public Podman? Podman { get; init; }
 }
@@ -30,9 +33,6 @@ internal static class RuntimeArea
 {
     private const string Simulated = "simulated", Containers = "containers", SimulatedBecause = "simulated nodes: ";
     private const int IdBytes = 6;
-
-    /// <summary>For the six nodes of the default cluster. With less, the engine's machine kills them one after the other.</summary>
-    private const double NeededGiB = 3, BytesPerGiB = 1 << 30;
 
     /// <summary>A missing engine refuses at once. One whose virtual machine sleeps needs some seconds.</summary>
     private static readonly TimeSpan EngineLimit = TimeSpan.FromSeconds(10);
@@ -72,11 +72,13 @@ internal static class RuntimeArea
             : null;
     }
 
-    /// <param name="insists">An engine with little memory is taken as well.</param>
+    /// <param name="insists">The engine is tried in spite of an obstacle that the caller has named.</param>
     private static async Task<RuntimeChoice> TryContainersAsync(World world, bool insists)
     {
+        if (!insists && world.Options.Obstacle is { } obstacle) return Without(obstacle);
+
         var engine = new DockerClientBuilder().Build();
-        var choice = await FindAsync(world.Options.BaseImages, engine, insists);
+        var choice = await FindAsync(world.Options.BaseImages, engine);
         try
         {
             if (choice.Name == Containers) await StartAsync(world, engine, choice);
@@ -125,7 +127,7 @@ internal static class RuntimeArea
     private static string IdOf(string folder) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(folder)).AsSpan(0, IdBytes));
 
-    private static async Task<RuntimeChoice> FindAsync(IReadOnlyList<string> baseImages, DockerClient engine, bool insists)
+    private static async Task<RuntimeChoice> FindAsync(IReadOnlyList<string> baseImages, DockerClient engine)
     {
         string why;
         try
@@ -134,13 +136,16 @@ internal static class RuntimeArea
             var version = await engine.System.GetVersionAsync(limit.Token);
             if (await FirstAsync(baseImages) is { } image)
             {
-                if (!insists && await MemoryAsync() is > 0 and < NeededGiB and var memory)
-                    return Without($"the Docker engine has {memory:0.0} GiB of memory, and real nodes need {NeededGiB} GiB");
                 var podman = Podman.Of(version, engine.Options.Endpoint);
                 var reason = podman is null
                     ? $"the Docker engine {version.Version} has {image}"
                     : $"Podman {version.Version} has {image} ({Podman.Note})";
-                return new(Containers, $"containers: {reason}", image) { FirstOfAsync = FirstAsync, Podman = podman };
+                return new(Containers, $"containers: {reason}", image)
+                {
+                    FirstOfAsync = FirstAsync,
+                    Podman = podman,
+                    Platform = version.Arch is "amd64" or "arm64" ? $"linux/{version.Arch}" : null,
+                };
             }
             why = baseImages.Count == 0 ? "no base image was named" : $"the Docker engine has none of {string.Join(", ", baseImages)}";
         }
@@ -149,12 +154,6 @@ internal static class RuntimeArea
             why = "no Docker engine answers";
         }
         return Without(why);
-
-        async Task<double> MemoryAsync()
-        {
-            using var limit = new CancellationTokenSource(EngineLimit);
-            return (await engine.System.GetSystemInfoAsync(limit.Token)).MemTotal / BytesPerGiB;
-        }
 
         async Task<string?> FirstAsync(IReadOnlyList<string> images)
         {

@@ -82,7 +82,7 @@ internal static class SlotVolume
         }
     }
 
-    private static bool IsMounted(string folder) => MountPoints().Contains(folder.TrimEnd('/'));
+    public static bool IsMounted(string folder) => MountPoints().Contains(folder.TrimEnd('/'));
 
     private static List<string> MountPoints() => File.Exists("/proc/self/mounts")
         ? [.. File.ReadLines("/proc/self/mounts").Select(line => line.Split(' ')[1].Replace("\\040", " ", StringComparison.Ordinal))]

@@ -12,13 +12,16 @@ public sealed record HostOptions(string Folder, int Port, string Runtime, TimeSp
     /// <summary>Base images for containers, best first. The tasks run as containers when the Docker engine has one of them.</summary>
     public IReadOnlyList<string> BaseImages { get; init; } = [];
 
+    /// <summary>Why a new cluster cannot have real nodes, as the caller has found: too little memory, or a failed pull.</summary>
+    public string? Obstacle { get; init; }
+
     public const int DefaultPort = 4571;
     public static readonly TimeSpan DefaultIdleTimeout = TimeSpan.FromHours(8);
     private static readonly string[] Runtimes = ["auto", "containers", "simulated"];
 
     public const string Usage =
         "usage: quorum-localcloud serve --folder DIR [--port N] [--runtime auto|containers|simulated] [--idle-minutes N] [--base-images "
-            + "A,B] [--seed N] [--background]";
+            + "A,B] [--obstacle TEXT] [--seed N] [--background]";
 
     /// <summary>Reads the command line; every problem is added to <paramref name="problems"/>, one line each.</summary>
     public static HostOptions? Parse(IReadOnlyList<string> args, List<string> problems)
@@ -46,6 +49,7 @@ public sealed record HostOptions(string Folder, int Port, string Runtime, TimeSp
                 "--idle-minutes" => (double.TryParse(value, out var minutes) && minutes > 0
                     ? options with { IdleTimeout = TimeSpan.FromMinutes(minutes) } : null, "a number above 0"),
                 "--base-images" => (options with { BaseImages = value.Split(',', StringSplitOptions.RemoveEmptyEntries) }, ""),
+                "--obstacle" => (options with { Obstacle = value }, ""),
                 "--seed" => (ulong.TryParse(value, out var seed) ? options with { Seed = seed } : null, "a whole number from 0"),
                 _ => ((HostOptions?)null, ""),
             };

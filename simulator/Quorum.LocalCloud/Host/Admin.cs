@@ -32,6 +32,7 @@ internal static class Admin
                 runtime = runtime.Name,
                 runtimeReason = runtime.Reason,
                 baseImage,
+                platform = runtime.Platform,
                 seed = world.Options.Seed,
             };
         });

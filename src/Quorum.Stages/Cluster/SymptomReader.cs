@@ -67,6 +67,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             {
                 IsYoungest = member == nodes.Where(node => node.HoldsData).MaxBy(node => node.Started),
                 IsFull = holdsShards && disk is not null && DiskWatermark.Low(seen.Settings.Value).IsReachedOn(disk),
+                IsOnAFolder = member.IsOnAFolder,
                 IsGrowing = disk?.DiskTotalBytes < GrownShare * ((long)slot.VolumeSize << 30),
                 SizedBy = context.Settings.Infra.Groups.FirstOrDefault(group => group.Name == slot.Group && group.VolumeSize > 0)?.Name,
             };

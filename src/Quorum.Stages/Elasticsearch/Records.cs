@@ -38,6 +38,9 @@ public sealed record NodeInfo
 
     internal IReadOnlyDictionary<string, string>? Attributes { get; init; }
 
+    /// <summary>The embedded AWS marks a node whose volume is a folder on this machine's disk. No parameter makes that larger.</summary>
+    internal bool IsOnAFolder => Attributes?.GetValueOrDefault("quorum_volume") == "folder";
+
     /// <summary>Whether memory is locked; null when unknown.</summary>
     public bool? Mlockall { get; init; }
 

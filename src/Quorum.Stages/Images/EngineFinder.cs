@@ -36,7 +36,7 @@ public sealed class EngineFinder(string? host = null)
         try
         {
             var engine = await DockerAsync(cancellation);
-            // Kibana's image is over a gigabyte, and nobody has asked for it by name.
+            // LocalUp has pulled Kibana's image if it can be had.
             var pulls = !settings.AreOfKibana;
             if (await CanHaveAsync(engine, settings.BaseImage, pulls, cancellation)) return (engine, null);
             engine.Dispose();

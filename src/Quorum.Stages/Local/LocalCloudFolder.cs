@@ -23,6 +23,18 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
         }
     }
 
+    /// <summary>The runtime that wrote the volumes, by the same signs as the embedded AWS goes by.</summary>
+    /// <returns>Null when no node has written anything yet.</returns>
+    public string? KeptRuntime()
+    {
+        var volumes = Path.Combine(settings.LocalFolder, "volumes");
+        if (!Directory.Exists(volumes)) return null;
+
+        var slots = Directory.GetDirectories(volumes);
+        if (slots.Any(slot => File.Exists($"{slot}.img") || File.Exists(Path.Combine(slot, ".quorum-slot")))) return "containers";
+        return slots.Any(slot => Directory.EnumerateFileSystemEntries(slot).Any()) ? "simulated" : null;
+    }
+
     public bool IsAt(string path) => Path.GetFullPath(settings.LocalFolder) == path;
 
     /// <summary>A copy has the key of the original's process, which must be left alone.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
+using System.Text.Json.Serialization;
 using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Settings;
@@ -11,7 +12,12 @@ namespace Quorum.Local;
 /// <param name="Modules">The code that it runs; null from a version that does not tell.</param>
 public sealed record LocalCloudHealth(
     string Status, string Version, int Pid, string Folder, string Runtime, string RuntimeReason, string BaseImage = "",
-    IReadOnlyList<ProgramModule>? Modules = null);
+    IReadOnlyList<ProgramModule>? Modules = null)
+{
+    /// <summary>Of the Docker engine that runs the tasks, e.g. <c>linux/arm64</c>; null when they are simulated.</summary>
+    [JsonInclude]
+    internal string? Platform { get; init; }
+}
 
 public sealed record ProgramModule(string Name, Guid Id);
 
@@ -45,6 +51,9 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         ports.Remember(free);
         return settings with { LocalPort = free };
     }
+
+    /// <summary>Why a new cluster must begin with simulated nodes. A process that is started says it as its own reason.</summary>
+    internal string? Obstacle { get; init; }
 
     private int Port => settings.LocalPort;
 
@@ -222,6 +231,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             OperatingSystem.IsWindows() ? WindowsStart.CopyOf(programFile, Path.Combine(settings.LocalFolder, "program")) : programFile,
             "serve", "--folder", settings.LocalFolder, "--port", $"{Port}", "--runtime", runtime,
             "--base-images", string.Join(',', settings.BaseImages), "--background",
+            .. Obstacle is null ? [] : new[] { "--obstacle", Obstacle },
         ];
         var start = new ProcessStartInfo(command[0], command[1..])
         {

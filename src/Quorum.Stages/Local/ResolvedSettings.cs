@@ -8,7 +8,7 @@ namespace Quorum.Local;
 /// </summary>
 internal static class ResolvedSettings
 {
-    public static QuorumSettings Of(QuorumSettings given, LocalCloudHealth health) => given with
+    public static QuorumSettings Of(QuorumSettings given, LocalCloudHealth health) => given.OnEngineOf(health.Platform) with
     {
         LocalRuntime = health.Runtime,
         BaseImage = health.BaseImage is { Length: > 0 } image ? image : given.BaseImage,

@@ -30,8 +30,10 @@ public static class RunSummary
     {
         redaction ??= Redaction.Shared;
         var output = console.Profile.Out.Writer;
-        if (stages.Any(stage => stage.Facts.Any(fact => fact is { Key: "Runtime", Value: "simulated" })))
-            output.WriteLine("The nodes are simulated: no Elasticsearch runs. With a Docker engine, a new cluster gets the real one.");
+        var simulated = stages.FirstOrDefault(stage => stage.Facts.Any(fact => fact is { Key: "Runtime", Value: "simulated" }));
+        // Where an engine runs, the stage has named the way to real nodes itself.
+        var general = simulated is { Next: [] } ? " With a Docker engine, a new cluster gets the real one." : "";
+        if (simulated is not null) output.WriteLine($"The nodes are simulated: no Elasticsearch runs.{general}");
         foreach (var failed in stages.Where(stage => stage.Result == StageResult.Failed))
             output.WriteLine($"{failed.Stage} failed: {redaction.Apply(failed.Summary)}");
         foreach (var next in stages.SelectMany(stage => stage.Next).Distinct())

@@ -59,7 +59,7 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
     /// <summary>
     /// Heap of a container on the embedded AWS: a whole cluster shares one machine, so the instance type does not matter.
     /// </summary>
-    private const int LocalHeapMiB = 256;
+    internal const int LocalHeapMiB = 256;
 
     /// <returns>Elasticsearch's container of a revision; null when there is none.</returns>
     public static ContainerDefinition? ContainerOf(TaskDefinition? revision) =>

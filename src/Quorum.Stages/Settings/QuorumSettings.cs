@@ -92,9 +92,20 @@ public sealed record QuorumSettings
     {
         Product = "kibana",
         RepositoryName = Infra.KibanaRepositoryName,
-        BaseImage = $"docker.elastic.co/kibana/kibana:{ElasticsearchVersion}",
-        Platform = Platforms[0],
+        BaseImage = LocalKibanaImage ?? $"docker.elastic.co/kibana/kibana:{ElasticsearchVersion}",
+        Platform = EnginePlatform ?? Platforms[0],
     };
+
+    /// <summary>Kibana's base image as the Docker engine of the embedded AWS has it; null elsewhere.</summary>
+    internal string? LocalKibanaImage { get; init; }
+
+    private string? EnginePlatform { get; init; }
+
+    /// <summary>The settings for a Docker engine that runs the tasks: under emulation, Elasticsearch does not start.</summary>
+    /// <param name="platform">Of the engine's processor; null without an engine.</param>
+    internal QuorumSettings OnEngineOf(string? platform) => platform is null
+        ? this
+        : this with { EnginePlatform = platform, Platform = Platforms.Contains(platform) ? Platform : platform };
 
     /// <summary>Elasticsearch version, e.g. <c>8.19.26</c>; the base image's tag must agree.</summary>
     [Setting(Carry.Shape)]

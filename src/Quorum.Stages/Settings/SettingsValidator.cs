@@ -98,6 +98,8 @@ internal static class SettingsValidator
     // A Graviton instance cannot run an amd64 image: ECS would place the task and the container would die with "exec format error".
     private static InputProblem? Architecture(QuorumSettings settings)
     {
+        // On the embedded AWS every slot runs on this machine's processor, whatever its type.
+        if (settings.Cloud == CloudKind.Local) return null;
         if (settings.NodeGroups != "") return ArchitectureOfGroups(settings);
         if (InstanceTypes.Find(settings.InstanceType) is not { } type) return null;
         var (needed, processors) = type.Arm ? ("linux/arm64", "Graviton (arm64)") : ("linux/amd64", "x86-64");
@@ -108,12 +110,11 @@ internal static class SettingsValidator
                 + $"because SlotInstanceType {settings.InstanceType} has {processors} processors");
     }
 
-    // On the embedded AWS every slot runs on this machine's processor, whatever its type.
     private static InputProblem? ArchitectureOfGroups(QuorumSettings settings)
     {
         var needed = settings.Infra.Slots.ToLookup(slot => QuorumSettings.PlatformOf(slot.InstanceType));
         var missing = needed.FirstOrDefault(slots => !settings.Platforms.Contains(slots.Key))?.First();
-        if (missing is null || settings.Cloud == CloudKind.Local) return null;
+        if (missing is null) return null;
         var all = string.Join('+', needed.Select(slots => slots.Key).Order(StringComparer.Ordinal));
         return new("ImagePlatform", settings.Platform, $"expected {all}, because the group {missing.Group} runs on {missing.InstanceType}");
     }

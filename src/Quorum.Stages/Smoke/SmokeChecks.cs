@@ -11,6 +11,11 @@ public sealed record SmokeCheck(string Name, string Remedy, Func<SmokeObservatio
     /// Whether a failure may disappear by itself after a roll, so that checking again makes sense; false when only a person can fix it.
     /// </summary>
     public Func<SmokeObservation, bool> Settles { get; init; } = _ => true;
+
+    /// <summary>A remedy that fits this observation better than <see cref="Remedy"/>; null when there is none.</summary>
+    internal Func<SmokeObservation, string?> BetterRemedy { get; init; } = _ => null;
+
+    internal string RemedyFor(SmokeObservation seen) => BetterRemedy(seen) ?? Remedy;
 }
 
 /// <summary>All read-only checks in the order of the report.</summary>

@@ -46,7 +46,7 @@ public sealed class BadInputTests
         { "BaseImage", "docker.elastic.co/elasticsearch/elasticsearch:8.17.1", "8.19.26" },
         { "BaseImage", "docker.elastic.co/elasticsearch/elasticsearch:8.17.2@sha256:0000", "without a digest" },
         { "ImagePlatform", "", "must be set" }, { "ImagePlatform", "arm64", "linux/arm64" },
-        { "ImagePlatform", "linux/arm64", "linux/amd64" }, { "ImagePlatform", "windows/amd64", "linux/amd64" },
+        { "ImagePlatform", "windows/amd64", "linux/amd64" },
         { "ClusterAccess", "", "must be set" }, { "ClusterAccess", "ssh", "ssm" },
         { "WriteProbe", "", "must be set" }, { "WriteProbe", "maybe", "true or false" }, { "WriteProbe", "2", "true or false" },
     };

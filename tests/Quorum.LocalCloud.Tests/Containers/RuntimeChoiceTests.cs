@@ -14,12 +14,23 @@ public sealed class RuntimeChoiceTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData(8, "", "containers: the Docker engine 28.0 has base")]
-    [InlineData(2, "", "simulated nodes: the Docker engine has 2.0 GiB of memory, and real nodes need 3 GiB")]
-    [InlineData(8, "bind source path does not exist: /x", "; share that folder with its virtual machine")]
-    [InlineData(8, "exec format error", "simulated nodes: the Docker engine cannot run base: exec format error")]
-    public async Task Auto_WithAnEngine_TakesItOnlyIfItCanServe(long gibibytes, string refusal, string said) =>
-        Assert.Contains(said, await StartAsync(gibibytes, refusal));
+    [InlineData("", "containers: the Docker engine 28.0 has base")]
+    [InlineData("bind source path does not exist: /x", "; share that folder with its virtual machine")]
+    [InlineData("exec format error", "simulated nodes: the Docker engine cannot run base: exec format error")]
+    public async Task Auto_WithAnEngine_TakesItOnlyIfItCanServe(string refusal, string said) =>
+        Assert.Contains(said, await StartAsync(refusal));
+
+    [Theory]
+    [InlineData("lost+found", "simulated nodes: too little memory")]
+    [InlineData("es-a1/.quorum-slot", "containers: ")]
+    public async Task Auto_WithAnObstacle_HeedsItForANewClusterOnly(string file, string said)
+    {
+        var path = Path.Combine(_folder, "volumes", file);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        await File.WriteAllTextAsync(path, "");
+
+        Assert.Contains(said, await StartAsync("", "--obstacle", "too little memory"));
+    }
 
     [Theory]
     [InlineData("quorum/node.json", "", "simulated nodes: this cluster began with them")]
@@ -30,11 +41,11 @@ public sealed class RuntimeChoiceTests : IDisposable
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         await File.WriteAllTextAsync(path, "");
 
-        Assert.Contains(said, await StartAsync(8, refusal));
+        Assert.Contains(said, await StartAsync(refusal));
     }
 
     /// <returns>The program's errors, or its log if it started.</returns>
-    private async Task<string> StartAsync(long gibibytes, string refusal)
+    private async Task<string> StartAsync(string refusal, params string[] options)
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(server => server.Listen(System.Net.IPAddress.Loopback, 0));
@@ -44,7 +55,6 @@ public sealed class RuntimeChoiceTests : IDisposable
             (context.Response.StatusCode, var body) = context.Request.Path.Value!.Split('/') switch
             {
                 [.., "version"] => (200, """{"Version":"28.0"}"""),
-                [.., "info"] => (200, $$"""{"MemTotal":{{gibibytes << 30}}}"""),
                 [.., "containers", "json"] => (200, "[]"),
                 [.., "containers", _, "json"] => (404, "{}"),
                 [.., "create"] when refusal.Length > 0 => (400, $$"""{"message":"{{refusal}}"}"""),
@@ -54,7 +64,11 @@ public sealed class RuntimeChoiceTests : IDisposable
         });
         await engine.StartAsync();
         string[] arguments = [typeof(World).Assembly.Location, "serve", "--folder", _folder, "--port", "0", "--base-images", "base"];
-        var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo("dotnet", [.. arguments, .. options])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
         start.Environment["DOCKER_HOST"] = engine.Urls.First().Replace("http:", "tcp:", StringComparison.Ordinal);
         start.Environment["NO_PROXY"] = start.Environment["no_proxy"] = "127.0.0.1";
         using var process = Process.Start(start)!;

@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Local;
 using Quorum.Settings;
 
 namespace Quorum.Tests.Settings;
@@ -79,7 +80,6 @@ public sealed class SettingsReaderTests
     [InlineData("BaseImage", "docker.elastic.co/elasticsearch/elasticsearch:8.16.0")]
     [InlineData("BaseImage", "localhost:5000/elasticsearch")]
     [InlineData("ImagePlatform", "amd64")]
-    [InlineData("ImagePlatform", "linux/arm64")]
     [InlineData("ClusterAccess", "vpn")]
     [InlineData("WriteProbe", "yes")]
     [InlineData("WriteProbe", "")]
@@ -110,6 +110,31 @@ public sealed class SettingsReaderTests
         Assert.Equal(
             ["linux/amd64", "linux/arm64"],
             Read(new() { ["SlotInstanceType"] = "m6i.large", ["ImagePlatform"] = "linux/amd64+linux/arm64" }).Platforms);
+    }
+
+    [Theory]
+    [InlineData("m6i.large", "linux/arm64", "expected linux/amd64")]
+    [InlineData("m7g.large", "linux/amd64", "expected linux/arm64")]
+    public void Read_PlatformOfAnotherProcessor_IsRefusedOnAwsOnly(string type, string platform, string right)
+    {
+        var given = new Dictionary<string, string> { ["SlotInstanceType"] = type, ["ImagePlatform"] = platform };
+        Assert.Equal(platform, Read(given).Platform);
+
+        var problem = Assert.Single(Problems(new(given) { ["Cloud"] = "aws", ["DeployAccount"] = "123456789012" }));
+        Assert.StartsWith(right, problem.Right);
+    }
+
+    [Theory]
+    [InlineData("linux/amd64", "linux/arm64")]
+    [InlineData("linux/amd64+linux/arm64", "linux/amd64+linux/arm64")]
+    public void Settings_OnAnArmEngine_GiveBothImagesItsProcessor(string given, string built)
+    {
+        var health = new LocalCloudHealth("ok", "1", 1, "", "containers", "") { Platform = "linux/arm64" };
+
+        var settings = ResolvedSettings.Of(Read(new() { ["ImagePlatform"] = given }), health);
+
+        Assert.Equal(built, settings.Platform);
+        Assert.Equal("linux/arm64", settings.OfKibana.Platform);
     }
 
     [Fact]

@@ -52,6 +52,7 @@ public sealed class DiagnosisTests
         ["recovering"] = (Red(With()), "^recovering "),
         ["flood"] = (With(Full) with { ReadOnly = ["books"] }, "^disk-full! . read-only.*books.*VolumeSize to 40 in f, .*ProvisionInfra$"),
         ["full group"] = (With(Full with { SizedBy = "hot" }, Full with { IsGrowing = true }), "^disk-full! .*nearly.*the group hot to 40"),
+        ["full laptop"] = (With(Full with { IsOnAFolder = true, IsGrowing = true }), "^disk-full! .*free some space on this machine"),
         ["growing"] = (With(Full with { IsGrowing = true }), "^disk-growing .*Status$"),
         ["interrupted"] = (Red(With()) with { Unfinished = ["x", "y"] }, "^unfinished .*: x; y .*Deploy"),
         ["certificate"] = (With() with { Expiring = "soon" }, "^certificate .*soon.*RotateSecrets$"),

@@ -30,6 +30,17 @@ public sealed class SmokeStageTests
     }
 
     [Fact]
+    public void Remedy_ForAFullDiskWithFolders_IsNoLargerVolume()
+    {
+        var check = SmokeChecks.All.Single(each => each.Name == "disk-below-low-watermark");
+        var folder = new Dictionary<string, string> { ["quorum_volume"] = "folder" };
+        var laptop = Healthy.Seen with { Nodes = Healthy.Nodes(node => node with { Attributes = folder }) };
+
+        Assert.Contains("VolumeSize", check.RemedyFor(Healthy.Seen));
+        Assert.Contains("free some space on this machine", check.RemedyFor(laptop));
+    }
+
+    [Fact]
     public void Result_NothingButSkips_HasNotPassed() =>
         Assert.Throws<StageException>(() => Whole(SmokeStage.Result("x", "", [Finding.Skip("cannot")])).Outcome(null));
 

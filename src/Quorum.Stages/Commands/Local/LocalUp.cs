@@ -19,7 +19,7 @@ internal sealed record LocalUpCommand : Command
         run.Keep(await new LocalUp(run.Settings, run.Context.Clock).RunAsync(run.Progress, run.Cancellation));
 }
 
-/// <summary>Starts the embedded AWS unless it runs, and takes over from an outdated one.</summary>
+/// <summary>Pulls what real nodes need, starts the embedded AWS unless it runs, and takes over from an outdated one.</summary>
 public sealed class LocalUp(QuorumSettings settings, IClock clock)
 {
     internal const string NotRunning = "the embedded AWS does not run, so it cannot be asked what is there";
@@ -28,12 +28,18 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
     /// The settings for all later stages: the embedded AWS knows what runs its tasks, and an image for containers must come from the engine
     /// that runs them.
     /// </returns>
-    public async Task<StageRun<QuorumSettings>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    public Task<StageRun<QuorumSettings>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        StartAsync(isDryRun: false, progress, cancellation);
+
+    private async Task<StageRun<QuorumSettings>> StartAsync(
+        bool isDryRun, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         await new LocalCloudProcess(settings, clock).EndOrphansAsync(cancellation);
         var here = await LocalCloudProcess.OnFreePortAsync(settings, clock, cancellation);
         progress.Report(new("embedded AWS", "looking", Detail: here.LocalEndpoint));
-        var (health, started) = await new LocalCloudProcess(here, clock).EnsureStartedAsync(LocalCloudProgram.Location, cancellation);
+        var engine = await PrepareEngineAsync(here, isDryRun, progress, cancellation);
+        var process = new LocalCloudProcess(here, clock) { Obstacle = engine.Obstacle };
+        var (health, started) = await process.EnsureStartedAsync(LocalCloudProgram.Location, cancellation);
         if (settings.LocalRuntime != "auto" && health.Runtime != settings.LocalRuntime)
         {
             throw new StageException(
@@ -41,7 +47,7 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
                 $"keep this cluster: {Advice.Again.With("--local-runtime", health.Runtime)}\n"
                     + $"or delete it with all its data, since it cannot move between runtimes: {Advice.Forget}");
         }
-        if (health is { Runtime: "containers", BaseImage: "" })
+        if (health is { Runtime: "containers", BaseImage: "" } && engine.Pulls.Count == 0)
         {
             throw new StageException(
                 $"The Docker engine has neither {string.Join(" nor ", settings.BaseImages)}.",
@@ -50,7 +56,7 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
         }
 
         await RequireRoomAsync(here, cancellation);
-        var found = ResolvedSettings.Of(here, health);
+        var found = ResolvedSettings.Of(here, health) with { LocalKibanaImage = engine.KibanaImage };
         (string, string)[] facts =
         [
             ("Endpoint", here.LocalEndpoint),
@@ -64,14 +70,44 @@ public sealed class LocalUp(QuorumSettings settings, IClock clock)
         var outcome = started
             ? StageOutcome.Changed(nameof(LocalUp), $"started on {where}, {health.RuntimeReason}", facts)
             : StageOutcome.Unchanged(nameof(LocalUp), $"running on {where}, {health.RuntimeReason}", facts);
-        return new(outcome, found);
+        return new(WithEngine(outcome, engine, health, isDryRun), found);
+    }
+
+    private async Task<PreparedEngine> PrepareEngineAsync(
+        QuorumSettings here, bool isDryRun, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        if (here.LocalRuntime == "simulated") return new();
+
+        using var engine = await LocalEngine.FindAsync(cancellation);
+        if (engine is null) return new();
+
+        var running = await new LocalCloudProcess(here, clock).FindAsync(cancellation);
+        var kept = new LocalCloudFolder(here).KeptRuntime();
+        if (kept is null && !isDryRun) LocalWatermarks.Decide(here);
+
+        var wanted = here.LocalRuntime == "auto" ? kept : null;
+        var runtime = running?.Runtime ?? wanted ?? here.LocalRuntime;
+        return await new EnginePreparation(here, engine, progress, isDryRun).RunAsync(runtime, cancellation);
+    }
+
+    private static StageOutcome WithEngine(StageOutcome outcome, PreparedEngine engine, LocalCloudHealth health, bool isDryRun)
+    {
+        foreach (var warning in engine.Warnings) outcome = outcome.With(StageOutcome.Warning, warning);
+        if (health.Runtime == "simulated") outcome = outcome with { Next = engine.WaysToRealNodes };
+        if (engine.Pulls.Count == 0) return outcome;
+
+        return outcome with
+        {
+            Result = isDryRun ? StageResult.Planned : StageResult.Changed,
+            Summary = $"{string.Join(", ", engine.Pulls)}; {outcome.Summary}",
+        };
     }
 
     /// <summary>Starts nothing. One that runs is asked for the settings, as in a real run.</summary>
     public async Task<StageRun<QuorumSettings>> PreviewAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
         await IsDownAsync(cancellation)
             ? new(StageOutcome.Planned(nameof(LocalUp), $"would start on {settings.LocalEndpoint}, or on the next free port"), settings)
-            : await RunAsync(progress, cancellation);
+            : await StartAsync(isDryRun: true, progress, cancellation);
 
     /// <summary>True when the embedded AWS is meant and would have to be started: none runs, or an outdated one.</summary>
     internal static async Task<bool> IsNeededAsync(StageContext context, CancellationToken cancellation) =>

@@ -38,6 +38,9 @@ internal static class DataChecks
             (seen, _) => seen.Stats.Judge(stats => Disk(stats, seen.Nodes.Value ?? [], seen.Settings.Value)))
         {
             Settles = seen => seen.Stats.Error is not null,
+            BetterRemedy = seen => (seen.Nodes.Value ?? []).Any(node => node.IsOnAFolder)
+                ? $"The volumes are folders, and their disk is nearly full: free some space on this machine, then {Advice.Again}"
+                : null,
         },
     ];
 

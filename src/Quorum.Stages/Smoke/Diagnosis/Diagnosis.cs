@@ -144,6 +144,11 @@ internal static class Diagnosis
     {
         if (seen.Slots.Where(slot => slot.IsFull).ToList() is not [var first, ..] full) return null;
         var what = seen.ReadOnly is [] ? "a disk is nearly full" : $"read-only, so writes get 429: {Listed(seen.ReadOnly)}";
+        if (first.IsOnAFolder)
+            return new(
+                "disk-full", what, $"too little room is left on the disk with the folders of {Names(full)}",
+                $"free some space on this machine, then {Advice.Status}", "disk-full")
+            { IsLasting = true };
         if (full.TrueForAll(slot => slot.IsGrowing))
             return new("disk-growing", what, $"the disk of {Names(full)} has not grown yet", $"wait, then {Advice.Status}", "disk-full");
         var size = $"set VolumeSize{(first.SizedBy is null ? "" : $" of the group {first.SizedBy}")} to {first.VolumeSize * 2}";

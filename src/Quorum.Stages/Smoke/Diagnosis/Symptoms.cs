@@ -93,6 +93,9 @@ internal sealed record SlotSymptoms(string Name, SlotState State)
     /// <summary>Its disk is above the low watermark.</summary>
     public bool IsFull { get; init; }
 
+    /// <summary>Its volume is a folder on this machine's disk.</summary>
+    public bool IsOnAFolder { get; init; }
+
     /// <summary>In GiB.</summary>
     public int VolumeSize { get; init; }
 

@@ -1,0 +1,45 @@
+using Docker.DotNet.Models;
+using Quorum.Foundation;
+using Quorum.Images;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Turns what an engine says about each layer into the progress of the whole image.</summary>
+internal sealed class PullMessages(string image, IProgress<StageProgress> progress) : EngineMessages
+{
+    private const double BytesPerMegabyte = 1e6;
+
+    private readonly Dictionary<string, (long Done, long Size)> _downloads = [];
+
+    /// <summary>Of the layers whose download has begun: the engine tells a layer's size no earlier.</summary>
+    public long Bytes => _downloads.Values.Sum(download => download.Size);
+
+    public static long Megabytes(long bytes) => (long)Math.Ceiling(bytes / BytesPerMegabyte);
+
+    public override void Report(JSONMessage value)
+    {
+        base.Report(value);
+        if (value.ID is not { } layer) return;
+
+        if (value is { Status: "Downloading", Progress: { Current: >= 0 and { } current, Total: > 0 and { } size } })
+        {
+            _downloads[layer] = (Math.Min(current, size), size);
+            ReportDownload();
+        }
+        else if (value.Status == "Download complete" && _downloads.TryGetValue(layer, out var download))
+        {
+            _downloads[layer] = (download.Size, download.Size);
+            ReportDownload();
+        }
+        else if (value.Status == "Extracting" && _downloads.Values.All(each => each.Done == each.Size))
+        {
+            progress.Report(new(image, "unpacking", Fraction(value), $"layer {layer}"));
+        }
+    }
+
+    private void ReportDownload()
+    {
+        var done = _downloads.Values.Sum(download => download.Done);
+        progress.Report(new(image, "pulling", done / (double)Bytes, $"{Megabytes(done)} of {Megabytes(Bytes)} MB"));
+    }
+}

@@ -1,0 +1,106 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using System.Text.Json;
+using System.Web;
+
+namespace Build.Tests.Desks;
+
+/// <summary>A Docker engine that keeps only the names of images. It notes each pull and each build, and reaches no registry.</summary>
+internal sealed class LaptopEngine : IDisposable
+{
+    // HttpListener refuses a POST without a length, and that is how a pull is asked for.
+    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+
+    public LaptopEngine()
+    {
+        _listener.Start();
+        _ = AcceptAsync();
+    }
+
+    public string Host => $"tcp://{_listener.LocalEndpoint}";
+
+    public string Processor { get; init; } = "amd64";
+
+    public double MemoryGiB { get; init; } = 16;
+
+    /// <summary>What a pull of this repository answers: the status and the body. Null lets it succeed.</summary>
+    public Func<string, (int Status, string Body)?> Refusal { get; set; } = _ => null;
+
+    public ConcurrentBag<string> Images { get; } = [];
+
+    public ConcurrentQueue<string> Pulls { get; } = [];
+
+    public ConcurrentQueue<string> BuiltPlatforms { get; } = [];
+
+    public void Dispose() => _listener.Dispose();
+
+    private async Task AcceptAsync()
+    {
+        while (true) _ = ServeAsync(await _listener.AcceptTcpClientAsync());
+    }
+
+    private async Task ServeAsync(TcpClient client)
+    {
+        using var connection = client;
+        var stream = connection.GetStream();
+        using var reader = new StreamReader(stream);
+        var target = (await reader.ReadLineAsync())!.Split(' ')[1];
+
+        var (status, body) = Answer(new Uri($"http://engine{target}"));
+        var head = $"HTTP/1.1 {status} X\r\nContent-Type: application/json\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n";
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(head + body));
+
+        // A connection that is closed before all of it was read is reset, and the answer may get lost.
+        await stream.CopyToAsync(Stream.Null);
+    }
+
+    private (int Status, string Body) Answer(Uri request)
+    {
+        var query = HttpUtility.ParseQueryString(request.Query);
+        return Uri.UnescapeDataString(request.AbsolutePath).Split('/', StringSplitOptions.RemoveEmptyEntries) switch
+        {
+            ["version"] => Json(new { Version = "28.0", Arch = Processor }),
+            ["info"] => Json(new { MemTotal = (long)(MemoryGiB * (1L << 30)) }),
+            ["images", "json"] => Json(new[] { new { RepoTags = Images } }),
+            ["images", "create"] => Pull(query["fromImage"]!, query["tag"]!),
+            ["images", .. var name, "json"] => Inspect(string.Join('/', name)),
+            ["images", .., "tag"] => Add($"{query["repo"]}:{query["tag"]}", "{}"),
+            ["build"] => Build(query["t"]!, query["platform"]!),
+            ["containers", "json"] => (200, "[]"),
+            ["containers", _, "json"] => (404, "{}"),
+            _ => (200, "{}"),
+        };
+    }
+
+    private (int, string) Inspect(string image) =>
+        Images.Contains(image) ? Json(new { Architecture = Processor }) : (404, """{"message":"no such image"}""");
+
+    private (int, string) Pull(string repository, string tagOrDigest)
+    {
+        var separator = tagOrDigest.StartsWith("sha256:", StringComparison.Ordinal) ? '@' : ':';
+        var image = $"{repository}{separator}{tagOrDigest}";
+        Pulls.Enqueue(image);
+
+        return Refusal(repository) ?? Add(image, """
+            {"status":"Downloading","id":"a","progressDetail":{"current":150000000,"total":600000000}}
+            {"status":"Download complete","id":"a"}
+
+            """);
+    }
+
+    private (int, string) Build(string image, string platform)
+    {
+        BuiltPlatforms.Enqueue(platform);
+        return Add(image, """{"stream":"Step 1/1 : FROM base\n"} {"aux":{"ID":"sha256:1"}}""");
+    }
+
+    private (int, string) Add(string image, string answer)
+    {
+        Images.Add(image);
+        return (200, answer);
+    }
+
+    private static (int, string) Json(object value) => (200, JsonSerializer.Serialize(value));
+}
