@@ -4,7 +4,7 @@ using Quorum.Settings;
 
 namespace Quorum.Build;
 
-/// <summary>Logins for applications and people.</summary>
+/// <summary>Logins for applications, shippers and people.</summary>
 public interface IApplications : ISmokeTestCluster
 {
     [Parameter("Application: its name, e.g. shop; it may use the indices shop and shop-*")]
@@ -20,7 +20,17 @@ public interface IApplications : ISmokeTestCluster
     [ReadAs(ParameterKind.Names)]
     sealed string? ReaderIndices => TryGetValue(() => ReaderIndices);
 
-    [Parameter("Application, Reader: 'create' (default), 'rotate' (a new login beside the old), 'retire' (ends the old) or 'remove'")]
+    [Parameter("Shipper: its name, e.g. filebeat")]
+    sealed string? ShipperName => TryGetValue(() => ShipperName);
+
+    [Parameter("Shipper: the indices or data streams that it may append to, as names or patterns joined by +, e.g. logs-*")]
+    [ReadAs(ParameterKind.Names)]
+    sealed string? ShipperIndices => TryGetValue(() => ShipperIndices);
+
+    [Parameter("Application, Shipper: 'true' gives the login an API key, days such as 90d one that expires, and 'false' ends it")]
+    sealed string? LoginKey => TryGetValue(() => LoginKey);
+
+    [Parameter("Application, Reader, Shipper: 'create' (default), 'rotate' (a new login beside the old), 'retire' (the old) or 'remove'")]
     sealed string? LoginAction => TryGetValue(() => LoginAction);
 
     Target Application => _ => _
@@ -32,4 +42,9 @@ public interface IApplications : ISmokeTestCluster
         .Description("Gives a person a login that may read some indices, for Connect")
         .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
         .Executes(RunAsync<ReaderCommand>);
+
+    Target Shipper => _ => _
+        .Description("Gives a log shipper a login that can only append to some indices, and prints what it needs")
+        .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
+        .Executes(RunAsync<ShipperCommand>);
 }

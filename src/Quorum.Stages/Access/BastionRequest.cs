@@ -32,6 +32,11 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
 
     public bool IsRead => Method == HttpMethod.Get || Method == HttpMethod.Head;
 
+    /// <summary>Its answer would hold the key's secret.</summary>
+    public bool MakesAnApiKey => (Method == HttpMethod.Post || Method == HttpMethod.Put)
+        && Uri.UnescapeDataString(Url.AbsolutePath).Split('/', StringSplitOptions.RemoveEmptyEntries)
+            is ["_security", "api_key"] or ["_security", "api_key", "grant"] or ["_security", "cross_cluster", "api_key"];
+
     /// <exception cref="HttpRequestException">The body is too large.</exception>
     public static async Task<BastionRequest> OfAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
@@ -71,6 +76,15 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
 /// <param name="Failure">Null when the node has answered.</param>
 internal sealed record BastionAnswer(int Length, int Status = 0, string Type = "", string? Failure = null, string? Why = null)
 {
+    /// <summary>Stands for the answer to a request that is not sent. It has the shape of an error, so that every client shows it.</summary>
+    public static BastionAnswer KeyRefused { get; } = new(Length: 0, (int)HttpStatusCode.BadRequest, "application/json")
+    {
+        Body = """
+            {"error":{"type":"not_sent_by_quorum",
+            "reason":"RunCommand would keep the new API key in its history; install session-manager-plugin"}}
+            """u8.ToArray(),
+    };
+
     public ReadOnlyMemory<byte> Body { get; init; }
 
     public bool IsLate => Failure == "late";

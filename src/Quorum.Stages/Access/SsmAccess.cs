@@ -69,6 +69,7 @@ public sealed class SsmAccess : HttpMessageHandler
             throw new InvalidOperationException(
                 "Credentials do not go through the ssm access; the bastion reads them from their SSM parameter.");
         var asked = await BastionRequest.OfAsync(request, cancellationToken);
+        if (asked.MakesAnApiKey) return BastionAnswer.KeyRefused.ToResponse(request);
         if (asked.Call is null && !Interlocked.Exchange(ref _hasTold, true))
             _options.Tell?.Invoke("Systems Manager keeps your requests and their answers, documents too, in its history for 30 days.");
         while (true)

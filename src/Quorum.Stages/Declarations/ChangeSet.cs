@@ -54,7 +54,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             var (verb, why) = content.Unsupported.Contains(receipt.Id.Kind) ? (Verb.Skip, NoApi(receipt.Id))
                 : stored is null ? (Verb.Release, "it is gone already")
                 : !receipt.Made ? (Verb.Release, "it was made by hand, and stays")
-                : receipt.Id.Kind == Kind.User ? (Verb.Disable, "its password is kept")
+                : receipt.Id.Kind == Kind.User ? (Verb.Disable, $"its password is kept{KeyNote(stored, "ends")}")
                 : !receipt.Id.Kind.IsOneFile && profiles?.In(receipt.Id.Name) is { } profile ? (Verb.Keep, NamedAfter(profile))
                 : content.UserOf(stored, after.Values) is { } user ? (Verb.Keep, $"it is no longer declared, but {user} uses it")
                 : (Verb.Remove, null);
@@ -79,7 +79,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         if (content.Unsupported.Contains(wanted.Id.Kind)) return To(Verb.Skip, NoApi(wanted.Id));
         if (Rival(wanted, content) is { } rival) return To(Verb.Skip, $"{rival} has the same priority; delete that one by hand");
         if (stored is null) return To(Verb.Create);
-        if (stored.IsDisabled) return To(Verb.Enable, "it has the password that it had");
+        if (stored.IsDisabled) return To(Verb.Enable, $"it has the password that it had{KeyNote(wanted, "is a new one")}");
         if (receipt is null) return To(Verb.Adopt, "it was made by hand, and follows its file from now on");
         if (receipt.Stored == Receipt.Pending) return To(Verb.Update, "an earlier run was interrupted");
         if (receipt.Stored != stored.Hash) return To(Verb.Update, "it was changed in the cluster");
@@ -99,6 +99,8 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     private static string NamedAfter(string profile) =>
         $"an earlier release applied it under this name, but such a file is now for the profile {profile} only; "
         + "it stays in force until you delete it by hand";
+
+    private static string KeyNote(Definition user, string fate) => DeclaredUsers.HasKey(user) ? $", but its API key {fate}" : "";
 
     private static string NoApi(Id id) => $"this Elasticsearch has no {id.Kind.Api}";
 

@@ -68,7 +68,7 @@ internal sealed partial class Review(SourceFile file)
     {
         if (body is JsonObject map && map.Remove("password", out var password))
             file.Refuse(password, "a password must not be in a file", $"delete it, or write initial_password: ssm:secrets/{name}");
-        if (!Has(body, $"user {name}", "application rights read[] roles[] initial_password")) return null;
+        if (!Has(body, $"user {name}", "application rights read[] append[] roles[] api_key initial_password")) return null;
         var (application, read, reference) = (body!["application"], body["read"], body["initial_password"]);
         if ((application is null ? Account.NameProblem(name) : Account.ApplicationNameProblem(name)) is { } right)
             file.Refuse(body, $"{name} cannot be a user's name", $"use {right}");
@@ -79,15 +79,36 @@ internal sealed partial class Review(SourceFile file)
         var account = application is not null ? Account.Application(name)
             : read is JsonArray { Count: > 0 } ? Account.Reader(name, JsonTree.Texts(read))
             : new Account(name, []);
+        if (body["append"] is { } append) account = AsShipper(account, append);
+        account = account with { Key = KeyChoiceOf(body[DeclaredUsers.KeyField]) };
         if (body["rights"] is { } rights) account = WithRights(account, rights);
         account = account with { Roles = [.. account.Roles.Union(JsonTree.Texts(body["roles"]))], Declared = true };
-        if (account.Roles.Count == 0) file.Refuse(body, $"user {name} has no rights", "add application, read or roles");
+        if (account.Roles.Count == 0) file.Refuse(body, $"user {name} has no rights", "add application, read, append or roles");
         if (file.IsRefused) return null;
-        return new(new(Kind.User, name), DeclaredUsers.Body(account.Roles, account.OwnRole?.ToJson()), file.PlaceOf(body))
+        return new(new(Kind.User, name), DeclaredUsers.Body(account), file.PlaceOf(body))
         {
             Account = account,
             InitialPassword = reference?.ToString().Split(':')[1],
         };
+    }
+
+    private Account AsShipper(Account account, JsonNode append)
+    {
+        if (account.OwnRole is not null)
+            file.Refuse(append, "append does not go with application or read", "give further rights with roles");
+
+        var indices = JsonTree.Texts(append).ToList();
+        return indices.Count > 0 ? Account.Shipper(account.Name, indices) : account;
+    }
+
+    private KeyChoice KeyChoiceOf(JsonNode? word)
+    {
+        if (word is null) return KeyChoice.None;
+
+        // The value is not repeated: somebody may have pasted a key.
+        var choice = KeyChoice.Parse($"{word}");
+        if (choice is null) file.Refuse(word, "api_key only says whether Quorum makes a key", $"write {KeyChoice.Choices}");
+        return choice ?? KeyChoice.None;
     }
 
     private Account WithRights(Account account, JsonNode word)

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Quorum.Foundation;
 
 namespace Quorum.Secrets;
 
@@ -17,6 +18,22 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
 
     /// <summary>It was taken out of that file, and cannot log in until it is back.</summary>
     internal bool IsDisabled { get; init; }
+
+    /// <summary>Null while nobody has chosen: a login that exists then keeps its choice, and a new one gets no API key.</summary>
+    internal KeyChoice? Key { get; init; }
+
+    /// <summary>The target that manages it. One that has only the team's roles counts as a reader.</summary>
+    internal string Target
+    {
+        get
+        {
+            if (Roles.Intersect(Application(Name).Roles).Any()) return nameof(Application);
+            return Roles.Intersect(Shipper(Name, []).Roles).Any() ? nameof(Shipper) : nameof(Reader);
+        }
+    }
+
+    /// <summary>The command that makes what it lacks, and prints what it needs.</summary>
+    internal Advice Command => Advice.To(Target).With($"--{Target.ToLowerInvariant()}-name", Name);
 
     /// <summary>An application's rights; null while nobody has chosen them.</summary>
     internal ApplicationRights? Rights { get; private init; }

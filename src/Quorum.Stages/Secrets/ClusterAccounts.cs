@@ -6,7 +6,8 @@ namespace Quorum.Secrets;
 
 /// <summary>
 /// Keeps accounts in the cluster and their logins in SSM. An account has two users that take turns, <c>shop-a</c> and <c>shop-b</c>, so
-/// that the old password works until every client has the new one. The login is published last, so it always works.
+/// that the old password works until every client has the new one. The login is published last, so it always works. Its API key, if it
+/// has one, follows it.
 /// </summary>
 /// <param name="client">Needs <c>manage_security</c>; for <see cref="ListAsync"/>, only the right to read users.</param>
 public sealed class ClusterAccounts(SecretStore store, SecretNames names, ElasticsearchClient client)
@@ -16,11 +17,21 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     // A user that somebody had disabled by hand stays so when its account comes back.
     private const string ByQuorum = "by quorum", ByHand = "by hand";
 
+    internal AccountKeys Keys { get; init; } = new(store, names, client, SystemClock.Instance);
+
     /// <summary>The accounts in the cluster, with their roles by name only. Reads no secret.</summary>
-    public async Task<IReadOnlyList<Account>> ListAsync(CancellationToken cancellation) =>
+    public async Task<IReadOnlyList<Account>> ListAsync(CancellationToken cancellation) => Of(await client.UsersAsync([], cancellation));
+
+    /// <summary>The accounts that these users belong to.</summary>
+    internal static IReadOnlyList<Account> Of(IEnumerable<NativeUser> users) =>
     [
-        .. (await client.UsersAsync([], cancellation)).Where(user => AccountOf(user) is not null).DistinctBy(AccountOf)
-            .Select(user => new Account(AccountOf(user)!, user.Roles) { Declared = IsDeclared(user), IsDisabled = IsDisabled(user) })
+        .. users.Where(user => AccountOf(user) is not null).DistinctBy(AccountOf)
+            .Select(user => new Account(AccountOf(user)!, user.Roles)
+            {
+                Declared = IsDeclared(user),
+                IsDisabled = IsDisabled(user),
+                Key = KeyChoice.In(user.Metadata),
+            })
             .OrderBy(account => account.Name, StringComparer.Ordinal),
     ];
 
@@ -30,12 +41,25 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     /// <exception cref="StageException">Somebody else made a user of its name.</exception>
     public async Task<bool> EnsureAsync(Account account, CancellationToken cancellation)
     {
+        if (account.Key is { IsWanted: true } && !(await UsersAsync(account.Name, cancellation)).Any(AccountKeys.MayHaveKey))
+            await Keys.RequireTunnelAsync(account.Name, cancellation);
+
+        var changed = await EnsurePasswordAsync(account, cancellation);
+        return await AlignKeysAsync(account.Name, cancellation) || changed;
+    }
+
+    /// <summary>The same without its API key.</summary>
+    internal async Task<bool> EnsurePasswordAsync(Account account, CancellationToken cancellation)
+    {
         var users = await UsersAsync(account.Name, cancellation);
         account = await WithKeptRightsAsync(account, cancellation);
+        account = account with { Key = account.Key ?? KeyChoice.In(users.Count > 0 ? users[0].Metadata : null) };
         var changed = account.OwnRole is { } role && await client.PutRoleIfOtherAsync(role.Name, role.ToJson(), cancellation);
+        if (users.Count == 0 || users.Any(IsDisabled)) await ForgetDisabledAsync(account.Name, cancellation);
         foreach (var user in users)
         {
-            if (user.Roles.ToHashSet().SetEquals(account.Roles) && IsDeclared(user) == account.Declared && !IsDisabled(user)) continue;
+            var isAsWanted = user.Roles.ToHashSet().SetEquals(account.Roles) && KeyChoice.In(user.Metadata) == account.Key;
+            if (isAsWanted && IsDeclared(user) == account.Declared && !IsDisabled(user)) continue;
             var enabled = user.Enabled || $"{user.Metadata[DisabledKey]}" == ByQuorum;
             await client.PutUserAsync(UserOf(account, user.Username) with { Enabled = enabled }, password: null, cancellation);
             changed = true;
@@ -95,36 +119,58 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>Publishes a new login. The former one works until <see cref="RetireAsync"/>.</summary>
-    /// <returns>False, with nothing changed, when the last rotation's former login still works: clients may depend on it.</returns>
+    /// <returns>False, with no new login, when the last rotation's former login still works: clients may depend on it.</returns>
     public async Task<bool> RotateAsync(string account, CancellationToken cancellation)
     {
-        if (await UsersAsync(account, cancellation) is not [var present]) return false;
+        var users = await UsersAsync(account, cancellation);
+        if (users is not [var present])
+        {
+            // That rotation may have been interrupted before it had made its key.
+            await Keys.AlignAsync(account, users, cancellation);
+            return false;
+        }
+        if (AccountKeys.MayHaveKey(present)) await Keys.RequireTunnelAsync(account, cancellation);
+
         var next = Twins(account).Single(name => name != present.Username);
         await PublishAsync(account, present with { Username = next }, Passwords.Make(), cancellation);
+        await AlignKeysAsync(account, cancellation);
         return true;
     }
 
-    /// <summary>Deletes the user that the published login does not name.</summary>
+    /// <summary>Deletes the user that the published login does not name, and ends its API keys.</summary>
     /// <returns>False when there is none.</returns>
+    /// <exception cref="StageException">The present API key was only made now, so no client can have it yet.</exception>
     public async Task<bool> RetireAsync(string account, CancellationToken cancellation)
     {
         if (await new LoginReader(store, names).CredentialsAsync(account, cancellation) is not { } login) return false;
-        if ((await UsersAsync(account, cancellation)).FirstOrDefault(user => user.Username != login.User) is not { } former) return false;
+        var users = await UsersAsync(account, cancellation);
+        if (users.FirstOrDefault(user => user.Username != login.User) is not { } former) return false;
+        if (await Keys.AlignAsync(account, users, cancellation))
+            throw new StageException(
+                $"Nothing was retired: {account} got its new API key only now, so its clients still have the former one.",
+                $"restart what uses {account}, then {Advice.Again}");
+
+        await Keys.AlignAsync(account, [.. users.Except([former])], cancellation);
         await DeleteUserAsync(former.Username, cancellation);
         return true;
     }
 
-    /// <summary>Deletes its login, own role and users. Its indices stay.</summary>
+    /// <summary>Deletes its login, own role and users, and ends its API keys. Its indices stay.</summary>
     public async Task RemoveAsync(string account, CancellationToken cancellation)
     {
         // The users go last: by them a second run finds what an interrupted one left.
         var users = await UsersAsync(account, cancellation);
         await store.DeleteAsync(names.Login(account), cancellation);
+        await ForgetDisabledAsync(account, cancellation);
+        await Keys.AlignAsync(account, users: [], cancellation);
+        foreach (var gone in Twins(account).Except(users.Select(user => user.Username)))
+            await client.InvalidateApiKeysOfAsync(gone, cancellation);
         foreach (var role in OwnRoles(account)) await client.DeleteRoleAsync(role, cancellation);
         foreach (var user in users) await DeleteUserAsync(user.Username, cancellation);
     }
 
     /// <summary>Shuts it out until <see cref="EnsureAsync"/>. Its passwords and its own role stay, and no file declares it.</summary>
+    /// <remarks>Its API keys end for good: Elasticsearch cannot suspend a key.</remarks>
     internal async Task DisableAsync(string account, CancellationToken cancellation)
     {
         foreach (var user in (await UsersAsync(account, cancellation)).Where(user => user.Enabled || !IsDisabled(user)))
@@ -133,12 +179,25 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             disabled.Metadata[DisabledKey] = user.Enabled ? ByQuorum : ByHand;
             await client.PutUserAsync(disabled, password: null, cancellation);
         }
+
+        await store.WriteAsync(names.Disabled(account), "true", overwrite: true, cancellation);
+        await Keys.AlignAsync(account, users: [], cancellation);
+        foreach (var user in Twins(account)) await client.InvalidateApiKeysOfAsync(user, cancellation);
     }
+
+    private async Task ForgetDisabledAsync(string account, CancellationToken cancellation)
+    {
+        var mark = await store.ReadAsync(names.Disabled(account), cancellation);
+        if (mark is not null) await store.DeleteAsync(names.Disabled(account), cancellation);
+    }
+
+    private async Task<bool> AlignKeysAsync(string account, CancellationToken cancellation) =>
+        await Keys.AlignAsync(account, await UsersAsync(account, cancellation), cancellation);
 
     private async Task DeleteUserAsync(string user, CancellationToken cancellation)
     {
         await store.DeleteAsync(names.UserPassword(user), cancellation);
-        await client.DeleteUserAsync(user, cancellation);
+        await Keys.DeleteUserAsync(user, cancellation);
     }
 
     private async Task PublishAsync(string account, NativeUser user, string password, CancellationToken cancellation)
@@ -158,14 +217,19 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             : users;
     }
 
-    private static string[] OwnRoles(string account) => [.. Account.Application(account).Roles, .. Account.Reader(account, []).Roles];
+    private static string[] OwnRoles(string account) =>
+        [.. Account.Application(account).Roles, .. Account.Reader(account, []).Roles, .. Account.Shipper(account, []).Roles];
 
-    private static string[] Twins(string account) => [$"{account}-a", $"{account}-b"];
+    internal static string[] Twins(string account) => [$"{account}-a", $"{account}-b"];
 
-    private static NativeUser UserOf(Account account, string name) => new(
-        name, account.Roles, new JsonObject { ["managed_by"] = "quorum", [AccountKey] = account.Name, [DeclaredKey] = account.Declared });
+    private static NativeUser UserOf(Account account, string name)
+    {
+        var metadata = new JsonObject { ["managed_by"] = "quorum", [AccountKey] = account.Name, [DeclaredKey] = account.Declared };
+        if (account.Key is { IsWanted: true }) metadata[KeyChoice.Field] = $"{account.Key}";
+        return new(name, account.Roles, metadata);
+    }
 
-    private static string? AccountOf(NativeUser user) => user.Metadata[AccountKey]?.ToString();
+    internal static string? AccountOf(NativeUser user) => user.Metadata[AccountKey]?.ToString();
 
     private static bool IsDisabled(NativeUser user) => user.Metadata[DisabledKey] is not null;
 

@@ -74,6 +74,9 @@ public static class ClusterRoles
         "cluster:admin/xpack/security/role/get", "cluster:admin/xpack/security/user/get",
     ];
 
+    // When an API key expires. No answer holds a key or its hash.
+    private const string ListingKeys = "cluster:admin/xpack/security/api_key/get";
+
     // Where each copy of each shard is; replicas, wait_for_active_shards and lifecycle steps.
     private static readonly string[] LookingAtIndices = ["monitor", "view_index_metadata"];
 
@@ -99,7 +102,8 @@ public static class ClusterRoles
                 new(OwnIndices, ["manage", "read", "write"]),
             ])),
         // Smoke test and status on production: changes nothing and reads no documents.
-        (ClusterUse.Smoke, new("quorum_smoke", [.. Looking, .. ReadingDefinitions], [new("*", LookingAtIndices, Restricted: true)])),
+        (ClusterUse.Smoke, new(
+            "quorum_smoke", [.. Looking, .. ReadingDefinitions, ListingKeys], [new("*", LookingAtIndices, Restricted: true)])),
         // Restore drill. Not the deploy user, because comparing an index with its original means reading people's documents.
         (ClusterUse.Drill, new(
             "quorum_drill",

@@ -55,6 +55,18 @@ public sealed record SecretNames(string Path, string ClusterName)
     /// <summary><c>user:password</c> in one parameter, so that a task that starts during a rotation gets a matching pair.</summary>
     public string Login(string account) => $"{Logins}/{account}";
 
+    /// <summary>Exists while the login is disabled, so that a restore of the users cannot enable it.</summary>
+    internal string Disabled(string account) => $"{Login(account)}/disabled";
+
+    /// <summary>The login's present API key, as it follows <c>Authorization: ApiKey</c>.</summary>
+    internal string ApiKey(string account) => $"{Login(account)}/api-key";
+
+    /// <summary>The same key as <c>id:key</c>, the form of Beats and Logstash.</summary>
+    internal string ApiKeyPair(string account) => $"{Login(account)}/api-key-pair";
+
+    /// <summary>The id of the key of one of the login's two users. Not secret, so a plain String.</summary>
+    internal string ApiKeyId(string account, string user) => $"{Login(account)}/api-key-ids/{user}";
+
     /// <summary>
     /// The CA's certificate and private key, PEM, in one parameter. Not below <see cref="Path"/>: roles that can read the slots' secrets
     /// must not be able to issue certificates.

@@ -20,6 +20,8 @@ internal sealed class ApplicationTask(Deployment deployment, string name)
 
     public string Password => _variables["ELASTICSEARCH_LOGIN"]!.Split(':')[1];
 
+    public void ForgetPassword() => _variables.Remove("ELASTICSEARCH_LOGIN");
+
     /// <param name="policyOf">The application whose policy the execution role has.</param>
     public async Task<InstanceTask> StartAsync(string? policyOf = null)
     {

@@ -28,6 +28,18 @@ public sealed class AccountRequestTests
         Assert.Equal(blamed, refusal.Problems.Single().Parameter);
     }
 
+    [Theory]
+    [InlineData(null, "cGFzdGVkOmtleQ==")]
+    [InlineData(null, "0d")]
+    [InlineData("rotate", "90d")]
+    public void Shipper_KeyThatCannotBeGiven_IsRefusedWithoutShowingAPastedOne(string? action, string key)
+    {
+        var refusal = Assert.Throws<InputException>(() => AccountRequest.Read(AccountKind.Shipper, "beat", action, null, null, key));
+
+        Assert.Equal("LoginKey", refusal.Problems.Single().Parameter);
+        Assert.DoesNotContain("cGFzdGVk", refusal.Message);
+    }
+
     [Fact]
     public void Reader_SeveralWrongValues_AreToldAtOnce() => Assert.Equal(
         ["Ann", "3", "/.*/", "-secret"],

@@ -30,6 +30,9 @@ public sealed class ClusterFolderTests
     [InlineData("users.yml", "ada:\n roles: [a]\n initial_password: hunter2", " line 3: initial_password is not a reference")]
     [InlineData("users.yml", "ada:\n read: [a]\n rights: narrow", " line 3: rights is only for an application")]
     [InlineData("users.yml", "shop:\n application: true\n rights: wide", " line 3: wide is no kind of rights")]
+    [InlineData("users.yml", "shop:\n application: true\n api_key: hunter2", " line 3: api_key only says whether")]
+    [InlineData("users.yml", "shop:\n application: true\n append: [logs]", " line 3: append does not go with")]
+    [InlineData("users.yml", "beat: {append: []}", " line 1: user beat has no rights")]
     [InlineData("users.yml", "ada: {}", " line 1: user ada has no rights")]
     public void File_Wrong_IsRefusedWithItsPlace(string path, string text, string problem)
     {

@@ -118,9 +118,32 @@ internal sealed class ClusterDeclarations(StageContext context)
         }
     }
 
-    /// <summary>The caller holds the cluster's lock.</summary>
+    /// <summary>Applies the folder, and then gives all API keys today's rights. The caller holds the cluster's lock.</summary>
     /// <returns>The roll's outcome, with what was done here.</returns>
     public async Task<StageOutcome> ApplyAsync(
+        ProvisionedCluster cluster, StageOutcome outcome, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        outcome = await ApplyFolderAsync(cluster, outcome, progress, cancellation);
+
+        var logins = await cluster.Secrets.Store.NamesAsync(cluster.Secrets.Names.Logins, cancellation);
+        if (logins.Count == 0) return outcome;
+
+        var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
+        var keys = new AccountKeys(cluster.Secrets.Store, cluster.Secrets.Names, superuser, context.Clock);
+        var usesKeys = _declared.Any(DeclaredUsers.HasKey) || logins.Any(PublishedKeys.IsAboutAKey);
+        try
+        {
+            await keys.AlignAllAsync(cancellation);
+        }
+        catch (ElasticsearchException away) when (away.IsTemporary && !usesKeys)
+        {
+            // While the bastion is down, the superuser cannot log in. A team that has no key from Quorum can still deploy then.
+            return outcome.With(StageOutcome.Warning, $"the API keys were not looked at: {away.Message}");
+        }
+        return keys.AddTo(outcome);
+    }
+
+    private async Task<StageOutcome> ApplyFolderAsync(
         ProvisionedCluster cluster, StageOutcome outcome, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         ChangeSet? set;
@@ -154,7 +177,9 @@ internal sealed class ClusterDeclarations(StageContext context)
     {
         if (await ContentAsync(cluster, ClusterUse.Deploy, cancellation) is not { } content) return null;
         var set = ChangeSet.Between(content, _declared, ProfileNames.Of(context.Settings));
-        await (await UsersAsync(cluster, cancellation)).RequirePasswordsAsync(set, cancellation);
+        var users = await UsersAsync(cluster, cancellation);
+        await users.RequirePasswordsAsync(set, cancellation);
+        await users.RequireTunnelForKeysAsync(set, cancellation);
         return set;
     }
 

@@ -1,3 +1,4 @@
+using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Registry;
 using Quorum.Room;
@@ -74,8 +75,17 @@ public sealed class SmokeTestCluster(StageContext context, ProvisionedCluster cl
         var alarms = digest is null ? await cluster.Status.AlarmsAsync(cancellation) : [];
         var outcome = (await OutcomeAsync(result, cancellation)).With(
             [.. doubts.Concat(alarms.Select(alarm => $"alarm: {alarm}")).Select(text => KeyValuePair.Create(StageOutcome.Warning, text))]);
+        outcome = outcome.With(await KeyWarningsAsync(client, cancellation));
         if (alarms.Count > 0) outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
         return new(outcome with { Next = [Advice.ListNodes] }, result);
+    }
+
+    private async Task<KeyValuePair<string, string>[]> KeyWarningsAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        if (await cluster.LoginAsync(ClusterUse.Smoke, cancellation) is null) return [];
+
+        var warnings = await KeyExpiry.WarningsAsync(client, context.Clock.Now, cancellation);
+        return [.. warnings.Select(text => KeyValuePair.Create(StageOutcome.Warning, text))];
     }
 
     /// <summary>During a reshaping the checks' own remedies would do harm: they clear what keeps copies and votes off a slot.</summary>

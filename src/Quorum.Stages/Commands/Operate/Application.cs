@@ -7,14 +7,26 @@ using Quorum.Settings;
 namespace Quorum.Pipeline;
 
 /// <summary>Gives an application a login for its own indices. Without a name, it lists the logins.</summary>
-internal sealed record ApplicationCommand(string? ApplicationName, string? LoginAction, string? ApplicationRights) : LoginCommand
+internal sealed record ApplicationCommand(string? ApplicationName, string? LoginAction, string? ApplicationRights, string? LoginKey)
+    : LoginCommand
 {
     public override string Example => "--application-name shop";
 
     public override Effect Effect => ApplicationName is null ? Effect.Reads : Effect.ChangesCluster;
 
     protected override AccountRequest Read() =>
-        AccountRequest.Read(AccountKind.Application, ApplicationName, LoginAction, indices: null, ApplicationRights);
+        AccountRequest.Read(AccountKind.Application, ApplicationName, LoginAction, indices: null, ApplicationRights, LoginKey);
+}
+
+/// <summary>Gives a log shipper a login that can only append to some indices. Without a name, it lists the logins.</summary>
+internal sealed record ShipperCommand(string? ShipperName, string? ShipperIndices, string? LoginAction, string? LoginKey) : LoginCommand
+{
+    public override string Example => "--shipper-name filebeat --shipper-indices logs-shop";
+
+    public override Effect Effect => ShipperName is null ? Effect.Reads : Effect.ChangesCluster;
+
+    protected override AccountRequest Read() =>
+        AccountRequest.Read(AccountKind.Shipper, ShipperName, LoginAction, ShipperIndices, rights: null, LoginKey);
 }
 
 /// <summary>Gives a person a login that may read some indices. Without a name, it lists the logins.</summary>
@@ -39,7 +51,7 @@ internal abstract record LoginCommand : Command
     protected abstract AccountRequest Read();
 }
 
-/// <summary>Lets an application or a reader into the cluster, changes its password, or shuts it out.</summary>
+/// <summary>Lets an application, a shipper or a reader into the cluster, changes its password and API key, or shuts it out.</summary>
 /// <param name="say">Shown at once, not at the end.</param>
 public sealed class Application(StageContext context, ProvisionedCluster cluster, AccountRequest request, Action<string> say)
 {
@@ -52,6 +64,8 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
     public static StageOutcome Preview(AccountRequest request) => StageOutcome.Planned($"{request.Kind}", request switch
     {
         { Name: null } => "would list who has a login",
+        { Key.IsWanted: true } => $"would create or update the role, user, login and API key of {request.Name}",
+        { Key.IsWanted: false } => $"would create or update the role, user and login of {request.Name}, and end its API key",
         { Rights: { } rights } => $"would create or update the login of {request.Name}, with the rights \"{ApplicationRole.Word(rights)}\"",
         { Action: LoginAction.Create } => $"would create or update the role, user and login of {request.Name}",
         { Action: LoginAction.Rotate } => $"would give {request.Name} a new login, and keep the former one working",
@@ -66,7 +80,7 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
         var outcome = admin is null
             ? StageOutcome.Unchanged(_stage, "this cluster has no security: anybody may use any index, without a login")
             : await ManageAsync(cancellation);
-        return request is { Kind: AccountKind.Application, Action: LoginAction.Create, Name: { } name }
+        return request is { Kind: not AccountKind.Reader, Action: LoginAction.Create, Name: { } name }
             ? await HandOutAsync(outcome, name, admin?.CaPem, cancellation)
             : outcome;
     }
@@ -75,12 +89,14 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
     {
         var accounts = new ClusterAccounts(
             cluster.Secrets.Store, cluster.Secrets.Names, await cluster.ClientAsync(ClusterUse.Admin, cancellation));
-        if (request.Name is { } name) return await context.LockedAsync(() => ChangeAsync(accounts, name, cancellation), cancellation);
+        if (request.Name is { } name)
+            return accounts.Keys.AddTo(await context.LockedAsync(() => ChangeAsync(accounts, name, cancellation), cancellation));
         var all = await accounts.ListAsync(cancellation);
         foreach (var account in all)
         {
             var state = account.IsDisabled ? " (disabled)" : account.Declared ? " (declared)" : "";
-            say($"{account.Name,-20} {string.Join(", ", account.Roles)}{state}");
+            var key = account.Key is { IsWanted: true } ? ", with an API key" : "";
+            say($"{account.Name,-20} {string.Join(", ", account.Roles)}{key}{state}");
         }
         return Outcome(false, Durations.Count(all.Count, "login"), all.Count == 0 ? [FirstOne] : []);
     }
@@ -88,15 +104,20 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
     private async Task<StageOutcome> ChangeAsync(ClusterAccounts accounts, string name, CancellationToken cancellation)
     {
         var present = (await accounts.ListAsync(cancellation)).FirstOrDefault(account => account.Name == name);
-        var changesRights = request.Indices.Count > 0 || request.Rights is not null;
-        if (present is { Declared: true } && (request.Action == LoginAction.Remove || changesRights))
+        var changesEntry = request.Indices.Count > 0 || request.Rights is not null || request.Key is not null;
+        if (present is { Declared: true } && (request.Action == LoginAction.Remove || changesEntry))
             throw new StageException($"{name} is declared in cluster/users.yml.", $"change it there, then {Advice.Deploy}");
-        var wanted = request.Kind == AccountKind.Application ? Account.Application(name) : Account.Reader(name, request.Indices);
+        var wanted = request.Kind switch
+        {
+            AccountKind.Application => Account.Application(name),
+            AccountKind.Shipper => Account.Shipper(name, request.Indices),
+            _ => Account.Reader(name, request.Indices),
+        };
         if (request.Rights is { } rights) wanted = wanted.WithRights(rights);
         wanted = wanted.WithKibana(cluster.Infra.Kibana is not null);
-        if (present is not null && IsApplication(present) != IsApplication(wanted))
+        if (present is not null && present.Target != wanted.Target)
             throw new StageException(
-                $"The name {name} belongs to {(IsApplication(present) ? "an application" : "a person")}.",
+                $"The name {name} belongs to {Noun(present)}.",
                 $"choose another name; {Advice.To(_stage)} lists those in use");
         if (request.Action == LoginAction.Create) return await CreateAsync(accounts, wanted, present, cancellation);
         if (present is null) throw new StageException($"{name} has no login.", $"{Advice.To(_stage)} lists those that exist");
@@ -122,13 +143,19 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
     {
         var indices = string.Join(", ", wanted.OwnRole!.Indices.Select(rights => rights.Pattern));
         if (present is null && indices.Length == 0)
-            throw new InputException([new("ReaderIndices", "", $"expected what {wanted.Name} may read, e.g. --reader-indices \"shop-*\"")]);
+        {
+            var example = request.Kind == AccountKind.Shipper ? "--shipper-indices \"logs-*\"" : "--reader-indices \"shop-*\"";
+            throw new InputException([new($"{request.Kind}Indices", "", $"expected what {wanted.Name} may {Verb}, e.g. {example}")]);
+        }
         var keepsRights = present is not null && (present.Declared || indices.Length == 0);
         var account = keepsRights ? present! : await accounts.WithKeptRightsAsync(wanted, cancellation);
         var outcome = Outcome(
-            await accounts.EnsureAsync(account, cancellation),
-            keepsRights ? $"{wanted.Name} has a login" : $"{wanted.Name} may {(IsApplication(wanted) ? "use" : "read")} {indices}",
+            await accounts.EnsureAsync(account with { Key = request.Key }, cancellation),
+            keepsRights ? $"{wanted.Name} has a login" : $"{wanted.Name} may {Verb} {indices}",
             Advice.To(wanted.OwnRole.UsesKibana ? "Kibana" : "Connect").With("--connect-as", wanted.Name));
+        if (request.Key is { IsWanted: true } key && present?.Key is { IsWanted: true } former && key != former)
+            outcome = outcome.With(
+                StageOutcome.Warning, $"only its next API key gets the new life: {request.Command(LoginAction.Rotate)}");
         return account.Rights is { } rights ? outcome.With("Rights", ApplicationRole.Word(rights)) : outcome;
     }
 
@@ -139,7 +166,12 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
             ? node
             : throw new StageException("No slot has an instance.", Advice.Deploy));
         address = await EmbeddedNetwork.PublishAsync(context.Settings, address, cancellation);
-        var handout = new Handout(context.Settings, cluster.Infra, name, address, caPem);
+        var parameters = await cluster.Secrets.Store.NamesAsync(cluster.Secrets.Names.Login(name), cancellation);
+        var handout = new Handout(context.Settings, cluster.Infra, name, address, caPem)
+        {
+            HasKey = parameters.Contains(cluster.Secrets.Names.ApiKey(name)),
+            IsShipper = request.Kind == AccountKind.Shipper,
+        };
         await handout.WriteAsync(cancellation);
         foreach (var line in handout.Lines()) say(line);
         outcome = outcome.With([.. handout.Facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))]);
@@ -148,7 +180,14 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
             "this is one node's address, and the security group does not open it: set loadBalancer=true in InfraOptions");
     }
 
-    private static bool IsApplication(Account account) => account.Roles.Intersect(Account.Application(account.Name).Roles).Any();
+    private string Verb => request.Kind switch { AccountKind.Application => "use", AccountKind.Shipper => "append to", _ => "read" };
+
+    private static string Noun(Account account) => account.Target switch
+    {
+        nameof(AccountKind.Application) => "an application",
+        nameof(AccountKind.Shipper) => "a shipper",
+        _ => "a person",
+    };
 
     private StageOutcome Outcome(bool changed, string summary, params string[] next) =>
         (changed ? StageOutcome.Changed(_stage, summary) : StageOutcome.Unchanged(_stage, summary)) with { Next = next };

@@ -11,22 +11,28 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
-    private static readonly (string File, string Resource, string Program)[] Samples =
+    private static readonly (string File, string Resource, string Program)[] AllSamples =
         [("hello.cs", "hello.cs.txt", "dotnet run"), ("hello.py", "hello.py", "python3"), ("hello.mjs", "hello.mjs", "node")];
 
     private readonly SecretNames _names = new(infra.ParameterPath, infra.ClusterName);
     private readonly string _url = address.GetLeftPart(UriPartial.Authority), _folder = $"artifacts/applications/{name}";
 
+    public bool HasKey { get; init; }
+
+    /// <summary>A shipper gets no samples: they search.</summary>
+    public bool IsShipper { get; init; }
+
     public (string Name, string Value)[] Facts =>
     [
         ("Address", _url),
-        ("Indices", $"{name}, {name}-*"),
+        .. IsShipper ? [] : new[] { ("Indices", $"{name}, {name}-*") },
         .. Secrets,
         ("Security group", infra.ClientSecurityGroupId ?? $"{infra.ClusterName}-clients"),
     ];
 
-    private (string Name, string Arn)[] Secrets =>
-        caPem is null ? [] : [("Login", infra.ParameterArn(_names.Login(name))), ("CA", infra.ParameterArn(_names.TrustedCas))];
+    private (string File, string Resource, string Program)[] Samples => IsShipper ? [] : AllSamples;
+
+    private IEnumerable<(string Name, string Arn)> Secrets => Parameters().Select(each => (each.Name, infra.ParameterArn(each.Parameter)));
 
     public async Task WriteAsync(CancellationToken cancellation)
     {
@@ -42,17 +48,32 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
         yield return $"{"For bash",-16}source {_folder}/env.sh\n";
     }
 
+    private IEnumerable<(string Name, string Parameter)> Parameters()
+    {
+        if (caPem is null) yield break;
+        yield return ("Login", _names.Login(name));
+        yield return ("CA", _names.TrustedCas);
+        if (!HasKey) yield break;
+        yield return ("API key", _names.ApiKey(name));
+        yield return ("API key pair", _names.ApiKeyPair(name));
+    }
+
+    private static string Variable(string secret) => $"ELASTICSEARCH_{secret.ToUpperInvariant().Replace(' ', '_')}";
+
     private IEnumerable<(string File, string Text)> Files()
     {
         foreach (var (file, resource, _) in Samples) yield return (file, Sample(resource));
-        // Keeps the repository's build settings away from hello.cs.
-        yield return ("Directory.Build.props", "<Project />\n");
-        yield return ("Directory.Build.targets", "<Project />\n");
+        if (!IsShipper)
+        {
+            // Keeps the repository's build settings away from hello.cs.
+            yield return ("Directory.Build.props", "<Project />\n");
+            yield return ("Directory.Build.targets", "<Project />\n");
+        }
         yield return ("env.sh", Shell());
         yield return ("container.json", Json(new
         {
             environment = new[] { new { name = "ELASTICSEARCH_URL", value = _url } },
-            secrets = Secrets.Select(secret => new { name = $"ELASTICSEARCH_{secret.Name.ToUpperInvariant()}", valueFrom = secret.Arn }),
+            secrets = Secrets.Select(secret => new { name = Variable(secret.Name), valueFrom = secret.Arn }),
         }));
         if (caPem is null) yield break;
         yield return ("ca.crt", caPem);
@@ -72,10 +93,12 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
     {
         var aws = settings.AwsCli;
         var url = $"export ELASTICSEARCH_URL={_url}\n";
-        return caPem is null ? url : url + Export("CA", _names.TrustedCas) + Export("LOGIN", _names.Login(name));
+        // The samples prefer a key, and the shell may still have that of another login.
+        var noKey = HasKey ? "" : "unset ELASTICSEARCH_API_KEY ELASTICSEARCH_API_KEY_PAIR\n";
+        return url + noKey + string.Concat(Parameters().Select(each => Export(Variable(each.Name), each.Parameter)));
 
         string Export(string variable, string parameter) =>
-            $"export ELASTICSEARCH_{variable}=\"$({aws} --region {infra.Region} ssm get-parameter --with-decryption --name {parameter} "
+            $"export {variable}=\"$({aws} --region {infra.Region} ssm get-parameter --with-decryption --name {parameter} "
             + "--query Parameter.Value --output text)\"\n";
     }
 

@@ -36,6 +36,7 @@ public sealed class RestoreData(StageContext context, ProvisionedCluster cluster
     private readonly List<KeyValuePair<string, string>> _facts = [];
     private ElasticsearchClient _client = null!;
     private RestoredLogins? _logins;
+    private RestoredKeys? _keys;
     private RestoreRecord? _record;
     private string _key = "";
 
@@ -94,6 +95,7 @@ public sealed class RestoreData(StageContext context, ProvisionedCluster cluster
         (_client, _key) = (cluster.Connect(login, nodes), $"{uuid} {request.Key}");
         if (login is not null && request.Features.Contains(Security))
             _logins = new(cluster.Secrets.Store, cluster.Secrets.Names, login, other => cluster.Connect(other, nodes), context.Clock);
+        if (_logins is not null) _keys = new(_client, context.Clock.Now);
         var found = RestoreRecord.Parse((await context.Aws.Ssm.FindAsync(RecordName, cancellation))?.Value);
         _record = found?.Request == _key ? found : null;
     }
@@ -141,7 +143,7 @@ public sealed class RestoreData(StageContext context, ProvisionedCluster cluster
             // Kibana must not write while its indices are replaced.
             if (plan.Features.Contains("kibana") && cluster.Kibana is { } running) await running.Service.StopAsync(cancellation);
             if (plan.Features.Contains(GlobalState)) await RestoreGlobalStateAsync(record, progress, cancellation);
-            await RestoreFeaturesAsync(plan, watch, progress, cancellation);
+            await RestoreFeaturesAsync(plan, record, watch, progress, cancellation);
             record = record with { HasState = true };
             await WriteAsync($"{record}", cancellation);
         }
@@ -177,6 +179,8 @@ public sealed class RestoreData(StageContext context, ProvisionedCluster cluster
             else undo = (await OwnSnapshots.TakeAsync(RestoreSelection.Undo, null, progress, cancellation)).Snapshot;
         }
         var record = new RestoreRecord(_key, plan.Snapshot.Snapshot, await PlacementAsync(cancellation), undo);
+        if (_logins is not null && !await _logins.IsIndexAwayAsync(cancellation))
+            record = record with { WorkingKeys = await _keys!.NoteAsync(cancellation) };
         await WriteAsync($"{record}", cancellation);
         return record;
     }
@@ -193,7 +197,7 @@ public sealed class RestoreData(StageContext context, ProvisionedCluster cluster
     }
 
     private async Task RestoreFeaturesAsync(
-        RestorePlan plan, RestoreWatch watch, IProgress<StageProgress> progress, CancellationToken cancellation)
+        RestorePlan plan, RestoreRecord record, RestoreWatch watch, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var features = plan.Snapshot.FeatureStates.Where(each => plan.Features.Contains(each.FeatureName)).ToList();
         if (features.Count == 0) return;
@@ -203,9 +207,19 @@ public sealed class RestoreData(StageContext context, ProvisionedCluster cluster
         progress.Report(new("features", "restoring", Detail: string.Join(", ", order.Features)));
         if (_logins is not null) await _logins.RegainAsync(cancellation);
         await watch.PrimariesAsync(features.SelectMany(each => each.Indices), cancellation);
-        if (_logins is not null && await _logins.PutBackAsync(cancellation) is [_, ..] lacking)
-            Warn($"the snapshot lacks the users {string.Join(", ", lacking)}: repeat the Application or Reader command that made each");
+        if (_logins is not null) await PutBackLoginsAsync(plan, record, cancellation);
         cluster.ForgetLogins();
+    }
+
+    private async Task PutBackLoginsAsync(RestorePlan plan, RestoreRecord record, CancellationToken cancellation)
+    {
+        // A cluster that was formed anew finds the snapshots of the former one in its own repository.
+        var formed = await cluster.Site.Store.BootstrappedAtAsync(cancellation);
+        var isOfThisCluster = _source is null && formed <= plan.Snapshot.Started;
+
+        var ofKeys = await _keys!.EndAgainAsync(record.WorkingKeys, isOfThisCluster, cancellation);
+        var ofLogins = await _logins!.PutBackAsync(isOfThisCluster, cancellation);
+        foreach (var warning in ofLogins.Concat(ofKeys)) Warn(warning);
     }
 
     /// <summary>A red index is touched only when a copy of it has been restored and proved.</summary>

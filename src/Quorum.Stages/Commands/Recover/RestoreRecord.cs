@@ -19,6 +19,9 @@ internal sealed record RestoreRecord(
     /// <summary>Index → the shards that are being filled again. Once they have started empty, they look like any other.</summary>
     public Dictionary<string, int[]> Refilling { get; init; } = [];
 
+    /// <summary>The ids of the API keys that worked before the users were replaced, but Quorum's own; null when that is unknown.</summary>
+    public string[]? WorkingKeys { get; init; }
+
     /// <summary>A snapshot may be from the middle of a roll, or name another cluster's nodes and zones.</summary>
     public static bool IsPlacement(string setting) =>
         Placing.Any(start => setting.StartsWith($"cluster.routing.{start}", StringComparison.Ordinal));

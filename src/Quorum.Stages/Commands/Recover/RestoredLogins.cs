@@ -71,8 +71,51 @@ internal sealed class RestoredLogins(
             $"{StoreIt}\nif it is lost, elasticsearch-reset-password -u elastic on a node gives one to store there");
     }
 
+    /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
+    /// <returns>Warnings.</returns>
+    public async Task<IReadOnlyList<string>> PutBackAsync(bool isOfThisCluster, CancellationToken cancellation)
+    {
+        var accounts = new ClusterAccounts(store, names, _admin) { Keys = new(store, names, _admin, clock) };
+        var published = await store.NamesAsync(names.Logins, cancellation);
+        var strangers = (await accounts.ListAsync(cancellation)).Where(account => !published.Contains(names.Login(account.Name))).ToList();
+
+        var warnings = new List<string>();
+        var lacking = await PutBackUsersAsync(accounts.Keys, cancellation);
+        if (lacking.Count > 0)
+            warnings.Add($"the snapshot lacks the users {string.Join(", ", lacking)}: repeat the command that made each");
+
+        // One that is left has a password in SSM, and has only lost its login's parameter.
+        var left = (await accounts.ListAsync(cancellation)).Select(account => account.Name).ToList();
+        foreach (var stranger in strangers.ExceptBy(left, account => account.Name))
+            warnings.Add(await SettleAsync(accounts, stranger, isOfThisCluster, cancellation));
+
+        // Nothing was noted of these when the security index was lost, or when an earlier run had already restored it.
+        foreach (var disabled in left.Where(account => published.Contains(names.Disabled(account))))
+            await accounts.DisableAsync(disabled, cancellation);
+
+        await accounts.Keys.AlignAllAsync(cancellation);
+        return [.. warnings, .. accounts.Keys.Warnings];
+    }
+
+    /// <summary>Decides about a login that the snapshot has and SSM lacks. Its password of that day no longer works.</summary>
+    /// <returns>What became of it.</returns>
+    private static async Task<string> SettleAsync(
+        ClusterAccounts accounts, Account stranger, bool isOfThisCluster, CancellationToken cancellation)
+    {
+        if (isOfThisCluster || stranger.IsDisabled)
+        {
+            await accounts.RemoveAsync(stranger.Name, cancellation);
+            return $"the login {stranger.Name} was not brought back: it had been {(isOfThisCluster ? "removed" : "disabled")}";
+        }
+
+        // This cluster's users.yml may not declare it. If it does, it adopts the login.
+        await accounts.EnsurePasswordAsync(stranger with { Declared = false }, cancellation);
+        var secrets = stranger.Key is { IsWanted: true } ? "password and API key" : "password";
+        return $"{stranger.Name} came from another cluster, with its rights and a new {secrets}: {stranger.Command}";
+    }
+
     /// <returns>The users that SSM has a password for and the cluster lacks: an interrupted run forgets what it noted.</returns>
-    public async Task<IReadOnlyList<string>> PutBackAsync(CancellationToken cancellation)
+    private async Task<IReadOnlyList<string>> PutBackUsersAsync(AccountKeys keys, CancellationToken cancellation)
     {
         foreach (var (name, role) in _roles.Where(role => IsOurs(role.Value?["metadata"])))
         {
@@ -92,7 +135,7 @@ internal sealed class RestoredLogins(
             if (await store.ReadAsync(parameter, cancellation) is not { } password) retired.Add(user.Username);
             else await _admin.PutUserAsync(user, new SecretInBody(parameter, password), cancellation);
         }
-        foreach (var user in retired.Intersect(users.Select(user => user.Username))) await _admin.DeleteUserAsync(user, cancellation);
+        foreach (var user in retired.Intersect(users.Select(user => user.Username))) await keys.DeleteUserAsync(user, cancellation);
         await new ClusterUsers(store, names, new LoginReader(store, names), connect).EnsureAsync(cancellation);
         return [.. stored.Select(name => name.Split('/')[^1]).Where(IsTwin)];
     }

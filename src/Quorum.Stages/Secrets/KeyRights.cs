@@ -1,0 +1,42 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Secrets;
+
+/// <summary>A copy of a user's roles, for its API key: a key cannot name a role, it can only hold one.</summary>
+/// <param name="Roles">Role name → rights.</param>
+internal sealed record KeyRights(JsonObject Roles)
+{
+    private const string HashField = "quorum_rights";
+
+    // These grant nothing, and a key must not have the metadata of a built-in role.
+    private static readonly string[] Remarks = ["metadata", "transient_metadata", "description"];
+
+    // Elasticsearch rewrites the roles of a key, and before 8.5 it does not show them. So the key bears a hash of what it was given.
+    private string Hash => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Roles.ToJsonString())));
+
+    /// <param name="allRoles">As the cluster lists them. A role that it lacks grants nothing, as for the user.</param>
+    public static KeyRights Of(NativeUser user, JsonObject allRoles)
+    {
+        var roles = new JsonObject();
+        foreach (var name in user.Roles.Order(StringComparer.Ordinal))
+        {
+            if (allRoles[name]?.DeepClone() is not JsonObject role) continue;
+            foreach (var remark in Remarks) role.Remove(remark);
+            roles[name] = role;
+        }
+        return new(roles);
+    }
+
+    public bool AreThoseOf(ApiKeyInfo key) => key.Metadata?[HashField]?.ToString() == Hash;
+
+    /// <summary>For a key of this login with these rights.</summary>
+    public JsonObject Metadata(string account) => new()
+    {
+        ["managed_by"] = "quorum",
+        [ClusterAccounts.AccountKey] = account,
+        [HashField] = Hash,
+    };
+}

@@ -1,0 +1,44 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Secrets;
+using Quorum.Smoke;
+
+namespace Quorum.Tests.Smoke;
+
+public sealed class KeyExpiryTests
+{
+    private static readonly DateTimeOffset Made = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    [Theory]
+    [InlineData(null, 9999, null)]
+    [InlineData(365, 334, null)]
+    [InlineData(365, 335, "expires on 2028-01-01")]
+    [InlineData(9, 5, null)]
+    [InlineData(9, 6, "expires on 2027-01-10")]
+    [InlineData(9, 9, "has no API key that works")]
+    public void Key_OnADayOfItsLife_IsWarnedOfInTime(int? life, int day, string? words)
+    {
+        var metadata = new JsonObject { [ClusterAccounts.AccountKey] = "shop", [KeyChoice.Field] = "true" };
+        var expiration = life is null ? (long?)null : Made.AddDays(life.Value).ToUnixTimeMilliseconds();
+        var key = new ApiKeyInfo("id", "elastic", Made.ToUnixTimeMilliseconds(), Invalidated: false, "shop-a", expiration, metadata);
+
+        var warning = KeyExpiry.Warnings([new("shop-a", [], metadata)], [key], Made.AddDays(day)).SingleOrDefault();
+
+        if (words is null) Assert.Null(warning);
+        else Assert.Contains(words, warning);
+    }
+
+    [Fact]
+    public void Choice_OfAnyText_IsRefusedOrReadsBackAsItIsStored()
+    {
+        string[] pieces = ["true", "no", "d", "0", "9", "36", "-", "+", " ", "D", "٣", "99999999999", ""];
+        var random = new Random(1);
+        var choices = Enumerable.Range(0, 5000)
+            .Select(_ => KeyChoice.Parse(string.Concat(random.GetItems(pieces, random.Next(4)))))
+            .OfType<KeyChoice>().ToList();
+
+        Assert.Contains(new KeyChoice(IsWanted: true, 36), choices);
+        Assert.All(choices, choice => Assert.Equal(choice, KeyChoice.Parse($"{choice}")));
+        Assert.All(choices, choice => Assert.InRange(choice.Days ?? 1, 1, 3650));
+    }
+}
