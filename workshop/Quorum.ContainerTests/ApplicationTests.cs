@@ -8,13 +8,15 @@ namespace Quorum.ContainerTests;
 internal static class ApplicationTests
 {
     public static readonly ContainerTest Samples =
-        new("samples", "an application indexes a document and finds it, in C#, Python and JavaScript", SamplesAsync);
+        new("samples", "an application indexes a document and finds it with its API key, in C#, Python and JavaScript", SamplesAsync);
 
     private static async Task<Sight> SamplesAsync(TestLab lab, CancellationToken cancellation)
     {
-        await Programs.BuildAsync(lab, ["Application", "--application-name", "shop"], [], cancellation);
+        await Programs.BuildAsync(lab, ["Application", "--application-name", "shop", "--login-key", "true"], [], cancellation);
         var folder = Path.Combine(lab.Root, "artifacts", "applications", "shop");
-        var variables = await VariablesAsync(lab, Path.Combine(folder, "container.json"), cancellation);
+        var variables = await VariablesAsync(lab, "shop", cancellation);
+        // Without the password, they can only use the key.
+        variables.RemoveAll(variable => variable.Item1 == "ELASTICSEARCH_LOGIN");
         var seen = new List<string>();
         foreach (var (program, file) in new[] { ("dotnet", "hello.cs"), ("python3", "hello.py"), ("node", "hello.mjs") })
         {
@@ -32,8 +34,10 @@ internal static class ApplicationTests
         return new(string.Join("; ", seen));
     }
 
-    private static async Task<List<(string, string)>> VariablesAsync(TestLab lab, string file, CancellationToken cancellation)
+    /// <summary>What ECS would give a task of the application now.</summary>
+    internal static async Task<List<(string, string)>> VariablesAsync(TestLab lab, string application, CancellationToken cancellation)
     {
+        var file = Path.Combine(lab.Root, "artifacts", "applications", application, "container.json");
         using var aws = new AwsClients(lab.Settings);
         var container = JsonNode.Parse(await File.ReadAllTextAsync(file, cancellation))!;
         var variables = container["environment"]!.AsArray().Select(each => ($"{each!["name"]}", $"{each["value"]}")).ToList();

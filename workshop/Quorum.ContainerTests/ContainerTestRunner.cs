@@ -29,6 +29,7 @@ public static class ContainerTestRunner
             TunnelTests.Roll,
             ClusterFolderTests.Applied,
             ApplicationTests.Samples,
+            .. ApiKeyTests.All,
             .. RestoreTests.All,
         ],
         .. BadDay.All.Where(day => day.OnRealNodes).Select(day => (ContainerTest[])[OnItsOwnCluster(day)]),
