@@ -24,6 +24,13 @@ public static class ElasticsearchArea
         });
         world.Set(nodes);
         app.MapOwn("GET", "node-writes", _ => Task.FromResult<object>(nodes.Writes));
+        var routes = nodes.Routes.Select(route => new { methods = route.Methods, path = route.Path, actions = route.Actions });
+        app.MapOwn("GET", "node-routes", _ => Task.FromResult<object>(routes));
+        app.MapOwn("PUT", "security-index", _ =>
+        {
+            nodes.MakeSecurityIndex();
+            return Task.FromResult<object>(new { });
+        });
         new SlotTimer(world, nodes).Start();
         // The runtime unless another takes its place: containers, where an engine answers and was not refused.
         if (world.Find<ITaskRuntime>() is null) world.Set<ITaskRuntime>(nodes);

@@ -12,7 +12,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// </summary>
 internal sealed class Guard(World world)
 {
-    private const string BasicScheme = "Basic ", BearerScheme = "Bearer ", NoIndex = "-*";
+    private const string BasicScheme = "Basic ", BearerScheme = "Bearer ";
     private const int MaxSeen = 1000;
 
     private static readonly TimeSpan CacheLife = TimeSpan.FromMinutes(20);
@@ -28,49 +28,35 @@ internal sealed class Guard(World world)
     public Caller Admit(NodeSecurity security, RestCall call, Route? route)
     {
         var caller = Authenticate(security, call);
-        foreach (var action in route?.Actions ?? [])
-            if (!ApiKeyChoice.IsOwnBusiness(caller, action, call)) Require(caller, action, Indices(caller, action, call));
+        if (route is null) return caller;
+
+        // A parameter can change what rights a call needs, so one that is not understood is refused first.
+        call.Allow(route.Parameters);
+        if (call.RunAs is not null) caller = RunAs(security, call, route, caller);
+        // Elasticsearch refuses this before it looks at any right.
+        if (route.Actions.Contains("indices:admin/delete")) Rest.RefuseWildcards(call);
+        Authorization.Check(caller, call, route);
         return caller;
     }
 
-    /// <param name="caller">Null on a node without security.</param>
-    /// <param name="indices">None for an action on the cluster, or on any one index.</param>
-    /// <exception cref="RestError">403.</exception>
-    public static void Require(Caller? caller, string action, params string[] indices)
+    /// <summary>The user of the header <c>es-security-runas-user</c>. One that does not exist is refused like a forbidden one.</summary>
+    private Caller RunAs(NodeSecurity security, RestCall call, Route route, Caller sender)
     {
-        if (caller is null) return;
-        var refused = indices.Where(index => !caller.May(action, index)).ToArray();
-        if (refused.Length == 0 && caller.May(action)) return;
-        var where = refused.Length == 0 ? "" : $" on indices [{string.Join(",", refused)}]";
-        var who = caller.Key is null
-            ? $"user [{caller.Name}] with effective roles [{string.Join(",", caller.Roles.Order(StringComparer.Ordinal))}]"
-            : $"API key id [{caller.Key.Id}] of user [{caller.Name}]";
-        throw new RestError(
-            403,
-            "security_exception",
-            $"action [{action}] is unauthorized for {who}{where}, this action is granted by the "
-                + $"{(Privileges.IsOfCluster(action) ? "cluster" : "index")} privileges [{string.Join(",", Privileges.Granting(action))}]");
+        var name = call.RunAs!;
+        var user = security.FileUsers.ContainsKey(name)
+            ? new StoredUser("", "", [SecurityDocuments.SuperuserRole], true)
+            : world.Do(() => SecurityDocuments.User(call.Node.Cluster, name));
+        if (name.Length == 0 || user is { Enabled: false })
+            throw Unauthorized($"unable to authenticate user [{sender.Name}] for REST request [{call.Path}]");
+        if (user is not null && sender.MayRunAs(name)) return WithRoles(call, name, user.Roles) with { RunBy = sender.Name };
+
+        Authorization.RequireKnownRights(sender);
+        var action = route.Actions.FirstOrDefault() ?? $"{route}";
+        throw Authorization.Denied(sender, action, $", because user [{sender.Name}] is unauthorized to run as [{name}]");
     }
 
-    /// <summary>The indices on which the call needs the action. Narrows a search's wildcards to what the caller may read.</summary>
-    private string[] Indices(Caller caller, string action, RestCall call)
-    {
-        // A bulk is checked item by item, and a scroll by who opened it.
-        if (Privileges.IsOfCluster(action) || action is "indices:data/write/bulk" or "indices:data/read/scroll") return [];
-        var names = call["index"] is { } given and not "_all" ? given.Split(',') : ["*"];
-        // Stricter than the real listings, which leave out what may not be seen: a roll must not overlook a shard.
-        if (action != "indices:data/read/search") return names;
-        var readable = world.Do(() =>
-            call.Node.Cluster?.Indices.Select(each => each.Name).Where(each => caller.May(action, each)).ToList());
-        string[] meant =
-        [
-            .. names.SelectMany(name => name.Contains('*') && !caller.May(action, name)
-                ? readable?.Where(each => Privileges.Matches(name, each)) ?? []
-                : [name]),
-        ];
-        call.Set("index", meant.Length > 0 ? string.Join(',', meant) : NoIndex);
-        return meant;
-    }
+    private Caller WithRoles(RestCall call, string name, IReadOnlyList<string> roles) => world.Do(() =>
+        new Caller(name, roles, [.. roles.Select(role => SecurityDocuments.Role(call.Node.Cluster, role)).OfType<StoredRole>()]));
 
     private Caller Authenticate(NodeSecurity security, RestCall call)
     {
@@ -95,8 +81,7 @@ internal sealed class Guard(World world)
             ? [SecurityDocuments.SuperuserRole]
             : FromIndex(security, call, name, password)?.Roles
                 ?? throw Unauthorized($"unable to authenticate user [{name}] for REST request [{call.Path}]");
-        return world.Do(() => new Caller(
-            name, roles, [.. roles.Select(role => SecurityDocuments.Role(call.Node.Cluster, role)).OfType<StoredRole>()]));
+        return WithRoles(call, name, roles);
     }
 
     // Without the index it answers as a real node does once its caches have ended.
@@ -120,7 +105,7 @@ internal sealed class Guard(World world)
 
         bool Accepts(StoredUser stored) => stored.Enabled && (stored.Hash.Length > 0
             ? Matches(stored.Hash, password, stored.Matches)
-            : security.BootstrapPassword is { } bootstrap && Same(password, bootstrap));
+            : isElastic && security.BootstrapPassword is { } bootstrap && Same(password, bootstrap));
     }
 
     private bool Matches(string hash, string password, Func<string, bool> check)

@@ -35,7 +35,7 @@ public sealed partial class Rest
     {
         static object? Waiting(ShardCopy copy, object? value) => copy.Active ? null : value;
         static object? Size(ShardCopy copy) => copy.Active ? new ByteSize(copy.Stored!.Bytes) : null;
-        return CatTable.Make(call, Copies(state, call["index"]),
+        return CatTable.Make(call, Copies(state, call),
             new("index i idx", c => c.Group.Index.Name),
             new("shard s sh", c => $"{c.Group.Number}"),
             new("prirep p pr primaryOrReplica", c => c.Primary ? "p" : "r"),
@@ -56,7 +56,7 @@ public sealed partial class Rest
     {
         static IEnumerable<StoredCopy> Stored(IndexState index, bool primaries) =>
             index.Shards.SelectMany(s => s.Copies).Where(c => c.Active && (c.Primary || !primaries)).Select(c => c.Stored!);
-        return CatTable.Make(call, Find(state, call["index"]),
+        return CatTable.Make(call, Find(state, call),
             new("health h", i => Lower(model.Health(state, [i]).Status)),
             new("status s", _ => "open"),
             new("index i idx", i => i.Name),
@@ -75,7 +75,7 @@ public sealed partial class Rest
         static object Files(ShardCopy copy) => copy.FileRecovery ? 1 : 0;
         object Percent(ShardCopy copy) => $"{Done(copy):0.0%}";
         ByteSize Bytes(ShardCopy copy, double share) => new(copy.FileRecovery ? (long)(copy.Group.Bytes * share) : 0);
-        var recovered = Copies(state, call["index"]).Where(c => c.Node is not null && c.RecoveryEnds > TimeSpan.Zero);
+        var recovered = Copies(state, call).Where(c => c.Node is not null && c.RecoveryEnds > TimeSpan.Zero);
         return CatTable.Make(call, recovered.Where(copy => !call.Flag("active_only") || Recovers(copy)),
             new("index i idx", c => c.Group.Index.Name),
             new("shard s sh", c => $"{c.Group.Number}"),
@@ -131,7 +131,7 @@ public sealed partial class Rest
 
     private object CatAllocation(RestCall call, ClusterState state)
     {
-        var unassigned = Copies(state, null).Count(copy => copy.Node is null);
+        var unassigned = Copies(state.Indices).Count(copy => copy.Node is null);
         IEnumerable<ElasticsearchNode?> rows = state.Nodes.Where(n => n.Roles.HoldsData());
         return CatTable.Make(call, unassigned > 0 ? rows.Append(null) : rows,
             new("shards s", n => n?.Copies ?? unassigned),

@@ -43,9 +43,9 @@ public sealed partial class Rest
     // Health does not fail for an index that is not there: it is red, and may be waited for.
     private ClusterHealth Count(RestCall call, ClusterState state, out bool missing)
     {
-        var names = call["index"]?.Split(',') ?? [];
-        missing = Array.Exists(names, name => !name.Contains('*') && state.Index(name) is null);
-        if (names.Length > 0) return model.Health(state, state.Indices.FindAll(index => Matches(names, index.Name)));
+        var choice = new IndexChoice(call, call.Route!);
+        missing = choice.Named.Any(name => WriteIndex(state, name) is null);
+        if (call["index"] is not null) return model.Health(state, [.. choice.Of(state)]);
         // During a roll every node is asked several times a second.
         if (_counted.State != state || _counted.Revision != model.Revision) _counted = (state, model.Revision, model.Health(state));
         return _counted.Health with { PendingTasks = state.PendingTasks };
@@ -187,13 +187,15 @@ public sealed partial class Rest
     private object HealthReport(RestCall call)
     {
         var state = model.HasMaster(call.Node) ? call.Node.Cluster : null;
+        // A node fetches the disks' state with the caller's rights, and hides a refusal.
+        var seesDisks = call.Caller?.May("cluster:monitor/fetch/health/info") ?? true;
         var indicators = new Dictionary<string, (string Status, string Symptom)>
         {
             ["master_is_stable"] = state is null
                 ? ("red", "No master node observed in the last 30s, and the master eligible nodes are unable to form a quorum")
                 : ("green", "The cluster has a stable master node"),
             ["shards_availability"] = state is null ? Unknown : Availability(state),
-            ["disk"] = state is null ? Unknown : Disks(state),
+            ["disk"] = state is null || !seesDisks ? Unknown : Disks(state),
             ["slm"] = state is null ? Unknown
                 : state.SlmMode == "RUNNING" ? ("green", "Snapshot Lifecycle Management is running")
                 : ("yellow", "Snapshot Lifecycle Management is not running"),
@@ -217,7 +219,7 @@ public sealed partial class Rest
     {
         var health = model.Health(state);
         // A replica that waits for a node marked as restarting is expected to be missing, so it does not turn the indicator yellow.
-        var waiting = Copies(state, null).Count(copy =>
+        var waiting = Copies(state.Indices).Count(copy =>
             copy is { Primary: false, Node: null, Reason: UnassignedReason.NodeRestarting, Delayed: true });
         var missing = health.Unassigned + health.Initializing - waiting;
         return health.Status == HealthStatus.Green

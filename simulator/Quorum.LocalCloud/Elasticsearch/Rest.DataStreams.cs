@@ -19,8 +19,10 @@ public sealed partial class Rest
     ];
 
     /// <summary>Null for an index that backs none.</summary>
-    internal static string? StreamOf(IndexState index) =>
-        index.Name[0] == '.' && BackingIndex().Match(index.Name) is { Success: true } found ? found.Groups["stream"].Value : null;
+    internal static string? StreamOf(IndexState index) => StreamOf(index.Name);
+
+    internal static string? StreamOf(string index) =>
+        index is ['.', ..] && BackingIndex().Match(index) is { Success: true } found ? found.Groups["stream"].Value : null;
 
     private static int Generation(IndexState backing) =>
         int.Parse(BackingIndex().Match(backing.Name).Groups["generation"].Value, CultureInfo.InvariantCulture);
@@ -32,15 +34,15 @@ public sealed partial class Rest
     private static bool IsStream(ClusterState state, string name) =>
         state.Index(name) is null && Definitions.TemplateFor(state, name).Value?["data_stream"] is not null;
 
-    private static IEnumerable<IGrouping<string, IndexState>> Streams(ClusterState state, string? names) =>
-        from index in Find(state, names)
-        where StreamOf(index) is { } stream && Matches(names?.Split(',') ?? ["*"], stream)
+    private static IEnumerable<IGrouping<string, IndexState>> Streams(ClusterState state, RestCall call) =>
+        from index in Find(state, call)
+        where StreamOf(index) is { } stream && Matches(call["index"]?.Split(',') ?? ["*"], stream)
         orderby Generation(index)
         group index by StreamOf(index)!;
 
     private static object DataStreams(RestCall call, ClusterState state) => new
     {
-        data_streams = Streams(state, call["index"]).Select(stream => new
+        data_streams = Streams(state, call).Select(stream => new
         {
             name = stream.Key,
             timestamp_field = new { name = Timestamp },
@@ -80,7 +82,7 @@ public sealed partial class Rest
     }
 
     private UpdateOutcome DeleteStreams(RestCall call, ClusterState state) =>
-        Each(Streams(state, call["index"]).SelectMany(stream => stream), index => model.DeleteIndex(call.Node, index.Name));
+        Each(Streams(state, call).SelectMany(stream => stream), index => model.DeleteIndex(call.Node, index.Name));
 
     private Task<RestReply> RollOverAsync(RestCall call)
     {
@@ -90,7 +92,7 @@ public sealed partial class Rest
             call,
             state =>
             {
-                old = WriteIndex(state, name)?.Name ?? throw RestError.Argument($"rollover target [{name}] does not exist");
+                old = WriteIndex(state, name)?.Name ?? throw RestError.Missing($"rollover target [{name}] does not exist");
                 return old == name ? throw RestError.NotModelled(call, "not a data stream") : AddBackingIndex(call, state, name);
             },
             state => new

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.LocalCloud.Elasticsearch.Security;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
@@ -96,12 +97,14 @@ public sealed partial class Rest
     /// <summary>Tries until acknowledged, refused, or out of time, as a coordinating node does.</summary>
     private async Task<(int Status, JsonObject Line)> WriteAsync(RestCall call, Write write)
     {
-        Guard.Require(call.Caller, write.Action, write.Index);
         if (write.Operation != WriteOperation.Delete) CheckSource(write.Source);
         var timeout = call.Time("timeout", DefaultWriteTimeout);
         var wait = WaitFor(call);
         await EnsureIndexAsync(call, write, timeout);
+        Authorization.Require(call.Caller, $"{Bulk}[s]", write.Index);
+        Authorization.Require(call.Caller, write.Action, write.Index);
         write = world.Do(() => IntoStream(call.Node.Cluster, write));
+        RequireRightToAddFields(call, write);
         WriteResult result = default;
         var done = await UntilAsync(
             call,
@@ -147,6 +150,17 @@ public sealed partial class Rest
             throw new RestError(400, "document_parsing_exception", "[1:1] failed to parse: not a JSON object");
     }
 
+    /// <summary>Simulated nodes keep no mappings. They only know that an empty document adds nothing to an index that is in use.</summary>
+    private void RequireRightToAddFields(RestCall call, Write write)
+    {
+        if (write.Operation == WriteOperation.Delete || call.Caller?.MayAddFields(write.Index) != false) return;
+
+        var isInUse = world.Do(() =>
+            call.Node.Cluster?.Index(write.Index)?.Shards.Any(shard => shard.Primary.Stored?.Documents.Count > 0) ?? false);
+        if (!isInUse || ParseObject(write.Source) is not [])
+            throw RestError.NotModelled(call, $"whether the document has a new field; the user lacks {Privileges.AddFields}");
+    }
+
     // action.auto_create_index is on by default.
     private async Task EnsureIndexAsync(RestCall call, Write write, TimeSpan timeout)
     {
@@ -155,7 +169,7 @@ public sealed partial class Rest
         if (there == "yes") return;
         if (there is null) throw RestError.NoMasterBlock();
         if (write.Operation == WriteOperation.Delete) throw RestError.IndexNotFound(write.Index);
-        Guard.Require(call.Caller, "indices:admin/auto_create", write.Index);
+        Authorization.RequireOnOne(call.Caller, "indices:admin/auto_create", write.Index);
         CheckName(write.Index);
         await UpdateAsync(
             call, state => WriteIndex(state, write.Index) is null ? CreateIndex(call, state, write.Index, []) : UpdateOutcome.Done);
@@ -207,6 +221,7 @@ public sealed partial class Rest
     {
         var name = call["index"]!;
         var index = View(call.Node).Index(name) ?? throw RestError.IndexNotFound(name);
+        if (call["_mget"] is not null) Authorization.Require(call.Caller, "indices:data/read/mget[shard]", name);
         var copy = Choose(call, index.Shards[Models.Elasticsearch.Routing.Shard(id, index.Shards.Length)], call.Query("preference"))
             ?? throw new RestError(
                 503, "no_shard_available_action_exception", $"No shard available for [get [{name}][{id}]: routing [null]]");

@@ -18,11 +18,8 @@ public sealed partial class Rest
 
     private object ExplainLifecycle(RestCall call, ClusterState state)
     {
-        var takesHidden = call["index"]?.Contains('*') != true || call.Query("expand_wildcards")?.Split(',') is { } kinds
-            && kinds.Intersect(["all", "hidden"]).Any();
         var indices =
-            from index in Find(state, call["index"])
-            where takesHidden || index.Settings.GetValueOrDefault("index.hidden") != "true"
+            from index in Find(state, call)
             let policy = index.Settings.GetValueOrDefault(PolicySetting)
             let step = StepOf(state, index)
             where policy is { Length: > 0 } || !call.Flag("only_managed")

@@ -41,9 +41,26 @@ public sealed partial class Rest
             : state.Indices.Where(index => Matches(wanted, index.Name) || (StreamOf(index) is { } stream && Matches(wanted, stream)));
     }
 
+    /// <summary>The indices that the call's path means.</summary>
+    private static IEnumerable<IndexState> Find(ClusterState state, RestCall call)
+    {
+        var choice = new IndexChoice(call, call.Route!);
+        var missing = choice.Named.FirstOrDefault(name => WriteIndex(state, name) is null);
+        return missing is null ? choice.Of(state) : throw RestError.IndexNotFound(missing);
+    }
+
+    private static IEnumerable<ShardCopy> Copies(ClusterState state, RestCall call) => Copies(Find(state, call));
+
     /// <summary>Their copies by shard, the primary first.</summary>
-    private static IEnumerable<ShardCopy> Copies(ClusterState state, string? names) =>
-        Find(state, names).SelectMany(index => index.Shards).SelectMany(shard => shard.Copies.OrderBy(copy => copy.Primary ? 0 : 1));
+    private static IEnumerable<ShardCopy> Copies(IEnumerable<IndexState> indices) =>
+        indices.SelectMany(index => index.Shards).SelectMany(shard => shard.Copies.OrderBy(copy => copy.Primary ? 0 : 1));
+
+    /// <summary>Only a name can be missing. A wildcard that finds nothing is answered with 200.</summary>
+    private static RestReply Exists(RestCall call, ClusterState state)
+    {
+        var isMissing = new IndexChoice(call, call.Route!).Named.Any(name => WriteIndex(state, name) is null);
+        return RestReply.Empty(isMissing ? 404 : 200);
+    }
 
     private async Task<RestReply> CreateIndexAsync(RestCall call)
     {
@@ -154,10 +171,16 @@ public sealed partial class Rest
         if (!valid) throw RestError.Argument($"Failed to parse value [{value}] for setting [{key}]");
     }
 
-    private UpdateOutcome DeleteIndex(RestCall call, ClusterState state)
+    internal static void RefuseWildcards(RestCall call)
     {
         var names = call["index"]!;
         if (names.Contains('*') || names == "_all") throw RestError.Argument("Wildcard expressions or all indices are not allowed");
+    }
+
+    private UpdateOutcome DeleteIndex(RestCall call, ClusterState state)
+    {
+        RefuseWildcards(call);
+        var names = call["index"]!;
         foreach (var index in Find(state, names))
             if (StreamOf(index) is { } stream && WriteIndex(state, stream) == index)
                 throw RestError.Argument($"index [{index.Name}] is the write index for data stream [{stream}] and cannot be deleted");
@@ -178,7 +201,7 @@ public sealed partial class Rest
     };
 
     private object IndexSettings(RestCall call, ClusterState state) =>
-        Find(state, call["index"]).ToDictionary(index => index.Name, index => new { settings = call.Nest(AllSettings(index)) });
+        Find(state, call).ToDictionary(index => index.Name, index => new { settings = call.Nest(AllSettings(index)) });
 
     private Task<RestReply> PutIndexSettingsAsync(RestCall call)
     {
@@ -187,7 +210,7 @@ public sealed partial class Rest
         foreach (var (key, value) in changes) CheckPlacement(key, value);
         return UpdateAsync(call, state =>
         {
-            var indices = Find(state, call["index"]).ToArray();
+            var indices = Find(state, call).ToArray();
             foreach (var index in indices) foreach (var key in changes.Keys) CheckIndexSetting(call, key, index);
             return Each(indices, index => model.PutIndexSettings(call.Node, index, changes));
         });
@@ -197,14 +220,19 @@ public sealed partial class Rest
     {
         var changes = new Dictionary<string, string?> { [IndexState.WriteBlockSetting] = "true" };
         if (call.Node.Version >= new ElasticsearchVersion(8, 18, 0)) changes[IndexState.VerifiedSetting] = "true";
+        List<IndexState> open = [];
         return UpdateAsync(
             call,
-            state => Each(Find(state, call["index"]), index => model.PutIndexSettings(call.Node, index, changes)),
-            state => new
+            state =>
+            {
+                open = [.. Find(state, call).Where(index => changes.Any(each => index.Settings.GetValueOrDefault(each.Key) != each.Value))];
+                return Each(open, index => model.PutIndexSettings(call.Node, index, changes));
+            },
+            _ => new
             {
                 acknowledged = true,
-                shards_acknowledged = true,
-                indices = Find(state, call["index"]).Select(index => new { name = index.Name, blocked = true }),
+                shards_acknowledged = open.Count > 0,
+                indices = open.Select(index => new { name = index.Name, blocked = true }),
             });
     }
 
@@ -212,7 +240,7 @@ public sealed partial class Rest
     private async Task<RestReply> FlushAsync(RestCall call)
     {
         await UntilAsync(
-            call, () => Copies(View(call.Node), call["index"]).All(copy => copy.Active || !copy.Primary) ? "active" : null,
+            call, () => Copies(View(call.Node), call).All(copy => copy.Active || !copy.Primary) ? "active" : null,
             TimeSpan.FromMinutes(1));
         return await Here(flush => OnCopies(flush, _ => { }))(call);
     }
@@ -222,7 +250,7 @@ public sealed partial class Rest
 
     private object OnCopies(RestCall call, Action<StoredCopy> act)
     {
-        var copies = Copies(View(call.Node), call["index"]).ToArray();
+        var copies = Copies(View(call.Node), call).ToArray();
         var reached = Array.FindAll(copies, copy => model.CanRead(call.Node, copy));
         foreach (var copy in reached) act(copy.Stored!);
         return new { _shards = new { total = copies.Length, successful = reached.Length, failed = 0 } };

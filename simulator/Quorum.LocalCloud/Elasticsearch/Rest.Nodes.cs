@@ -1,3 +1,4 @@
+using Quorum.LocalCloud.Elasticsearch.Security;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
@@ -45,6 +46,7 @@ public sealed partial class Rest
     private object NodeStats(RestCall call)
     {
         var wants = Wanted(call, call["metric"], StatMetrics);
+        if (wants("fs")) Authorization.Require(call.Caller, AllocationStats);
         return Nodes(call, call["node"], node => new
         {
             timestamp = world.UtcNow.ToUnixTimeMilliseconds(),
@@ -117,7 +119,7 @@ public sealed partial class Rest
             var (certificate, file, hasKey) = each;
             return new
             {
-                path = $"{Security.NodeSecurity.Folder}/{file}",
+                path = $"{NodeSecurity.Folder}/{file}",
                 format = "PEM",
                 subject_dn = certificate.Subject,
                 serial_number = certificate.SerialNumber.ToLowerInvariant(),

@@ -16,7 +16,7 @@ public sealed partial class Rest
 
     private static object Resolve(RestCall call, ClusterState state) => new
     {
-        indices = Find(state, call["index"]).Select(index => new { name = index.Name, attributes = new[] { "open" } }),
+        indices = Find(state, call).Select(index => new { name = index.Name, attributes = new[] { "open" } }),
         aliases = Array.Empty<object>(),
         data_streams = Array.Empty<object>(),
     };

@@ -7,6 +7,13 @@ public sealed partial class Rest
     private const string Writing = "refresh wait_for_active_shards timeout";
     private const string Searching = "q preference size from track_total_hits scroll";
 
+    /// <summary>A node asks the master for the disks' watermarks, with the caller's rights.</summary>
+    private const string AllocationStats = "cluster:monitor/allocation/stats";
+    private const string StatsWithDisks = $"cluster:monitor/nodes/stats {AllocationStats}";
+
+    /// <summary>A node turns the write of one document into a bulk.</summary>
+    private const string Bulk = "indices:data/write/bulk";
+
     internal Route[] Routes => field ??=
     [
         new("GET|HEAD", "/", "cluster:monitor/main", Here(Root)),
@@ -14,7 +21,7 @@ public sealed partial class Rest
         new("GET", "/_xpack", "cluster:monitor/xpack/info", Here(Features)),
 
         new("GET", "/_cluster/health/{index?}", "cluster:monitor/health", HealthAsync, "local timeout wait_for_status wait_for_nodes "
-            + "wait_for_events wait_for_no_initializing_shards wait_for_no_relocating_shards"),
+            + "wait_for_events wait_for_no_initializing_shards wait_for_no_relocating_shards") { Wildcards = Wildcards.All },
         new("GET", "/_cluster/settings", "cluster:monitor/settings", FromState(Settings), "include_defaults flat_settings"),
         new("PUT", "/_cluster/settings", "cluster:admin/settings/update", PutSettingsAsync, "flat_settings timeout"),
         new("GET", "/_cluster/state/{metric?}/{index?}", "cluster:monitor/state", StateAsync, "local flat_settings expand_wildcards"),
@@ -36,15 +43,19 @@ public sealed partial class Rest
         new("GET", "/_nodes/{node}/stats/{metric?}", "cluster:monitor/nodes/stats", Here(NodeStats)),
         new("GET", "/_nodes/{node?}/{metric?}", "cluster:monitor/nodes/info", Here(NodeInfo), "flat_settings"),
 
-        new("GET", "/_cat/nodes", "cluster:monitor/state", FromState(CatNodes), Cat),
-        new("GET", "/_cat/shards/{index?}", "cluster:monitor/state indices:monitor/stats", FromState(CatShards), Cat),
-        new("GET", "/_cat/indices/{index?}", "cluster:monitor/state indices:monitor/stats", FromState(CatIndices), Cat),
-        new("GET", "/_cat/recovery/{index?}", "cluster:monitor/state indices:monitor/stats", FromState(CatRecovery), Cat),
+        new("GET", "/_cat/nodes", $"cluster:monitor/state cluster:monitor/nodes/info {StatsWithDisks}", FromState(CatNodes), Cat),
+        new("GET", "/_cat/shards/{index?}", "indices:monitor/stats cluster:monitor/state", FromState(CatShards), Cat)
+        {
+            Wildcards = Wildcards.All,
+        },
+        new("GET", "/_cat/indices/{index?}", "indices:monitor/settings/get cluster:monitor/state indices:monitor/stats",
+            FromState(CatIndices), Cat),
+        new("GET", "/_cat/recovery/{index?}", "indices:monitor/recovery", FromState(CatRecovery), Cat),
         new("GET", "/_cat/health", "cluster:monitor/health", FromState(CatHealth), Cat),
         new("GET", "/_cat/master", "cluster:monitor/state", FromState(CatMaster), Cat),
-        new("GET", "/_cat/allocation", "cluster:monitor/state", FromState(CatAllocation), Cat),
-        new("GET", "/_cat/pending_tasks", "cluster:monitor/state", FromState(CatPendingTasks), Cat),
-        new("GET", "/_cat/nodeattrs", "cluster:monitor/state", FromState(CatAttributes), Cat),
+        new("GET", "/_cat/allocation", $"cluster:monitor/state {StatsWithDisks}", FromState(CatAllocation), Cat),
+        new("GET", "/_cat/pending_tasks", "cluster:monitor/task", FromState(CatPendingTasks), Cat),
+        new("GET", "/_cat/nodeattrs", "cluster:monitor/state cluster:monitor/nodes/info", FromState(CatAttributes), Cat),
 
         new("GET", "/_migration/deprecations", "cluster:admin/xpack/deprecation/info", FromState(Deprecations)),
         // No feature of the simulated nodes keeps a system index.
@@ -52,8 +63,8 @@ public sealed partial class Rest
             FromState((_, _) => new { features = Array.Empty<string>(), migration_status = "NO_MIGRATION_NEEDED" })),
 
         new("GET", "/_ssl/certificates", "cluster:monitor/xpack/ssl/certificates/get", Here(Certificates)),
-        new("GET", "/_security/_authenticate", "", Here(Authenticated)),
-        new("GET", "/_security/user/_privileges", "", Here(OwnPrivileges)),
+        new("GET", "/_security/_authenticate", "cluster:admin/xpack/security/user/authenticate", Here(Authenticated)),
+        new("GET", "/_security/user/_privileges", "cluster:admin/xpack/security/user/list_privileges", Here(OwnPrivileges)),
         new("GET", "/_security/user/{name?}", "cluster:admin/xpack/security/user/get", FromState(User)),
         new("PUT|POST", "/_security/user/{name}", "cluster:admin/xpack/security/user/put", PutUserAsync, "refresh"),
         new("PUT|POST", "/_security/user/{name}/_password", "cluster:admin/xpack/security/user/change_password", PutPasswordAsync,
@@ -94,15 +105,15 @@ public sealed partial class Rest
         new("PUT|POST", "/_slm/policy/{id}/_execute", "cluster:admin/slm/execute", ExecutePolicyAsync),
 
         new("POST", "/_search/scroll", "indices:data/read/scroll", Here(Scroll)),
-        new("DELETE", "/_search/scroll", "indices:data/read/scroll", Here(CloseScroll)),
+        new("DELETE", "/_search/scroll", "", Here(CloseScroll)),
         new("GET|POST", "/{index?}/_search", "indices:data/read/search", Here(Search), Searching),
         new("GET|POST", "/{index?}/_count", "indices:data/read/search", Here(Count), Searching),
-        new("POST|PUT", "/{index?}/_bulk", "indices:data/write/bulk", BulkAsync, $"{Writing} pipeline"),
+        new("POST|PUT", "/{index?}/_bulk", Bulk, BulkAsync, $"{Writing} pipeline"),
         new("GET|POST", "/{index}/_mget", "indices:data/read/mget", Here(MultiGet), "preference realtime _source"),
         new("GET", "/{index}/_doc/{id}", "indices:data/read/get", Here(Get), "preference realtime"),
-        new("PUT|POST", "/{index}/_doc/{id?}", "indices:data/write/index", WriteAsync, $"{Writing} op_type"),
-        new("PUT|POST", "/{index}/_create/{id}", "indices:data/write/index", WriteAsync, Writing),
-        new("DELETE", "/{index}/_doc/{id}", "indices:data/write/delete", WriteAsync, Writing),
+        new("PUT|POST", "/{index}/_doc/{id?}", $"indices:data/write/index {Bulk}", WriteAsync, $"{Writing} op_type"),
+        new("PUT|POST", "/{index}/_create/{id}", $"indices:data/write/index {Bulk}", WriteAsync, Writing),
+        new("DELETE", "/{index}/_doc/{id}", $"indices:data/write/delete {Bulk}", WriteAsync, Writing),
         new("GET|POST", "/{index?}/_refresh", "indices:admin/refresh", Here(call => OnCopies(call, copy => copy.Refresh()))),
         new("GET|POST", "/{index?}/_flush", "indices:admin/flush", FlushAsync, "force wait_if_ongoing"),
 
@@ -110,8 +121,7 @@ public sealed partial class Rest
         new("GET", "/{index?}/_settings", "indices:monitor/settings/get", FromState(IndexSettings), "local flat_settings expand_wildcards"),
         new("PUT", "/{index}/_settings", "indices:admin/settings/update", PutIndexSettingsAsync, "timeout"),
         new("PUT", "/{index}/_block/write", "indices:admin/block/add", BlockWritesAsync, "timeout"),
-        new("HEAD", "/{index}", "indices:admin/get",
-            FromState((call, state) => RestReply.Empty(Find(state, call["index"]).Any() ? 200 : 404)), "local"),
+        new("HEAD", "/{index}", "indices:admin/get", FromState(Exists), "local"),
         new("PUT", "/{index}", "indices:admin/create", CreateIndexAsync, "wait_for_active_shards timeout"),
         new("DELETE", "/{index}", "indices:admin/delete", Change(DeleteIndex), "timeout ignore_unavailable"),
     ];

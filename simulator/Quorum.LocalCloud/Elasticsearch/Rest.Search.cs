@@ -47,7 +47,7 @@ public sealed partial class Rest
     {
         if (call.Query("q") is not null) throw RestError.NotModelled(call, "q");
         var match = Query(call, json["query"]);
-        var groups = Find(View(call.Node), call["index"]).SelectMany(index => index.Shards).ToArray();
+        var groups = Find(View(call.Node), call).SelectMany(index => index.Shards).ToArray();
         var preference = call.Query("preference");
         if (preference?.Split(':') is ["_shards", var numbers])
             (groups, preference) = ([.. groups.Where(group => numbers.Split(',').Contains($"{group.Number}"))], null);

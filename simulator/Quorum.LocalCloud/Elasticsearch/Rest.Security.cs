@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.LocalCloud.Elasticsearch.Security;
 using Quorum.Models.Elasticsearch;
@@ -7,10 +8,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // Users and roles. On a node without security these calls do not exist.
 public sealed partial class Rest
 {
-    private const int MinPassword = 6;
-
-    private static readonly string[] ReservedUsers =
-        [SecurityDocuments.Elastic, "kibana_system", "logstash_system", "beats_system", "apm_system", "remote_monitoring_user"];
+    private static IEnumerable<string> ReservedUsers => SecurityDocuments.BuiltInUsers.Keys;
 
     private static Caller Known(RestCall call) =>
         call.Caller ?? throw RestError.Argument($"no handler found for uri [{call.Path}] and method [{call.Method}]");
@@ -53,7 +51,7 @@ public sealed partial class Rest
         new { names = index.Names, privileges = index.Privileges, allow_restricted_indices = index.AllowRestrictedIndices };
 
     private static object User(RestCall call, ClusterState state) =>
-        SecurityListing(call, state, SecurityDocuments.UserId(""), [SecurityDocuments.Elastic], name =>
+        SecurityListing(call, state, SecurityDocuments.UserId(""), ReservedUsers, name =>
             SecurityDocuments.User(state, name) is not { } user ? null : new
             {
                 username = name,
@@ -63,7 +61,7 @@ public sealed partial class Rest
             });
 
     private static object Role(RestCall call, ClusterState state) =>
-        SecurityListing(call, state, SecurityDocuments.RoleId(""), SecurityDocuments.ReservedRoles.Keys, name =>
+        SecurityListing(call, state, SecurityDocuments.RoleId(""), ReservedRoles.All.Keys, name =>
             SecurityDocuments.Role(state, name) is not { } role ? null : ShownRole(role));
 
     private static object ShownRole(StoredRole role) => new
@@ -94,17 +92,23 @@ public sealed partial class Rest
 
     private Task<RestReply> PutUserAsync(RestCall call)
     {
-        Known(call);
+        var caller = Known(call);
         var name = call["name"]!;
         if (ReservedUsers.Contains(name)) throw RestError.Argument($"user [{name}] is reserved and only the password can be changed");
+        CheckSecurityName("User", name);
+
         var body = call.Json("password", "roles", "metadata", "enabled");
-        var password = body["password"]?.ToString();
-        if (password is not null) CheckPassword(password);
+        RequireKind(body, "enabled", "boolean", JsonValueKind.True, JsonValueKind.False);
+        RequireKind(body, "metadata", "object", JsonValueKind.Object);
+        var password = Password(body);
+        var roles = RolesOfUser(body);
+        var enabled = (bool?)body["enabled"] ?? true;
+        if (!enabled && caller.Key is null && caller.Name == name)
+            throw RestError.Invalid("native and reserved realm users may not update the enabled status of their own account");
+
         return PutAsync(call, SecurityDocuments.UserId(name), state =>
         {
             var present = SecurityDocuments.User(state, name);
-            var roles = Texts(body["roles"] ?? throw RestError.Invalid("roles are missing"));
-            var enabled = (bool?)body["enabled"] ?? true;
             var user = password is not null ? StoredUser.Make(password, roles, enabled)
                 : present is not null ? present with { Roles = roles, Enabled = enabled }
                 : throw RestError.Invalid("password must be specified unless you are updating an existing user");
@@ -116,8 +120,7 @@ public sealed partial class Rest
     {
         Known(call);
         var name = call["name"]!;
-        var password = $"{call.Json("password")["password"] ?? throw RestError.Invalid("password is missing")}";
-        CheckPassword(password);
+        var password = Password(call.Json("password")) ?? throw RestError.Invalid("password is missing");
         return PutAsync(call, SecurityDocuments.UserId(name), state =>
         {
             var present = SecurityDocuments.User(state, name) ?? throw RestError.Invalid("user must exist in order to change password");
@@ -136,8 +139,9 @@ public sealed partial class Rest
     private Task<RestReply> PutRoleAsync(RestCall call)
     {
         Known(call);
-        if (SecurityDocuments.ReservedRoles.ContainsKey(call["name"]!))
+        if (ReservedRoles.All.ContainsKey(call["name"]!))
             throw RestError.Invalid($"Role [{call["name"]}] is reserved and may not be used.");
+        CheckSecurityName("Role", call["name"]!);
         var role = ReadRole(call, call["name"]!, call.Json());
         return PutAsync(call, SecurityDocuments.RoleId(call["name"]!), _ => role, known => new { role = new { created = !known } });
     }
@@ -165,6 +169,7 @@ public sealed partial class Rest
         };
         if (role.Indices.Any(index => index.Names.Count == 0 || index.Privileges.Count == 0))
             throw RestError.Parse($"failed to parse indices privileges for role [{name}]. missing [names] or [privileges]");
+        foreach (var pattern in role.Indices.SelectMany(index => index.Names)) CheckIndexPattern(call, pattern);
         if (role.Cluster.FirstOrDefault(privilege => !Privileges.IsKnown("cluster:", privilege)) is { } cluster)
             throw RestError.Invalid($"unknown cluster privilege [{cluster}]");
         if (role.Indices.SelectMany(i => i.Privileges).FirstOrDefault(each => !Privileges.IsKnown("indices:", each)) is { } other)
@@ -176,8 +181,18 @@ public sealed partial class Rest
     {
         Known(call);
         var name = call["name"]!;
-        if (SecurityDocuments.ReservedRoles.ContainsKey(name)) throw RestError.Argument($"role [{name}] is reserved and cannot be deleted");
+        if (ReservedRoles.All.ContainsKey(name)) throw RestError.Argument($"role [{name}] is reserved and cannot be deleted");
         return PutAsync(call, SecurityDocuments.RoleId(name), _ => null, known => RestReply.Of(new { found = known }, known ? 200 : 404));
+    }
+
+    /// <summary>A real cluster always has the index, so "no such index" would mislead.</summary>
+    private void RefuseMissingSecurityIndex(RestCall call)
+    {
+        var named = call["index"]?.Split(',').FirstOrDefault(name => name is SecurityDocuments.Index or ".security");
+        if (call.Caller is null || named is null) return;
+
+        if (world.Do(() => call.Node.Cluster?.Index(named)) is null)
+            throw RestError.NotModelled(call, $"the index {named}: users and roles are kept in the cluster's state");
     }
 
     private static void RequireSecurityIndex(ClusterState state)
@@ -195,11 +210,6 @@ public sealed partial class Rest
 
     private static string[] Texts(JsonNode? list) =>
         list is JsonValue ? [$"{list}"] : [.. (list as JsonArray ?? []).Select(text => $"{text}")];
-
-    private static void CheckPassword(string password)
-    {
-        if (password.Length < MinPassword) throw RestError.Invalid($"passwords must be at least [{MinPassword}] characters long");
-    }
 
     /// <param name="document">Null: it is removed.</param>
     /// <param name="answer">Is told whether there was one of this id.</param>

@@ -27,7 +27,8 @@ public sealed partial class Rest
     private object State(RestCall call, ClusterState state)
     {
         var wants = Wanted(call, call["metric"], StateMetrics);
-        var indices = Find(state, call["index"]).ToArray();
+        // The state leaves out a name that it does not have. Without any name it has the hidden indices too.
+        IndexState[] indices = call["index"] is null or "_all" ? [.. state.Indices] : [.. new IndexChoice(call, call.Route!).Of(state)];
         return new
         {
             cluster_name = state.Name,
@@ -113,12 +114,12 @@ public sealed partial class Rest
             var shard = (int)(json["shard"] ?? throw RestError.Argument("shard must be specified"))!;
             var primary = (bool)(json["primary"] ?? throw RestError.Argument("primary must be specified"))!;
             var on = (string?)json["current_node"];
-            copy = Copies(state, $"{named}").Where(c => c.Group.Number == shard && c.Primary == primary)
+            copy = Copies(Find(state, $"{named}")).Where(c => c.Group.Number == shard && c.Primary == primary)
                 .Where(c => on is null || on == c.Node?.Name || on == c.Node?.Id).MinBy(c => c.Node is null ? 0 : 1)
                 ?? throw RestError.Argument($"No shard routing found for [{named}][{shard}]");
         }
         else
-            copy = Copies(state, null).Where(c => c.Node is null).MinBy(c => c.Primary ? 0 : 1)
+            copy = Copies(state.Indices).Where(c => c.Node is null).MinBy(c => c.Primary ? 0 : 1)
                 ?? throw RestError.Argument(
                     "No shard was specified in the request which means the response should explain a randomly-chosen unassigned shard, "
                         + "but there are no unassigned shards in this cluster. To explain the allocation of an assigned shard you must "

@@ -36,9 +36,12 @@ public sealed partial class Rest(World world, ClusterModel model, NodeSecurities
         try
         {
             var route = Array.Find(Routes, each => each.Takes(call));
+            if (route is not null && OtherApis.Hides(call, route)) route = null;
+            call.Route = route;
             if (securities.Find(call.Node) is { } security) call.Caller = _guard.Admit(security, call, route);
             if (route is null) throw RestError.NotModelled(call);
             call.Allow(route.Parameters);
+            RefuseMissingSecurityIndex(call);
             foreach (var action in route.Actions.Where(action => call.Method is not ("GET" or "HEAD") && !IsReading(action)))
                 Writes.AddOrUpdate(action, 1, (_, count) => count + 1);
             var reply = await route.Answer(call);
@@ -50,6 +53,8 @@ public sealed partial class Rest(World world, ClusterModel model, NodeSecurities
         {
             // Names the user and the action; what was presented as password is in no message.
             if (e.Status is 401 or 403) world.Log.Write($"node {call.Node.Name}: {call.Method} {call.Path}: {e.Status} {e.Message}");
+            // The answer to HEAD has no body that could say it.
+            if (e.IsNotModelled && call.Method == "HEAD") call.Warn(e.Reason!);
             return new RestReply(e.Status, e.Body, Pretty: call.Flag("pretty"));
         }
     }

@@ -20,11 +20,15 @@ public sealed class RestCall(ElasticsearchNode node, HttpRequest request, string
     public string Path { get; } = request.Path.Value ?? "/";
     public string Body => body;
     public string? Authorization => request.Headers.Authorization;
+    public string? RunAs => request.Headers["es-security-runas-user"];
     public string[] Segments { get; } =
         [.. (request.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries).Select(Uri.UnescapeDataString)];
 
     /// <summary>Who asks; null on a node without security.</summary>
     public Security.Caller? Caller { get; set; }
+
+    /// <summary>The route that took the call; null until one has.</summary>
+    internal Route? Route { get; set; }
 
     /// <summary>The value at this place of the route's path; null when it was left out.</summary>
     public string? this[string name] => _path.GetValueOrDefault(name);
@@ -32,8 +36,9 @@ public sealed class RestCall(ElasticsearchNode node, HttpRequest request, string
     /// <summary>What was stored without being understood. The answer says so in its <c>Warning</c> headers.</summary>
     internal SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
 
-    internal void StoresOnly(string what) => Warnings.Add(
-        $"simulated nodes store {string.Concat(what.Where(FitsAHeader))}, but neither check it nor act on it");
+    internal void StoresOnly(string what) => Warn($"simulated nodes store {what}, but neither check it nor act on it");
+
+    internal void Warn(string text) => Warnings.Add(string.Concat(text.Where(FitsAHeader)));
 
     private static bool FitsAHeader(char ch) => ch is >= ' ' and <= '~' and not ('"' or '\\');
 
@@ -49,10 +54,11 @@ public sealed class RestCall(ElasticsearchNode node, HttpRequest request, string
     public static TimeSpan Time(string name, string text) => TimeValue.Parse(text) ?? throw RestError.Argument(
         $"failed to parse setting [{name}] with value [{text}] as a time value: unit is missing or unrecognized");
 
-    /// <summary>Refuses parameters that the API does not know, as the real server does.</summary>
+    /// <summary>Refuses parameters that no API knows as the real server does, and those that only the simulator lacks by name.</summary>
     public void Allow(string[] names)
     {
         var unknown = request.Query.Keys.Where(k => !names.Contains(k) && !Common.Contains(k)).Order(StringComparer.Ordinal).ToArray();
+        if (unknown.Length > 0 && unknown.All(OtherApis.HasParameter)) throw RestError.NotModelled(this, $"the parameter {unknown[0]}");
         if (unknown.Length > 0)
             throw RestError.Argument(
                 $"request [{Path}] contains unrecognized parameter{(unknown.Length > 1 ? "s" : "")}: "
@@ -125,6 +131,11 @@ public sealed class RestError(int status, string type, string? reason, params (s
 {
     public int Status { get; } = status;
 
+    public string? Reason => reason;
+
+    /// <summary>The simulator lacks something. Elasticsearch would not have answered so.</summary>
+    public bool IsNotModelled { get; private init; }
+
     public JsonObject Body => new() { ["error"] = Inner(true), ["status"] = Status };
 
     public JsonObject Inner(bool withRoot)
@@ -147,6 +158,10 @@ public sealed class RestError(int status, string type, string? reason, params (s
     public static RestError IndexNotFound(string index) => new(404, "index_not_found_exception", $"no such index [{index}]",
         ("resource.type", "index_or_alias"), ("resource.id", index), ("index_uuid", "_na_"), ("index", index));
 
-    public static RestError NotModelled(RestCall call, string? what = null) => Argument(
-        $"not modelled by the embedded Elasticsearch: {call.Method} {call.Path}{(what is null ? "" : $" ({what})")}");
+    /// <summary>For what the simulator lacks whatever the call is.</summary>
+    public static RestError NotModelled(string what) =>
+        new(400, "illegal_argument_exception", $"not modelled by the embedded Elasticsearch: {what}") { IsNotModelled = true };
+
+    public static RestError NotModelled(RestCall call, string? what = null) =>
+        NotModelled($"{call.Method} {call.Path}{(what is null ? "" : $" ({what})")}");
 }

@@ -13,16 +13,22 @@ internal sealed class Route(
     private readonly string[] _methods = methods.Split('|');
     private readonly string[] _path = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
 
+    public IReadOnlyList<string> Methods => _methods;
+    public string Path => $"/{string.Join('/', _path)}";
     public string[] Actions { get; } = actions.Split(' ', StringSplitOptions.RemoveEmptyEntries);
     public string[] Parameters { get; } = parameters.Split(' ');
+    public Wildcards Wildcards { get; init; }
     public Func<RestCall, Task<RestReply>> Answer => answer;
 
-    public override string ToString() => $"{string.Join('|', _methods)} /{string.Join('/', _path)}";
+    public override string ToString() => $"{string.Join('|', _methods)} {Path}";
 
     /// <summary>Whether this is the call; if so, the call then has the values from the path.</summary>
     public bool Takes(RestCall call) => _methods.Contains(call.Method) && Takes(_path, call.Segments, call);
 
-    private static bool Takes(ReadOnlySpan<string> path, ReadOnlySpan<string> given, RestCall call)
+    /// <summary>The same question, without a change to the call.</summary>
+    public bool Fits(RestCall call) => _methods.Contains(call.Method) && Takes(_path, call.Segments, null);
+
+    private static bool Takes(ReadOnlySpan<string> path, ReadOnlySpan<string> given, RestCall? call)
     {
         if (path.IsEmpty) return given.IsEmpty;
         var name = path[0];
@@ -30,7 +36,7 @@ internal sealed class Route(
         if (fits && Takes(path[1..], given[1..], call))
         {
             // In /_resolve/index/{index}, the word must not hide the value.
-            if (call[name] is null) call.Set(name.Trim('{', '}', '?'), given[0]);
+            if (call is not null && call[name] is null) call.Set(name.Trim('{', '}', '?'), given[0]);
             return true;
         }
         return name.EndsWith("?}", StringComparison.Ordinal) && Takes(path[1..], given, call);

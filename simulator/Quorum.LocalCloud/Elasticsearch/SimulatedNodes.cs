@@ -51,6 +51,16 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
     public ElasticsearchNode? Node(string slot) =>
         _world.Do(() => _runs.Values.FirstOrDefault(r => r.Launch.Slot == slot && r.Node.Process != NodeProcess.Ended)?.Node);
 
+    /// <summary>Makes the index of users and roles, without a replica, so that a drill can lose it. No user may do that.</summary>
+    internal void MakeSecurityIndex() => _world.Do(() =>
+    {
+        var master = _runs.Values.Select(run => run.Node).FirstOrDefault(node => node.IsMaster);
+        if (master?.Cluster?.Index(SecurityDocuments.Index) is not null) return;
+
+        if (master is null || Model.CreateIndex(master, SecurityDocuments.Index, 1, 0, new Dictionary<string, string>()) is null)
+            throw new RefusedException("No simulated node is the master, so the security index cannot be made.");
+    });
+
     /// <summary>The node's readiness port is this one, and open: it has a master, and nobody has announced its end.</summary>
     internal bool IsReady(string slot, int port) => _world.Do(() =>
         Node(slot) is { Joined: true, Paused: false, Cluster: { Master: not null } cluster } node

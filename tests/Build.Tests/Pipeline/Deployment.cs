@@ -129,6 +129,14 @@ internal sealed class Deployment : IAsyncDisposable
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
 
+    /// <summary>Simulated nodes keep users and roles in an index from now on, which has no replica.</summary>
+    public async Task MakeSecurityIndexAsync()
+    {
+        using var http = new LocalAccessKey(Settings.LocalKeyFile).Client();
+        using var answer = await http.PutAsync($"{Settings.LocalEndpoint}/_quorum/security-index", null);
+        answer.EnsureSuccessStatusCode();
+    }
+
     /// <summary>The slot's ECS agent loses its connection.</summary>
     public async Task SilenceAgentAsync(string slot)
     {

@@ -19,7 +19,7 @@ public sealed class RescueTests(DeployedCluster shared) : IClassFixture<Deployed
     {
         var client = await _deployment.ClientAsync();
         await client.CreateIndexAsync("notes", shards: 3, replicas: 0, default);
-        await client.CreateIndexAsync(Security, shards: 1, replicas: 0, default);
+        await _deployment.MakeSecurityIndexAsync();
         await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", TimeSpan.FromMinutes(1), default);
         await WriteAsync(1);
         await SnapshotAsync();

@@ -30,6 +30,14 @@ internal sealed class ApiJudge(JsonNode schema)
             .Select(remark => $"{endpoint["name"]}: {remark}").Distinct();
     }
 
+    /// <summary>Each method and path of the specification, with the parameters of its query.</summary>
+    public IEnumerable<(string Method, string Path, IEnumerable<string> Parameters)> Apis() =>
+        from endpoint in Items(schema["endpoints"])
+        let query = endpoint["request"] is null ? null : _types[Key(endpoint["request"])]["query"]
+        from url in Items(endpoint["urls"])
+        from method in Items(url["methods"])
+        select ($"{method}", $"{url["path"]}", Items(query).Select(parameter => $"{parameter["name"]}"));
+
     // As in Elasticsearch, a fixed word wins over a placeholder, from left to right.
     private JsonNode? Endpoint(Exchange exchange)
     {

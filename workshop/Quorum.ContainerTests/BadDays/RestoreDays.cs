@@ -50,7 +50,8 @@ internal static class RestoreDays
     {
         const string oneCopy = """{"security":{"index.auto_expand_replicas":"false","index.number_of_replicas":0}}""";
         if (lab.IsReal) await lab.SendAsync("PUT", "/_security/settings", oneCopy);
-        else await lab.SendAsync("PUT", $"/{Security}", """{"settings":{"number_of_replicas":0}}""");
+        else await lab.AskCloudAsync(HttpMethod.Put, "security-index");
+        await lab.SendAsync("GET", $"/_cluster/health/{Security}?wait_for_status=green");
         await lab.MustAsync("Snapshot");
         // Status asks every node. So each remembers its login, and the one that comes back will not.
         await lab.MustAsync("Status");

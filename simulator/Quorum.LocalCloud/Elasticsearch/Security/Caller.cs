@@ -10,12 +10,64 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
     /// <summary>The owner of a key that has roles of its own. Such a key may do what both may.</summary>
     internal Caller? LimitedBy { get; init; }
 
-    /// <param name="index">A name or a pattern; null asks for an action on the cluster, or on any one index.</param>
+    /// <summary>The user who logged in and asked to run as this one; null without run-as.</summary>
+    internal string? RunBy { get; init; }
+
+    /// <summary>As a refusal names the caller.</summary>
+    internal string Description
+    {
+        get
+        {
+            if (Key is not null) return $"API key id [{Key.Id}] of user [{Name}]";
+
+            var user = RunBy is null ? $"user [{Name}]" : $"user [{RunBy}] run as [{Name}]";
+            return $"{user} with effective roles [{string.Join(",", Roles.Order(StringComparer.Ordinal))}]";
+        }
+    }
+
+    /// <summary>What might give the caller more on a real node than here; null when all its rights are known.</summary>
+    internal string? UnknownRights
+    {
+        get
+        {
+            var role = Roles.FirstOrDefault(ReservedRoles.HasUnknownRights);
+            if (role is not null) return $"the rights of the built-in role {role}";
+
+            var patterns = Rights.SelectMany(each => each.Indices.SelectMany(rights => rights.Names).Concat(each.RunAs));
+            var pattern = patterns.FirstOrDefault(each => !NamePattern.Of(each).IsModelled);
+            return pattern is null ? LimitedBy?.UnknownRights : $"the pattern {pattern} in a role";
+        }
+    }
+
+    /// <param name="index">A name; null asks for an action on the cluster, or on any one index.</param>
     public bool May(string action, string? index = null) => RolesGrant(action, index) && (LimitedBy?.May(action, index) ?? true);
 
-    private bool RolesGrant(string action, string? index) => Privileges.IsOfCluster(action)
-        ? Rights.SelectMany(role => role.Cluster).Any(privilege => Privileges.Grants(privilege, action))
-        : Rights.SelectMany(role => role.Indices).Any(rights =>
-            (index is null || rights.Names.Any(pattern => Privileges.Matches(pattern, index)))
-            && rights.Privileges.Any(privilege => Privileges.Grants(privilege, action)));
+    internal bool MayRunAs(string user) =>
+        Rights.SelectMany(role => role.RunAs).Any(pattern => NamePattern.Of(pattern).Matches(user)) && (LimitedBy?.MayRunAs(user) ?? true);
+
+    /// <summary>For the sake of old roles, the named privileges that write documents also add fields, but not in a data stream.</summary>
+    internal bool MayAddFields(string index)
+    {
+        var byOldRule = Rest.StreamOf(index) is null && On(index).Intersect(["create_doc", "create", "index"]).Any();
+        return (byOldRule || RolesGrant(Privileges.AddFields, index)) && (LimitedBy?.MayAddFields(index) ?? true);
+    }
+
+    private bool RolesGrant(string action, string? index)
+    {
+        var privileges = Privileges.IsOfCluster(action) ? Rights.SelectMany(role => role.Cluster) : On(index);
+        return privileges.Any(privilege => Privileges.Grants(privilege, action));
+    }
+
+    /// <summary>The privileges on this index, or on any.</summary>
+    private IEnumerable<string> On(string? index) =>
+        Rights.SelectMany(role => role.Indices).Where(rights => index is null || Reach(rights, index)).SelectMany(each => each.Privileges);
+
+    /// <summary>Rights on a data stream hold for its backing indices.</summary>
+    private static bool Reach(StoredIndexRights rights, string index)
+    {
+        if (!rights.AllowRestrictedIndices && RestrictedIndices.Has(index)) return false;
+
+        var stream = Rest.StreamOf(index);
+        return rights.Names.Select(NamePattern.Of).Any(name => name.Matches(index) || (stream is not null && name.Matches(stream)));
+    }
 }

@@ -8,6 +8,11 @@ namespace Quorum.LocalCloud.Elasticsearch.Security;
 /// </summary>
 public static class Privileges
 {
+    /// <summary>A write needs this too when its document has a field that the index does not know yet.</summary>
+    public const string AddFields = "indices:admin/mapping/auto_put";
+
+    private const string Security = "cluster:admin/xpack/security";
+    private const string SeesTemplates = "indices:admin/template/get indices:admin/index_template/get cluster:admin/component_template/get";
     private const string SeesSnapshots = "cluster:admin/snapshot/status* cluster:admin/snapshot/get cluster:admin/repository/get";
     private const string Bulk = "indices:data/write/bulk*";
     private const string Templates = "indices:admin/template/* indices:admin/index_template/*";
@@ -26,21 +31,29 @@ public static class Privileges
         ("read_slm", "cluster:admin/slm/get cluster:admin/slm/status"),
         ("manage_slm", "cluster:admin/slm/*"),
         ("manage_own_api_key", $"{ApiKeyChoice.Actions}/create {ApiKeyChoice.Actions}/update"),
-        ("read_security", $"cluster:admin/xpack/security/user/get cluster:admin/xpack/security/role/get {ApiKeyChoice.Actions}/get"),
+        ("manage_service_account", $"{Security}/service_account/*"),
+        ("read_security", $"{Security}/user/get {Security}/role/get {Security}/api_key/get {Security}/service_account/credential/get*"),
         ("manage_api_key", $"{ApiKeyChoice.Actions}/*"),
-        ("manage_security", "cluster:admin/xpack/security/*"),
+        ("manage_security", $"{Security}/*"),
         ("create_doc", $"indices:data/write/index indices:data/write/index:op_type/create {Bulk}"),
         ("create", $"indices:data/write/index* {Bulk}"),
         ("delete", $"indices:data/write/delete* {Bulk}"),
         ("index", $"indices:data/write/index* indices:data/write/update* {Bulk}"),
-        ("write", "indices:data/write/*"),
-        ("read", "indices:data/read/*"),
-        ("auto_configure", "indices:admin/auto_create"),
+        ("auto_configure", $"indices:admin/auto_create {AddFields}"),
+        ("write", $"indices:data/write/* {AddFields}"),
+        ("read", "indices:data/read/* indices:admin/resolve/index"),
         ("create_index", "indices:admin/create indices:admin/auto_create indices:admin/data_stream/create"),
         ("delete_index", "indices:admin/delete indices:admin/data_stream/delete"),
-        ("view_index_metadata", "indices:admin/get indices:monitor/settings/get indices:admin/ilm/explain indices:admin/data_stream/get"),
+        ("view_index_metadata", "indices:admin/get indices:monitor/settings/get indices:admin/ilm/explain indices:admin/data_stream/get "
+            + "indices:admin/resolve/index"),
+        ("manage_follow_index", "indices:admin/rollover"),
+        ("read_ccr", "cluster:monitor/state"),
+        ("transport_client", "cluster:monitor/state"),
+        ("manage_ccr", "cluster:monitor/state"),
+        ("cross_cluster_search", "cluster:monitor/xpack/info"),
+        ("cross_cluster_replication", "cluster:monitor/state cluster:monitor/xpack/info indices:monitor/stats*"),
         ("maintenance", "indices:admin/refresh* indices:admin/flush* indices:admin/forcemerge*"),
-        ("monitor", "cluster:monitor/* indices:monitor/*"),
+        ("monitor", $"cluster:monitor/* indices:monitor/* {SeesTemplates}"),
         ("manage", "cluster:* indices:monitor/* indices:admin/* but cluster:admin/xpack/security/*"),
         ("all", "cluster:* indices:*"),
     ];
@@ -51,7 +64,8 @@ public static class Privileges
     /// <summary>A role has privileges by name, or single actions, each with all whose names begin like it.</summary>
     public static bool Grants(string privilege, string action) => privilege.Contains(':')
         ? Matches($"{privilege}*", action)
-        : Array.Exists(Known, known => known.Name == privilege && Covers(known.Actions, action));
+        : Array.Exists(Known, known =>
+            known.Name.Equals(privilege, StringComparison.OrdinalIgnoreCase) && Covers(known.Actions, action));
 
     /// <param name="scope"><c>cluster:</c> or <c>indices:</c>.</param>
     public static bool IsKnown(string scope, string privilege)

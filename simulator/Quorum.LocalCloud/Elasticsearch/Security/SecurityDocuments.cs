@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Declarations.Known;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
@@ -37,7 +36,7 @@ public sealed record StoredRole(IReadOnlyList<string> Cluster, IReadOnlyList<Sto
 
     public string? Description { get; init; }
 
-    /// <summary>Only kept and shown: no modelled call is decided by it, or by <see cref="RunAs"/>.</summary>
+    /// <summary>Only kept and shown: no modelled call is decided by it.</summary>
     public JsonNode? Applications { get; init; }
 
     public IReadOnlyList<string> RunAs { get; init; } = [];
@@ -55,38 +54,25 @@ public static class SecurityDocuments
 {
     public const string Elastic = "elastic", SuperuserRole = "superuser";
 
-    /// <summary>Simulated nodes do not make this index. Once somebody has, users and roles are away whenever it is.</summary>
+    /// <summary>Simulated nodes make this index only on request. From then on, users and roles are away whenever it is.</summary>
     public const string Index = ".security-7";
 
     private static readonly JsonSerializerOptions Json = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
 
-    /// <summary>With their rights to the calls that are modelled. Most have none.</summary>
-    public static IReadOnlyDictionary<string, StoredRole> ReservedRoles { get; } = BuiltIns.Roles.ToDictionary(name => name, name =>
-    {
-        StoredRole rights = name switch
-        {
-            SuperuserRole => new(["all"], [new(["*"], ["all"], true)]),
-            "viewer" or "editor" => new([], [new(["*"], ["read", "view_index_metadata"], false)]),
-            "remote_monitoring_collector" => new(["monitor"], [new(["*"], ["monitor"], true)]),
-            "ingest_admin" => new(["manage_index_templates", "manage_pipeline"], []),
-            "snapshot_user" => new(["create_snapshot"], [new(["*"], ["view_index_metadata"], true)]),
-            "apm_system" or "beats_system" or "kibana_system" or "logstash_system" => new(["monitor"], []),
-            _ => new([], []),
-        };
-        var inKibana = name switch { SuperuserRole or "kibana_admin" or "editor" => "all", "viewer" => "read", _ => null };
-        var application = new { application = "kibana-.kibana", privileges = new[] { inKibana }, resources = new[] { "*" } };
-        return rights with
-        {
-            Metadata = Reserved,
-            Applications = inKibana is null ? null : JsonSerializer.SerializeToNode(new[] { application }),
-        };
-    });
-
     /// <summary>The metadata of what is built in.</summary>
     public static JsonObject Reserved => new() { ["_reserved"] = true };
 
-    /// <summary>Until its password is first changed, <c>elastic</c> has the bootstrap password and no document.</summary>
-    private static readonly StoredUser Unset = new("", "", [SuperuserRole], true);
+    /// <summary>Until its password is first changed, <c>elastic</c> has the bootstrap password. The others have none.</summary>
+    public static IReadOnlyDictionary<string, StoredUser> BuiltInUsers { get; } = new Dictionary<string, StoredUser>
+    {
+        [Elastic] = Unset(SuperuserRole),
+        ["kibana"] = Unset("kibana_system"),
+        ["kibana_system"] = Unset("kibana_system"),
+        ["logstash_system"] = Unset("logstash_system"),
+        ["beats_system"] = Unset("beats_system"),
+        ["apm_system"] = Unset("apm_system"),
+        ["remote_monitoring_user"] = Unset("remote_monitoring_collector", "remote_monitoring_agent"),
+    };
 
     public static bool AreAway(ClusterState? state) => state?.Index(Index) is { Shards: [{ Primary.Active: false }, ..] };
 
@@ -95,12 +81,14 @@ public static class SecurityDocuments
     public static string RoleId(string name) => $"role-{name}";
 
     public static StoredUser? User(ClusterState? state, string name) =>
-        Find<StoredUser>(state, UserId(name)) ?? (name == Elastic ? Unset : null);
+        Find<StoredUser>(state, UserId(name)) ?? BuiltInUsers.GetValueOrDefault(name);
 
     public static StoredRole? Role(ClusterState? state, string name) =>
-        ReservedRoles.GetValueOrDefault(name) ?? Find<StoredRole>(state, RoleId(name));
+        ReservedRoles.All.GetValueOrDefault(name) ?? Find<StoredRole>(state, RoleId(name));
 
     public static string Text(object document) => JsonSerializer.Serialize(document, Json);
+
+    private static StoredUser Unset(params string[] roles) => new("", "", roles, true);
 
     private static T? Find<T>(ClusterState? state, string id) where T : class =>
         state?.Security.GetValueOrDefault(id) is { } text ? JsonSerializer.Deserialize<T>(text, Json) : null;

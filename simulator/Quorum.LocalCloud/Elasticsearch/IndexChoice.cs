@@ -1,0 +1,63 @@
+using Quorum.LocalCloud.Elasticsearch.Security;
+using Quorum.Models.Elasticsearch;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+/// <summary>The indices that a call's path means: names, wildcards, and after a wildcard what <c>-name</c> takes out again.</summary>
+internal sealed class IndexChoice(RestCall call, Route route)
+{
+    private readonly string[] _terms = call["index"] is null or "_all" ? ["*"] : call["index"]!.Split(',');
+
+    /// <summary>The names that are no wildcard. They must exist, and the caller must have the right to each.</summary>
+    public IEnumerable<string> Named => _terms.Where((term, at) => !term.Contains('*') && !Excludes(at));
+
+    private bool TakesHidden => call.Query("expand_wildcards") is { } kinds
+        ? kinds.Split(',').Intersect(["all", "hidden"]).Any()
+        : route.Wildcards == Wildcards.All;
+
+    public IEnumerable<IndexState> Of(ClusterState state) => state.Indices.Where(Takes);
+
+    private bool Excludes(int at) => _terms[at].StartsWith('-') && _terms.Take(at).Any(term => term.Contains('*'));
+
+    private bool Takes(IndexState index)
+    {
+        var taken = false;
+        for (var at = 0; at < _terms.Length; at++)
+        {
+            if (Excludes(at)) taken &= !Means(_terms[at][1..], index);
+            else taken |= Means(_terms[at], index) && (!_terms[at].Contains('*') || IsFoundBy(_terms[at], index));
+        }
+
+        return taken;
+    }
+
+    private static bool Means(string term, IndexState index) =>
+        Privileges.Matches(term, index.Name) || (Rest.StreamOf(index) is { } stream && Privileges.Matches(term, stream));
+
+    private bool IsFoundBy(string wildcard, IndexState index)
+    {
+        var isOfStream = Rest.StreamOf(index) is { } stream && Privileges.Matches(wildcard, stream);
+        var bothHaveDots = wildcard.StartsWith('.') && index.Name.StartsWith('.');
+        var isVisible = TakesHidden || isOfStream || bothHaveDots || index.Settings.GetValueOrDefault("index.hidden") != "true";
+        return isVisible && MayUse(index.Name);
+    }
+
+    private bool MayUse(string index)
+    {
+        if (call.Caller is not { } caller || route.Wildcards == Wildcards.All) return true;
+        if (route.Actions.All(action => Privileges.IsOfCluster(action) || caller.May(action, index))) return true;
+
+        Authorization.RequireKnownRights(caller);
+        return false;
+    }
+}
+
+/// <summary>What the wildcards in a route's path stand for.</summary>
+internal enum Wildcards
+{
+    /// <summary>The indices that are not hidden, and on which the caller has the route's actions.</summary>
+    Usable,
+
+    /// <summary>Every index: the answer comes from the cluster's state.</summary>
+    All,
+}

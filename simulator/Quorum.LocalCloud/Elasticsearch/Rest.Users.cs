@@ -1,0 +1,58 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.LocalCloud.Elasticsearch.Security;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+// What Elasticsearch accepts as the name, the password and the other fields of a user or a role.
+public sealed partial class Rest
+{
+    private const int MinPassword = 6, MaxSecurityName = 507;
+
+    /// <param name="kind">"User" or "Role".</param>
+    private static void CheckSecurityName(string kind, string name)
+    {
+        var isPrintable = name.All(letter => letter is >= ' ' and <= '~');
+        if (isPrintable && name.Length is > 0 and <= MaxSecurityName && name.Trim() == name) return;
+
+        throw RestError.Invalid($"{kind} names must have 1 to {MaxSecurityName} printable ASCII characters, and no blank at either end");
+    }
+
+    /// <returns>Null when the body has none.</returns>
+    private static string? Password(JsonObject body)
+    {
+        RequireKind(body, "password", "string", JsonValueKind.String);
+
+        var password = (string?)body["password"];
+        return password is { Length: < MinPassword }
+            ? throw RestError.Invalid($"passwords must be at least [{MinPassword}] characters long")
+            : password;
+    }
+
+    private static string[] RolesOfUser(JsonObject body)
+    {
+        var given = body["roles"] ?? throw RestError.Invalid("roles are missing");
+        IEnumerable<JsonNode?> items = given as JsonArray ?? [given.DeepClone()];
+        if (items.Any(item => item?.GetValueKind() != JsonValueKind.String))
+            throw RestError.Parse("could not parse [roles] field. expected a string array");
+
+        var roles = Texts(given);
+        foreach (var role in roles) CheckSecurityName("Role", role);
+        return roles;
+    }
+
+    private static void RequireKind(JsonObject body, string field, string type, params JsonValueKind[] kinds)
+    {
+        if (body.TryGetPropertyValue(field, out var value) && !kinds.Contains(value?.GetValueKind() ?? JsonValueKind.Null))
+            throw RestError.Parse($"expected field [{field}] to be of type {type}");
+    }
+
+    private static void CheckIndexPattern(RestCall call, string name)
+    {
+        var pattern = NamePattern.Of(name);
+        if (!pattern.IsValid) throw RestError.Invalid($"invalid regular expression pattern [{name}]");
+        if (name.Contains(',') && !name.StartsWith('/'))
+            throw RestError.Invalid($"commas [,] are not allowed in the index name expression [{name}]");
+        if (!pattern.IsModelled) call.StoresOnly($"the pattern {name}");
+    }
+}
