@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Quorum.ContainerTests.BadDays;
+using Quorum.ContainerTests.Parity;
 using Quorum.Foundation;
 
 namespace Quorum.ContainerTests;
@@ -31,6 +32,7 @@ public static class ContainerTestRunner
             ApplicationTests.Samples,
             .. ApiKeyTests.All,
             .. RestoreTests.All,
+            ParityTests.SameAnswers,
         ],
         .. BadDay.All.Where(day => day.OnRealNodes).Select(day => (ContainerTest[])[OnItsOwnCluster(day)]),
     ];
