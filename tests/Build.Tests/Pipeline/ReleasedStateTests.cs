@@ -28,13 +28,7 @@ public sealed class ReleasedStateTests
     public async Task Deploy_OnTheStateOfARelease_EndsGreenWithEveryDocument(string release)
     {
         await using var deployment = new Deployment(slotsPerZone: 2);
-        using var team = new TemporaryFolder();
-        await UnpackAsync(release, "repository.tgz", team.Path);
-        await UnpackAsync(release, "settled.tgz", deployment.Copy.At(".nuke/temp"));
-        TakeFiles(team, deployment.Copy);
-        var build = new CompiledBuild(deployment.Copy);
-        build.CompileInfra(File.ReadAllText(team.At("infra/Program.cs")));
-        build.CompileBuild(File.ReadAllText(team.At("build/Build.cs")));
+        var build = await OpenAsync(deployment, release, "settled.tgz");
 
         await build.RunAsync("Deploy");
 
@@ -47,6 +41,37 @@ public sealed class ReleasedStateTests
             Assert.Equal($"Book {id}", (string?)book["title"]);
             Assert.Equal(id * 10, (int?)book["pages"]);
         }
+    }
+
+    [Fact]
+    public async Task Rotation_ThatAReleaseLeftInItsFirstRoll_EndsWithOnlyTheNewCaOnEveryNode()
+    {
+        await using var deployment = new Deployment(slotsPerZone: 2);
+        var build = await OpenAsync(deployment, "5d55f744", "mid-rotation.tgz");
+        await build.RunAsync("Deploy");
+        Assert.Equal("rotating", (await deployment.StatusAsync()).Problem?.Name);
+
+        await build.RunAsync("RotateSecrets", "--clients-restarted");
+
+        Assert.Null((await deployment.StatusAsync()).Problem);
+        var client = await deployment.ClientAsync();
+        var loaded = await Task.WhenAll(client.Nodes.Select(node => client.Only(node).CertificatesAsync(default)));
+        Assert.Single(loaded.SelectMany(all => all!).Where(each => !each.HasPrivateKey).Select(each => each.SubjectDn).Distinct());
+        Assert.Equal(Books, await client.CountAsync(Index, default));
+    }
+
+    /// <returns>The team's build, in a checkout that has the state.</returns>
+    private static async Task<CompiledBuild> OpenAsync(Deployment deployment, string release, string state)
+    {
+        using var team = new TemporaryFolder();
+        await UnpackAsync(release, "repository.tgz", team.Path);
+        await UnpackAsync(release, state, deployment.Copy.At(".nuke/temp"));
+        TakeFiles(team, deployment.Copy);
+
+        var build = new CompiledBuild(deployment.Copy);
+        build.CompileInfra(File.ReadAllText(team.At("infra/Program.cs")));
+        build.CompileBuild(File.ReadAllText(team.At("build/Build.cs")));
+        return build;
     }
 
     private static async Task UnpackAsync(string release, string name, string folder)
