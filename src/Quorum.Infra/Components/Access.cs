@@ -71,21 +71,10 @@ public sealed class Access : Part
                 Name = Config.RoleName(name),
                 Description = description,
                 Tags = Tags($"policy-{name}"),
-                PolicyDocument = Output.All(rights).Apply(all => Document(Joined(all.SelectMany(each => each)).Select(Shortened))),
+                PolicyDocument = Output.All(rights).Apply(all => BoundaryPolicy.Of(all.SelectMany(each => each))),
             }, Child).Arn,
             var arn => Output.Create(arn),
         };
-
-    /// <summary>The same rights in fewer statements, because IAM takes 6144 characters.</summary>
-    private static IEnumerable<Statement> Joined(IEnumerable<Statement> statements) => statements
-        .GroupBy(statement => Document(statement with { Because = null, Actions = [] }))
-        .Select(same => same.First() with { Actions = [.. same.SelectMany(each => each.Actions).Distinct()] })
-        .GroupBy(statement => Document(statement with { Because = null, Resources = [] }))
-        .Select(same => same.First() with { Resources = [.. same.SelectMany(each => each.Resources).Distinct()] });
-
-    /// <summary>The role's own policy has every reason. The boundary repeats only those that explain a wildcard.</summary>
-    private static Statement Shortened(Statement statement) =>
-        statement.Actions.Concat(statement.Resources).Any(item => item.Contains('*')) ? statement : statement with { Because = null };
 
     private Role AddRole(string name, string service, string description, Output<Statement[]> rights, params Statement[] alsoTrusted)
     {

@@ -21,7 +21,7 @@ internal static class DeployPolicies
         " DescribePrefixLists DescribeRouteTables DescribeSubnets DescribeVpcAttribute DescribeVpcEndpoints DescribeVpcs";
 
     /// <summary>The pipeline's own calls.</summary>
-    public static string Deploy(InfraConfig config, StateRights state, string executionRole, string taskRole)
+    public static string Deploy(InfraConfig config, string executionRole, string taskRole)
     {
         string[] definitions =
             [.. SlotSpec.AwsNamePatterns(config.ClusterName).Select(family => config.Arn("ecs", $"task-definition/{family}:*"))];
@@ -29,8 +29,6 @@ internal static class DeployPolicies
         return Document(
         [
             .. Read(config),
-            .. state.Read,
-            .. state.Write,
             Allow("WritesReachThePrivateClusterByRunCommand", "ssm:SendCommand",
                 [$"arn:aws:ssm:{config.Region}::document/AWS-RunShellScript"]),
             Allow("PushesChecksAndProtectsImages", PushesImages, [config.Arn("ecr", $"repository/{config.RepositoryName}")]),
@@ -68,15 +66,17 @@ internal static class DeployPolicies
                 [config.Arn("secretsmanager", $"secret:{name[reference.Length..]}-??????")]);
     }
 
-    // IAM takes 10240 characters of inline policies for a role and 6144 of each managed one, so what ProvisionInfra needs is cut in two.
+    // IAM takes 10240 characters of inline policies for a role and 6144 of each managed one, so what ProvisionInfra needs is cut in three.
 
-    public static string ProvisionEc2(InfraConfig config, MadeArns made)
+    public static string ProvisionEc2(InfraConfig config, MadeArns made) =>
+        Document([.. ProvisioningRights.Ec2(config, made), .. ProvisioningRights.Key(config, made)]);
+
+    public static string ProvisionNamed(InfraConfig config, MadeArns made)
     {
         string Role(string name) => $"arn:aws:iam::{config.AccountId}:role/{name}";
         return Document(
         [
-            .. ProvisioningRights.Ec2(config, made),
-            .. ProvisioningRights.Key(config, made),
+            .. ProvisioningRights.Named(config, made),
             Allow("TheRecommendedAmi", "ssm:GetParameter", EcsAmi.ParameterArns(config.Region)),
             Allow("InstancesRunWithTheseTwoRoles", "iam:PassRole", [Role(config.RoleName("instance")), Role(config.RoleName("bastion"))],
                 ("StringEquals", "iam:PassedToService", ["ec2.amazonaws.com"])),
@@ -86,8 +86,8 @@ internal static class DeployPolicies
         ]);
     }
 
-    public static string ProvisionNamed(InfraConfig config, MadeArns made) =>
-        Document([.. ProvisioningRights.Reading(config, made), .. ProvisioningRights.Named(config, made)]);
+    public static string ProvisionState(InfraConfig config, StateRights state, MadeArns made) =>
+        Document([.. state.Read, .. state.Write, .. ProvisioningRights.Reading(config, made)]);
 
     public static string Nightly(InfraConfig config, StateRights state, MadeArns made) => Document(
     [
@@ -118,7 +118,7 @@ internal static class DeployPolicies
     [
         Allow("DescribeHasNoResourceLevel",
             """
-            autoscaling:DescribeAutoScalingGroups cloudwatch:DescribeAlarms GetMetricData
+            autoscaling:DescribeAutoScalingGroups DescribeScalingActivities cloudwatch:DescribeAlarms GetMetricData
             ec2:DescribeInstances DescribeLaunchTemplates DescribeVolumes
             ecr:GetAuthorizationToken ecs:DescribeTaskDefinition ListClusters ListTaskDefinitions elasticloadbalancing:DescribeTargetHealth
             pricing:GetProducts ssm:DescribeInstanceInformation GetCommandInvocation sts:GetCallerIdentity

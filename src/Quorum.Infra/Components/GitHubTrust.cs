@@ -37,11 +37,13 @@ public sealed class GitHubTrust : Part
         DeployRole = AddRole(
             "deploy", provider, [$"environment:{config.GitHubEnvironment}"], "GitHub's deploy workflow", DeploySessionSeconds);
         AddPolicy("deploy", DeployRole, Output.Tuple(access.ExecutionRole.Arn, access.TaskRole.Arn)
-            .Apply(roles => DeployPolicies.Deploy(config, state, roles.Item1, roles.Item2)));
+            .Apply(roles => DeployPolicies.Deploy(config, roles.Item1, roles.Item2)));
         AddManagedPolicy("provision-ec2", DeployRole, "ProvisionInfra: network, machines, volumes, key",
             made.Apply(arns => DeployPolicies.ProvisionEc2(config, arns)));
         AddManagedPolicy("provision-named", DeployRole, "ProvisionInfra: what carries the cluster's name",
             made.Apply(arns => DeployPolicies.ProvisionNamed(config, arns)));
+        AddManagedPolicy("provision-state", DeployRole, "ProvisionInfra: Pulumi's state, and reading what it is compared with",
+            made.Apply(arns => DeployPolicies.ProvisionState(config, state, arns)));
         // The deploy environment as well: refresh.yml has its region from there, and the deploy role may do all of this anyway.
         string[] looking =
             [$"environment:{NightlyEnvironment}", $"ref:refs/heads/{config.GitHubBranch}", $"environment:{config.GitHubEnvironment}"];

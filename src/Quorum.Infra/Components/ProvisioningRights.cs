@@ -152,7 +152,7 @@ public static partial class ProvisioningRights
                 [
                     .. Iam("role", "bastion", "deploy", "execution", "instance", "nightly", "task"),
                     .. Iam("instance-profile", "bastion", "instance"),
-                    .. Iam("policy", "boundary", "provision-ec2", "provision-named"), GitHubTrust.ProviderArn(config),
+                    .. Iam("policy", "boundary", "provision-ec2", "provision-named", "provision-state"), GitHubTrust.ProviderArn(config),
                 ]),
             // Actions on the bucket's ARN do not reach its objects.
             Allow(why, "s3:Get* ListBucket ListTagsForResource", [$"arn:aws:s3:::{config.SnapshotBucket}"]),

@@ -28,7 +28,7 @@ internal class MockCloud(InfraConfig config) : IMocks
                 throw new InvalidOperationException($"{args.Type} {args.Name} is there twice: its URN must be unique");
         }
 
-        var id = $"{args.Name}-id";
+        var id = IdOf(args);
         return Task.FromResult<(string?, object)>((id, args.Inputs.SetItems(Computed(args.Type!, id, args.Inputs))));
     }
 
@@ -51,6 +51,8 @@ internal class MockCloud(InfraConfig config) : IMocks
         _ => State(("id", "not-looked-up"), ("arn", config.Arn("lookup", "not-looked-up")), ("accountId", config.AccountId))
             .SetItems(args.Args),
     });
+
+    protected virtual string IdOf(MockResourceArgs resource) => $"{resource.Name}-id";
 
     /// <summary>What AWS adds to the inputs, as far as the program reads it.</summary>
     private ImmutableDictionary<string, object> Computed(string type, string id, ImmutableDictionary<string, object> inputs)

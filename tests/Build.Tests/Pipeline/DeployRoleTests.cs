@@ -140,7 +140,9 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
     /// <summary>What is attached to the deploy role.</summary>
     public sealed class Policies
     {
-        private static readonly string[] Documents = ["policy-deploy", "policy-provision-ec2", "policy-provision-named"];
+        private static readonly string[] Documents =
+            ["policy-deploy", "policy-provision-ec2", "policy-provision-named", "policy-provision-state"];
+
         private readonly List<(string Document, JsonObject Statement)> _statements;
 
         private Policies(IEnumerable<(string, JsonObject)> statements) => _statements = [.. statements];

@@ -39,7 +39,7 @@ public sealed class InfraPlanTests
             Assert.Equal("Nothing to change.\n", (await InfraPlan.MakeAsync(settings, default)).RenderDiff());
             var after = await InfraPlan.MakeAsync(settings with { VolumeSizeGiB = 200 }, default);
             Assert.StartsWith("0 to add, 6 to change, 0 to remove.\n  ~ ebs Volume es-a1-data: size\n", after.RenderDiff());
-            Assert.Contains("Policies: 10 checked, none broken.", after.Render(), StringComparison.Ordinal);
+            Assert.Contains("Policies: 11 checked, none broken.", after.Render(), StringComparison.Ordinal);
         }
         finally
         {

@@ -61,15 +61,19 @@ public sealed class DeployRightsTests
     public async Task Boundary_ComparedWithTheRoles_IsTheirRightsAndNothingElse()
     {
         var policies = await Full;
-        Assert.Equal(
-            Rights("policy-instance", "policy-execution", "policy-task", "policy-bastion"), Rights("policy-boundary"));
+        var ofRoles = Rights("policy-instance", "policy-execution", "policy-task", "policy-bastion").ToList();
+        var ofBoundary = Rights("policy-boundary").ToList();
 
-        IEnumerable<string> Rights(params string[] names) => (
+        Assert.Empty(ofBoundary.Except(ofRoles));
+        Assert.All(ofRoles, right => Assert.Contains(ofBoundary, bound =>
+            bound.Action == right.Action && bound.Terms == right.Terms && Covers(bound.Resource, right.Resource)));
+
+        IEnumerable<(string Action, string Resource, string Terms)> Rights(params string[] names) =>
             from statement in policies.Statements(names)
             let rest = statement.EnumerateObject().Where(part => part.Name is not ("Sid" or "Action" or "Resource"))
             from action in Texts(statement, "Action")
             from resource in Texts(statement, "Resource")
-            select $"{action} {resource} {string.Join(' ', rest)}").Distinct().Order();
+            select (action, resource, string.Join(' ', rest));
     }
 
     [Theory]
@@ -137,7 +141,10 @@ public sealed class DeployRightsTests
             .Append("ssm:GetParameter").Distinct().ToList();
         var policies = await Full;
         var statements = policies.Statements(Of["deploy"]);
-        Assert.DoesNotContain(policies.Statements("policy-provision-ec2", "policy-provision-named"), removed =>
+        // StateRightsTests has the calls for Pulumi's state.
+        var ofResources = policies.Statements("policy-provision-ec2", "policy-provision-named", "policy-provision-state")
+            .Where(statement => !statement.GetProperty("Sid").GetString()!.Contains("TheState", StringComparison.Ordinal));
+        Assert.DoesNotContain(ofResources, removed =>
         {
             var others = statements.Where(other => !JsonElement.DeepEquals(other, removed)).ToList();
             return !calls.Where(call => Texts(removed, "Action").Any(action => Covers(action, call))).Any(call =>

@@ -49,6 +49,9 @@ public sealed class GraphPolicyTests
         { "NoUnexplainedWildcards", "policy-task", "policy", Rights(""" "Action":["s3:GetObject"],"Resource":["*"] """) },
         { "NoUnexplainedWildcards", "policy-task", "policy", Rights(""" "Sid":"Because","Action":"*","Resource":"arn:x" """) },
         { "NoUnexplainedWildcards", "policy-task", "policy", Rights(""" "Sid":"Because","Action":"iam:*","Resource":"*" """) },
+        { "PoliciesFit", "policy-boundary", "policy", Padded(6145) },
+        { "PoliciesFit", "policy-task", "policy", Padded(10_241) },
+        { "PoliciesFit", "role-nightly", "assumeRolePolicy", Padded(2049) },
         { "TagsComplete", "vpc", "tags", null },
         { "TagsComplete", "es-a1-data", "tags.quorum:cluster", null },
         { "TagsComplete", "es-a1-group", "tags", "[]" },
@@ -91,6 +94,23 @@ public sealed class GraphPolicyTests
             ],
             GraphPolicies.Check(ResourceGraph.Parse(json.ToJsonString())).Select(finding => finding.ToString()));
     }
+
+    /// <summary>A graph's ids are short. On AWS that of a key has 36 characters, and IAM does not count white space.</summary>
+    [Theory]
+    [InlineData(6144 - 36, false)]
+    [InlineData(6144 - 35, true)]
+    public async Task Check_PolicyWithAnId_CountsTheIdsRealLength(int others, bool isTooLong)
+    {
+        var json = JsonNode.Parse(await GraphExport.ExportAsync(Configs.Full, "dev"))!;
+        Set(json, "policy-boundary", "policy", $"\"{new string('/', others)}key-id \\n\"");
+
+        var findings = GraphPolicies.All.Where(policy => policy.Name == "PoliciesFit")
+            .SelectMany(policy => policy.Check(ResourceGraph.Parse(json.ToJsonString())));
+
+        Assert.Equal(isTooLong, findings.Any());
+    }
+
+    private static string Padded(int length) => $"\"{new string('x', length)}\"";
 
     private static string Rights(string statement) =>
         JsonValue.Create($$"""{"Statement":[{"Effect":"Allow",{{statement}}}]}""").ToJsonString();

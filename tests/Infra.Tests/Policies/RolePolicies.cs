@@ -15,7 +15,7 @@ internal sealed class RolePolicies(ResourceGraph graph)
         ["execution"] = ["policy-execution"],
         ["task"] = ["policy-task"],
         ["bastion"] = ["policy-bastion"],
-        ["deploy"] = ["policy-deploy", "policy-provision-ec2", "policy-provision-named"],
+        ["deploy"] = ["policy-deploy", "policy-provision-ec2", "policy-provision-named", "policy-provision-state"],
         ["nightly"] = ["policy-nightly"],
     };
 

@@ -56,6 +56,7 @@ public static class GraphPolicies
         new("SubnetsSpread", Spread),
         new("OneSlotPerInstance", OneSlot),
         new("UserDataFits", UserDataFits),
+        new("PoliciesFit", PolicySizes.TooLarge),
     ];
 
     public static IReadOnlyList<PolicyFinding> Check(ResourceGraph graph) => [.. All.SelectMany(policy => policy.Check(graph))];

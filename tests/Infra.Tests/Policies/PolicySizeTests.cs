@@ -1,0 +1,84 @@
+using Pulumi.Testing;
+using Quorum.Infra;
+using Quorum.Provisioning;
+
+namespace Infra.Tests.Policies;
+
+/// <summary>Every policy of every graph fits into IAM's limit for its kind, and leaves room for the next right.</summary>
+public sealed class PolicySizeTests
+{
+    private const int Managed = 6144, InlineOfARole = 10_240, Trust = 2048, OfAKey = 32_768, OfABucket = 20_480;
+
+    /// <summary>A twelfth of a managed policy is two statements of the usual length.</summary>
+    private const int FreeShare = 12;
+
+    private const string Region = "ap-southeast-2";
+
+    /// <summary>Each name is as long as the settings, AWS or GitHub let it be.</summary>
+    private static readonly InfraConfig Longest = Configs.LongestNames with
+    {
+        Region = Region,
+        AlarmTopicArn = $"arn:aws:sns:{Region}:000000000000:{new string('t', 256)}",
+        StateBackend = $"s3://{new string('s', 63)}?region={Region}",
+        SecretsProvider = $"awskms://alias/{new string('k', 63)}?region={Region}",
+        GitHubRepository = $"{new string('o', 39)}@1234567890/{new string('r', 100)}@1234567890",
+        GitHubPlans = true,
+    };
+
+    public static MatrixTheoryData<string, bool, bool> Shapes { get; } = new(
+        ["aws", "own", $"arn:aws:kms:{Region}:000000000000:key/mrk-{new string('0', 32)}"], [false, true], [false, true]);
+
+    [Theory]
+    [MemberData(nameof(Shapes))]
+    public async Task Policies_WithTheLongestNamesAndRealIds_LeaveRoom(string key, bool ownNetwork, bool kibana)
+    {
+        var config = Longest with { KmsKey = key };
+        if (ownNetwork) config = config with { VpcId = "", SubnetIds = [] };
+        if (kibana) config = config with { Kibana = true, RepositoryName = config.RepositoryName["/kibana".Length..] };
+        Assert.Empty(config.Validate());
+
+        var sizes = Sizes(await WithRealIdsAsync(config)).ToList();
+
+        Assert.Contains(sizes, size => size.Name == "policy-provision-named");
+        var tight = sizes.Where(size => size.Length > size.Limit - (size.Limit / FreeShare));
+        Assert.Equal("", string.Join("; ", tight.Select(size => $"{size.Name} has {size.Length} of {size.Limit}")));
+    }
+
+    /// <summary>Finds the policies by their content, so that a new kind fails until its limit is written down here.</summary>
+    private static IEnumerable<(string Name, int Length, int Limit)> Sizes(ResourceGraph graph) =>
+        from resource in graph.Resources
+        from input in resource.Inputs.EnumerateObject()
+        let text = resource.Text(input.Name)
+        where text?.Contains("\"Statement\"", StringComparison.Ordinal) == true
+        let limit = LimitOf(resource.Type)
+        group text.Length by (Name: limit == InlineOfARole ? resource.Text("role")! : resource.Name, Limit: limit) into together
+        select (together.Key.Name, together.Sum(), together.Key.Limit);
+
+    private static int LimitOf(string type) => type switch
+    {
+        "aws:iam/policy:Policy" => Managed,
+        "aws:iam/rolePolicy:RolePolicy" => InlineOfARole,
+        "aws:iam/role:Role" => Trust,
+        "aws:kms/key:Key" => OfAKey,
+        "aws:s3/bucketPolicy:BucketPolicy" => OfABucket,
+        _ => throw new NotSupportedException($"{type} has a policy, and its limit is not known"),
+    };
+
+    private static async Task<ResourceGraph> WithRealIdsAsync(InfraConfig config)
+    {
+        var account = new AccountWithRealIds(config);
+        var json = await GraphExport.ExportAsync(config, "production", options => InfraProgram.DefineAsync(config, options), account);
+        return ResourceGraph.Parse(json);
+    }
+
+    private sealed class AccountWithRealIds(InfraConfig config) : MockCloud(config)
+    {
+        protected override string IdOf(MockResourceArgs resource) => resource.Type switch
+        {
+            "aws:ec2/vpc:Vpc" => "vpc-0123456789abcdef0",
+            "aws:ec2/subnet:Subnet" => $"subnet-0123456789abcdef{resource.Name![^1]}",
+            "aws:route53/zone:Zone" => "Z0123456789ABCDEFGHIJ",
+            _ => "1234abcd-12ab-34cd-56ef-1234567890ab",
+        };
+    }
+}
