@@ -11,7 +11,7 @@ namespace Quorum.Verification;
 /// </summary>
 public static class Preflight
 {
-    public static IReadOnlyList<string> BeforeTheFirstChange { get; } = ["account"];
+    public static IReadOnlyList<string> BeforeTheFirstChange { get; } = ["account", "not-root"];
 
     public static IReadOnlyList<string> BeforeTheRoll { get; } = ["execution-role", "image", "secrets", "kms-key", "log-stream", "bastion"];
 

@@ -25,6 +25,15 @@ public static class VerifyChecks
             facts => facts.Caller.Judge(account => account == facts.AccountId
                 ? Pass($"the credentials are of {account}")
                 : Fail($"the credentials are of {account}, DeployAccount is {facts.AccountId}"))),
+        new("not-root", Account,
+            "In the AWS console, make a user of IAM Identity Center or IAM with the policy AdministratorAccess, and log in as that user",
+            facts => facts.CallerArn switch
+            {
+                null => Skip("it is not known whose the credentials are"),
+                var arn when arn.EndsWith(":root", StringComparison.Ordinal) =>
+                    Fail("the credentials are those of the account's root user, which cannot assume the roles that a deployment uses"),
+                var arn => Pass($"the caller is {arn}"),
+            }),
         new("execution-role", Role,
             $"{Advice.ProvisionInfra} sets the role's trust policy; whoever runs Verify needs sts:AssumeRole on it",
             facts => facts.RoleSession.Judge(arn => Pass($"assumed as {arn}"))),

@@ -21,6 +21,9 @@ public sealed record VerifyFacts
     /// <summary>Account of the caller.</summary>
     public Reading<string> Caller { get; init; } = NotAsked;
 
+    /// <summary>Who the caller is, e.g. <c>arn:aws:iam::123456789012:root</c>; null when that is not known.</summary>
+    internal string? CallerArn { get; init; }
+
     /// <summary>ARN of the session of the task execution role.</summary>
     public Reading<string> RoleSession { get; init; } = NotAsked;
 

@@ -33,6 +33,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
         var containers = (revisions.Value ?? []).ToDictionary(pair => pair.Key, pair => TaskDefinitionSpec.ContainerOf(pair.Value));
         var image = containers.Values.Select(container => container?.Image).FirstOrDefault(name => name is not null);
         var machines = await TryAsync(() => MachinesAsync(cancellation));
+        var identity = await ReadCallerAsync(aws, settings, cancellation);
         return await AsTheRoleAsync(image, revisions, write, cancellation) with
         {
             Slots =
@@ -41,7 +42,8 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
                    let container = containers.GetValueOrDefault(slot.Name)
                    select new VerifiedSlot(slot.Name, slot.Zone, slot.InstanceType, container?.Cpu ?? 0, container?.Memory ?? 0),
             ],
-            Caller = await CallerAsync(aws, cancellation),
+            Caller = identity.Caller,
+            CallerArn = identity.CallerArn,
             ContainerInstances = await TryAsync(async () => Reading.List(
             [
                 .. from instance in await _cluster.InstancesAsync(cancellation)
@@ -60,9 +62,18 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
         };
     }
 
-    /// <summary>Reads only the account of the credentials.</summary>
-    public static async Task<VerifyFacts> ReadCallerAsync(AwsClients aws, QuorumSettings settings, CancellationToken cancellation) =>
-        new() { AccountId = settings.AccountId, Caller = await CallerAsync(aws, cancellation) };
+    /// <summary>Reads only whose the credentials are.</summary>
+    public static async Task<VerifyFacts> ReadCallerAsync(AwsClients aws, QuorumSettings settings, CancellationToken cancellation)
+    {
+        var identity = await TryAsync<GetCallerIdentityResponse>(
+            async () => await aws.Sts.GetCallerIdentityAsync(new GetCallerIdentityRequest(), cancellation));
+        return new()
+        {
+            AccountId = settings.AccountId,
+            Caller = new(identity.Value?.Account, identity.Error, identity.NotRead),
+            CallerArn = identity.Value?.Arn,
+        };
+    }
 
     /// <summary>Reads what a slot's task needs from AWS, with a few calls.</summary>
     /// <param name="image">By digest.</param>
@@ -73,9 +84,6 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
                 ? await TryAsync(() => BastionAsync(cancellation))
                 : new Skipped("ClusterAccess = direct does without it"),
         };
-
-    private static Task<Reading<string>> CallerAsync(AwsClients aws, CancellationToken cancellation) => TryAsync<string>(async () =>
-        (await aws.Sts.GetCallerIdentityAsync(new GetCallerIdentityRequest(), cancellation)).Account);
 
     private async Task<VerifyFacts> AsTheRoleAsync(
         string? image, Reading<Dictionary<string, TaskDefinition>> revisions, bool write, CancellationToken cancellation)

@@ -139,8 +139,8 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
     [Fact]
     public async Task Deploy_AConditionDoesNotHold_IsRefusedBeforeAnythingIsChanged()
     {
-        Assert.Equal("hold: account", Fact(cluster.First["ProvisionInfra"], Conditions));
-        Assert.Equal("hold: account", Fact(cluster.First["PushToEcr"], Conditions));
+        Assert.Equal("hold: account, not-root", Fact(cluster.First["ProvisionInfra"], Conditions));
+        Assert.Equal("hold: account, not-root", Fact(cluster.First["PushToEcr"], Conditions));
         Assert.Equal(
             "hold: execution-role, image, log-stream; not checked: secrets, kms-key, bastion",
             Fact(cluster.First["RollService"], Conditions));

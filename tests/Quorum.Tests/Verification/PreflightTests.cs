@@ -12,6 +12,7 @@ public sealed class PreflightTests
     {
         AccountId = "000000000000",
         Caller = "999999999999",
+        CallerArn = "arn:aws:iam::999999999999:user/root",
         RoleSession = "arn",
         Secrets = Reading.List(new SecretFact("/q/key", "KEY of es-a1", false, false)),
         LogStream = new Failed("ResourceNotFoundException: no log group"),
@@ -49,7 +50,7 @@ public sealed class PreflightTests
             "999999999999, DeployAccount is 000000000000",
             Assert.Throws<StageException>(() => Require(Broken, Preflight.BeforeTheFirstChange)).Message);
         Assert.Equal(
-            "hold: account", Require(Broken with { Caller = "000000000000" }, Preflight.BeforeTheFirstChange).Value);
+            "hold: account, not-root", Require(Broken with { Caller = "000000000000" }, Preflight.BeforeTheFirstChange).Value);
     }
 
     [Fact]

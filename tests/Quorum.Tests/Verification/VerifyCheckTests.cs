@@ -16,6 +16,7 @@ public sealed class VerifyCheckTests
         Platform = "linux/amd64",
         KmsKeyArn = "arn:aws:kms:r:0:key/1",
         Caller = "000000000000",
+        CallerArn = "arn:aws:iam::000000000000:user/ada",
         RoleSession = "arn:aws:sts::0:assumed-role/execution/quorum-verify",
         Image = new ImageFact("r/es@sha256:1", ["linux/amd64", "linux/arm64"]),
         Secrets = Reading.List<SecretFact>(
@@ -44,6 +45,7 @@ public sealed class VerifyCheckTests
             "account",
             "expired",
             f => f with { Caller = new Failed("ExpiredTokenException: The token is expired") }),
+        new("the root user", "not-root", "root user", f => f with { CallerArn = "arn:aws:iam::000000000000:root" }),
         new("a role that trusts somebody else", "execution-role", "sts:AssumeRole", f => f with
         {
             RoleSession = new Failed("AccessDenied: not authorized to perform: sts:AssumeRole"),
