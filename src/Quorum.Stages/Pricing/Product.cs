@@ -33,7 +33,9 @@ internal sealed record Product(string Service, string Usage, string Filters, dec
         Metric = new(CloudWatch, "CW:MetricMonitorUsage", "productFamily=Metric", 0.3m),
         Dashboard = new(CloudWatch, "DashboardsUsageHour", "productFamily=Dashboard", 3m, IsGlobal: true),
         FargateCpu = new("AmazonECS", "Fargate-vCPU-Hours:perCPU", "productFamily=Compute", 0.04048m, IsHourly: true),
-        FargateGB = new("AmazonECS", "Fargate-GB-Hours", "productFamily=Compute", 0.004445m, IsHourly: true);
+        FargateGB = new("AmazonECS", "Fargate-GB-Hours", "productFamily=Compute", 0.004445m, IsHourly: true),
+        FargateArmCpu = new("AmazonECS", "Fargate-ARM-vCPU-Hours:perCPU", "productFamily=Compute", 0.03238m, IsHourly: true),
+        FargateArmGB = new("AmazonECS", "Fargate-ARM-GB-Hours", "productFamily=Compute", 0.00356m, IsHourly: true);
 
     // An hour of the size large. Within a family, the price grows with the memory.
     private static readonly Dictionary<string, decimal> Families = new()

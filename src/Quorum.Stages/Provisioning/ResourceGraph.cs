@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Quorum.Foundation;
+using Quorum.Infra;
 
 namespace Quorum.Provisioning;
 
@@ -9,6 +10,13 @@ public sealed record ResourceGraph(
 {
     private static readonly JsonSerializerOptions Json =
         new(JsonSerializerDefaults.Web) { RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true };
+
+    /// <summary>The image is also built for x86, although no slot needs that. Only the pipeline's settings tell.</summary>
+    internal bool HasSpareX86Image { get; init; }
+
+    internal bool HasOnlyArmSlots => OfType("aws:ec2/launchTemplate:LaunchTemplate")
+        .Where(template => template.Tag("quorum:slot") is not null)
+        .All(template => InstanceTypes.Find(template.Text("instanceType") ?? "") is { Arm: true });
 
     /// <exception cref="StageException">The text is not a graph.</exception>
     public static ResourceGraph Parse(string json)

@@ -51,6 +51,21 @@ public sealed class BillTests
         Assert.StartsWith("+ 36 USD a month: 1 × Kibana\n", change);
     }
 
+    /// <summary>Kibana's image is for the first of the platforms.</summary>
+    [Theory]
+    [InlineData("r7g.large", "linux/arm64", "28.84  1 × Kibana")]
+    [InlineData("r7g.large", "linux/amd64+linux/arm64", "36.04  1 × Kibana")]
+    [InlineData("m6i.large", "linux/amd64", "36.04  1 × Kibana")]
+    public async Task Bill_Kibana_HasThePriceOfItsProcessor(string type, string platform, string line)
+    {
+        var nowhere = Path.Combine(Path.GetTempPath(), $"quorum-{Guid.NewGuid():N}");
+        var settings = Configs.Local(nowhere) with { Kibana = true, InstanceType = type, Platform = platform };
+
+        var plan = await InfraPlan.MakeAsync(settings, default);
+
+        Assert.Contains(line, plan.Render());
+    }
+
     [Fact]
     public async Task Bill_WithAnUnknownPrice_SaysAtLeastAndNamesTheItem()
     {

@@ -25,7 +25,7 @@ public static partial class BilledItems
         BilledItem[] items =
         [
             .. types.CountBy(type => type).Select(type => new BilledItem(type.Key, type.Value, [Product.Instance(type.Key)])),
-            new("Kibana", Count("quorum:index:Kibana"), [Product.FargateCpu, Product.FargateGB, Product.FargateGB]),
+            KibanaTasks(graph),
             new("GiB of gp3 volumes", Over(0, "size") + (rootGiB ?? 0), [Product.VolumeGiB], IsMeasure: true),
             new("IOPS over the free ones", Over(FreeIops, "iops"), [Product.VolumeIops], IsMeasure: true),
             new("MiB/s over the free ones", Over(FreeMiBs, "throughput"), [Product.VolumeMiBs], IsMeasure: true),
@@ -45,6 +45,15 @@ public static partial class BilledItems
 
         int Count(string type) => graph.OfType(type).Count();
         int Over(int free, string input) => volumes.Sum(volume => Math.Max(0, (volume.Number(input) ?? 0) - free));
+    }
+
+    /// <summary>Kibana runs on ARM when the images are built for nothing else.</summary>
+    private static BilledItem KibanaTasks(ResourceGraph graph)
+    {
+        var count = graph.OfType("quorum:index:Kibana").Count();
+        return graph.HasOnlyArmSlots && !graph.HasSpareX86Image
+            ? new("Kibana on ARM", count, [Product.FargateArmCpu, Product.FargateArmGB, Product.FargateArmGB])
+            : new("Kibana", count, [Product.FargateCpu, Product.FargateGB, Product.FargateGB]);
     }
 
     internal static bool HasContainerInsights(ResourceGraph graph) => graph.OfType("aws:ecs/cluster:Cluster")

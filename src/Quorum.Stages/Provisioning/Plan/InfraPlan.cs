@@ -20,16 +20,22 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     public static async Task<InfraPlan> MakeAsync(QuorumSettings settings, CancellationToken cancellation, string? since = null)
     {
         var json = await GraphExport.ExportAsync(AmiLock.Pinned(settings), settings.Profile);
-        var graph = ResourceGraph.Parse(json);
+        var slotsNeedX86 = settings.Infra.Slots.Any(slot => InstanceTypes.Find(slot.InstanceType) is { Arm: false });
+        var hasSpareX86Image = settings.Platforms.Count > 1 && !slotsNeedX86;
+        var graph = ResourceGraph.Parse(json) with { HasSpareX86Image = hasSpareX86Image };
         if (settings.Cloud == CloudKind.Local) since ??= (await AppliedGraph.ReadAsync(settings, cancellation))?.Json;
-        var before = since is null ? null : ResourceGraph.Parse(since);
+        var before = since is null ? null : ResourceGraph.Parse(since) with { HasSpareX86Image = hasSpareX86Image };
         return new(graph, json, GraphDiff.Between(before, graph), GraphPolicies.Check(graph)) { Before = before };
     }
 
     internal Prices Prices { get; init; } = Prices.Table;
 
     /// <summary>What is there in the end. It differs from <see cref="Graph"/> when slots stay only until they are drained.</summary>
-    internal ResourceGraph Billed { get => field ?? Graph; init; }
+    internal ResourceGraph Billed
+    {
+        get => field ?? Graph;
+        init => field = value with { HasSpareX86Image = Graph.HasSpareX86Image };
+    }
 
     /// <summary>What has to be priced, also of what goes.</summary>
     internal IReadOnlyCollection<Product> Products =>
