@@ -24,6 +24,7 @@ public static class Areas
         Apply.ApplyArea.Map(app, world);
         Network.PublishedPort.Map(app, world);
         Ec2.Ec2Area.Map(world, operations);
+        Ec2.AutoScalingArea.Map(world, operations);
         Oci.RegistryArea.Map(app, world);
         Ecr.EcrArea.Map(app, world, operations);
         Elasticsearch.ElasticsearchArea.Map(app, world);

@@ -6,10 +6,10 @@ using Quorum.LocalCloud.Foundation;
 
 namespace Quorum.LocalCloud.Protocol;
 
-/// <summary>The query protocol of EC2 and STS: flat form fields in, XML out.</summary>
+/// <summary>The query protocol of EC2, Auto Scaling and STS: flat form fields in, XML out.</summary>
 internal static class AwsXml
 {
-    public const string Ec2 = "2016-11-15", Sts = "2011-06-15";
+    public const string Ec2 = "2016-11-15", Sts = "2011-06-15", AutoScaling = "2011-01-01";
 
     /// <summary><c>Filter.1.Name=x</c> becomes <c>{"Filter":{"1":{"Name":"x"}}}</c>.</summary>
     public static JsonObject Read(Dictionary<string, StringValues> fields)
@@ -28,11 +28,16 @@ internal static class AwsXml
         return body;
     }
 
-    /// <param name="answer">Members of the result; a list becomes <c>item</c> elements.</param>
+    /// <param name="answer">Members of the result; a list becomes <c>item</c> elements for EC2, and else <c>member</c> elements.</param>
     public static byte[] Answer(string version, string action, string requestId, object? answer)
     {
-        XNamespace name = version == Ec2 ? $"http://ec2.amazonaws.com/doc/{Ec2}/" : $"https://sts.amazonaws.com/doc/{Sts}/";
-        var members = Elements(name, JsonSerializer.SerializeToNode(answer, HostJson.Wire));
+        XNamespace name = version switch
+        {
+            Ec2 => $"http://ec2.amazonaws.com/doc/{Ec2}/",
+            AutoScaling => $"http://autoscaling.amazonaws.com/doc/{AutoScaling}/",
+            _ => $"https://sts.amazonaws.com/doc/{Sts}/",
+        };
+        var members = Elements(name + (version == Ec2 ? "item" : "member"), JsonSerializer.SerializeToNode(answer, HostJson.Wire));
         return Bytes(new XElement(name + $"{action}Response", version == Ec2
             ? new object?[] { new XElement(name + "requestId", requestId), members }
             : [
@@ -51,10 +56,10 @@ internal static class AwsXml
                 new XElement("Error", new XElement("Type", "Sender"), code, message), new XElement("RequestId", requestId)));
     }
 
-    private static object? Elements(XNamespace name, JsonNode? node) => node switch
+    private static object? Elements(XName entry, JsonNode? node) => node switch
     {
-        JsonObject members => members.Select(member => new XElement(name + member.Key, Elements(name, member.Value))),
-        JsonArray items => items.Select(item => new XElement(name + "item", Elements(name, item))),
+        JsonObject members => members.Select(member => new XElement(entry.Namespace + member.Key, Elements(entry, member.Value))),
+        JsonArray items => items.Select(item => new XElement(entry, Elements(entry, item))),
         _ => node?.ToString(),
     };
 

@@ -34,6 +34,12 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
     private WayIn? _last;
     private DateTimeOffset _at;
 
+    /// <summary>Asks Auto Scaling about the bastion's group, which it gets by name.</summary>
+    public Func<string, CancellationToken, Task<MissingInstance>>? WhyMissing { get; init; }
+
+    /// <summary>Another lookup of the same cluster. What is silent for the one says nothing to the other.</summary>
+    public BastionLookup Separate() => new(ec2, ssm, clusterName, clock);
+
     /// <exception cref="HttpRequestException">Nobody answers, or AWS cannot be asked; no request was sent.</exception>
     public async Task<string> FindAsync(CancellationToken cancellation) => (await FindWayAsync(cancellation)).InstanceId;
 
@@ -83,11 +89,20 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
         if (await AnswersAsync()) return;
         progress.Report(new("bastion", $"waiting for its agent, at most {FirstWithin.TotalMinutes:0} minutes"));
         if (!await new Wait("the bastion's agent", FirstWithin, Pause, clock).UntilAsync(AnswersAsync, cancellation))
-            throw new StageException(
-                $"The bastion has not answered to Systems Manager for {FirstWithin.TotalMinutes:0} minutes.",
-                $"see the activity of the Auto Scaling group {clusterName}-bastion in the AWS console, then {Advice.Deploy}");
+            throw await LateAsync(cancellation);
 
         async Task<bool> AnswersAsync() => (await ReadAsync(cancellation)).Any(way => way.IsOnline && (way.Slot.Length == 0 || !first));
+    }
+
+    private async Task<StageException> LateAsync(CancellationToken cancellation)
+    {
+        var group = $"{clusterName}-bastion";
+        var missing = WhyMissing is null ? null : await WhyMissing(group, cancellation);
+        var why = missing is null ? "" : $": {missing.Why}";
+        var cure = missing?.WayOut ?? $"see the activity of the Auto Scaling group {group} in the AWS console";
+        return new(
+            $"The bastion has not answered to Systems Manager for {FirstWithin.TotalMinutes:0} minutes{why}.",
+            $"{cure}, then {Advice.Deploy}");
     }
 
     /// <returns>The best first: the bastion, and when it does not answer the slots too.</returns>

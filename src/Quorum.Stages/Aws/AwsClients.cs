@@ -17,6 +17,8 @@ namespace Quorum.Aws;
 /// </summary>
 public sealed class AwsClients : IDisposable
 {
+    private static readonly TimeSpan SignedCallLimit = TimeSpan.FromSeconds(10);
+
     private readonly List<IDisposable> _made = [];
     private readonly Lock _lock = new();
     private readonly UserCredentials _user = new();
@@ -52,6 +54,23 @@ public sealed class AwsClients : IDisposable
         new EcrClient(At(new AmazonECRConfig(), role)),
         new SsmClient(At(new AmazonSimpleSystemsManagementConfig(), role)),
         new LogsClient(At(new AmazonCloudWatchLogsConfig(), role)));
+
+    /// <summary>For a service whose SDK package a feed may lack. It has the service's address, and the caller disposes of it.</summary>
+    /// <param name="service">The first part of its host's name, which is also its name in a signature.</param>
+    internal HttpClient Signed(string service)
+    {
+        var isLocal = _settings.Cloud == CloudKind.Local;
+        var key = Role ?? (isLocal ? LocalCredentials : _user);
+        var signing = new SigningHandler(key, _settings.Region, service) { InnerHandler = new SocketsHttpHandler { UseProxy = !isLocal } };
+        return new(signing) { BaseAddress = new(isLocal ? _settings.LocalEndpoint : EndpointOnAws(service)), Timeout = SignedCallLimit };
+    }
+
+    private string EndpointOnAws(string service)
+    {
+        var region = RegionEndpoint.GetBySystemName(_settings.Region);
+        return Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL")
+            ?? $"https://{service}.{region.SystemName}.{region.PartitionDnsSuffix}";
+    }
 
     /// <summary>The embedded AWS has a key of its own, so no real one is ever sent to it.</summary>
     private LocalAccessKey LocalCredentials => new(_settings.LocalKeyFile);

@@ -1,6 +1,5 @@
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
-using Amazon;
 using Amazon.Runtime;
 using Quorum.Settings;
 
@@ -11,20 +10,13 @@ internal static class CloudWatchCall
 {
     private const string Service = "monitoring", Target = "GraniteServiceVersion20100801";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
-
     /// <summary>Fails as <see cref="AwsFailures.Classify"/> does.</summary>
     public static Task<JsonNode> SendAsync(QuorumSettings settings, string operation, JsonObject asked, CancellationToken cancellation) =>
         AwsFailures.Classify($"cloudwatch:{operation}", async () =>
     {
-        using var http = settings.Cloud == CloudKind.Local
-            ? new LocalAccessKey(settings.LocalKeyFile).Client(settings.Region, Service)
-            : new HttpClient(new SigningHandler(new UserCredentials(), settings.Region, Service)
-            {
-                InnerHandler = new SocketsHttpHandler(),
-            });
-        http.Timeout = Limit;
-        using var request = new HttpRequestMessage(HttpMethod.Post, Endpoint(settings))
+        using var aws = new AwsClients(settings);
+        using var http = aws.Signed(Service);
+        using var request = new HttpRequestMessage(HttpMethod.Post, "")
         {
             Content = new StringContent(asked.ToJsonString(), new MediaTypeHeaderValue("application/x-amz-json-1.0")),
         };
@@ -42,12 +34,4 @@ internal static class CloudWatchCall
                 StatusCode = answer.StatusCode,
             };
     }, cancellation);
-
-    private static string Endpoint(QuorumSettings settings)
-    {
-        if (settings.Cloud == CloudKind.Local) return settings.LocalEndpoint;
-        var region = RegionEndpoint.GetBySystemName(settings.Region);
-        return Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL")
-            ?? $"https://{Service}.{region.SystemName}.{region.PartitionDnsSuffix}";
-    }
 }

@@ -47,6 +47,8 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
                 Unfinished = [.. symptoms.Unfinished, .. status.Reshaping],
             }),
         };
+        var instances = new SlotsWithoutInstance(context, cluster.Infra);
+        status = status with { Problem = await instances.ExplainAsync(status.Problem, cancellation) };
         // A problem has one way out, and a forecast's advice would stand beside it.
         return room is null || status.Problem is not null
             ? status

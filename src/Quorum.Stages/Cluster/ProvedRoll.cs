@@ -100,11 +100,13 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         try
         {
             await drive();
-            report = history.Report() ?? throw history.Halt!;
+            var instances = new SlotsWithoutInstance(context, cluster.Infra);
+            report = history.Report() ?? throw await instances.ExplainAsync(history.Halt!, cancellation);
             context.Artifacts.WriteText("roll.json", report.ToJson() + "\n");
-            if (history.Halt is { } halt) throw halt;
+            if (history.Halt is { } halt) throw await instances.ExplainAsync(halt, cancellation);
             if (history.Rolls[^1].End == RollEnd.Halted && await cluster.Status.LastingProblemAsync(cancellation) is { } problem)
                 report = report with { Reason = $"{report.Reason}. The cause: {problem}", WayOut = problem.WayOut };
+            if (history.Rolls[^1].End == RollEnd.Halted) report = await instances.ExplainAsync(report, cancellation);
             if (history.Rolls[^1].End != RollEnd.Completed) throw new RollEndedException(report);
             if (_proof is not null)
             {

@@ -30,8 +30,8 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
 
     internal ClusterLock Lock => field ??= new(this);
 
-    internal BastionLookup Bastion =>
-        LazyInitializer.EnsureInitialized(ref field, () => new(Aws.Ec2, Aws.Ssm, Settings.ClusterName, Clock));
+    internal BastionLookup Bastion => LazyInitializer.EnsureInitialized(
+        ref field, () => new(Aws.Ec2, Aws.Ssm, Settings.ClusterName, Clock) { WhyMissing = WhyNoBastionAsync });
 
     /// <summary>They outlive a stage, and end with the run.</summary>
     internal SessionTunnels Tunnels => LazyInitializer.EnsureInitialized(
@@ -143,5 +143,11 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
     {
         _tunnels?.Dispose();
         Aws.Dispose();
+    }
+
+    private async Task<MissingInstance> WhyNoBastionAsync(string group, CancellationToken cancellation)
+    {
+        using var autoScaling = Aws.Signed(ScalingActivities.Service);
+        return await MissingInstance.ReadAsync(autoScaling, "the bastion", group, cancellation);
     }
 }

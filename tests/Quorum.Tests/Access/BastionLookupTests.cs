@@ -3,6 +3,7 @@ using Amazon.EC2.Model;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Access;
+using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Tests.Smoke;
 using Tag = Amazon.EC2.Model.Tag;
@@ -86,6 +87,22 @@ public sealed class BastionLookupTests
         Assert.Equal("waiting for its agent, at most 5 minutes", Assert.Single(_said));
         _online.Add("i-bastion");
         await _lookup.AwaitAsync(first: true, progress, default);
+    }
+
+    [Fact]
+    public async Task Await_WhenEc2RefusesTheBastion_GivesAwssReason()
+    {
+        var activity = new ScalingActivity("Failed", "more than your current vCPU limit of 0 allows");
+        var nobody = Scripted.Client<IAmazonEC2>(_ => new DescribeInstancesResponse());
+        var lookup = new BastionLookup(nobody, ssm: null!, "quorum-test", _clock)
+        {
+            WhyMissing = (group, _) => Task.FromResult(new MissingInstance("the bastion", activity, $"{group} says {activity}")),
+        };
+
+        var late = await Assert.ThrowsAsync<StageException>(() => lookup.AwaitAsync(first: true, new Progress<StageProgress>(), default));
+
+        Assert.Contains("quorum-test-bastion says Failed: more than your current vCPU limit", late.Message);
+        Assert.Contains("Service Quotas", late.WayOut);
     }
 
     private static Instance Machine(string id, string zone, string? slot = null) => new()

@@ -38,6 +38,7 @@ public sealed class ProvisionInfra(StageContext context)
         var outcome = await SecureAsync(result.Outcome.With(account), cluster, progress, cancellation);
         outcome = await ChooseHttpsAsync(outcome, cluster, cancellation);
         outcome = await ForgetDeadInstancesAsync(outcome, cancellation);
+        outcome = await new SlotsWithoutInstance(context, result.Outputs).WarnAsync(outcome, cancellation);
         await SlotGuard.LiftExclusionAsync(cluster, guard.Gone, cancellation);
         if (result.Outputs.Slots.Count(slot => slot.Leaving) is > 0 and var leaving)
             outcome = outcome with { Summary = $"{outcome.Summary}; {Durations.Count(leaving, "slot")} left for RollService to drain" };

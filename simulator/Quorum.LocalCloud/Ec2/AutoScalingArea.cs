@@ -1,0 +1,75 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Protocol;
+using Quorum.LocalCloud.Resources;
+
+namespace Quorum.LocalCloud.Ec2;
+
+/// <summary>Auto Scaling: tells a group's last activity. No history is kept, so it follows from the group's present state.</summary>
+internal static class AutoScalingArea
+{
+    private const string Invalid = "ValidationError";
+    private const int MostRecords = 100, GuidBytes = 16;
+
+    public static void Map(World world, AwsOperations operations)
+    {
+        operations.AddService(AwsXml.AutoScaling, "autoscaling", request => [new($"autoscaling:{request.Operation}", Right.Any)]);
+        operations.Add(AwsXml.AutoScaling, "DescribeScalingActivities", request => Describe(world, request));
+    }
+
+    private static object Describe(World world, AwsRequest request)
+    {
+        request.Refuse(Invalid, "ActivityIds", "Filters", "IncludeDeletedGroups", "NextToken");
+        RequireOneRecord(request.Text("MaxRecords"));
+        var name = request.Text("AutoScalingGroupName") ?? throw AwsException.NotModelled("Listing the activities of all groups", Invalid);
+
+        var inventory = world.Get<Inventory>();
+        var key = inventory.Groups.Keys.FirstOrDefault(each => inventory.Groups[each].Name == name)
+            ?? throw new AwsException(Invalid, $"AutoScalingGroup name not found - {name}");
+
+        var last = Last(inventory, key, world.UtcNow);
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{name} {last.Description}"));
+        var activity = new
+        {
+            ActivityId = new Guid(hash.AsSpan(0, GuidBytes)),
+            AutoScalingGroupName = name,
+            last.Description,
+            Cause = "The desired and the actual capacity differed.",
+            StartTime = $"{last.At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}",
+            StatusCode = last.Status,
+            StatusMessage = last.Reason,
+        };
+        return new { Activities = new[] { activity } };
+    }
+
+    private static void RequireOneRecord(string? given)
+    {
+        var isNumber = int.TryParse(given ?? $"{MostRecords}", CultureInfo.InvariantCulture, out var records);
+        if (!isNumber || records is < 1 or > MostRecords)
+            throw new AwsException(Invalid, $"MaxRecords must be between 1 and {MostRecords}");
+        if (records > 1) throw AwsException.NotModelled("Listing more than a group's last activity", Invalid);
+    }
+
+    private static Activity Last(Inventory inventory, string key, DateTimeOffset now)
+    {
+        var instance = inventory.Instances.FindLast(each => each.Group == key);
+        if (instance is { Runs: true }) return new("Successful", $"Launching a new EC2 instance: {instance.Id}", instance.LaunchedAt);
+
+        var group = inventory.Groups[key];
+        if (group.Subnets.Values.All(inventory.ClosedZones.Contains))
+        {
+            var type = inventory.Templates.Find(template => template.Id == group.TemplateId)?.Latest.Type;
+            var reason = $"We currently do not have sufficient {type} capacity in the Availability Zone you requested "
+                + $"({group.Subnets.Values.First()}). Launching EC2 instance failed.";
+            return new("Failed", $"Launching a new EC2 instance.  Status Reason: {reason}", now, reason);
+        }
+
+        return instance is null
+            ? new("InProgress", "Launching a new EC2 instance", now)
+            : new("InProgress", $"Terminating EC2 instance: {instance.Id}", now);
+    }
+
+    private sealed record Activity(string Status, string Description, DateTimeOffset At, string? Reason = null);
+}

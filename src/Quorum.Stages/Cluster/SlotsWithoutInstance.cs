@@ -1,0 +1,73 @@
+using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Rollout;
+using Quorum.Smoke;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Adds AWS's own reason to what a run says about slots that have no instance. What cannot be read is left out.</summary>
+internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs infra)
+{
+    /// <summary>Only a failed launch is a warning: right after a group was made, its instance is usually just on its way.</summary>
+    public async Task<StageOutcome> WarnAsync(StageOutcome outcome, CancellationToken cancellation)
+    {
+        var missing = await FindAsync(cancellation);
+        var refused = missing.Where(slot => slot.Activity is { HasFailed: true });
+        return outcome.With([.. MissingInstance.Describe(refused).Select(line => KeyValuePair.Create(StageOutcome.Warning, line))]);
+    }
+
+    public async Task<RollReport> ExplainAsync(RollReport halted, CancellationToken cancellation)
+    {
+        var missing = await FindAsync(cancellation);
+        return halted with
+        {
+            Reason = string.Join(Environment.NewLine, MissingInstance.Describe(missing).Prepend(halted.Reason)),
+            WayOut = MissingInstance.WayOutOf(missing, halted.WayOut),
+        };
+    }
+
+    public async Task<StageException> ExplainAsync(StageException halt, CancellationToken cancellation)
+    {
+        var missing = await FindAsync(cancellation);
+        if (missing.Count == 0) return halt;
+
+        var message = string.Join(Environment.NewLine, MissingInstance.Describe(missing).Prepend(halt.Message));
+        return new(message, MissingInstance.WayOutOf(missing, halt.WayOut), halt);
+    }
+
+    /// <param name="problem">Any but <c>no-instance</c> stays as it is.</param>
+    public async Task<Problem?> ExplainAsync(Problem? problem, CancellationToken cancellation)
+    {
+        if (problem?.Name != "no-instance") return problem;
+        var missing = await FindAsync(cancellation);
+        if (missing.Count == 0) return problem;
+
+        var cure = missing.Select(slot => slot.WayOut).FirstOrDefault(way => way is not null);
+        return problem with
+        {
+            Why = string.Join("; ", missing.Select(slot => slot.Why).Distinct()),
+            Next = cure is null ? problem.Next : $"{cure}; then {Advice.Deploy}",
+        };
+    }
+
+    private async Task<IReadOnlyList<MissingInstance>> FindAsync(CancellationToken cancellation)
+    {
+        var slots = await AwsFailures.OrElse(_ => [], () => WithoutAsync(cancellation));
+        if (slots.Count == 0) return [];
+
+        using var autoScaling = context.Aws.Signed(ScalingActivities.Service);
+        return await SideBySide.ReadAsync(
+            slots, slot => MissingInstance.ReadAsync(autoScaling, slot.Name, slot.AutoScalingGroup, cancellation), cancellation);
+    }
+
+    private async Task<List<SlotOutputs>> WithoutAsync(CancellationToken cancellation)
+    {
+        var instances = await AwsFailures.Classify(
+            "ec2:DescribeInstances",
+            () => context.Aws.Ec2.TaggedAsync(infra.ClusterName, TaggedInstances.SlotTag, [], ["pending", "running"], cancellation),
+            cancellation);
+        var served = instances.Select(instance => instance.Tags.Value(TaggedInstances.SlotTag));
+        return [.. infra.Slots.ExceptBy(served, slot => slot.Name)];
+    }
+}
