@@ -30,7 +30,7 @@ public sealed class Cluster : ComponentResource
         }, new() { Parent = this, Protect = true });
         var context = new SlotContext(network, firewall, encryption, discovery, access, type => amis[IsArm(type)])
         {
-            BeforeTheFirstBoot = [network, firewall, access, .. endpoints],
+            BeforeTheFirstBoot = [network, firewall, access, discovery.Authority, .. endpoints],
         };
         var all = config.Kept.With(config.Slots).Select(spec => new Slot(config, spec, context, this)).ToList();
         var slots = all.FindAll(slot => slot.Spec.State != SlotState.Removed);

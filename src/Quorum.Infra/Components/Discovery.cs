@@ -17,6 +17,11 @@ public sealed class Discovery : Part
 
     private const int DeregistrationSeconds = 30, HealthSeconds = 10, HealthCount = 2, DrainingSeconds = 300;
 
+    private const int MissingNameSeconds = 10;
+
+    /// <summary>What Route 53 gives every private zone, but for the last field: how long a missing name is remembered.</summary>
+    private const string StartOfAuthority = "ns-1536.awsdns-00.co.uk. awsdns-hostmaster.amazon.com. 1 7200 900 1209600";
+
     public Discovery(InfraConfig config, Network network, Firewall firewall, Resource parent)
         : base("Discovery", "discovery", config, parent)
     {
@@ -29,6 +34,7 @@ public sealed class Discovery : Part
             Vpcs = new ZoneVpcArgs { VpcId = network.Vpc.Id },
             Tags = Tags("dns-zone"),
         }, Kept);
+        Authority = AddAuthority();
         if (config.LoadBalancer) AddBalancer(network, firewall);
         // A task reads these when it starts. In its definition, a change of masters would restart every slot.
         AddList(SeedHosts, "Master-eligible slots, for discovery.seed_hosts",
@@ -40,12 +46,34 @@ public sealed class Discovery : Part
 
     public Zone Zone { get; }
 
+    /// <summary>The zone's SOA record.</summary>
+    internal Record Authority { get; }
+
     public LoadBalancer? Balancer { get; private set; }
 
     public TargetGroup? Targets { get; private set; }
 
     /// <summary>Name of the load balancer in the private zone; the nodes' certificates have it too.</summary>
     public static string ClientName(string zone) => $"elasticsearch.{zone}";
+
+    /// <summary>
+    /// The first nodes look for masters that have not booted yet. With the record that Route 53 makes, the VPC's resolver would go on
+    /// saying "no such name" for five minutes.
+    /// </summary>
+    private Record AddAuthority()
+    {
+        var args = new RecordArgs
+        {
+            ZoneId = Zone.ZoneId,
+            Name = Config.DnsZone,
+            Type = "SOA",
+            Ttl = MissingNameSeconds,
+            Records = $"{StartOfAuthority} {MissingNameSeconds}",
+            AllowOverwrite = true,
+        };
+        // Route 53 deletes this record only together with its zone.
+        return new("dns-authority", args, new() { Parent = this, RetainOnDelete = true });
+    }
 
     private void AddList(string name, string description, IEnumerable<string> items) => _ = new Parameter($"parameter-{name}", new()
     {

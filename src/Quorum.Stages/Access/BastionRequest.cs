@@ -89,9 +89,13 @@ internal sealed record BastionAnswer(int Length, int Status = 0, string Type = "
 
     public bool IsLate => Failure == "late";
 
+    /// <summary>On Linux, only the resolver's error numbers are negative.</summary>
+    private bool IsUnresolved => Why?.StartsWith("[Errno -", StringComparison.Ordinal) == true;
+
     /// <exception cref="HttpRequestException">The node has not answered.</exception>
     public HttpResponseMessage ToResponse(HttpRequestMessage request)
     {
+        if (IsUnresolved) throw UnresolvedNames.Failure(request.RequestUri!, "on the bastion");
         if (Failure is not null)
             throw new HttpRequestException(
                 Failure == ElasticsearchException.TypeUnreachable ? HttpRequestError.ConnectionError : HttpRequestError.ResponseEnded,

@@ -47,7 +47,7 @@ public static class DirectAccess
             UseProxy = false,
         };
         if (caPem is not null) handler.SslOptions.RemoteCertificateValidationCallback = TrustOnly(Read(caPem));
-        var once = new SendsWritesOnce { InnerHandler = handler };
+        var once = new SendsWritesOnce { InnerHandler = new UnresolvedNames { InnerHandler = handler } };
         return credentials is null ? once : new CredentialsHandler(credentials, redaction) { InnerHandler = once };
     }
 

@@ -114,7 +114,7 @@ internal sealed partial class SessionTunnel
         {
             var read = await base.ReadAsync(buffer, cancellationToken);
             if (_answered || buffer.IsEmpty) return read;
-            if (read == 0) throw new IOException("Connection refused, or no route from the bastion");
+            if (read == 0) throw new IOException("Connection refused, or the bastion has no route to the host or cannot resolve its name");
             (_answered, tunnel.IsDoubted) = (true, false);
             return read;
         }

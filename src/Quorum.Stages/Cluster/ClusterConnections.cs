@@ -1,4 +1,5 @@
 using Quorum.Access;
+using Quorum.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Infra.Components;
@@ -18,6 +19,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
 
     private readonly Dictionary<ClusterUse, ClusterLogin?> _logins = [];
     private readonly List<(ClusterLogin? Login, HttpMessageInvoker Http)> _shared = [];
+    private readonly RegisteredSlots _registered = new(context.EcsCluster);
 
     public enum Route
     {
@@ -38,12 +40,27 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
 
     public BastionLookup Bastion => context.Bastion;
 
-    /// <summary>Chooses between tunnel and RunCommand. Asking for a login or for the nodes does it too.</summary>
+    private bool MayChoose => ByCommands && context.Settings.SessionPlugin != SessionPlugin.None;
+
+    /// <summary>
+    /// Chooses between tunnel and RunCommand. Asking for a login or for the nodes does it too. The question stays open until a slot has a
+    /// name, because the bastion looks the host up as soon as a session starts.
+    /// </summary>
     public async Task ChooseWayAsync(CancellationToken cancellation)
     {
-        if (!ByCommands || context.Settings.SessionPlugin == SessionPlugin.None || infra.Slots is not [var first, ..]) return;
-        await context.Tunnels.ChooseAsync(first.HostName, context.Tell, cancellation);
+        if (MayChoose) await ReachableByNameAsync(cancellation);
+    }
+
+    /// <summary>The slots that may be asked by their names. When there is one, the way to it is chosen.</summary>
+    public async Task<IReadOnlyList<SlotOutputs>> ReachableByNameAsync(CancellationToken cancellation)
+    {
+        var registered = await _registered.AmongAsync([.. infra.Slots.Select(slot => slot.Name)], cancellation);
+        var named = infra.Slots.IntersectBy(registered, slot => slot.Name).ToList();
+        if (named.Count == 0 || !MayChoose) return named;
+
+        await context.Tunnels.ChooseAsync(named[0].HostName, context.Tell, cancellation);
         if (!ByCommands) _shared.Clear();
+        return named;
     }
 
     /// <returns>Null when the cluster has no security. It is read once, until <see cref="Forget"/>.</returns>

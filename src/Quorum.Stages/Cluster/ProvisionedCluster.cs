@@ -23,7 +23,8 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
     /// <summary>The slots as they are, whatever they run.</summary>
     public Goal PresentGoal => Site.Present;
 
-    internal RollSite Site { get; } = new(context.Aws, context.Settings, infra, context.Clock);
+    internal RollSite Site => LazyInitializer.EnsureInitialized(
+        ref field, () => new(context.Aws, context.Settings, Infra, context.Clock, Connections.ReachableByNameAsync));
 
     internal ClusterSecrets Secrets { get; } = new(context, infra);
 
@@ -35,11 +36,7 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
     internal ClusterKibana? Kibana => Infra.Kibana is null ? null : new(context, this);
 
     /// <summary>Base addresses of the slots that have an instance.</summary>
-    public async ValueTask<IReadOnlyList<Uri>> NodesAsync(CancellationToken cancellation)
-    {
-        await Connections.ChooseWayAsync(cancellation);
-        return await Site.NodesAsync(cancellation);
-    }
+    public ValueTask<IReadOnlyList<Uri>> NodesAsync(CancellationToken cancellation) => Site.NodesAsync(cancellation);
 
     /// <summary>True once the cluster has elected its first master.</summary>
     public async Task<bool> HasFormedAsync(CancellationToken cancellation) =>

@@ -13,7 +13,10 @@ using Task = System.Threading.Tasks.Task;
 namespace Quorum.Roll;
 
 /// <summary>What a roll needs from AWS: where the slots are, and which revision each should have.</summary>
-internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOutputs infra, IClock clock)
+/// <param name="named">Gives the slots whose names may be looked up.</param>
+internal sealed class RollSite(
+    AwsClients aws, QuorumSettings settings, InfraOutputs infra, IClock clock,
+    Func<CancellationToken, Task<IReadOnlyList<SlotOutputs>>> named)
 {
     private const string DeployItAgain =
         "deploy the version or configuration that you want back: a deployment uses the present certificates";
@@ -284,6 +287,7 @@ internal sealed class RollSite(AwsClients aws, QuorumSettings settings, InfraOut
     {
         var addresses = await AddressesAsync(cancellation);
         var (scheme, byName) = await WayAsync(cancellation);
+        if (byName) slots = slots.Intersect(await named(cancellation));
         // Certificates contain the slot's name. They contain its address only where that is known beforehand (embedded AWS). The bastion
         // knows the names.
         return

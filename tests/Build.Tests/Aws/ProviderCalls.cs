@@ -56,6 +56,7 @@ internal static class ProviderCalls
           targetHealthStates[].unhealthyDrainingInterval=/ModifyTargetGroupAttributes.Attributes.Value
         Record route53 ChangeResourceRecordSets.ChangeBatch.Changes.ResourceRecordSet zoneId=/ChangeResourceRecordSets.HostedZoneId
           aliases=AliasTarget aliases[].name=AliasTarget.DNSName aliases[].zoneId=AliasTarget.HostedZoneId
+          allowOverwrite=- records[]=ResourceRecords.Value
         Zone route53 CreateHostedZone comment=HostedZoneConfig.Comment vpcs[]=VPC forceDestroy=- tags=/ChangeTagsForResource.AddTags
         Bucket s3 CreateBucket forceDestroy=- tags=/PutBucketTagging.Tagging.TagSet
         BucketLifecycleConfiguration s3 PutBucketLifecycleConfiguration rules=LifecycleConfiguration.Rules

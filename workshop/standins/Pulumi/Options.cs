@@ -8,6 +8,8 @@ public abstract class ResourceOptions
 
     public bool? Protect { get; set; }
 
+    public bool? RetainOnDelete { get; set; }
+
     public List<string> IgnoreChanges { get; set; } = [];
 
     public List<ResourceTransformation> ResourceTransformations { get; set; } = [];

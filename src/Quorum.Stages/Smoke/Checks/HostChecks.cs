@@ -38,7 +38,7 @@ internal static class HostChecks
             $"{Advice.RotateSecrets} renews the certificates in three rolls with an overlapping trust; https.crt is your own: "
                 + Advice.Docs("https-certificate"),
             (seen, expected) => expected.Tls
-                ? seen.Certificates.Judge(certificates => Expiry(certificates, seen.At))
+                ? Expiry(seen)
                 : Skip("the cluster is reached by plain HTTP")) { Settles = seen => seen.Certificates.Error is not null },
         new("snapshot-age",
             $"{Advice.Snapshot} registers the repository, takes and verifies one now; GET /_slm/policy says why the scheduled one failed",
@@ -128,4 +128,13 @@ internal static class HostChecks
     // An indicator is unknown when it has nothing to check, e.g. without a repository.
     private static IEnumerable<KeyValuePair<string, HealthIndicator>> Bad(HealthReport report) =>
         report.Indicators.Where(pair => pair.Value.Status is HealthStatus.Yellow or HealthStatus.Red);
+
+    // A node that cannot be reached fails one-cluster-uuid, and new certificates would not bring it back.
+    private static Finding Expiry(SmokeObservation seen)
+    {
+        var isANodeAway = seen.Roots.Values.Any(root => root.Error is not null);
+        return seen.Certificates.Error is not null && isANodeAway
+            ? Skip("not every node answers")
+            : seen.Certificates.Judge(certificates => Expiry(certificates, seen.At));
+    }
 }

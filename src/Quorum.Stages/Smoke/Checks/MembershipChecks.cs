@@ -16,6 +16,7 @@ internal static class MembershipChecks
             (seen, _) => Answers(seen.Roots)),
         new("one-cluster-uuid",
             "Start a node that does not answer. Stop one with another UUID: it has formed a cluster of its own. "
+                + "A name that does not resolve is written when its slot's instance boots: wait a minute, and test again. "
                 + $"See {Advice.Docs("slot-will-not-start")}",
             (seen, _) => OneUuid(seen.Roots)),
         new("expected-nodes",
