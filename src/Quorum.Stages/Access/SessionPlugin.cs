@@ -26,6 +26,9 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
     /// </summary>
     internal static readonly Version LastWithTheTokenInItsArguments = new(1, 2, 497, 0);
 
+    /// <summary>AWS supports no older one. One that is older and can open a tunnel is used all the same.</summary>
+    internal static readonly Version Supported = new(1, 2, 764, 0);
+
     /// <returns>Null when it is not installed.</returns>
     public static SessionPlugin? For(QuorumSettings settings)
     {
@@ -83,22 +86,44 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
     {
         try
         {
-            using var process = Process.Start(
-                new ProcessStartInfo(File, ["--version"]) { RedirectStandardOutput = true, RedirectStandardError = true }
-            )!;
-            var errors = process.StandardError.ReadToEndAsync(cancellation);
-            var said = (await process.StandardOutput.ReadToEndAsync(cancellation)).Trim();
-            await errors;
-            await process.WaitForExitAsync(cancellation);
-            if (!Version.TryParse(said, out var version)) return $"{Name} does not print its version";
+            var version = await VersionAsync(cancellation);
+            if (version is null) return $"{Name} does not print its version";
             return version > LastWithTheTokenInItsArguments
                 ? null
-                : $"{Name} {version} takes the session's token as an argument, which other users of this machine can see: install a "
-                    + "newer version";
+                : $"{Name} {version} takes the session's token as an argument, which other users of this machine can see: "
+                    + $"install {Supported} or newer";
         }
         catch (Exception e) when (e is Win32Exception or IOException)
         {
             return $"{Name} cannot be started: {e.Message}";
         }
+    }
+
+    /// <summary>What to look at when it has not opened its port. The plugin itself seldom says why.</summary>
+    internal async Task<string> NeedsAsync(CancellationToken cancellation)
+    {
+        var needs = $"the plugin needs the right ssmmessages:OpenDataChannel and a WebSocket to ssmmessages.{Region}.amazonaws.com, "
+            + "which a proxy may block";
+        try
+        {
+            var version = await VersionAsync(cancellation);
+            return version is null || version >= Supported ? needs : $"{needs}; AWS supports it from {Supported} on, and this is {version}";
+        }
+        catch (Exception e) when (e is Win32Exception or IOException)
+        {
+            return needs;
+        }
+    }
+
+    /// <returns>Null when it prints none.</returns>
+    private async Task<Version?> VersionAsync(CancellationToken cancellation)
+    {
+        var start = new ProcessStartInfo(File, ["--version"]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        using var process = Process.Start(start)!;
+        var errors = process.StandardError.ReadToEndAsync(cancellation);
+        var said = await process.StandardOutput.ReadToEndAsync(cancellation);
+        await errors;
+        await process.WaitForExitAsync(cancellation);
+        return Version.TryParse(said.Trim(), out var version) ? version : null;
     }
 }

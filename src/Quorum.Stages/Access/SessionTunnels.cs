@@ -21,13 +21,19 @@ internal sealed class SessionTunnels(
     private const int StartsPerSecond = 3;
 
     private const int InstancesTried = 3;
-    private static readonly TimeSpan OpensWithin = TimeSpan.FromSeconds(30), EndsWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(10);
+
+    /// <summary>A tunnel also fails for a proxy or a missing right, and RunCommand must not avoid a healthy bastion for that.</summary>
+    private readonly BastionLookup _ways = bastion.Separate();
 
     private readonly Dictionary<string, (Task<SessionTunnel> Tunnel, DateTimeOffset Since)> _hosts = [];
     private readonly List<SessionTunnel> _started = [];
     private readonly SemaphoreSlim _starts = new(StartsPerSecond), _choosing = new(1);
     private readonly CancellationTokenSource _end = new();
     private bool _isChosen;
+    private string? _whyNone;
+
+    public TimeSpan OpensWithin { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>True once a tunnel was open.</summary>
     public bool Work { get; private set; }
@@ -49,7 +55,8 @@ internal sealed class SessionTunnels(
         catch (NoTunnelException why)
         {
             _isChosen = true;
-            tell($"No tunnel, so requests go by RunCommand, which is slower: {why.Message.ReplaceLineEndings(" ")}");
+            _whyNone = why.Message.ReplaceLineEndings(" ");
+            tell($"No tunnel, so requests go by RunCommand, which is slower: {_whyNone}");
         }
         catch (HttpRequestException)
         {
@@ -61,12 +68,16 @@ internal sealed class SessionTunnels(
         }
     }
 
+    /// <summary>Opens none: it goes by this machine's plugin, and by what <see cref="ChooseAsync"/> has found.</summary>
+    /// <returns>Null when nothing is known against a tunnel.</returns>
+    public async Task<string?> WhyNoneAsync(CancellationToken cancellation) => _whyNone ?? await RefusalAsync(cancellation);
+
     /// <summary>Opens the tunnel to a host ahead of its first connection.</summary>
     /// <inheritdoc cref="ConnectAsync"/>
     public async Task RequireAsync(string host, CancellationToken cancellation)
     {
-        if (plugin is null) throw new NoTunnelException($"{SessionPlugin.Name} is not installed");
-        if (await plugin.RefusalAsync(cancellation) is { } refusal) throw new NoTunnelException(refusal);
+        var refusal = await RefusalAsync(cancellation);
+        if (refusal is not null) throw new NoTunnelException(refusal);
         await TunnelAsync(host, broken: null).WaitAsync(cancellation);
     }
 
@@ -91,6 +102,10 @@ internal sealed class SessionTunnels(
         await opening.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Task.WhenAll(Started().Select(tunnel => tunnel.EndAsync()));
     }).GetAwaiter().GetResult();
+
+    private async Task<string?> RefusalAsync(CancellationToken cancellation) => plugin is null
+        ? $"{SessionPlugin.Name} ({SessionPlugin.Supported} or newer) is not installed"
+        : await plugin.RefusalAsync(cancellation);
 
     // A second Ctrl+C or SIGTERM ends the process without unwinding.
     private void OnExit(object? sender, EventArgs e) => Dispose();
@@ -122,19 +137,23 @@ internal sealed class SessionTunnels(
     {
         for (var tried = 1; ; tried++)
         {
-            var instance = await (TunnelDocument.IsBalancer(host) ? bastion.FindBastionAsync(_end.Token) : bastion.FindAsync(_end.Token));
+            var instance = await (TunnelDocument.IsBalancer(host) ? _ways.FindBastionAsync(_end.Token) : _ways.FindAsync(_end.Token));
             try
             {
                 return await OpenAsync(instance, host);
             }
             catch (TargetNotConnectedException) when (tried < InstancesTried)
             {
-                bastion.IsSilent(instance);
+                _ways.IsSilent(instance);
             }
             catch (TimeoutException)
             {
-                bastion.IsSilent(instance);
-                throw new NoTunnelException($"the session with {instance} did not open within {Durations.Text(OpensWithin)}");
+                _ways.IsSilent(instance);
+                throw await NotOpenedAsync($"the session with {instance} did not open within {Durations.Text(OpensWithin)}");
+            }
+            catch (NoTunnelException ended)
+            {
+                throw await NotOpenedAsync(ended.Message);
             }
             catch (Exception e) when (e is AmazonServiceException or AmazonClientException)
             {
@@ -142,6 +161,8 @@ internal sealed class SessionTunnels(
             }
         }
     }
+
+    private async Task<NoTunnelException> NotOpenedAsync(string what) => new($"{what}; {await plugin!.NeedsAsync(_end.Token)}");
 
     private static string Explain(Exception failure, string document) => failure switch
     {

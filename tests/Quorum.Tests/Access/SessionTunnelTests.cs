@@ -14,6 +14,7 @@ public sealed class SessionTunnelTests : IDisposable
 {
     private const string Token = "planted-token-0123456789",
         Stream = "wss://ssmmessages.eu-west-1.amazonaws.com/v1/data-channel/planted-stream";
+    private const string Node = "es-a1.q.internal", BastionId = "i-0ba57104", SlotId = "i-05107b01";
     private readonly string _folder = Directory.CreateTempSubdirectory("quorum-plugin-").FullName;
     private readonly List<string> _terminated = [];
     private readonly List<AmazonWebServiceRequest> _requests = [];
@@ -49,14 +50,54 @@ public sealed class SessionTunnelTests : IDisposable
     {
         var denied = new AmazonSimpleSystemsManagementException("not authorized") { ErrorCode = "AccessDeniedException" };
         Assert.Equal(
-            ["No tunnel, so requests go by RunCommand, which is slower: session-manager-plugin is not installed"], await ChooseAsync(null));
+            ["No tunnel, so requests go by RunCommand, which is slower: session-manager-plugin (1.2.764.0 or newer) is not installed"],
+            await ChooseAsync(null));
         Assert.Contains("q-tunnel is missing", Assert.Single(await ChooseAsync(Plugin(""), new InvalidDocumentException("none"))));
         Assert.Contains("ssm:StartSession with q-tunnel is not allowed", Assert.Single(await ChooseAsync(Plugin(""), denied)));
         Assert.False(File.Exists(At("arguments")));
     }
 
     [Theory]
+    [InlineData("1.2.764.0", "exec sleep 600", false)]
+    [InlineData("1.2.707.0", "exec sleep 600", true)]
+    [InlineData("1.2.707.0", "exit 1", true)]
+    public async Task Tunnel_ThatDoesNotOpen_NamesWhatThePluginNeeds(string version, string does, bool isTooOld)
+    {
+        using var tunnels = Tunnels(Plugin(does, version), Ssm(null), out _, TimeSpan.FromMilliseconds(100));
+
+        var failure = await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.RequireAsync(Node, default));
+
+        Assert.Contains("ssmmessages:OpenDataChannel", failure.Message);
+        Assert.Equal(isTooOld, failure.Message.Contains("1.2.764.0", StringComparison.Ordinal));
+    }
+
+    /// <summary>A slot may not read the superuser's password, so commands must go on to the bastion.</summary>
+    [Fact]
+    public async Task Tunnel_ThatDoesNotOpen_SaysNothingAboutTheBastion()
+    {
+        using var tunnels = Tunnels(Plugin("exec sleep 600"), Ssm(null), out var lookup, TimeSpan.FromMilliseconds(100));
+
+        await tunnels.ChooseAsync(Node, _ => { }, default);
+
+        Assert.False(tunnels.Work);
+        Assert.Equal(BastionId, await lookup.FindAsync(default));
+    }
+
+    /// <summary>The bastion's zone may be lost.</summary>
+    [Fact]
+    public async Task Tunnel_AfterOneThatDidNotOpen_GoesThroughAnotherZone()
+    {
+        using var tunnels = Tunnels(Plugin("exec sleep 600"), Ssm(null), out _, TimeSpan.FromMilliseconds(100));
+
+        await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.RequireAsync(Node, default));
+        await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.RequireAsync(Node, default));
+
+        Assert.Equal([BastionId, SlotId], _requests.OfType<StartSessionRequest>().Select(request => request.Target));
+    }
+
+    [Theory]
     [InlineData("1.2.707.0", null)]
+    [InlineData("1.2.497.0", "install 1.2.764.0 or newer")]
     [InlineData("1.2.497.0", "takes the session's token as an argument")]
     [InlineData("1.2.54.0", "takes the session's token as an argument")]
     [InlineData("what?", "does not print its version")]
@@ -95,14 +136,33 @@ public sealed class SessionTunnelTests : IDisposable
     /// <returns>What was said.</returns>
     private async Task<List<string>> ChooseAsync(SessionPlugin? plugin, Exception? refusal = null)
     {
-        var bastion = new Instance { InstanceId = "i-0ba57104", Tags = [], Placement = new() { AvailabilityZone = "eu-west-1a" } };
-        var ec2 = Scripted.Client<IAmazonEC2>(_ => new DescribeInstancesResponse { Reservations = [new() { Instances = [bastion] }] });
-        var (ssm, said) = (Ssm(refusal), new List<string>());
-        using var tunnels = new SessionTunnels(ssm, new(ec2, ssm, "q", SystemClock.Instance), plugin, "q", SystemClock.Instance);
+        var said = new List<string>();
+        using var tunnels = Tunnels(plugin, Ssm(refusal), out _, TimeSpan.FromMinutes(1));
         await tunnels.ChooseAsync("es-a1.q.internal", said.Add, default);
         await tunnels.ChooseAsync("es-a1.q.internal", said.Add, default);
         Assert.Equal(said.Count == 0, tunnels.Work);
         return said;
+    }
+
+    /// <summary>With a bastion in zone a, and a slot in zone b.</summary>
+    private static SessionTunnels Tunnels(
+        SessionPlugin? plugin, IAmazonSimpleSystemsManagement ssm, out BastionLookup lookup, TimeSpan opensWithin)
+    {
+        var bastion = new Instance { InstanceId = BastionId, Tags = [], Placement = new() { AvailabilityZone = "eu-west-1a" } };
+        var slot = new Instance
+        {
+            InstanceId = SlotId,
+            Tags = [new("quorum:slot", "es-b1")],
+            Placement = new() { AvailabilityZone = "eu-west-1b" },
+        };
+        var ec2 = Scripted.Client<IAmazonEC2>(request =>
+        {
+            var asksForTheBastion = ((DescribeInstancesRequest)request).Filters[1].Name == "tag:quorum:role";
+            return new DescribeInstancesResponse { Reservations = [new() { Instances = [asksForTheBastion ? bastion : slot] }] };
+        });
+
+        lookup = new(ec2, ssm, "q", SystemClock.Instance);
+        return new(ssm, lookup, plugin, "q", SystemClock.Instance) { OpensWithin = opensWithin };
     }
 
     private IAmazonSimpleSystemsManagement Ssm(Exception? refusal) => Scripted.Client<IAmazonSimpleSystemsManagement>(request =>
@@ -110,7 +170,8 @@ public sealed class SessionTunnelTests : IDisposable
         if (request is DescribeInstanceInformationRequest)
             return new DescribeInstanceInformationResponse
             {
-                InstanceInformationList = [new() { InstanceId = "i-0ba57104", PingStatus = "Online" }],
+                InstanceInformationList =
+                    [new() { InstanceId = BastionId, PingStatus = "Online" }, new() { InstanceId = SlotId, PingStatus = "Online" }],
             };
         _requests.Add((AmazonWebServiceRequest)request);
         if (request is TerminateSessionRequest end)
