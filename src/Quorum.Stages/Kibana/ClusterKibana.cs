@@ -1,3 +1,4 @@
+using Quorum.Access;
 using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Infra.Components;
@@ -15,9 +16,31 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
 
     public KibanaService Service { get; } = new(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
 
+    /// <summary>Before the roll. Only a tunnel can carry Kibana's first token, which is made after it.</summary>
+    /// <exception cref="StageException">Kibana needs a token, and there is no tunnel.</exception>
+    public async Task RequireWayAsync(CancellationToken cancellation)
+    {
+        if (!cluster.ThroughSsm) return;
+        var superuser = await cluster.LoginAsync(ClusterUse.Admin, cancellation);
+        if (superuser is null || !cluster.Connections.ByCommands) return;
+
+        var tokens = await cluster.Secrets.Store.NamesAsync($"{cluster.Infra.ParameterPath}/{Kibana.Name}/tokens", cancellation);
+        if (tokens.Any()) return;
+
+        var isTurnedOff = context.Settings.SessionPlugin == SessionPlugin.None;
+        var why = isTurnedOff ? $"SessionPlugin is {SessionPlugin.None}" : await context.Tunnels.WhyNoneAsync(cancellation);
+        if (why is null) return;
+        throw new StageException(
+            $"No slot was touched, because Kibana needs a tunnel for its service token: {why}.",
+            $"use {SessionPlugin.Name} {SessionPlugin.Supported} or newer, then {Advice.Again}\nsee {Advice.Docs("access")}");
+    }
+
     /// <summary>Brings Kibana to this task, with working secrets and the present CAs.</summary>
-    /// <exception cref="StageException">It may not start yet, or does not become healthy.</exception>
-    public async Task<StageOutcome> DeployAsync(KibanaTask task, IProgress<StageProgress> progress, CancellationToken cancellation)
+    /// <exception cref="UndoneException">It may not start yet, or does not become healthy.</exception>
+    public Task<StageOutcome> DeployAsync(KibanaTask task, IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        UndoneException.OnFailureAsync("Kibana is not deployed", BringToAsync(task, progress, cancellation));
+
+    private async Task<StageOutcome> BringToAsync(KibanaTask task, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var (before, secrets) = (await Service.ReadAsync(cancellation), await SecretsAsync(cancellation));
         var parameters = await secrets.EnsureAsync(cancellation);
@@ -50,7 +73,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     /// <summary>The same with the image that it has, if it is deployed: for when its secrets or the CAs have changed.</summary>
     public async Task RenewAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        if ((await Service.ReadAsync(cancellation)).Runs is { } task) await DeployAsync(task, progress, cancellation);
+        if ((await Service.ReadAsync(cancellation)).Runs is { } task) await BringToAsync(task, progress, cancellation);
     }
 
     /// <summary>Kibana takes it at the next <see cref="RenewAsync"/>, and uses the former one until then.</summary>

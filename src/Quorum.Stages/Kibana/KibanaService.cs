@@ -33,7 +33,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         var now = await ReadAsync(cancellation);
         var earlier = now.Tasks.Except(now.Left).Select(task => task.TaskArn).ToHashSet();
         if (now.Service is null) await ChangeAsync(() => ecs.CreateServiceAsync(Creation(revision, place), cancellation), cancellation);
-        else await UpdateAsync(new() { TaskDefinition = revision, DesiredCount = 1, ForceNewDeployment = now.HasGivenUp }, cancellation);
+        else await SwitchAsync(revision, now, cancellation);
         await foreach (var _ in new Wait("Kibana to be healthy", StartLimit, Pauses, clock).LooksAsync(cancellation))
         {
             now = await ReadAsync(cancellation);
@@ -61,6 +61,27 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         await StopAsync(cancellation);
         if ((await ReadAsync(cancellation)).Service is null) return;
         await ChangeAsync(() => ecs.DeleteServiceAsync(new() { Cluster = cluster, Service = Kibana.Name }, cancellation), cancellation);
+    }
+
+    /// <summary>
+    /// ECS may give a higher count to the former deployment, and an older Kibana must not start after the nodes were upgraded. So a stopped
+    /// service gets its revision first, and its count only when no other revision is left.
+    /// </summary>
+    private async Task SwitchAsync(string revision, KibanaState before, CancellationToken cancellation)
+    {
+        await UpdateAsync(new() { TaskDefinition = revision, ForceNewDeployment = before.HasGivenUp }, cancellation);
+        if (before.Service?.DesiredCount == 1) return;
+
+        var wait = new Wait("ECS to drop Kibana's former revision", StopLimit, Pauses, clock);
+        if (!await wait.UntilAsync(IsAloneAsync, cancellation))
+            throw new StageException($"ECS has not dropped Kibana's former revision within {Durations.Text(StopLimit)}.", Advice.Again);
+        await UpdateAsync(new() { DesiredCount = 1 }, cancellation);
+
+        async Task<bool> IsAloneAsync()
+        {
+            var deployments = (await ReadAsync(cancellation)).Service?.Deployments ?? [];
+            return deployments.Count > 0 && deployments.TrueForAll(deployment => deployment.TaskDefinition == revision);
+        }
     }
 
     private CreateServiceRequest Creation(string revision, KibanaOutputs place) => new()

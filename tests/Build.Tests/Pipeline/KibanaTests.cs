@@ -205,7 +205,7 @@ public sealed class KibanaTests : IAsyncDisposable
     {
         var policies = await DeployRoleTests.Policies.MakeAsync(
             DeployRoleTests.Policies.Config with { Kibana = true },
-            "policy-deploy", "policy-provision-ec2", "policy-provision-named", "policy-deploy-kibana");
+            "policy-deploy", "policy-provision-ec2", "policy-provision-named", "policy-provision-state", "policy-deploy-kibana");
         var calls = await DeployRoleTests.Run.RecordedAsync(_deployment);
         Assert.Contains(calls, call => call.Context.ContainsKey("ecs:subnet"));
         Assert.DoesNotContain(calls, call => !policies.Allow(call) && call.Action != "ssm:TerminateSession");

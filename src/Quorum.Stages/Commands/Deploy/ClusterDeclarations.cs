@@ -14,7 +14,7 @@ namespace Quorum.Pipeline;
 /// <exception cref="StageException">A file is refused.</exception>
 internal sealed class ClusterDeclarations(StageContext context)
 {
-    private const string Title = ClusterFolder.Name + "/", Warning = "warning: ";
+    private const string Title = ClusterFolder.Name + "/", Warning = "warning: ", UsersFact = "Users";
 
     private readonly IReadOnlyList<Definition> _declared = Read(context.Settings);
 
@@ -105,9 +105,10 @@ internal sealed class ClusterDeclarations(StageContext context)
         return [.. warnings.Select(line => KeyValuePair.Create(StageOutcome.Warning, line[Warning.Length..]))];
     }
 
-    /// <summary>Before the roll: refuses references to things that do not exist.</summary>
+    /// <summary>Before the roll: refuses what would fail after it, such as references to things that do not exist.</summary>
     public async Task RequireAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
+        if (cluster.Kibana is { } kibana) await kibana.RequireWayAsync(cancellation);
         try
         {
             if (_declared.Count > 0 && await cluster.HasFormedAsync(cancellation)) await ChangesAsync(cluster, cancellation);
@@ -120,11 +121,33 @@ internal sealed class ClusterDeclarations(StageContext context)
 
     /// <summary>Applies the folder, and then gives all API keys today's rights. The caller holds the cluster's lock.</summary>
     /// <returns>The roll's outcome, with what was done here.</returns>
+    /// <exception cref="UndoneException">Quorum's own users, the folder, or the keys.</exception>
     public async Task<StageOutcome> ApplyAsync(
         ProvisionedCluster cluster, StageOutcome outcome, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        outcome = await ApplyFolderAsync(cluster, outcome, progress, cancellation);
+        outcome = await UndoneException.OnFailureAsync(
+            "Quorum's users and roles are not checked", RequireOwnUsersAsync(cluster, outcome, cancellation));
+        outcome = await UndoneException.OnFailureAsync(
+            $"{Title} is not applied", ApplyFolderAsync(cluster, outcome, progress, cancellation));
+        return await UndoneException.OnFailureAsync("the API keys are not checked", AlignKeysAsync(cluster, outcome, cancellation));
+    }
 
+    /// <summary>The stage puts the users off while the cluster does not answer. This is their last turn, so a failure counts.</summary>
+    private static async Task<StageOutcome> RequireOwnUsersAsync(
+        ProvisionedCluster cluster, StageOutcome outcome, CancellationToken cancellation)
+    {
+        if (outcome.Facts.Any(fact => fact.Key == UsersFact)) return outcome;
+
+        var nodes = await cluster.NodesAsync(cancellation);
+        var changed = await cluster.Secrets.Users(login => cluster.Connect(login, nodes)).EnsureAsync(cancellation);
+        if (changed is not { Count: > 0 }) return outcome;
+
+        cluster.ForgetLogins();
+        return outcome.With(UsersFact, $"made {string.Join(", ", changed)}");
+    }
+
+    private async Task<StageOutcome> AlignKeysAsync(ProvisionedCluster cluster, StageOutcome outcome, CancellationToken cancellation)
+    {
         var logins = await cluster.Secrets.Store.NamesAsync(cluster.Secrets.Names.Logins, cancellation);
         if (logins.Count == 0) return outcome;
 
