@@ -11,6 +11,8 @@ namespace Build.Tests.Documents;
 [Trait("Kind", "Scenario")]
 public sealed partial class GuideTests
 {
+    private const string Ruleset = "Rulesets", PushToMain = "git push origin main";
+
     private static readonly Dictionary<string, string> OfTheReader = new()
     {
         ["YOUR-STATE"] = "octo-state",
@@ -28,9 +30,12 @@ public sealed partial class GuideTests
         using var desk = await repository.DeskAsync();
         var person = new JsonObject { ["GIT_AUTHOR_NAME"] = "o", ["GIT_COMMITTER_NAME"] = "o", ["EMAIL"] = "o@example.org" };
         var (profile, pushes) = ("", new List<string>());
+        var isProtected = false;
         foreach (var line in Lines())
         {
-            if (line.StartsWith('"')) desk.Configure(profile, line);
+            Assert.False(isProtected && line == PushToMain, $"the ruleset demands a pull request, so GitHub refuses: {line}");
+            if (line == Ruleset) isProtected = true;
+            else if (line.StartsWith('"')) desk.Configure(profile, line);
             else if (line.StartsWith(".nuke/", StringComparison.Ordinal)) profile = line;
             else
             {
@@ -38,7 +43,9 @@ public sealed partial class GuideTests
                 Assert.True(outcome == "success", $"{line}\n{said}");
             }
 
-            if (!line.StartsWith("git push", StringComparison.Ordinal)) continue;
+            var merges = line.StartsWith("gh pr merge", StringComparison.Ordinal);
+            if (merges) await MergeAsync(desk);
+            if (!merges && line != PushToMain) continue;
             await repository.PlayAsync("deploy.yml");
             pushes.Add(
                 string.Join(
@@ -51,9 +58,17 @@ public sealed partial class GuideTests
         }
 
         Assert.Equal(["staging", "staging prod"], pushes);
+        Assert.True(isProtected);
     }
 
-    /// <summary>Code lines, and the files that the text names in front of them.</summary>
+    /// <summary>GitHub merges what was pushed to the branch, and not what the desk has.</summary>
+    private static async Task MergeAsync(PlayedRunner desk)
+    {
+        var (outcome, _, said) = await desk.RunAsync("git push origin '@{upstream}:refs/heads/main'", []);
+        Assert.True(outcome == "success", said);
+    }
+
+    /// <summary>Code lines, the files that the text names in front of them, and the step that protects main.</summary>
     private static IEnumerable<string> Lines()
     {
         var text = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "getting-to-aws.md"));
@@ -64,6 +79,6 @@ public sealed partial class GuideTests
             .Where(line => line.Length > 0);
     }
 
-    [GeneratedRegex(@"(?m)^In `(?<file>\.nuke/[^`]+)`:|^ {4,}(?<code>\S.*?)(\s+# .*)?$")]
+    [GeneratedRegex(@"(?m)^In `(?<file>\.nuke/[^`]+)`:|^ {4,}(?<code>\S.*?)(\s+# .*)?$|→ (?<code>" + Ruleset + ")")]
     private static partial Regex Line();
 }

@@ -1,0 +1,38 @@
+using System.Text.RegularExpressions;
+
+namespace Build.Tests.Documents;
+
+/// <summary>The pages name what a reader must have before they are of use.</summary>
+public sealed class PrerequisiteTests
+{
+    private const string Guide = "docs/getting-to-aws.md";
+
+    /// <summary>What the shell, or the checkout, brings.</summary>
+    private static readonly string[] AlwaysThere = ["eval"];
+
+    [Fact]
+    public void Tools_OfTheGuide_AreAllThatItsCommandsRun()
+    {
+        var typed = Regex.Matches(new Page(Guide).Text, "(?m)^ {4,}([a-z]+) ").Select(match => match.Groups[1].Value).ToList();
+        var tools = new Page($"{Guide}#1. Tools").Text;
+
+        var missing = typed.Append("session-manager-plugin").Except(AlwaysThere)
+            .Where(program => !Regex.IsMatch(tools, $@"\b{program}\b", RegexOptions.IgnoreCase));
+
+        Assert.Contains("aws", typed);
+        Assert.Empty(missing);
+    }
+
+    [Fact]
+    public void Page_ThatNamesTheRightToStartASession_NamesTheRightToItsChannel()
+    {
+        var pages = Directory.GetFiles(Path.Combine(ProcessRun.Repository, "docs"), "*.md", SearchOption.AllDirectories)
+            .Where(page => File.ReadAllText(page).Contains("`ssm:StartSession`", StringComparison.Ordinal))
+            .ToList();
+
+        var without = pages.Where(page => !File.ReadAllText(page).Contains("`ssmmessages:OpenDataChannel`", StringComparison.Ordinal));
+
+        Assert.NotEmpty(pages);
+        Assert.Empty(without.Select(Path.GetFileName));
+    }
+}
