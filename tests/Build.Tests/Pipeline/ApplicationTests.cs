@@ -41,10 +41,12 @@ public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<De
         using var shop = task.Client();
         string[] refused =
         [
-            "GET shopping/_search", "GET shop-*,shopping/_search", "PUT shopping/_doc/2", "DELETE shopping", "PUT blog",
+            "GET shopping/_search", "GET shop-*,shopping/_search", "DELETE shopping", "PUT blog",
             "PUT _cluster/settings", "GET _security/user",
         ];
         foreach (var request in refused) Assert.Equal((request, HttpStatusCode.Forbidden), (request, await StatusAsync(shop, request)));
+        using var document = new StringContent("{}", Encoding.UTF8, "application/json");
+        Assert.Equal(HttpStatusCode.Forbidden, (await shop.PutAsync("shopping/_doc/2", document)).StatusCode);
         var found = await shop.GetStringAsync("_search");
         Assert.Contains("hello from", found);
         Assert.DoesNotContain("private", found);
