@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Quorum.ContainerTests.BadDays;
 using Quorum.ContainerTests.Parity;
+using Quorum.ContainerTests.Roles;
 using Quorum.Foundation;
 
 namespace Quorum.ContainerTests;
@@ -31,9 +32,11 @@ public static class ContainerTestRunner
             ClusterFolderTests.Applied,
             ApplicationTests.Samples,
             .. ApiKeyTests.All,
+            .. RoleTests.All,
             .. RestoreTests.All,
             ParityTests.SameAnswers,
         ],
+        RoleTests.OnNextMajor,
         .. BadDay.All.Where(day => day.OnRealNodes).Select(day => (ContainerTest[])[OnItsOwnCluster(day)]),
     ];
 

@@ -55,7 +55,7 @@ internal static class ClusterRules
     public static Obstacle? PendingTasks(RollView view, SlotSet set) =>
         view.Cluster.PendingTasks <= view.Policy.MaxPendingTasks ? null : new(
         $"the master has {view.Cluster.PendingTasks} pending tasks, more than {view.Policy.MaxPendingTasks}",
-        "see GET /_cat/pending_tasks; run again when it has caught up");
+        "see GET /_cat/pending_tasks as elastic; run again when it has caught up");
 
     /// <summary>Stopping a node makes a running snapshot partial, and that may be the one needed later.</summary>
     public static Obstacle? NoSnapshot(RollView view, SlotSet set) => view.Cluster.SnapshotsInFlight == 0 ? null : new(

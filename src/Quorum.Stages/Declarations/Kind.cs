@@ -28,9 +28,10 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
 
     /// <summary>
     /// A lifecycle policy runs with the rights of its author, who must be allowed to delete indices. Whoever writes roles or users can
-    /// take every right. The deploy user gets neither.
+    /// take every right. A template can give people's indices any alias, and a pipeline can change their documents. The deploy user gets
+    /// none of these.
     /// </summary>
-    public bool NeedsSuperuser => this == Ilm || this == Role || this == User;
+    public bool NeedsSuperuser => this != Setting && this != Slm;
 
     /// <summary>The definitions in an answer, each as it could be put again.</summary>
     public IEnumerable<Definition> Read(JsonObject answer)

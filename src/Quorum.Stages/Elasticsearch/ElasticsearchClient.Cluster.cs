@@ -116,9 +116,12 @@ public sealed partial class ElasticsearchClient
             ];
     }
 
+    /// <returns>For a user who may not see the queue, such as the pipeline's own, only the task that has waited longest.</returns>
     public async Task<IReadOnlyList<PendingTask>> PendingTasksAsync(CancellationToken cancellation)
     {
-        var wire = await GetAsync<JsonObject>("/_cluster/pending_tasks", cancellation);
+        var wire = await GetAsync<JsonObject>("/_cluster/pending_tasks", cancellation, default, HttpStatusCode.Forbidden);
+        if (wire["error"] is not null) return await OldestPendingTaskAsync(cancellation);
+
         return
         [
             .. (wire["tasks"] as JsonArray ?? []).Select(task => new PendingTask(

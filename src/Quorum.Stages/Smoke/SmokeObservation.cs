@@ -123,7 +123,7 @@ public sealed record SmokeObservation
         var settings = TryAsync(client.SettingsAsync(cancellation)!);
         var shutdowns = TryAsync(client.ShutdownsAsync(cancellation));
         var shards = TryAsync(client.ShardsAsync(cancellation)!);
-        var pending = TryAsync(client.PendingTasksAsync(cancellation)!);
+        var pending = TryAsync(client.OldestPendingTaskAsync(cancellation)!);
         var report = TryAsync(client.HealthReportAsync(cancellation));
         var repositories = TryAsync(client.RepositoriesAsync(cancellation)!);
         var snapshots = TryAsync(SnapshotsAsync(client, cancellation)!);

@@ -171,6 +171,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.SettingsAsync(default));
         await Call(() => Client.PersistentSettingsAsync(default));
         await Call(() => Client.PendingTasksAsync(default));
+        await Call(() => Client.OldestPendingTaskAsync(default));
         await Call(() => Client.WhyAwayAsync(default));
         await Call(() => Client.ClusterOfAsync(Client.Nodes[0], default));
         await Call(() => Client.LocalViewAsync(default));

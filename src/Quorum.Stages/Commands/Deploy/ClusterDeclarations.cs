@@ -232,7 +232,7 @@ internal sealed class ClusterDeclarations(StageContext context)
         return ClusterFolder.Warnings(context.Settings).Concat(found.Warnings).Select(warning => Warning + warning);
     }
 
-    /// <summary>Has the cluster check the templates and pipelines that change, if this run may log in as the deploy user.</summary>
+    /// <summary>Has the cluster check the templates and pipelines that change, if this run may log in as the superuser.</summary>
     /// <param name="keepsImage">False makes a refusal a warning: the next image may bring what the cluster lacks.</param>
     private async Task<IEnumerable<string>> SimulateAsync(
         ProvisionedCluster cluster, ClusterContent content, bool keepsImage, CancellationToken cancellation)
@@ -249,7 +249,7 @@ internal sealed class ClusterDeclarations(StageContext context)
             else body = new() { ["pipeline"] = body, ["docs"] = new JsonArray(new JsonObject { ["_source"] = new JsonObject() }) };
             try
             {
-                var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+                var client = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
                 await client.SimulateAsync(definition.Id.Kind.Api, body, cancellation);
             }
             catch (ElasticsearchException e) when ((int?)e.Status == 400)

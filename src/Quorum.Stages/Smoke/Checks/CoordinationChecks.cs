@@ -46,13 +46,14 @@ internal static class CoordinationChecks
                 + "the setting, a node that loses its volume may form a second cluster",
             (seen, expected) => seen.Nodes.Judge(nodes => InitialMasters(nodes, expected.BootstrappedAt))),
         new("pending-tasks",
-            $"The elected master is overloaded: GET /_cluster/pending_tasks, then its CPU, disk and heap ({Advice.Status})",
+            $"The elected master is overloaded: {Advice.To("Curl", "/_cluster/pending_tasks").With("--curl-as", "elastic")}, "
+                + $"then its CPU, disk and heap ({Advice.Status})",
             (seen, _) => seen.PendingTasks.Judge(tasks => Of(
                 [
                     .. tasks.Where(task => task.InQueue > MaxPendingTask)
                         .Select(task => $"{task.Source} waits for {task.InQueue.TotalSeconds:0} s"),
                 ],
-                $"{tasks.Count} in the queue, none older than {MaxPendingTask.TotalSeconds:0} s"))),
+                $"nothing in the queue is older than {MaxPendingTask.TotalSeconds:0} s"))),
     ];
 
     /// <summary>A roll holds allocation at primaries, and a drain signs the names that it excludes. All else is the team's.</summary>
