@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace Quorum.Elasticsearch;
 
 // The master's queue, as far as Quorum's own users may see it.
@@ -11,11 +9,12 @@ public sealed partial class ElasticsearchClient
     /// <returns>The task that has waited longest; nothing when the queue is empty.</returns>
     internal async Task<IReadOnlyList<PendingTask>> OldestPendingTaskAsync(CancellationToken cancellation)
     {
-        var health = await GetAsync<JsonObject>("/_cluster/health", cancellation);
-        var count = (int)health["number_of_pending_tasks"]!;
-        if (count == 0) return [];
+        var queue = await GetAsync<WireQueue>("/_cluster/health", cancellation);
+        if (queue.NumberOfPendingTasks == 0) return [];
 
-        var waited = TimeSpan.FromMilliseconds((long)health["task_max_waiting_in_queue_millis"]!);
-        return [new PendingTask($"the oldest of {count} in the queue", waited)];
+        var waited = TimeSpan.FromMilliseconds(queue.TaskMaxWaitingInQueueMillis);
+        return [new PendingTask($"the oldest of {queue.NumberOfPendingTasks} in the queue", waited)];
     }
+
+    private sealed record WireQueue(int NumberOfPendingTasks, long TaskMaxWaitingInQueueMillis);
 }
