@@ -39,9 +39,8 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
         await cluster.Status.RequireOwnDataAsync(cancellation);
         var away = await cluster.WhyAwayAsync(cancellation);
         if (away is not null) progress.Report(new("cluster", $"does not answer: {away}"));
-        else await cluster.Status.RequireSecurityIndexAsync(cancellation);
         // Before the roll, because a new version of the pipeline may need new rights; after it, when there was no cluster to make users in.
-        var users = away is null ? await EnsureUsersAsync(progress, cancellation) : null;
+        var users = away is null ? await EnsureUsersBeforeTheRollAsync(progress, cancellation) : null;
         if (away is null) await declarations.RequireAsync(cluster, cancellation);
         var data = await context.Upgrade.RequireDataAsync(cluster, ClusterUse.Deploy, cancellation);
         var snapshot = await _snapshot.TakeAsync(progress, cancellation);
@@ -118,6 +117,24 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
         var reader = new VerifyReader(context.Aws, context.Settings, cluster.Infra, downloads, context.Clock);
         var facts = await reader.ReadForARollAsync(image.ByDigest, cancellation);
         return Preflight.Require(facts, Preflight.BeforeTheRoll, skipped, progress);
+    }
+
+    /// <summary>Users that can be checked prove that the security index is there. So only a failure costs a question about it.</summary>
+    private async Task<string?> EnsureUsersBeforeTheRollAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        string? users;
+        try
+        {
+            users = await EnsureUsersAsync(progress, cancellation);
+        }
+        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        {
+            await cluster.Status.RequireSecurityIndexAsync(cancellation);
+            throw;
+        }
+
+        if (users is null) await cluster.Status.RequireSecurityIndexAsync(cancellation);
+        return users;
     }
 
     /// <returns>What it changed of roles and users; null where none can be made: no security, or no cluster yet.</returns>

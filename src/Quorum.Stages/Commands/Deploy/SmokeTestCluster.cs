@@ -67,6 +67,8 @@ public sealed class SmokeTestCluster(StageContext context, ProvisionedCluster cl
         var writer = writeProbe && context.Settings.WriteProbe
             ? cluster.Connect(await cluster.LoginAsync(ClusterUse.Deploy, cancellation), client.Nodes)
             : null;
+        // It begins together with the checks, so that they share a command of the bastion.
+        var keyWarnings = KeyWarningsAsync(client, cancellation);
         var result = await new SmokeStage(client, context.Clock, writer) { LooksOnce = LeavingSlots.AreIn(cluster.Infra) }.TestAsync(
             expected, async () => (await cluster.Status.ExpectationAsync(digest, cancellation)).Expected, progress, cancellation);
         if (cluster.Kibana is { } kibana) result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(cancellation)] };
@@ -75,7 +77,7 @@ public sealed class SmokeTestCluster(StageContext context, ProvisionedCluster cl
         var alarms = digest is null ? await cluster.Status.AlarmsAsync(cancellation) : [];
         var outcome = (await OutcomeAsync(result, cancellation)).With(
             [.. doubts.Concat(alarms.Select(alarm => $"alarm: {alarm}")).Select(text => KeyValuePair.Create(StageOutcome.Warning, text))]);
-        outcome = outcome.With(await KeyWarningsAsync(client, cancellation));
+        outcome = outcome.With(await keyWarnings);
         if (alarms.Count > 0) outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
         return new(outcome with { Next = [Advice.ListNodes] }, result);
     }
