@@ -84,7 +84,7 @@ public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<Deploye
         Assert.Equal(401, await logins.StatusAsync(key));
 
         static async Task RefusedAsync(Task run) =>
-            Assert.Contains("in its history", (await Assert.ThrowsAsync<StageException>(() => run)).Message);
+            Assert.Contains("in its history", (await Assert.ThrowsAnyAsync<StageException>(() => run)).Message);
     }
 
     [Fact]

@@ -142,8 +142,9 @@ public sealed class TakeOverTests
         // Besides alarms: no volume, no Auto Scaling group, no network. A template's change waits for the slot's next instance.
         Assert.Equal(
             [
-                "create parameter-initial-masters", "create tunnel-document", "update SLOT-template userData", "update dashboard dashboardBody",
-                "update policy-boundary policy", "update policy-execution policy", "update smoke-document content",
+                "create dns-authority", "create parameter-initial-masters", "create tunnel-document", "update SLOT-template userData",
+                "update dashboard dashboardBody", "update policy-boundary policy", "update policy-execution policy",
+                "update smoke-document content",
             ],
             changes.Distinct().Order(StringComparer.Ordinal));
 

@@ -59,10 +59,12 @@ internal sealed partial class PlayedRunner(
             ["CI"] = "true",
             ["GITHUB_ACTIONS"] = "true",
             ["GITHUB_OUTPUT"] = outputs,
+            ["GITHUB_PATH"] = _folder.At("path"),
             ["GITHUB_STEP_SUMMARY"] = _folder.At("summary"),
             ["GITHUB_WORKSPACE"] = Workspace,
             ["HOME"] = _folder.At("home"),
             ["PATH"] = $"{_folder.At("bin")}:{path}",
+            ["RUNNER_TEMP"] = Directory.CreateDirectory(_folder.At("temp")).FullName,
         };
         foreach (var (name, value) in variables) all[name] = value?.ToString() ?? "";
         string[] arguments = ["-e", _folder.Write("step.sh", command)];
@@ -113,6 +115,12 @@ internal sealed partial class PlayedRunner(
             nuget) echo "dotnet $* key=$NUGET_API_KEY" >>'{outside}/calls' ;;
             *) exec '{ProcessRun.OnPath("dotnet")}' "$@" ;;
             esac
+            """);
+        // A played job installs nothing on this machine.
+        Double("bin/sudo", """[ "$1" = apt-get ]""");
+        Double("bin/python3", $"""
+            [ "$1 $2" = '-m venv' ] || exec '{ProcessRun.OnPath("python3")}' "$@"
+            mkdir -p "$3/bin" && printf '#!/bin/sh\n' >"$3/bin/pip" && chmod +x "$3/bin/pip"
             """);
         Double("bin/docker", $"echo \"docker $*\" >>'{outside}/calls'");
         Double("bin/gh", $$"""
