@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Build.Tests;
 using Build.Tests.Documents;
 using Quorum.Applications;
 using Quorum.Declarations;

@@ -1,5 +1,4 @@
 using Quorum.Foundation;
-using Quorum.Secrets;
 
 namespace Quorum.Pipeline.Tests;
 
