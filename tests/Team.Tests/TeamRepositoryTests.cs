@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Build.Tests;
@@ -19,7 +18,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
         var first = await PackAsync("1.0.0");
         desk.Write("nuget.config", """<configuration><packageSources><add key="team" value="feed" /></packageSources></configuration>""");
 
-        // Without security, so that the test can write documents as any client would.
+        // Without security, so that the test needs no login to write documents.
         Assert.Contains(Green, await desk.TimeAsync("from a folder feed to a green cluster", ".", $"""
             dotnet new install Quorum.Templates@{first} --debug:custom-hive "$PWD/hive"
             dotnet new quorum -n search --no-update-check --debug:custom-hive "$PWD/hive" && cd search
@@ -182,12 +181,13 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
         return output;
     }
 
+    // Not at a node's own address: this machine may lack it, or another cluster may have it.
     private async Task WriteBooksAsync(string team)
     {
-        var node = (await desk.RunAsync(team, "./build.sh Curl '/_cat/nodes?h=ip' --no-logo")).Trim().Split('\n')[^1].Trim();
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        foreach (var id in Enumerable.Range(1, Books))
-            (await http.PutAsJsonAsync($"http://{node}:9200/books/_doc/{id}?refresh=true", new { id })).EnsureSuccessStatusCode();
+        var writes = Enumerable.Range(1, Books).Select(id =>
+            $"./build.sh Curl '/books/_doc/{id}?refresh=true' --curl-method PUT --curl-body '{{}}'"
+                + $" --curl-as elastic --confirm {team}-local");
+        await desk.RunAsync(team, string.Join('\n', writes));
     }
 
     private async Task AssertBooksAsync(string team)
