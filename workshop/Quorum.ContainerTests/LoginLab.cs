@@ -91,7 +91,9 @@ internal sealed class LoginLab(TestLab lab, CancellationToken cancellation)
     {
         if (login is null) return await lab.HttpAsync();
 
-        var handler = DirectAccess.Create(await ReadAsync("ca-certificate"), credentials: null, new Redaction());
+        var network = EmbeddedNetwork.Of(lab.Settings)!;
+        var ca = await ReadAsync("ca-certificate");
+        var handler = DirectAccess.Create(network.ConnectAsync, ca, credentials: null, new Redaction(), connectsAnew: false);
         var http = new HttpClient(handler) { BaseAddress = (await lab.ClientAsync()).Nodes[^1] };
         http.DefaultRequestHeaders.TryAddWithoutValidation("Authorization", login);
         return http;

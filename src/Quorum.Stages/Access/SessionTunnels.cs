@@ -20,6 +20,9 @@ internal sealed class SessionTunnels(
     /// <summary>AWS's quota for an account.</summary>
     private const int StartsPerSecond = 3;
 
+    /// <summary>How long a start counts against the quota. A timer can fire a few milliseconds early, so this is over a second.</summary>
+    private static readonly TimeSpan StartCountsFor = TimeSpan.FromSeconds(1.1);
+
     private const int InstancesTried = 3;
     private static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(10);
 
@@ -213,7 +216,7 @@ internal sealed class SessionTunnels(
         }
         finally
         {
-            _ = clock.Delay(TimeSpan.FromSeconds(1), CancellationToken.None).ContinueWith(_ => _starts.Release(), TaskScheduler.Default);
+            _ = clock.Delay(StartCountsFor, CancellationToken.None).ContinueWith(_ => _starts.Release(), TaskScheduler.Default);
         }
     }
 

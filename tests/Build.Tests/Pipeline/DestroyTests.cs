@@ -1,3 +1,4 @@
+using Build.Tests.Aws;
 using Quorum.Aws;
 using Quorum.Foundation;
 
@@ -16,8 +17,12 @@ public sealed class DestroyTests(DeployedCluster cluster)
     {
         await _deployment.CreateIndexAsync("kept");
 
-        // AWS deletes no cluster with services, and the embedded AWS neither.
-        Assert.Equal(StageResult.Changed, (await DestroyAsync()).Result);
+        // AWS deletes no cluster with services, and the embedded AWS neither. A deleted service drains before it is gone.
+        using (var requests = new SentRequests(_deployment.Settings.LocalEndpoint))
+        {
+            Assert.Equal(StageResult.Changed, (await DestroyAsync()).Result);
+            Assert.Equal("DescribeServices", requests.All.Last(sent => sent.Service == "ecs").Operation);
+        }
         await _deployment.DeployAsync();
         Assert.Equal(2, await _deployment.StartedCopiesAsync("kept"));
 

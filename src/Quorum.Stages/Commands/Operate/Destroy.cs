@@ -113,7 +113,8 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
     /// <summary>ECS deletes no cluster with services, and Pulumi does not know them: the roll makes them.</summary>
     private async Task StopAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        foreach (var service in await context.EcsCluster.ServicesAsync(cancellation))
+        var services = await context.EcsCluster.ServicesAsync(cancellation);
+        foreach (var service in services)
         {
             progress.Report(new(service.ServiceName, "stopping"));
             await SlotGuard.DeleteServiceAsync(context, service.ServiceName, cancellation);
@@ -126,6 +127,25 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
                 $"{Durations.Count(left.Count, "task")} of {cluster} did not stop within {StopLimit.TotalMinutes:0} minutes: "
                     + string.Join(", ", left.Select(task => task.Group)),
                 "look at their instances' agents, then run it again: it continues where it stopped");
+
+        await WaitUntilInactiveAsync([.. services.Select(service => service.ServiceName)], cancellation);
+    }
+
+    /// <summary>A deleted service stays DRAINING for a while after its last task has stopped. Until then ECS keeps the cluster.</summary>
+    private async Task WaitUntilInactiveAsync(IReadOnlyList<string> services, CancellationToken cancellation)
+    {
+        var wait = new Wait("ECS to remove the services", StopLimit, StopPause, context.Clock);
+        if (await wait.UntilAsync(AreInactiveAsync, cancellation)) return;
+
+        throw new StageException(
+            $"ECS did not remove the services of {context.Settings.EcsClusterName} within {StopLimit.TotalMinutes:0} minutes.",
+            Advice.Again);
+
+        async Task<bool> AreInactiveAsync()
+        {
+            var known = await context.EcsCluster.ServicesAsync(services, cancellation);
+            return known.All(service => service.Status == "INACTIVE");
+        }
     }
 
     private async Task<List<Amazon.ECS.Model.Task>> TasksAsync(CancellationToken cancellation)
