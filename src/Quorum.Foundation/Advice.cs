@@ -21,8 +21,6 @@ internal sealed record Advice(string Target, string? Argument = null)
     /// <summary>A switch has no value.</summary>
     public IReadOnlyList<(string Name, string? Value)> Options { get; private init; } = [];
 
-    public static implicit operator string(Advice advice) => advice.ToString();
-
     public static Advice To(string target, string? argument = null) => new(target, argument);
 
     public static Advice Docs(string? page = null) => new(nameof(Docs), page);

@@ -20,7 +20,7 @@ public static class Durations
     }
 
     /// <summary><c>1 set</c>, <c>4 sets</c>.</summary>
-    public static string Count(int number, string what) => $"{number} {what}{(number == 1 ? "" : "s")}";
+    public static string Count(int number, string what) => Words.Count(number, what);
 
     public static string Clock(DateTimeOffset time) => time.UtcDateTime.ToString("HH:mm:ss", CultureInfo.InvariantCulture);
 

@@ -20,6 +20,14 @@ public class StageException(string message, string wayOut, Exception? inner = nu
     /// </summary>
     public const string SameCommand = "./build.sh (again)";
 
+    internal StageException(string message, Remedy remedy, Exception? inner = null) : this(message, remedy.ToString(), inner)
+    {
+        if (remedy.Count <= MostLines) Remedy = remedy;
+    }
+
+    /// <summary><see cref="WayOut"/> as data.</summary>
+    internal Remedy Remedy { get; } = Few(wayOut);
+
     /// <summary>What to do, a line for each thing.</summary>
     public string WayOut { get; } = Few(wayOut);
 
@@ -43,9 +51,9 @@ public sealed class InputException(IReadOnlyList<InputProblem> problems)
 {
     public IReadOnlyList<InputProblem> Problems { get; } = problems;
 
-    private static string WayOutOf(IReadOnlyList<InputProblem> problems) => problems.All(problem => problem.Instead is not null)
+    private static Remedy WayOutOf(IReadOnlyList<InputProblem> problems) => problems.All(problem => problem.Instead is not null)
         ? problems.Aggregate(Advice.Again, (again, problem) => again.With($"--{InputProblem.Kebab(problem.Parameter)}", problem.Instead))
-        : $"correct it and run again; {Advice.Help} says what each parameter is";
+        : (Remedy)$"correct it and run again; {Advice.Help} says what each parameter is";
 }
 
 /// <param name="Parameter">Name without dashes, e.g. <c>ZoneCount</c>.</param>

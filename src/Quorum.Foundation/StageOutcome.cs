@@ -34,6 +34,12 @@ public sealed record StageOutcome(
     /// <summary>The same with more facts.</summary>
     public StageOutcome With(params KeyValuePair<string, string>[] facts) => this with { Facts = [.. Facts, .. facts] };
 
+    /// <summary><see cref="Next"/> as data.</summary>
+    internal Remedy Remedy => Remedy.Of(Next);
+
+    /// <summary>Returns this outcome with more steps to take next.</summary>
+    internal StageOutcome Advising(Remedy next) => this with { Next = Remedy.Then(next) };
+
     private static KeyValuePair<string, string>[] Pairs((string Name, string Value)[] facts) =>
         [.. facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))];
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using static Quorum.Rollout.Rules.Words;
+using static Quorum.Foundation.Words;
+using static Quorum.Rollout.Rules.WaysOut;
 
 namespace Quorum.Rollout.Reshaping;
 

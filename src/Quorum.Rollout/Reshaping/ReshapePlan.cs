@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using static Quorum.Rollout.Rules.Words;
+using static Quorum.Foundation.Words;
 
 namespace Quorum.Rollout.Reshaping;
 

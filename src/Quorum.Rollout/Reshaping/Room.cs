@@ -1,4 +1,4 @@
-using static Quorum.Rollout.Rules.Words;
+using static Quorum.Foundation.Words;
 
 namespace Quorum.Rollout.Reshaping;
 

@@ -1,4 +1,5 @@
-using static Quorum.Rollout.Rules.Words;
+using static Quorum.Foundation.Words;
+using static Quorum.Rollout.Rules.WaysOut;
 
 namespace Quorum.Rollout.Rules;
 

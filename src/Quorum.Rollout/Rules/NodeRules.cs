@@ -1,6 +1,7 @@
 using Quorum.Foundation;
 using Quorum.Rollout.Versions;
-using static Quorum.Rollout.Rules.Words;
+using static Quorum.Foundation.Words;
+using static Quorum.Rollout.Rules.WaysOut;
 
 namespace Quorum.Rollout.Rules;
 

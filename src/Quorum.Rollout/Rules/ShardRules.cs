@@ -1,5 +1,5 @@
 using Quorum.Foundation;
-using static Quorum.Rollout.Rules.Words;
+using static Quorum.Rollout.Rules.WaysOut;
 
 namespace Quorum.Rollout.Rules;
 

@@ -1,5 +1,6 @@
 using Quorum.Foundation;
-using static Quorum.Rollout.Rules.Words;
+using static Quorum.Foundation.Words;
+using static Quorum.Rollout.Rules.WaysOut;
 
 namespace Quorum.Rollout.Rules;
 

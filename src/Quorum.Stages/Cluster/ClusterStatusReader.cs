@@ -59,7 +59,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     }
 
     /// <summary>For a run that has failed: what neither waiting nor running it again cures. Null when nothing is known of that.</summary>
-    public async Task<Problem?> LastingProblemAsync(CancellationToken cancellation)
+    public async Task<DiagnosedProblem?> LastingProblemAsync(CancellationToken cancellation)
     {
         try
         {
@@ -78,7 +78,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     {
         if (!await AwsFailures.OrElse(_ => false, () => AnyFindsNoMasterAsync(cancellation))) return;
         if (await LastingProblemAsync(cancellation) is { Name: "other-cluster" or "earlier-cluster" or "quorum-lost" } problem)
-            throw new StageException($"No slot was touched, because {problem}.", problem.WayOut);
+            throw new StageException($"No slot was touched, because {problem}.", problem.Remedy);
     }
 
     /// <summary>No user can be checked or made without it, and a roll would wait in vain for a green cluster.</summary>
@@ -89,7 +89,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
 
         var problem = await LastingProblemAsync(cancellation);
         if (problem is { Name: Diagnosis.SecurityIsLost })
-            throw new StageException($"No slot was touched, because {problem}.", problem.WayOut);
+            throw new StageException($"No slot was touched, because {problem}.", problem.Remedy);
     }
 
     /// <summary>The alarms that fire now. Best effort: when they cannot be read, one line says why.</summary>

@@ -105,7 +105,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             context.Artifacts.WriteText("roll.json", report.ToJson() + "\n");
             if (history.Halt is { } halt) throw await instances.ExplainAsync(halt, cancellation);
             if (history.Rolls[^1].End == RollEnd.Halted && await cluster.Status.LastingProblemAsync(cancellation) is { } problem)
-                report = report with { Reason = $"{report.Reason}. The cause: {problem}", WayOut = problem.WayOut };
+                report = report with { Reason = $"{report.Reason}. The cause: {problem}", WayOut = $"{problem.Remedy}" };
             if (history.Rolls[^1].End == RollEnd.Halted) report = await instances.ExplainAsync(report, cancellation);
             if (history.Rolls[^1].End != RollEnd.Completed) throw new RollEndedException(report);
             if (_proof is not null)

@@ -72,11 +72,11 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
         (int Slots, string What)[] changes =
         [
             (report.Created.Count, report.Touched.Count + Removed.Count == 0 ? "started, the cluster is green" : "started"),
-            (report.Touched.Count, $"rolled in {Durations.Count(report.Sets.Count, "set")}"),
+            (report.Touched.Count, $"rolled in {Words.Count(report.Sets.Count, "set")}"),
             (Removed.Count, "drained and removed"),
         ];
         var summary = string.Join(
-            ", ", changes.Where(each => each.Slots > 0).Select(each => $"{Durations.Count(each.Slots, "slot")} {each.What}"));
+            ", ", changes.Where(each => each.Slots > 0).Select(each => $"{Words.Count(each.Slots, "slot")} {each.What}"));
         if (summary.Length > 0)
             return StageOutcome.Changed(stage, (Rolls.Exists(roll => roll.Goal.Refreshes) ? "instances replaced: " : "") + summary, facts);
         if (_steps.Exists(step => step.Kind is nameof(ReshapeKind.EndDrain) or nameof(ReshapeKind.ClearVotingExclusions)))

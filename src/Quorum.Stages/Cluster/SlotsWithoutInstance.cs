@@ -37,18 +37,16 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
     }
 
     /// <param name="problem">Any but <c>no-instance</c> stays as it is.</param>
-    public async Task<Problem?> ExplainAsync(Problem? problem, CancellationToken cancellation)
+    public async Task<DiagnosedProblem?> ExplainAsync(DiagnosedProblem? problem, CancellationToken cancellation)
     {
         if (problem?.Name != "no-instance") return problem;
         var missing = await FindAsync(cancellation);
         if (missing.Count == 0) return problem;
 
         var cure = missing.Select(slot => slot.WayOut).FirstOrDefault(way => way is not null);
-        return problem with
-        {
-            Why = string.Join("; ", missing.Select(slot => slot.Why).Distinct()),
-            Next = cure is null ? problem.Next : $"{cure}; then {Advice.Deploy}",
-        };
+        var why = string.Join("; ", missing.Select(slot => slot.Why).Distinct());
+        var next = cure is null ? problem.Next : $"{cure}; then {Advice.Deploy}";
+        return new(problem.Name, problem.What, why, next, problem.Runbook) { IsLasting = problem.IsLasting };
     }
 
     private async Task<IReadOnlyList<MissingInstance>> FindAsync(CancellationToken cancellation)

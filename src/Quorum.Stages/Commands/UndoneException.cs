@@ -5,7 +5,7 @@ namespace Quorum.Pipeline;
 
 /// <summary>One part of a stage has failed. The first line says what is not done, and the next ones say why.</summary>
 internal sealed class UndoneException(string what, Exception cause)
-    : StageException($"{what}.{Environment.NewLine}{cause.Message}", (cause as StageException)?.WayOut ?? Advice.Again, cause)
+    : StageException($"{what}.{Environment.NewLine}{cause.Message}", (cause as StageException)?.Remedy ?? Advice.Again, cause)
 {
     /// <param name="what">Without a full stop, e.g. <c>Kibana is not deployed</c>.</param>
     public static async Task<T> OnFailureAsync<T>(string what, Task<T> part)

@@ -64,7 +64,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
             progress.Report(new(Kibana.Name, "starting", Detail: task.Version));
             await Service.RunAsync(revision, cluster.Infra.Kibana!, cancellation);
             progress.Report(new(Kibana.Name, "healthy"));
-            outcome = outcome with { Result = StageResult.Changed, Summary = $"{task.Version} started", Next = [Advice.To("Kibana")] };
+            outcome = outcome.Advising(Advice.To("Kibana")) with { Result = StageResult.Changed, Summary = $"{task.Version} started" };
         }
         await secrets.RetireAsync(parameters.Values, cancellation);
         return outcome;

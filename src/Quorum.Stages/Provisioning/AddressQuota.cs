@@ -32,7 +32,7 @@ internal sealed class AddressQuota(IAmazonEC2 ec2, string region)
         if (read is not var (used, quota) || used + needed <= quota) return;
         var fewer = needed > 1 && used < quota ? $"add natGateways=one to {InfraOptions.Parameter}: one gateway serves all zones\nor " : "";
         throw new StageException(
-            $"The plan was stopped before anything changed. Its NAT gateways need {Durations.Count(needed, "Elastic IP")}, and the "
+            $"The plan was stopped before anything changed. Its NAT gateways need {Words.Count(needed, "Elastic IP")}, and the "
                 + $"account uses {used} of its {quota} in {region}.",
             $"{fewer}ask AWS for more: aws service-quotas request-service-quota-increase --region {region} --service-code ec2 "
                 + $"--quota-code {QuotaCode} --desired-value {used + needed}");

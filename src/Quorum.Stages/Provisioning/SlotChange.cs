@@ -61,7 +61,7 @@ public sealed record SlotChange(InfraConfig Wanted, IReadOnlyDictionary<string, 
         var exclusion = $$$"""{"persistent":{"{{{ElasticsearchClient.ExcludedNames}}}":"{{{string.Join(',', Leaving)}}}"}}""";
         var more = lost.Count > ShardsNamed ? Lines([$"and {lost.Count - ShardsNamed} more"]) : "";
         throw new StageException(
-            $"{Stopped} It would delete the volumes of {Names}, and with them the only copies of {Durations.Count(lost.Count, "shard")}:"
+            $"{Stopped} It would delete the volumes of {Names}, and with them the only copies of {Words.Count(lost.Count, "shard")}:"
                 + Lines(lost.Take(ShardsNamed)) + more,
             $"{KeepThem}\n" + (running.Count == 0
                 ? "to get the copies back, declare these slots again and deploy"

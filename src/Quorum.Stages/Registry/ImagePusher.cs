@@ -15,7 +15,7 @@ public sealed record PushResult(string? Digest, int Pushed, int Present, int Att
     /// <summary>Podman says nothing about layers.</summary>
     private string What => Pushed + Present == 0
         ? "the image"
-        : $"{Durations.Count(Pushed, "layer")}, {Present} {(Present == 1 ? "was" : "were")} there";
+        : $"{Words.Count(Pushed, "layer")}, {Present} {(Present == 1 ? "was" : "were")} there";
 
     public string Describe() => $"pushed {What}{(Attempts > 1 ? $", in {Attempts} attempts" : "")}";
 }

@@ -47,7 +47,7 @@ internal static class SavedImage
             var files = await UnpackAsync(archive, folder.FullName, cancellation);
             var image = JsonNode.Parse(await File.ReadAllBytesAsync(files["manifest.json"], cancellation))![0]!;
             List<FileContent> layers = [.. image["Layers"]!.AsArray().Select(layer => Content($"{layer}"))];
-            progress.Report(new("push", "uploading", Detail: Durations.Count(layers.Count, "layer")));
+            progress.Report(new("push", "uploading", Detail: Words.Count(layers.Count, "layer")));
             using var registry = new OciRegistry(repository, login) { Limit = LayerLimit };
             return await registry.PushAsync(Content($"{image["Config"]}"), layers, part.Tag, cancellation);
 

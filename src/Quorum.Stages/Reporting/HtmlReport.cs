@@ -32,7 +32,7 @@ public static class HtmlReport
         if (report.Smoke is { } smoke) Section(page, "Smoke test", "Smoke test", () => Smoke(page, smoke));
         if (report.Infra.Count > 0)
             Section(page, "Infrastructure", "Infrastructure", () => page.Table(
-                Durations.Count(report.Infra.Count, "change"),
+                Words.Count(report.Infra.Count, "change"),
                 ["Change", "Resource", "Name", "Detail"],
                 report.Infra.Select(change =>
                     Row(change.Change is "replace" or "delete" ? "warn" : "", change.Change, change.Type, change.Name, change.Detail))));
@@ -73,15 +73,17 @@ public static class HtmlReport
     private static HtmlPage Lines(string text, string element)
     {
         var lines = new HtmlPage();
-        foreach (var line in text.Split('\n')) lines.Add($"<{element}>{Words(line.TrimEnd())}</{element}>");
+        foreach (var line in text.Split('\n')) lines.Add($"<{element}>{WithCommands(line.TrimEnd())}</{element}>");
         return lines;
     }
 
     /// <summary>Only what can be copied into a terminal is set like a command.</summary>
-    private static HtmlPage Words(string text)
+    private static HtmlPage WithCommands(string text) => WithCommands(NextCommand.Parts(text));
+
+    private static HtmlPage WithCommands(IEnumerable<(bool IsCommand, string Text)> parts)
     {
         var words = new HtmlPage();
-        foreach (var (isCommand, part) in NextCommand.Parts(text))
+        foreach (var (isCommand, part) in parts)
         {
             if (isCommand) words.Add($"<code>{part}</code>");
             else words.Add($"{part}");
@@ -97,9 +99,9 @@ public static class HtmlReport
             stage.Stage,
             Durations.Text(stage.Duration),
             What(stage, report.IsTold(stage.Summary)))));
-        if (!report.Next.Any()) return;
+        if (!report.NextSteps.Any()) return;
         page.Add($"<h3>Next</h3><div class=\"box\">");
-        foreach (var next in report.Next) page.Add($"<p>{Words(next)}</p>");
+        foreach (var next in report.NextSteps) page.Add($"<p>{WithCommands(NextCommand.Parts(next))}</p>");
         page.Add($"</div>");
     }
 
@@ -112,14 +114,14 @@ public static class HtmlReport
         foreach (var fact in stage.Facts) facts.Add($"<div><dt>{fact.Key}</dt><dd>{fact.Value}</dd></div>");
         return stage.Result == StageResult.Failed
             ? summary.Add($"<dl>{facts}</dl>")
-            : summary.Add($"<details><summary>{Durations.Count(stage.Facts.Count, "fact")}</summary><dl>{facts}</dl></details>");
+            : summary.Add($"<details><summary>{Words.Count(stage.Facts.Count, "fact")}</summary><dl>{facts}</dl></details>");
     }
 
     private static void Roll(HtmlPage page, RollTimeline roll, bool isTold)
     {
         if (!isTold) page.Add($"<div class=\"box{(roll.Outcome == "completed" ? "" : " bad")}\">{roll.Reason}</div>");
         page.Add($"<p class=\"soft\">{Durations.Day(roll.Started)}, {Durations.Text(roll.Ended - roll.Started)}, ")
-            .Add($"{Durations.Count(roll.Sets, "set")}, {Durations.Count(roll.Elections, "election")}</p>")
+            .Add($"{Words.Count(roll.Sets, "set")}, {Words.Count(roll.Elections, "election")}</p>")
             .Add($"<div class=\"timeline\">\n")
             .Add($"{TimelineSvg.Draw(roll)}</div><div class=\"legend\" aria-hidden=\"true\">");
         Key("serve", "serving");
@@ -190,7 +192,7 @@ public static class HtmlReport
         var slots = now.Concat(was).DistinctBy(slot => slot.Key).Select(slot => (slot.Value.Zone, Last: slot.Value.Slot));
         foreach (var zone in slots.GroupBy(slot => slot.Zone, slot => slot.Last).OrderBy(zone => zone.Key, StringComparer.Ordinal))
         {
-            var (there, all) = (zone.Count(slot => slot.InCluster), Durations.Count(zone.Count(), "slot"));
+            var (there, all) = (zone.Count(slot => slot.InCluster), Words.Count(zone.Count(), "slot"));
             var changed = zone.Count(slot => Change(slot, each => each.Version + each.Digest).Contains('→'));
             var here = there == zone.Count() ? all : $"{there} of {all} in the cluster";
             page.Table(
@@ -229,7 +231,7 @@ public static class HtmlReport
     }
 
     private static void Smoke(HtmlPage page, SmokeResult smoke) => page.Table(
-        $"{Durations.Count(smoke.Attempts, "attempt")} in {Durations.Text(smoke.Took)}",
+        $"{Words.Count(smoke.Attempts, "attempt")} in {Durations.Text(smoke.Took)}",
         ["Verdict", "Check", "Evidence", "Remedy"],
         from check in smoke.Checks
         orderby check.Verdict == Verdict.Fail ? 0 : check.PassedOnRetry ? 1 : 2

@@ -26,6 +26,10 @@ public static partial class NextCommand
         .Select(option => option.Value.Split(' ', 2))
         .Aggregate(Advice.To(target), (advice, words) => advice.With(words[0], words.ElementAtOrDefault(1)));
 
+    /// <summary>Returns a step in parts. Its words are searched too, because released types carry their commands as text.</summary>
+    internal static IEnumerable<(bool IsCommand, string Text)> Parts(RemedyStep step) =>
+        step.Parts.SelectMany(part => part.Command is null ? Parts(part.Words) : [(true, part.Command.ToString())]);
+
     /// <summary>The text in parts: what a person can copy into a terminal, and the words around it.</summary>
     internal static IEnumerable<(bool IsCommand, string Text)> Parts(string text)
     {

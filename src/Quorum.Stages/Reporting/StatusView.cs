@@ -78,7 +78,7 @@ public static class StatusView
     }
 
     private static string[] Ending(ClusterStatus status) => status.Problem is { } problem
-        ? [$"problem: {problem.What}", $"why: {problem.Why}", .. problem.WayOut.Split('\n').Select(line => $"  → {line}")]
+        ? [$"problem: {problem.What}", $"why: {problem.Why}", .. problem.Remedy.Select(line => $"  → {line}")]
         : [.. status.Room.SelectMany(tier => tier.Lines)];
 
     private static IEnumerable<IRenderable> Parts(Profile screen, ClusterStatus status)

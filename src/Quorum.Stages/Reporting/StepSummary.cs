@@ -17,7 +17,7 @@ public static class StepSummary
         var text = new StringBuilder();
         text.Append($"## {(report.Succeeded ? "✅" : "❌")} {Markdown.Inline(report.Headline)}\n\n");
         if (report.Failure.Length > 0)
-            text.AppendJoin(">\n", Lines(report.Failure).Select(line => $"> {Words(line)}\n")).Append('\n');
+            text.AppendJoin(">\n", Lines(report.Failure).Select(line => $"> {WithCommands(line)}\n")).Append('\n');
         Table(
             text,
             ["Stage", "Result", "Time", "What"],
@@ -39,7 +39,8 @@ public static class StepSummary
             text.Append($"\n### Write proof: {verdict}\n\n{Markdown.Inline(proof.ToString())}\n");
         }
         if (report.Smoke is { } smoke) Smoke(text, smoke);
-        if (report.Next.Any()) text.Append("\n### Next\n\n").AppendJoin("", report.Next.Select(next => $"- {Words(next)}\n"));
+        if (report.NextSteps.Any()) text.Append("\n### Next\n\n");
+        foreach (var step in report.NextSteps) text.Append($"- {WithCommands(NextCommand.Parts(step))}\n");
         return text.ToString();
     }
 
@@ -52,8 +53,8 @@ public static class StepSummary
         text.Append($"\n### Roll: {Markdown.Inline(roll.Outcome)} in {Durations.Text(roll.Ended - roll.Started)}\n\n");
         if (!isTold) text.Append($"{Markdown.Inline(roll.Reason)}\n\n");
         var red = roll.Health.Count(span => span.Status == HealthStatus.Red);
-        text.Append($"{Durations.Count(roll.Sets, "set")}, {Durations.Count(roll.Elections, "election")}, ")
-            .Append($"red {Durations.Count(red, "time")}\n\n");
+        text.Append($"{Words.Count(roll.Sets, "set")}, {Words.Count(roll.Elections, "election")}, ")
+            .Append($"red {Words.Count(red, "time")}\n\n");
         Table(
             text,
             ["Slot", "Zone", "From", "To", "Away", "Revision"],
@@ -96,7 +97,7 @@ public static class StepSummary
         var clean = smoke.Checks.Where(check => check.Verdict != Verdict.Fail && !check.PassedOnRetry).ToList();
         if (smoke.Checks.Count > clean.Count) Checks(text, smoke.Checks.Except(clean));
         if (clean.Count == 0) return;
-        text.Append($"\n<details><summary>{Durations.Count(clean.Count, "check")} passed at once or skipped</summary>\n\n");
+        text.Append($"\n<details><summary>{Words.Count(clean.Count, "check")} passed at once or skipped</summary>\n\n");
         Checks(text, clean);
         text.Append("\n</details>\n");
     }
@@ -110,7 +111,9 @@ public static class StepSummary
     }));
 
     // Commands are formatted as code, so that they can be copied unescaped.
-    private static string Words(string text) => string.Concat(NextCommand.Parts(text).Select(part =>
+    private static string WithCommands(string text) => WithCommands(NextCommand.Parts(text));
+
+    private static string WithCommands(IEnumerable<(bool IsCommand, string Text)> parts) => string.Concat(parts.Select(part =>
         part.IsCommand && !part.Text.Contains('`', StringComparison.Ordinal)
             ? $"`{part.Text.ReplaceLineEndings(" ")}`"
             : Markdown.Inline(part.Text)));

@@ -172,7 +172,7 @@ internal sealed class RollSite(
         var seen = await Instances.ReadAsync(goal, cancellation);
         var behind = goal.All.Where(slot => seen.BehindOf(slot, goal) is not null);
         return behind.IsEmpty ? ""
-            : $"{Durations.Count(behind.Count, "slot")} on an instance from before the last change of AMI, type or user data "
+            : $"{Words.Count(behind.Count, "slot")} on an instance from before the last change of AMI, type or user data "
                 + $"({goal.Names(behind)}); {Advice.RefreshInstances} replaces them";
     });
 
@@ -242,7 +242,7 @@ internal sealed class RollSite(
         };
         var slots = record.TouchedSlots.IsEmpty
             ? "no slot restarted"
-            : $"{Durations.Count(record.TouchedSlots.Count, "slot")} in {Durations.Count(record.LastSet, "set")}";
+            : $"{Words.Count(record.TouchedSlots.Count, "slot")} in {Words.Count(record.LastSet, "set")}";
         var reason = record.EndReason.Length > 0 ? $": {record.EndReason}" : "";
         return ($"{end}, begun {Durations.Day(record.Since)}, {slots}{reason}", holder is not null);
     });

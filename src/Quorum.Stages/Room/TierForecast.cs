@@ -32,7 +32,7 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
     private bool Grows => Growth is not null && Percent(Growth.PerDay) >= LeastPercentADay;
 
     public static TierForecast From(Tier tier, double[] hours) => new(
-        tier, Growth.Fit(hours), $"it needs 2 days of data, and has {Durations.Count(Growth.KnownHours(hours), "hour")} of the last week");
+        tier, Growth.Fit(hours), $"it needs 2 days of data, and has {Words.Count(Growth.KnownHours(hours), "hour")} of the last week");
 
     /// <param name="hasGroups">Whether the profile declares node groups.</param>
     /// <param name="price">Says what so many GiB more cost.</param>
@@ -75,7 +75,7 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
     {
         null or > Year => " in more than a year",
         0 => "",
-        _ => $" in {Durations.Count(days.Value, "day")}{(Growth!.MayShrinkAgain ? ", unless data is deleted again" : "")}",
+        _ => $" in {Words.Count(days.Value, "day")}{(Growth!.MayShrinkAgain ? ", unless data is deleted again" : "")}",
     };
 
     private double Percent(double bytes) => 100 * bytes / Tier.Size;

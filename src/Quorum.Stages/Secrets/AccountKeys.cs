@@ -158,7 +158,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     private async Task EndAsync(string account, List<ApiKeyInfo> keys, CancellationToken cancellation)
     {
         await superuser.InvalidateApiKeysAsync(keys.ConvertAll(key => key.Id), cancellation);
-        if (keys.Count > 0) _changes.Add($"ended {Durations.Count(keys.Count, "key")} of {account}");
+        if (keys.Count > 0) _changes.Add($"ended {Words.Count(keys.Count, "key")} of {account}");
     }
 
     private async Task UpdateAsync(string account, ApiKeyInfo key, NativeUser holder, CancellationToken cancellation)

@@ -37,7 +37,7 @@ public sealed record ClusterStatus(
 
     /// <summary>What is wrong, why, and the next command; null when nothing is.</summary>
     [JsonInclude]
-    internal Problem? Problem { get; init; }
+    internal DiagnosedProblem? Problem { get; init; }
 
     /// <summary>How long the disks of each tier last. Only <c>Status</c> reads it, and not beside a problem.</summary>
     [JsonInclude]

@@ -78,7 +78,7 @@ public sealed class BuildImage(StageContext context)
         {
             // The Dockerfile would set the version's label, but it is not run here.
             labels["org.opencontainers.image.version"] = _settings.ElasticsearchVersion;
-            var files = Durations.Count(image.Context.Entries.Count(entry => entry.Kind == ContextKind.File), "file");
+            var files = Words.Count(image.Context.Entries.Count(entry => entry.Kind == ContextKind.File), "file");
             var said = _settings.AreOfKibana
                 ? $"simulated, because {whyNone}"
                 : $"packed {files}; simulated nodes need no Docker build";

@@ -191,7 +191,7 @@ internal sealed class ClusterDeclarations(StageContext context)
         if (set.ByHand.Count > 0) outcome = outcome.With("Made by hand, left alone", string.Join(", ", set.ByHand));
         foreach (var warning in set.Changes.Except(done).Select(change => $"{change}").Concat(warnings))
             outcome = outcome.With(StageOutcome.Warning, warning);
-        var summary = $"{outcome.Summary}; {Durations.Count(done.Count, "change")} from {Title}{set.Losses}";
+        var summary = $"{outcome.Summary}; {Words.Count(done.Count, "change")} from {Title}{set.Losses}";
         outcome = outcome with { Next = [.. outcome.Next, .. DeclaredUsers.HowToDelete(set)] };
         return done.Count == 0 ? outcome : outcome with { Result = StageResult.Changed, Summary = summary };
     }

@@ -41,7 +41,7 @@ public sealed class ProvisionInfra(StageContext context)
         outcome = await new SlotsWithoutInstance(context, result.Outputs).WarnAsync(outcome, cancellation);
         await SlotGuard.LiftExclusionAsync(cluster, guard.Gone, cancellation);
         if (result.Outputs.Slots.Count(slot => slot.Leaving) is > 0 and var leaving)
-            outcome = outcome with { Summary = $"{outcome.Summary}; {Durations.Count(leaving, "slot")} left for RollService to drain" };
+            outcome = outcome with { Summary = $"{outcome.Summary}; {Words.Count(leaving, "slot")} left for RollService to drain" };
         return new(outcome, new(cluster, result.Changes));
     }
 

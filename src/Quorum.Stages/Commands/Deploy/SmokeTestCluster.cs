@@ -79,7 +79,7 @@ public sealed class SmokeTestCluster(StageContext context, ProvisionedCluster cl
             [.. doubts.Concat(alarms.Select(alarm => $"alarm: {alarm}")).Select(text => KeyValuePair.Create(StageOutcome.Warning, text))]);
         outcome = outcome.With(await keyWarnings);
         if (alarms.Count > 0) outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
-        return new(outcome with { Next = [Advice.ListNodes] }, result);
+        return new(outcome.Advising(Advice.ListNodes), result);
     }
 
     private async Task<KeyValuePair<string, string>[]> KeyWarningsAsync(ElasticsearchClient client, CancellationToken cancellation)
@@ -103,7 +103,7 @@ public sealed class SmokeTestCluster(StageContext context, ProvisionedCluster cl
         catch (StageException failed)
         {
             if (await cluster.Status.LastingProblemAsync(cancellation) is { } problem)
-                throw new StageException($"{problem}.{Environment.NewLine}{failed.Message}", problem.WayOut) { Evidence = result };
+                throw new StageException($"{problem}.{Environment.NewLine}{failed.Message}", problem.Remedy) { Evidence = result };
             if (await cluster.StatusOrNullAsync(cancellation) is not { Reshaping: [var what] }) throw;
             throw new StageException($"The cluster is being reshaped: {what}.{Environment.NewLine}{failed.Message}", ShapeChange.FinishIt)
             {

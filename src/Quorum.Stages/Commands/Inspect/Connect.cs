@@ -56,7 +56,7 @@ public sealed class Connect(StageContext context, ProvisionedCluster cluster, st
         address = await EmbeddedNetwork.PublishAsync(context.Settings, address, cancellation);
         return StageOutcome.Unchanged(nameof(Connect), $"the cluster is reached directly, at {address}") with
         {
-            Next = [Advice.ListNodes, $"to write and search documents: {Application.FirstOne}"],
+            Next = (Remedy)$"{Advice.ListNodes}\nto write and search documents: {Application.FirstOne}",
         };
     }
 

@@ -61,9 +61,11 @@ public sealed partial record AccountRequest(AccountKind Kind, string? Name, Logi
     }
 
     /// <summary>The command that does something else with the same account.</summary>
-    public string Command(LoginAction action) => action == LoginAction.Create
-        ? Named
-        : Named.With("--login-action", $"{action}".ToLowerInvariant());
+    public string Command(LoginAction action) => AdviceTo(action).ToString();
+
+    /// <inheritdoc cref="Command"/>
+    internal Advice AdviceTo(LoginAction action) =>
+        action == LoginAction.Create ? Named : Named.With("--login-action", $"{action}".ToLowerInvariant());
 
     private Advice Named => Advice.To($"{Kind}").With($"--{Kind}-name".ToLowerInvariant(), Name?.ToLowerInvariant());
 

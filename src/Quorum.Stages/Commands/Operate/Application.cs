@@ -98,7 +98,7 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
             var key = account.Key is { IsWanted: true } ? ", with an API key" : "";
             say($"{account.Name,-20} {string.Join(", ", account.Roles)}{key}{state}");
         }
-        return Outcome(false, Durations.Count(all.Count, "login"), all.Count == 0 ? [FirstOne] : []);
+        return Outcome(false, Words.Count(all.Count, "login"), all.Count == 0 ? FirstOne : Remedy.None);
     }
 
     private async Task<StageOutcome> ChangeAsync(ClusterAccounts accounts, string name, CancellationToken cancellation)
@@ -189,6 +189,6 @@ public sealed class Application(StageContext context, ProvisionedCluster cluster
         _ => "a person",
     };
 
-    private StageOutcome Outcome(bool changed, string summary, params string[] next) =>
-        (changed ? StageOutcome.Changed(_stage, summary) : StageOutcome.Unchanged(_stage, summary)) with { Next = next };
+    private StageOutcome Outcome(bool changed, string summary, Remedy? next = null) =>
+        (changed ? StageOutcome.Changed(_stage, summary) : StageOutcome.Unchanged(_stage, summary)) with { Next = next ?? Remedy.None };
 }

@@ -124,7 +124,7 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
         var wait = new Wait("the slots' tasks to stop", StopLimit, StopPause, context.Clock);
         if (!await wait.UntilAsync(async () => (left = await TasksAsync(cancellation)) is [], cancellation))
             throw new StageException(
-                $"{Durations.Count(left.Count, "task")} of {cluster} did not stop within {StopLimit.TotalMinutes:0} minutes: "
+                $"{Words.Count(left.Count, "task")} of {cluster} did not stop within {StopLimit.TotalMinutes:0} minutes: "
                     + string.Join(", ", left.Select(task => task.Group)),
                 "look at their instances' agents, then run it again: it continues where it stopped");
 

@@ -89,7 +89,7 @@ public sealed class RestorePlan
             yield return $"  {(indices.Any(Pending.Contains) ? "restore" : "resume ")} "
                 + $"{(indices.First().Stream is null ? "index" : "data stream")} {indices.Key}"
                 + (Request.Prefix == "" ? "" : $" as {Request.Prefix}{indices.Key}")
-                + (details.Count == 0 ? ": size unknown" : $": {Durations.Count(shards, "shard")}, {RestoreSite.Size(bytes)}");
+                + (details.Count == 0 ? ": size unknown" : $": {Words.Count(shards, "shard")}, {RestoreSite.Size(bytes)}");
             if (DeadFilters(indices) is [_, ..] dead) yield return $"          without {Listed(dead)}, which no node matches";
         }
         foreach (var index in Damaged)
@@ -120,7 +120,7 @@ public sealed class RestorePlan
         foreach (var feature in Snapshot.FeatureStates.Where(feature => feature.Indices.Intersect(Request.Indices).Any()))
             yield return (
                 $"{Listed(feature.Indices.Intersect(Request.Indices))} comes only with the feature {feature.FeatureName}",
-                Advice.To("RestoreData").With("--restore-features", feature.FeatureName));
+                Advice.To("RestoreData").With("--restore-features", feature.FeatureName).ToString());
         foreach (var absent in Absent(Snapshot, Request)) yield return (absent, another);
         foreach (var index in Refilled)
             foreach (var set in Hindrances.Where(name => _site.Indices[index.Name][name] is not (null or "false" or "_none")))

@@ -41,9 +41,9 @@ internal sealed record ExportCommand : Command
             else if (!files.TryAdd(path, alone)) files[path][found.Name] = body.DeepClone();
         }
         foreach (var (path, body) in files.Where(_ => write)) Write(Path.Combine(folder, path), body);
-        var what = $"{Durations.Count(files.Count, "file")} into {ClusterFolder.Name}/";
+        var what = $"{Words.Count(files.Count, "file")} into {ClusterFolder.Name}/";
         var outcome = files.Count == 0 ? StageOutcome.Unchanged("Export", "nothing to write")
-            : write ? StageOutcome.Changed("Export", $"wrote {what}") with { Next = [Advice.Plan] }
+            : write ? StageOutcome.Changed("Export", $"wrote {what}").Advising(Advice.Plan)
             : StageOutcome.Planned("Export", $"would write {what}");
         return outcome.With([.. leftOut.Select(text => KeyValuePair.Create(StageOutcome.Warning, text))]);
     }

@@ -13,20 +13,20 @@ internal static class Diagnosis
     private const int Shown = 8;
 
     /// <summary>The first that applies is told: causes come before what they bring about.</summary>
-    private static readonly Func<Symptoms, Problem?>[] InOrder =
+    private static readonly Func<Symptoms, DiagnosedProblem?>[] InOrder =
     [
         BeingChanged, PartlyAnswered, MastersDeleted, QuorumLost, Stopped, WithoutInstance, OtherClustersData, Failing, Starting, NoMaster,
         NotJoined, SecurityLost, ShardsLost, DiskFull, Unfinished, NotGreen, Rotating, FormerCa, Expiring,
     ];
 
     /// <returns>Null when nothing is wrong.</returns>
-    public static Problem? Of(Symptoms seen) => InOrder.Select(find => find(seen)).FirstOrDefault(found => found is not null);
+    public static DiagnosedProblem? Of(Symptoms seen) => InOrder.Select(find => find(seen)).FirstOrDefault(found => found is not null);
 
-    private static Problem? BeingChanged(Symptoms seen) => !seen.IsBeingChanged ? null : new(
+    private static DiagnosedProblem? BeingChanged(Symptoms seen) => !seen.IsBeingChanged ? null : new(
         "being-changed", "a change is under way", "another run holds the cluster's lock, which expires if that run has died",
         $"wait, then {Advice.Status}", "runner-died");
 
-    private static Problem? PartlyAnswered(Symptoms seen)
+    private static DiagnosedProblem? PartlyAnswered(Symptoms seen)
     {
         if (seen.Partial is null) return null;
         if (seen.Members == seen.Slots.Count && SecurityLost(seen) is { } lost) return lost;
@@ -40,14 +40,14 @@ internal static class Diagnosis
                 $"wait, then {Advice.Status}", SlotPage);
     }
 
-    private static Problem? MastersDeleted(Symptoms seen) => seen.FormedAs is null && Strangers(seen) is [var first, ..] strangers
+    private static DiagnosedProblem? MastersDeleted(Symptoms seen) => seen.FormedAs is null && Strangers(seen) is [var first, ..] strangers
         ? new(
             "earlier-cluster", $"{Listed(strangers.Select(Volume))} hold the data of an earlier cluster, {first.DataOf}",
             "the masters have formed a new cluster on empty volumes, and it cannot take that data", ToANewCluster(seen), "quorum-lost")
         { IsLasting = true }
         : null;
 
-    private static Problem? QuorumLost(Symptoms seen)
+    private static DiagnosedProblem? QuorumLost(Symptoms seen)
     {
         var masters = seen.Slots.Where(slot => slot.IsMasterEligible).ToList();
         var lost = masters.FindAll(slot => slot.IsEmpty || IsStranger(slot, seen));
@@ -68,19 +68,19 @@ internal static class Diagnosis
             + $"then {Advice.To("RestoreData").With("--profile", Restored).With("--restore-from", seen.ClusterName)}";
     }
 
-    private static Problem? Stopped(Symptoms seen) => In(seen, SlotState.Stopped) is [_, ..] slots
+    private static DiagnosedProblem? Stopped(Symptoms seen) => In(seen, SlotState.Stopped) is [_, ..] slots
         ? new(
             "stopped", $"{Names(slots)} stopped{(seen.Uuid is null ? ", and there is no master" : "")}",
             "ECS is not asked to run a task there", $"{Advice.Deploy} starts stopped slots first", SlotPage)
         : null;
 
-    private static Problem? WithoutInstance(Symptoms seen) => In(seen, SlotState.WithoutInstance) is [_, ..] slots
+    private static DiagnosedProblem? WithoutInstance(Symptoms seen) => In(seen, SlotState.WithoutInstance) is [_, ..] slots
         ? new(
             "no-instance", $"no instance for {Names(slots)}", "it was lost, or its zone was; Auto Scaling starts another as soon as it can",
             $"wait, then {Advice.Status}", "zone-lost")
         : null;
 
-    private static Problem? OtherClustersData(Symptoms seen) => seen.Uuid is not null && Strangers(seen) is [var slot, ..]
+    private static DiagnosedProblem? OtherClustersData(Symptoms seen) => seen.Uuid is not null && Strangers(seen) is [var slot, ..]
         ? new(
             "other-cluster", $"{slot.Name} runs, but cannot join", $"its volume {Volume(slot)} holds the data of cluster {slot.DataOf}",
             $"if you may need that data, take an EBS snapshot first; {Advice.To("WipeSlot").With("--slot-to-wipe", slot.Name)} deletes it",
@@ -88,25 +88,25 @@ internal static class Diagnosis
         { IsLasting = true }
         : null;
 
-    private static Problem? Failing(Symptoms seen) => In(seen, SlotState.Failing) is [var slot, ..]
+    private static DiagnosedProblem? Failing(Symptoms seen) => In(seen, SlotState.Failing) is [var slot, ..]
         ? new("not-starting", $"{slot.Name} does not start", $"{slot.Cause}", $"correct the cause, then {Advice.Deploy}", SlotPage)
         : null;
 
-    private static Problem? Starting(Symptoms seen) => In(seen, SlotState.Starting) is [_, ..] slots
+    private static DiagnosedProblem? Starting(Symptoms seen) => In(seen, SlotState.Starting) is [_, ..] slots
         ? new("starting", $"{Names(slots)} still starting", "a node takes some time to join", $"wait, then {Advice.Status}", SlotPage)
         : null;
 
-    private static Problem? NoMaster(Symptoms seen) => seen.Uuid is not null ? null : new(
+    private static DiagnosedProblem? NoMaster(Symptoms seen) => seen.Uuid is not null ? null : new(
         "no-master", "the slots run, but no master answers", seen.WhyAway,
         $"{Advice.Logs} shows whether the nodes find each other; if they do, this machine cannot reach them", SlotPage);
 
-    private static Problem? NotJoined(Symptoms seen) => In(seen, SlotState.Outside) is [var slot, ..]
+    private static DiagnosedProblem? NotJoined(Symptoms seen) => In(seen, SlotState.Outside) is [var slot, ..]
         ? new(
             "not-joined", $"{slot.Name} runs, but has not joined", slot.Cause ?? "its last log lines name no cause",
             Advice.Logs.With("--logs-of", slot.Name), SlotPage)
         : null;
 
-    private static Problem? SecurityLost(Symptoms seen)
+    private static DiagnosedProblem? SecurityLost(Symptoms seen)
     {
         var lost = seen.Unassigned.FirstOrDefault(index => index is { IsLost: true, IsSecurityIndex: true });
         if (lost is null) return null;
@@ -118,7 +118,7 @@ internal static class Diagnosis
         { IsLasting = true };
     }
 
-    private static Problem? ShardsLost(Symptoms seen)
+    private static DiagnosedProblem? ShardsLost(Symptoms seen)
     {
         if (seen.Unassigned.Where(index => index.IsLost).ToList() is not [_, ..] lost) return null;
         var suspect = seen.Slots.FirstOrDefault(slot => slot.IsYoungest) is { } slot
@@ -140,7 +140,7 @@ internal static class Diagnosis
         return Advice.To("RestoreData").With("--restore-features", string.Join('+', lost.Select(index => index.Feature).Distinct()));
     }
 
-    private static Problem? DiskFull(Symptoms seen)
+    private static DiagnosedProblem? DiskFull(Symptoms seen)
     {
         if (seen.Slots.Where(slot => slot.IsFull).ToList() is not [var first, ..] full) return null;
         var what = seen.ReadOnly is [] ? "a disk is nearly full" : $"read-only, so writes get 429: {Listed(seen.ReadOnly)}";
@@ -158,17 +158,17 @@ internal static class Diagnosis
         { IsLasting = true };
     }
 
-    private static Problem? Unfinished(Symptoms seen) => seen.Unfinished is [] ? null : new(
+    private static DiagnosedProblem? Unfinished(Symptoms seen) => seen.Unfinished is [] ? null : new(
         "unfinished", "a change is not finished", string.Join("; ", seen.Unfinished), $"{Advice.Deploy} finishes it", "runner-died");
 
-    private static Problem? NotGreen(Symptoms seen) => seen.Health == HealthStatus.Green ? null
+    private static DiagnosedProblem? NotGreen(Symptoms seen) => seen.Health == HealthStatus.Green ? null
         : seen.Unassigned is [var first, ..]
             ? new(
                 "unassigned", $"copies of {Listed(first.Shards)} have no node", first.Why,
                 $"if that lasts, correct it; {Advice.Status}", "red")
             : new("recovering", "the cluster is not green yet", "copies are recovering", $"wait, then {Advice.Status}", "red");
 
-    private static Problem? Rotating(Symptoms seen)
+    private static DiagnosedProblem? Rotating(Symptoms seen)
     {
         if (seen.Rotation is null) return null;
 
@@ -178,11 +178,11 @@ internal static class Diagnosis
         return new("rotating", "a rotation is not finished", "until it is, nodes may trust the former CA", next, CertificatePage);
     }
 
-    private static Problem? FormerCa(Symptoms seen) => seen.WithFormerCa is [] ? null : new(
+    private static DiagnosedProblem? FormerCa(Symptoms seen) => seen.WithFormerCa is [] ? null : new(
         "former-ca", $"{Listed(seen.WithFormerCa)} still trust a former CA", "a node reads the CAs only when it starts",
         $"{Advice.Deploy} restarts them", CertificatePage);
 
-    private static Problem? Expiring(Symptoms seen) =>
+    private static DiagnosedProblem? Expiring(Symptoms seen) =>
         seen.Expiring is { } which ? new("certificate", "a certificate ends", which, Advice.RotateSecrets, CertificatePage) : null;
 
     private static bool IsStranger(SlotSymptoms slot, Symptoms seen) =>

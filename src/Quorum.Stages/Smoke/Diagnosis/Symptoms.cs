@@ -3,20 +3,6 @@ using Quorum.Secrets;
 
 namespace Quorum.Smoke;
 
-/// <summary>What is wrong, why, and what to do.</summary>
-/// <param name="Name">For programs, e.g. <c>quorum-lost</c>.</param>
-/// <param name="Next">One line with the next command.</param>
-/// <param name="Runbook">The page that says more.</param>
-internal sealed record Problem(string Name, string What, string Why, string Next, string Runbook)
-{
-    /// <summary>Neither waiting nor restarting a node helps.</summary>
-    internal bool IsLasting { get; init; }
-
-    internal string WayOut => $"{Next}\nsee {Foundation.Advice.Docs(Runbook)}";
-
-    public override string ToString() => $"{What}: {Why}";
-}
-
 /// <summary>All that the <see cref="Diagnosis"/> goes by.</summary>
 /// <param name="ParameterFile">Of this run's profile.</param>
 internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadOnlyList<SlotSymptoms> Slots)

@@ -1,0 +1,37 @@
+namespace Quorum.Foundation;
+
+/// <summary>Writes numbers, sizes and lists the same way in every message.</summary>
+internal static class Words
+{
+    /// <summary>Returns <c>1 set</c> or <c>4 sets</c>.</summary>
+    /// <param name="many">The plural, where an added s is wrong.</param>
+    public static string Count(long number, string one, string? many = null) =>
+        number == 1 ? $"1 {one}" : $"{number} {many ?? one + "s"}";
+
+    /// <summary>Returns <c>a, b and 3 more</c>.</summary>
+    /// <param name="most">How many names are shown.</param>
+    /// <param name="none">Stands for an empty list.</param>
+    public static string List(IEnumerable<string> names, int most = int.MaxValue, string none = "")
+    {
+        var all = names.ToList();
+        if (all.Count == 0) return none;
+
+        var shown = string.Join(", ", all.Take(most));
+        return all.Count > most ? $"{shown} and {all.Count - most} more" : shown;
+    }
+
+    /// <summary>Returns a rounded time for a limit or a reason. <see cref="Durations.Text"/> writes a measured time.</summary>
+    public static string Span(TimeSpan time) => time.TotalMinutes switch
+    {
+        < 2 => $"{time.TotalSeconds:0} s",
+        < 120 => $"{time.TotalMinutes:0} min",
+        _ => $"{time.TotalHours:0.#} h",
+    };
+
+    public static string Size(double bytes) => bytes switch
+    {
+        < 1 << 20 => $"{bytes / (1 << 10):0} KiB",
+        < 1 << 30 => $"{bytes / (1 << 20):0} MiB",
+        _ => $"{bytes / (1 << 30):0.#} GiB",
+    };
+}
