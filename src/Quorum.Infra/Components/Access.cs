@@ -5,42 +5,54 @@ using static Quorum.Infra.Components.Policy;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// Roles of the slots' instances, of the ECS agent for their tasks, of Elasticsearch itself and of the bastion: what they use and no more.
+/// The IAM roles of the slots' instances, the ECS agent, Elasticsearch and the bastion. Each role may do only what
+/// its user needs.
 /// </summary>
 public sealed class Access : Part
 {
-    private readonly Output<string>? boundary;
-
     public Access(
-        InfraConfig config, Encryption encryption, Snapshots snapshots, Discovery discovery, Observability observability, Resource parent)
+        InfraConfig config,
+        Encryption encryption,
+        Snapshots snapshots,
+        Discovery discovery,
+        Observability observability,
+        Resource parent)
         : base("Access", "access", config, parent)
     {
-        var key = encryption.KeyArn ?? Output.Create("");
-        var instance = Output.Tuple(discovery.Zone.Arn, snapshots.Bucket.Arn, key)
+        // The keys that AWS manages have no ARN here, and a role needs no right on them.
+        var keyArn = encryption.KeyArn ?? Output.Create("");
+        var instanceRights = Output.Tuple(discovery.Zone.Arn, snapshots.Bucket.Arn, keyArn)
             .Apply(arns => InstanceRights(arns.Item1, arns.Item2, arns.Item3));
-        var execution = Output.Tuple(observability.Logs.Arn, key).Apply(arns => ExecutionRights(arns.Item1, arns.Item2));
-        var task = Output.Tuple(snapshots.Bucket.Arn, key).Apply(arns => TaskRights(arns.Item1, arns.Item2));
-        var bastion = key.Apply(BastionRights);
-        var kibana = Output.Tuple(observability.Logs.Arn, key)
-            .Apply(arns => AgentRights(Kibana.RepositoryArn(config), arns.Item1, arns.Item2, "ca-certificate", $"{Kibana.Name}/*"));
+        var executionRights = Output.Tuple(observability.Logs.Arn, keyArn)
+            .Apply(arns => ExecutionRights(arns.Item1, arns.Item2));
+        var taskRights = Output.Tuple(snapshots.Bucket.Arn, keyArn)
+            .Apply(arns => TaskRights(arns.Item1, arns.Item2));
+        var bastionRights = keyArn.Apply(BastionRights);
+        var kibanaRights = Output.Tuple(observability.Logs.Arn, keyArn)
+            .Apply(arns => KibanaAgentRights(arns.Item1, arns.Item2));
 
-        // Made before the roles and apart from them: who may give a role rights must not be who says how far they may go.
-        boundary = Boundary(
-            "boundary", "At most what the cluster's roles do together",
-            new[] { instance, execution, task, bastion }.SkipLast(config.Bastion ? 0 : 1));
-        InstanceProfile = AddProfile("instance", AddRole("instance", "ec2", "Instances of the slots", instance));
+        // The boundary is a separate resource, created before the roles. Whoever may give a role rights must not also
+        // decide how far those rights may go.
+        List<Output<Statement[]>> allRights = [instanceRights, executionRights, taskRights];
+        if (config.Bastion) allRights.Add(bastionRights);
+        var boundary = Boundary("boundary", "At most what the cluster's roles do together", allRights);
+
+        var instanceRole = AddRole("instance", "ec2", "Instances of the slots", instanceRights, boundary);
+        InstanceProfile = AddProfile("instance", instanceRole);
         ExecutionRole = AddRole(
-            "execution", "ecs-tasks", "ECS agent: pulls the image, writes the log, reads the secrets", execution, VerifiedBy);
-        TaskRole = AddRole("task", "ecs-tasks", "Elasticsearch: its snapshot repository", task);
+            "execution", "ecs-tasks", "ECS agent: pulls the image, writes the log, reads the secrets",
+            executionRights, boundary, TrustForVerify);
+        TaskRole = AddRole("task", "ecs-tasks", "Elasticsearch: its snapshot repository", taskRights, boundary);
+
         if (config.Bastion)
-            BastionProfile = AddProfile(
-                "bastion", AddRole("bastion", "ec2", "Bastion: Session Manager, and the parameters that curl needs", bastion));
-        if (config.Kibana)
         {
-            // The other roles' boundary has no room left. Kibana itself calls no service of AWS, so its task has no role.
-            boundary = Boundary(KibanaRights.BoundaryName, "At most what Kibana's role does", [kibana]);
-            KibanaRole = AddRole(Kibana.Name, "ecs-tasks", "ECS agent of Kibana's task", kibana);
+            const string description = "Bastion: Session Manager, and the parameters that curl needs";
+            var bastionRole = AddRole("bastion", "ec2", description, bastionRights, boundary);
+            BastionProfile = AddProfile("bastion", bastionRole);
         }
+
+        if (config.Kibana) KibanaRole = AddKibanaRole(kibanaRights);
+
         RegisterOutputs();
     }
 
@@ -54,29 +66,52 @@ public sealed class Access : Part
 
     internal Role? KibanaRole { get; }
 
-    // ./build.sh Verify looks with this role's own rights. The root principal alone lets nobody in: a caller needs sts:AssumeRole on the
-    // role besides.
-    private Statement VerifiedBy =>
-        Allow("VerifyUsesTheRolesOwnRights", "sts:AssumeRole", [], ("StringEquals", "sts:RoleSessionName", ["quorum-verify"])) with
+    /// <summary>
+    /// Lets <c>./build.sh Verify</c> assume the role, so that it checks with the role's own rights. The root principal
+    /// alone admits nobody: a caller also needs sts:AssumeRole on the role.
+    /// </summary>
+    private Statement TrustForVerify
+    {
+        get
         {
-            Principal = ("AWS", $"arn:aws:iam::{Config.AccountId}:root"),
-        };
+            var assume = Allow("VerifyUsesTheRolesOwnRights", "sts:AssumeRole", [],
+                ("StringEquals", "sts:RoleSessionName", ["quorum-verify"]));
+            return assume with { Principal = ("AWS", $"arn:aws:iam::{Config.AccountId}:root") };
+        }
+    }
 
-    private Output<string>? Boundary(string name, string description, IEnumerable<Output<Statement[]>> rights) =>
-        Config.PermissionsBoundary switch
+    /// <summary>Adds the role of Kibana's ECS agent. Kibana calls no AWS service, so it has no task role.</summary>
+    private Role AddKibanaRole(Output<Statement[]> rights)
+    {
+        // This role has its own boundary, because the other roles' boundary has no room left.
+        var boundary = Boundary(KibanaRights.BoundaryName, "At most what Kibana's role does", [rights]);
+        return AddRole(Kibana.Name, "ecs-tasks", "ECS agent of Kibana's task", rights, boundary);
+    }
+
+    /// <summary>Returns the ARN of the permissions boundary, or null if it is off. Creates it for "own".</summary>
+    private Output<string>? Boundary(string name, string description, IEnumerable<Output<Statement[]>> rights)
+    {
+        if (Config.PermissionsBoundary == "off") return null;
+        if (Config.PermissionsBoundary != "own") return Output.Create(Config.PermissionsBoundary);
+
+        var document = Output.All(rights).Apply(roles => BoundaryPolicy.Of(roles.SelectMany(role => role)));
+        var policy = new Pulumi.Aws.Iam.Policy($"policy-{name}", new()
         {
-            "off" => null,
-            "own" => new Pulumi.Aws.Iam.Policy($"policy-{name}", new()
-            {
-                Name = Config.RoleName(name),
-                Description = description,
-                Tags = Tags($"policy-{name}"),
-                PolicyDocument = Output.All(rights).Apply(all => BoundaryPolicy.Of(all.SelectMany(each => each))),
-            }, Child).Arn,
-            var arn => Output.Create(arn),
-        };
+            Name = Config.RoleName(name),
+            Description = description,
+            Tags = Tags($"policy-{name}"),
+            PolicyDocument = document,
+        }, Child);
+        return policy.Arn;
+    }
 
-    private Role AddRole(string name, string service, string description, Output<Statement[]> rights, params Statement[] alsoTrusted)
+    private Role AddRole(
+        string name,
+        string service,
+        string description,
+        Output<Statement[]> rights,
+        Output<string>? boundary,
+        params Statement[] alsoTrusted)
     {
         var trust = Allow(null, "sts:AssumeRole", []) with { Principal = ("Service", $"{service}.amazonaws.com") };
         var args = new RoleArgs
@@ -87,6 +122,7 @@ public sealed class Access : Part
             Tags = Tags($"role-{name}"),
         };
         if (boundary is not null) args.PermissionsBoundary = boundary;
+
         var role = new Role($"role-{name}", args, Child);
         AddPolicy(name, role, rights.Apply(statements => Document(statements)));
         return role;
@@ -102,7 +138,8 @@ public sealed class Access : Part
     private Statement[] InstanceRights(string zoneArn, string bucketArn, string keyArn) =>
     [
         Allow("AgentLooksUpItsEndpointBeforeItKnowsACluster", "ecs:DiscoverPollEndpoint", ["*"]),
-        Allow("TheInstanceJoinsItsCluster", "ecs:RegisterContainerInstance DeregisterContainerInstance", [OfCluster("cluster")]),
+        Allow("TheInstanceJoinsItsCluster", "ecs:RegisterContainerInstance DeregisterContainerInstance",
+            [OfCluster("cluster")]),
         Allow("ContainerInstancesAreNamedByEcs",
             """
             ecs:Poll StartTelemetrySession SubmitAttachmentStateChanges SubmitContainerStateChange SubmitTaskStateChange
@@ -110,7 +147,8 @@ public sealed class Access : Part
             """,
             [$"{OfCluster("container-instance")}/*", OfCluster("cluster")]),
         Allow("DescribeHasNoResourceLevel", "ec2:DescribeVolumes", ["*"]),
-        Allow("VolumesAndInstancesOfThisClusterByTag", "ec2:AttachVolume", [Config.Arn("ec2", "volume/*"), Config.Arn("ec2", "instance/*")],
+        Allow("VolumesAndInstancesOfThisClusterByTag", "ec2:AttachVolume",
+            [Config.Arn("ec2", "volume/*"), Config.Arn("ec2", "instance/*")],
             ("StringEquals", "aws:ResourceTag/quorum:cluster", [Config.ClusterName])),
         Allow("TheSlotsPrivateName", "route53:ChangeResourceRecordSets", [zoneArn]),
         Allow("AgeOfTheLastSnapshotForItsAlarm", "s3:GetObject", [$"{bucketArn}/{Snapshots.LatestKey}"]),
@@ -121,15 +159,19 @@ public sealed class Access : Part
         Allow("MetricsHaveNoResourceLevel", "cloudwatch:PutMetricData", ["*"],
             ("StringEquals", "cloudwatch:namespace", [Observability.MetricNamespace])),
         SessionManager,
-        // There is no ARN of the keys that AWS manages, and no right on them is needed.
         .. When(keyArn.Length > 0,
             Allow("TheDataVolumeIsEncrypted", "kms:DescribeKey Decrypt GenerateDataKeyWithoutPlaintext", [keyArn]),
-            Allow("EbsUsesTheKeyForTheAttachedVolume", "kms:CreateGrant", [keyArn], ("Bool", "kms:GrantIsForAWSResource", ["true"]))),
+            Allow("EbsUsesTheKeyForTheAttachedVolume", "kms:CreateGrant", [keyArn],
+                ("Bool", "kms:GrantIsForAWSResource", ["true"]))),
     ];
 
     private Statement[] ExecutionRights(string logsArn, string keyArn) => AgentRights(
         Config.Arn("ecr", $"repository/{Config.RepositoryName}"), logsArn, keyArn,
-        "bootstrapped", "ca-certificate", "elastic-password", "keystore/*", "tls/*", Discovery.InitialMasters, Discovery.SeedHosts);
+        "bootstrapped", "ca-certificate", "elastic-password", "keystore/*", "tls/*",
+        Discovery.InitialMasters, Discovery.SeedHosts);
+
+    private Statement[] KibanaAgentRights(string logsArn, string keyArn) =>
+        AgentRights(Kibana.RepositoryArn(Config), logsArn, keyArn, "ca-certificate", $"{Kibana.Name}/*");
 
     private Statement[] AgentRights(string repositoryArn, string logsArn, string keyArn, params string[] secrets) =>
     [
@@ -142,15 +184,20 @@ public sealed class Access : Part
 
     private Statement[] TaskRights(string bucketArn, string keyArn) =>
     [
-        Allow("FindsTheSnapshotsInItsBucket", "s3:GetBucketLocation ListBucket ListBucketMultipartUploads ListBucketVersions", [bucketArn]),
-        Allow("ObjectsOfTheSnapshotBucketOnly", "s3:AbortMultipartUpload DeleteObject GetObject ListMultipartUploadParts PutObject",
-            [$"{bucketArn}/*"]),
+        Allow("FindsTheSnapshotsInItsBucket",
+            "s3:GetBucketLocation ListBucket ListBucketMultipartUploads ListBucketVersions", [bucketArn]),
+        Allow("ObjectsOfTheSnapshotBucketOnly",
+            "s3:AbortMultipartUpload DeleteObject GetObject ListMultipartUploadParts PutObject", [$"{bucketArn}/*"]),
         .. When(keyArn.Length > 0, Allow("SnapshotsAreEncrypted", "kms:Decrypt GenerateDataKey", [keyArn])),
-        .. When(Config.RestoreFrom.Count > 0, Allow("ReadsOtherClustersSnapshots", "s3:GetBucketLocation GetObject ListBucket",
-            [.. Config.RestoreFrom.SelectMany(bucket => new[] { $"arn:aws:s3:::{bucket}", $"arn:aws:s3:::{bucket}/*" })])),
-        .. When(Config.RestoreKeys.Count > 0, Allow("TheirSnapshotsAreEncrypted", "kms:Decrypt", [.. Config.RestoreKeys],
-            ("StringLike", "kms:ViaService", ["s3.*.amazonaws.com"]))),
+        .. When(Config.RestoreFrom.Count > 0,
+            Allow("ReadsOtherClustersSnapshots", "s3:GetBucketLocation GetObject ListBucket",
+                [.. Config.RestoreFrom.SelectMany(BucketAndObjects)])),
+        .. When(Config.RestoreKeys.Count > 0,
+            Allow("TheirSnapshotsAreEncrypted", "kms:Decrypt", [.. Config.RestoreKeys],
+                ("StringLike", "kms:ViaService", ["s3.*.amazonaws.com"]))),
     ];
+
+    private static string[] BucketAndObjects(string bucket) => [$"arn:aws:s3:::{bucket}", $"arn:aws:s3:::{bucket}/*"];
 
     private Statement[] BastionRights(string keyArn) =>
     [
@@ -160,7 +207,7 @@ public sealed class Access : Part
         .. When(keyArn.Length > 0, Allow("ParametersAreEncrypted", "kms:Decrypt", [keyArn])),
     ];
 
-    /// <summary>What the Systems Manager agent calls; none of it can be limited to one instance.</summary>
+    /// <summary>Allows the calls of the Systems Manager agent. IAM cannot limit any of them to one instance.</summary>
     private static Statement SessionManager => Allow("SessionManagerHasNoResourceLevel",
         """
         ssm:UpdateInstanceInformation ssmmessages:CreateControlChannel CreateDataChannel OpenControlChannel OpenDataChannel

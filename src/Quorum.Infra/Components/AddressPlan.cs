@@ -3,8 +3,8 @@ using System.Net;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// How the VPC's block is cut: three quarters for the private subnets, one each; the last quarter, cut in four, for the public ones.
-/// Depends on the VPC's block and the zone's position only.
+/// Divides the VPC's address block. Each private subnet gets one of the first three quarters, and each public subnet
+/// gets a fourth of the last quarter. The result depends only on the VPC's block and the zone's position.
 /// </summary>
 public sealed class AddressPlan(string vpcCidr)
 {
@@ -20,7 +20,12 @@ public sealed class AddressPlan(string vpcCidr)
     private string Cut(int bits, int index)
     {
         var prefix = vpc.PrefixLength + bits;
-        var start = BitConverter.ToUInt32([.. vpc.BaseAddress.GetAddressBytes().Reverse()]) + ((uint)index << (AddressBits - prefix));
-        return $"{new IPAddress([.. BitConverter.GetBytes(start).Reverse()])}/{prefix}";
+        var offset = (uint)index << (AddressBits - prefix);
+        var start = ToAddress(ToNumber(vpc.BaseAddress) + offset);
+        return $"{start}/{prefix}";
     }
+
+    private static uint ToNumber(IPAddress address) => BitConverter.ToUInt32([.. address.GetAddressBytes().Reverse()]);
+
+    private static IPAddress ToAddress(uint number) => new([.. BitConverter.GetBytes(number).Reverse()]);
 }

@@ -1,16 +1,21 @@
 namespace Quorum.Infra.Components;
 
-/// <summary>What an alarm says to somebody who has only a phone. A test writes the page on alarms from these texts.</summary>
+/// <summary>
+/// The text of an alarm, written for somebody who has only a phone. A test generates the page on alarms from these.
+/// </summary>
 /// <param name="Kind">The last part of the alarm's name.</param>
-/// <param name="Headline">Follows the slot's or the cluster's name. <c>Status</c> shows only this line.</param>
-/// <param name="Steps">CLUSTER, SLOT and LOGS stand for the names.</param>
+/// <param name="Headline">The text after the slot's or the cluster's name. <c>Status</c> shows only this line.</param>
+/// <param name="Steps">What to do. CLUSTER, SLOT and LOGS are placeholders for the real names.</param>
 internal sealed record AlarmText(string Kind, string Headline, string FiresWhen, params string[] Steps)
 {
     private const string Silence =
-        "If the reason is that no datapoints were received, the value is unknown: a slot is silent, or there is no master. "
-        + "Follow a down or red alarm first.";
+        "If the reason is that no datapoints were received, the value is unknown: "
+        + "a slot is silent, or there is no master. Follow a down or red alarm first.";
 
-    /// <summary>For <c>down</c> and <c>red</c>, silence means what they say. The others do not fire on it.</summary>
+    /// <summary>
+    /// These alarms also fire on missing data, although their value is then unknown. For <c>down</c> and <c>red</c>,
+    /// missing data means what the alarm says. The remaining alarms do not fire on it.
+    /// </summary>
     private static readonly string[] MisledBySilence =
         ["unassigned", "masters", "snapshot-age", "disk", "heap", "rejected", "restarts", "certificate"];
 
@@ -31,7 +36,8 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
             "more than three elections in an hour",
             "Writes may stall during each election.",
             "Check whether deployments or drills ran in the last hour: they cause elections.",
-            "If not, look for a slot whose heap or restarts alarm fires, and for network trouble in the AWS Health Dashboard."),
+            "If not, look for a slot whose heap or restarts alarm fires, "
+                + "and for network trouble in the AWS Health Dashboard."),
         new("snapshot-age", "has no recent snapshot: ./build.sh Docs snapshots",
             "no snapshot for 26 hours",
             "Clients are not affected, but recent writes have no backup.",
@@ -40,7 +46,8 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
         new("writes-blocked", "refuses writes: ./build.sh Docs disk-full",
             "a full disk blocks an index, or the cluster is read-only",
             "Act now: clients cannot write to some indices, or to any.",
-            "If a disk alarm fires, delete indices that nobody needs or raise VolumeSize. Elasticsearch then lifts the block.",
+            "If a disk alarm fires, delete indices that nobody needs or raise VolumeSize. "
+                + "Elasticsearch then lifts the block.",
             "If none fires, somebody set a block: ask for /_cluster/state/blocks with the target Curl."),
         new("shards", "has over 900 shards for each data node: ./build.sh Docs alarms",
             "over 900 copies for each data node for 15 minutes",
@@ -54,12 +61,14 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
             "no instance in service for 5 minutes",
             "The cluster survives the loss of one zone. Unless CLUSTER/red fires too, all data is served.",
             "Do not deploy, and stop no other slot.",
-            "In the EC2 console, read the activity of the slot's Auto Scaling group: it keeps trying, and says why a launch fails."),
+            "In the EC2 console, read the activity of the slot's Auto Scaling group: "
+                + "it keeps trying, and says why a launch fails."),
         new("disk", "is over 80 % full: ./build.sh Docs disk-full",
             "over 80 % full for 15 minutes",
             "By default, indices become read-only at 95 %.",
             "Open the CloudWatch dashboard CLUSTER to see how fast DiskUsedPercent rises.",
-            "If it will not last until morning, pause the largest writers, delete indices that nobody needs, or raise VolumeSize.",
+            "If it will not last until morning, pause the largest writers, delete indices that nobody needs, "
+                + "or raise VolumeSize.",
             "Never delete files on the volume."),
         new("root-disk", "has a root disk over 80 % full: ./build.sh Docs alarms",
             "the instance's own disk is over 80 % full for 15 minutes",
@@ -70,7 +79,8 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
         new("heap", "has a heap over 85 % full: ./build.sh Docs alarms",
             "over 85 % full for 15 minutes",
             "The node may refuse requests or run out of memory.",
-            "Open the CloudWatch dashboard CLUSTER. If RejectedRequests rises too, pause heavy searches and bulk loads.",
+            "Open the CloudWatch dashboard CLUSTER. "
+                + "If RejectedRequests rises too, pause heavy searches and bulk loads.",
             "The lasting cure is fewer shards or a larger instance type."),
         new("old-generation", "has an old generation over 80 % full: ./build.sh Docs alarms",
             "over 80 % full for 15 minutes",

@@ -7,12 +7,13 @@ using Pulumi.Aws.Ssm;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The way to the cluster for people and for the pipeline's curl: one instance without inbound rules, reached by Session Manager. Its group
-/// starts another when it ends, in another zone when its own is lost.
+/// The host through which people and the pipeline's curl reach the cluster. It has no inbound rules and is reached by
+/// Session Manager. Its Auto Scaling group replaces it when it ends, in another zone if its own zone is lost.
 /// </summary>
 public sealed class Bastion : Part
 {
-    // The ECS-optimised image is made from the minimal one, which has no AWS CLI. Until it is there, commands wait for the agent.
+    // The ECS-optimised image is based on the minimal one, which has no AWS CLI. The agent is stopped during the
+    // installation, so that commands wait until the CLI is there.
     private const string InstallsTheCli = """
         #!/bin/bash
         systemctl stop amazon-ssm-agent
@@ -21,35 +22,54 @@ public sealed class Bastion : Part
 
         """;
 
-    public Bastion(InfraConfig config, SlotContext context, Resource parent) : base("Bastion", "bastion-host", config, parent)
+    public Bastion(InfraConfig config, SlotContext context, Resource parent)
+        : base("Bastion", "bastion-host", config, parent)
     {
-        var type = config.BastionInstanceType;
-        var machine = Machine(GroupName(config), type, context.AmiOf(type), context.Access.BastionProfile!, hops: 1);
-        machine.UserData = Convert.ToBase64String(Encoding.UTF8.GetBytes(InstallsTheCli.ReplaceLineEndings("\n")));
-        machine.VpcSecurityGroupIds = context.Firewall.Bastion!.Id;
-        machine.Tags = Tags("bastion-template");
-        var template = new LaunchTemplate("bastion-template", machine, new() { Parent = this, IgnoreChanges = { "imageId" } });
-        var subnets = context.Network.PrivateSubnets.Select(subnet => subnet.Id).ToArray();
-        var tags = Tags("bastion", ("quorum:role", "bastion"));
-        _ = new Group("bastion-group", OneInstance(GroupName(config), template, subnets, tags), After(context.BeforeTheFirstBoot));
-        _ = new Document("smoke-document", new()
-        {
-            Name = SmokeDocument.Name(config.ClusterName),
-            DocumentType = "Command",
-            DocumentFormat = "JSON",
-            Content = SmokeDocument.Content(config),
-            Tags = Tags("smoke-document"),
-        }, Child);
-        _ = new Document("tunnel-document", new()
-        {
-            Name = TunnelDocument.Name(config.ClusterName),
-            DocumentType = "Session",
-            DocumentFormat = "JSON",
-            Content = TunnelDocument.Content(config),
-            Tags = Tags("tunnel-document"),
-        }, Child);
+        var template = AddTemplate(context);
+        AddGroup(context, template);
+        AddDocuments();
         RegisterOutputs();
     }
 
     public static string GroupName(InfraConfig config) => $"{config.ClusterName}-bastion";
+
+    private LaunchTemplate AddTemplate(SlotContext context)
+    {
+        var type = Config.BastionInstanceType;
+        var machine = Machine(GroupName(Config), type, context.AmiOf(type), context.Access.BastionProfile!, hops: 1);
+        var script = InstallsTheCli.ReplaceLineEndings("\n");
+        machine.UserData = Convert.ToBase64String(Encoding.UTF8.GetBytes(script));
+        machine.VpcSecurityGroupIds = context.Firewall.Bastion!.Id;
+        machine.Tags = Tags("bastion-template");
+
+        return new("bastion-template", machine, new() { Parent = this, IgnoreChanges = { "imageId" } });
+    }
+
+    private void AddGroup(SlotContext context, LaunchTemplate template)
+    {
+        var subnets = context.Network.PrivateSubnets.Select(subnet => subnet.Id).ToArray();
+        var tags = Tags("bastion", ("quorum:role", "bastion"));
+        var args = OneInstance(GroupName(Config), template, subnets, tags);
+        _ = new Group("bastion-group", args, After(context.BeforeTheFirstBoot));
+    }
+
+    private void AddDocuments()
+    {
+        _ = new Document("smoke-document", new()
+        {
+            Name = SmokeDocument.Name(Config.ClusterName),
+            DocumentType = "Command",
+            DocumentFormat = "JSON",
+            Content = SmokeDocument.Content(Config),
+            Tags = Tags("smoke-document"),
+        }, Child);
+        _ = new Document("tunnel-document", new()
+        {
+            Name = TunnelDocument.Name(Config.ClusterName),
+            DocumentType = "Session",
+            DocumentFormat = "JSON",
+            Content = TunnelDocument.Content(Config),
+            Tags = Tags("tunnel-document"),
+        }, Child);
+    }
 }

@@ -5,40 +5,44 @@ using Pulumi.Aws.Ssm;
 
 namespace Quorum.Infra.Components;
 
-/// <summary>The whole: everything on AWS but the ECS services and task definitions, which belong to the rollout.</summary>
+/// <summary>
+/// The root component. It holds everything on AWS except the ECS services and task definitions, which the rollout owns.
+/// </summary>
 public sealed class Cluster : ComponentResource
 {
-    /// <param name="amis">AMI id by "is arm".</param>
-    private Cluster(InfraConfig config, IReadOnlyDictionary<bool, string> amis, GivenNetwork? given, ComponentResourceOptions options)
+    /// <param name="amis">The AMI id of each architecture. The key is true for ARM.</param>
+    private Cluster(
+        InfraConfig config,
+        IReadOnlyDictionary<bool, string> amis,
+        GivenNetwork? given,
+        ComponentResourceOptions options)
         : base("quorum:index:Cluster", config.ClusterName, options)
     {
         Config = config;
-        var network = Network = new Network(config, this) { Given = given };
-        var firewall = Firewall = new Firewall(config, network, this);
-        Resource[] endpoints = config.InterfaceEndpoints ? [new Endpoints(config, network, firewall, this)] : [];
+
+        Network = new Network(config, this) { Given = given };
+        Firewall = new Firewall(config, Network, this);
+        Resource[] endpoints = config.InterfaceEndpoints ? [new Endpoints(config, Network, Firewall, this)] : [];
         var encryption = new Encryption(config, this);
         var snapshots = new Snapshots(config, encryption, this);
         var observability = new Observability(config, encryption, this);
-        var discovery = new Discovery(config, network, firewall, this);
+        var discovery = new Discovery(config, Network, Firewall, this);
         var sharing = config.EndpointPrincipals.Count > 0 ? new Sharing(config, discovery, this) : null;
         var access = new Access(config, encryption, snapshots, discovery, observability, this);
-        var ecs = new Pulumi.Aws.Ecs.Cluster("ecs-cluster", new()
+        var ecs = AddEcsCluster();
+
+        var context = new SlotContext(Network, Firewall, encryption, discovery, access, type => amis[IsArm(type)])
         {
-            Name = config.ClusterName,
-            Settings = new ClusterSettingArgs { Name = "containerInsights", Value = config.ContainerInsights ? "enabled" : "disabled" },
-            Tags = new Dictionary<string, string> { ["Name"] = config.ClusterName, ["quorum:cluster"] = config.ClusterName },
-        }, new() { Parent = this, Protect = true });
-        var context = new SlotContext(network, firewall, encryption, discovery, access, type => amis[IsArm(type)])
-        {
-            BeforeTheFirstBoot = [network, firewall, access, discovery.Authority, .. endpoints],
+            BeforeTheFirstBoot = [Network, Firewall, access, discovery.Authority, .. endpoints],
         };
-        var all = config.Kept.With(config.Slots).Select(spec => new Slot(config, spec, context, this)).ToList();
-        var slots = all.FindAll(slot => slot.Spec.State != SlotState.Removed);
+        var allSlots = config.Kept.With(config.Slots).Select(spec => new Slot(config, spec, context, this)).ToList();
+        var slots = allSlots.FindAll(slot => slot.Spec.State != SlotState.Removed);
         slots.ForEach(observability.Watch);
         if (config.Bastion) _ = new Bastion(config, context, this);
-        var made = Output.Tuple(network.Vpc.Id, discovery.Zone.Arn, encryption.KeyArn ?? Output.Create(""))
-            .Apply(arns => new MadeArns(config.Arn("ec2", $"vpc/{arns.Item1}"), arns.Item2, arns.Item3));
+
+        var made = CollectArns(discovery, encryption);
         var trust = config.GitHubRepository.Length > 0 ? new GitHubTrust(config, access, made, this) : null;
+
         Outputs = new Dictionary<string, object?>
         {
             ["clusterName"] = config.ClusterName,
@@ -52,23 +56,26 @@ public sealed class Cluster : ComponentResource
             ["discoveryZone"] = discovery.Zone.Name,
             ["snapshotBucket"] = snapshots.Bucket.BucketName,
             ["kmsKeyArn"] = encryption.KeyArn,
-            ["vpcId"] = network.Vpc.Id,
-            ["clientSecurityGroupId"] = firewall.Clients.Id,
+            ["vpcId"] = Network.Vpc.Id,
+            ["clientSecurityGroupId"] = Firewall.Clients.Id,
             ["dataPath"] = UserData.DataPath,
             ["loadBalancerDnsName"] = discovery.Balancer?.DnsName,
             ["endpointServiceName"] = sharing?.Service.ServiceName,
             ["deployRoleArn"] = trust?.DeployRole.Arn,
             ["nightlyRoleArn"] = trust?.NightlyRole.Arn,
             ["slots"] = Output.All(slots.Select(Describe)),
-            ["keptVolumes"] = Output.All(all.Except(slots).Select(Describe)),
+            ["keptVolumes"] = Output.All(allSlots.Except(slots).Select(Describe)),
             ["unsettled"] = config.Kept is not { Seeds: [], Targets: [] },
             ["mastersInParameters"] = true,
         };
+
         if (config.Kibana)
         {
-            Outputs[Kibana.Name] = new Kibana(config, network, firewall, access, this).Outputs;
-            trust?.LetDeployKibana(access.KibanaRole!, network);
+            var kibana = new Kibana(config, Network, Firewall, access, this);
+            Outputs[Kibana.Name] = kibana.Outputs;
+            trust?.LetDeployKibana(access.KibanaRole!, Network);
         }
+
         RegisterOutputs();
     }
 
@@ -78,43 +85,94 @@ public sealed class Cluster : ComponentResource
 
     public Firewall Firewall { get; }
 
-    /// <summary>The stack's outputs, see <c>InfraOutputs</c> of the pipeline.</summary>
+    /// <summary>The stack's outputs. The pipeline reads them as <c>InfraOutputs</c>.</summary>
     public IDictionary<string, object?> Outputs { get; }
 
     /// <param name="options">Options of the outermost component; null for the usual ones.</param>
-    /// <exception cref="RunException">A zone is not available in the region, or the given network is not as it must be.</exception>
+    /// <exception cref="RunException">A zone is not available in the region, or the given network is unfit.</exception>
     public static async Task<Cluster> CreateAsync(InfraConfig config, ComponentResourceOptions? options = null)
     {
-        var available = (await GetAvailabilityZones.InvokeAsync(new() { State = "available" })).Names;
-        var missing = config.Zones.Except(available).ToArray();
+        var zones = await GetAvailabilityZones.InvokeAsync(new() { State = "available" });
+        var zoneProblems = ZoneProblems(config, zones.Names);
         var given = await GivenNetwork.FindAsync(config);
-        var problems = given?.Problems ?? [];
-        if (missing.Length > 0)
-            problems = [.. problems, new("zoneLetters", string.Join(',', config.ZoneLetters),
-                $"{string.Join(", ", missing)} is not available to this account; there are {string.Join(", ", available)}")];
+        List<ConfigProblem> problems = [.. given?.Problems ?? [], .. zoneProblems];
         if (problems.Count > 0) throw new RunException(new InfraConfigException(problems).Message);
 
-        var types = config.Slots.Concat(config.Kept.Leaving).Select(slot => slot.InstanceType)
-            .Concat(config.Bastion ? [config.BastionInstanceType] : []);
-        var amis = new Dictionary<bool, string>();
-        foreach (var arm in types.GroupBy(IsArm))
-            amis[arm.Key] = config.PinsAmiOf(arm.First())
-                ? config.AmiId
-                : (await GetParameter.InvokeAsync(new() { Name = EcsAmi.Parameter(arm.Key) })).Value;
+        var amis = await FindAmisAsync(config);
         return new Cluster(config, amis, given, options ?? new());
+    }
+
+    private static ConfigProblem[] ZoneProblems(InfraConfig config, IReadOnlyList<string> available)
+    {
+        var missing = config.Zones.Except(available).ToArray();
+        if (missing.Length == 0) return [];
+
+        var reason = $"{string.Join(", ", missing)} is not available to this account; "
+            + $"there are {string.Join(", ", available)}";
+        return [new("zoneLetters", string.Join(',', config.ZoneLetters), reason)];
+    }
+
+    /// <summary>Returns the pinned or else the recommended AMI of each architecture in use.</summary>
+    private static async Task<Dictionary<bool, string>> FindAmisAsync(InfraConfig config)
+    {
+        var types = config.Slots.Concat(config.Kept.Leaving).Select(slot => slot.InstanceType);
+        if (config.Bastion) types = types.Append(config.BastionInstanceType);
+
+        var amis = new Dictionary<bool, string>();
+        foreach (var architecture in types.GroupBy(IsArm))
+        {
+            var isArm = architecture.Key;
+            if (config.PinsAmiOf(architecture.First()))
+            {
+                amis[isArm] = config.AmiId;
+                continue;
+            }
+
+            var recommended = await GetParameter.InvokeAsync(new() { Name = EcsAmi.Parameter(isArm) });
+            amis[isArm] = recommended.Value;
+        }
+
+        return amis;
     }
 
     // A leaving slot may have a type that can no longer be declared.
     private static bool IsArm(string type) => InstanceTypes.Find(type) is { Arm: true };
 
-    private Output<Dictionary<string, object?>> Describe(Slot slot) => slot.Volume.Id.Apply(volume => new Dictionary<string, object?>
+    private Pulumi.Aws.Ecs.Cluster AddEcsCluster()
+    {
+        var insights = Config.ContainerInsights ? "enabled" : "disabled";
+        return new("ecs-cluster", new()
+        {
+            Name = Config.ClusterName,
+            Settings = new ClusterSettingArgs { Name = "containerInsights", Value = insights },
+            Tags = new Dictionary<string, string>
+            {
+                ["Name"] = Config.ClusterName,
+                ["quorum:cluster"] = Config.ClusterName,
+            },
+        }, new() { Parent = this, Protect = true });
+    }
+
+    private Output<MadeArns> CollectArns(Discovery discovery, Encryption encryption)
+    {
+        var keyArn = encryption.KeyArn ?? Output.Create("");
+        return Output.Tuple(Network.Vpc.Id, discovery.Zone.Arn, keyArn).Apply(ids => new MadeArns(
+            Vpc: Config.Arn("ec2", $"vpc/{ids.Item1}"),
+            HostedZone: ids.Item2,
+            Key: ids.Item3));
+    }
+
+    private Output<Dictionary<string, object?>> Describe(Slot slot) =>
+        slot.Volume.Id.Apply(volumeId => SlotOutputs(slot, volumeId));
+
+    private Dictionary<string, object?> SlotOutputs(Slot slot, string volumeId) => new()
     {
         ["name"] = slot.Spec.Name,
         ["zone"] = slot.Spec.Zone,
         ["masterEligible"] = slot.Spec.MasterEligible,
         ["roles"] = slot.Spec.Roles.ToArray(),
         ["instanceType"] = slot.Spec.InstanceType,
-        ["volumeId"] = volume,
+        ["volumeId"] = volumeId,
         ["autoScalingGroup"] = slot.GroupName,
         ["hostName"] = $"{slot.Spec.Name}.{Config.DnsZone}",
         ["group"] = slot.Spec.Group,
@@ -126,5 +184,5 @@ public sealed class Cluster : ComponentResource
         ["volumeThroughput"] = slot.Spec.VolumeThroughput,
         ["heapMiB"] = slot.Spec.HeapMiB,
         ["attributes"] = slot.Spec.Attributes.ToDictionary(),
-    });
+    };
 }

@@ -2,7 +2,7 @@ using static Quorum.Infra.Components.Policy;
 
 namespace Quorum.Infra.Components;
 
-/// <summary>What the workflows' roles may do.</summary>
+/// <summary>Writes the IAM policies of the roles that GitHub's workflows assume.</summary>
 internal static class DeployPolicies
 {
     public const string ReadsImages =
@@ -18,37 +18,42 @@ internal static class DeployPolicies
         """;
 
     private const string LookupsOfAGivenNetwork =
-        " DescribePrefixLists DescribeRouteTables DescribeSubnets DescribeVpcAttribute DescribeVpcEndpoints DescribeVpcs";
+        " DescribePrefixLists DescribeRouteTables DescribeSubnets DescribeVpcAttribute"
+        + " DescribeVpcEndpoints DescribeVpcs";
 
-    /// <summary>The pipeline's own calls.</summary>
+    /// <summary>Allows the calls that the pipeline makes itself, without Pulumi.</summary>
     public static string Deploy(InfraConfig config, string executionRole, string taskRole)
     {
-        string[] definitions =
-            [.. SlotSpec.AwsNamePatterns(config.ClusterName).Select(family => config.Arn("ecs", $"task-definition/{family}:*"))];
+        var definitions = SlotSpec.AwsNamePatterns(config.ClusterName)
+            .Select(family => config.Arn("ecs", $"task-definition/{family}:*"))
+            .ToArray();
         var pull = config.Arn("ecs", $"task-definition/{config.ClusterName}-{SlotSpec.ImagePull}:*");
+
         return Document(
         [
             .. Read(config),
             Allow("WritesReachThePrivateClusterByRunCommand", "ssm:SendCommand",
                 [$"arn:aws:ssm:{config.Region}::document/AWS-RunShellScript"]),
-            Allow("PushesChecksAndProtectsImages", PushesImages, [config.Arn("ecr", $"repository/{config.RepositoryName}")]),
+            Allow("PushesChecksAndProtectsImages", PushesImages, [RepositoryArn(config)]),
             Allow("EnhancedScansHaveNoResourceLevel", "inspector2:ListCoverage ListFindings", ["*"]),
             Allow("ServicesAndTasksOfThisClusterOnly",
-                "ecs:CreateService DeleteService PutAttributes StopTask TagResource UpdateContainerInstancesState UpdateService",
+                "ecs:CreateService DeleteService PutAttributes StopTask TagResource UpdateContainerInstancesState "
+                    + "UpdateService",
                 [.. OfCluster(config, "container-instance", "service", "task"), .. definitions]),
-            Allow("DeadInstancesLeaveTheCluster", "ecs:DeregisterContainerInstance", [config.Arn("ecs", $"cluster/{config.ClusterName}")]),
+            Allow("DeadInstancesLeaveTheCluster", "ecs:DeregisterContainerInstance", [ClusterArn(config)]),
             Allow("InstancesPullTheImageBeforeARoll", "ecs:StartTask", [pull],
-                ("ArnEquals", "ecs:cluster", [config.Arn("ecs", $"cluster/{config.ClusterName}")])),
+                ("ArnEquals", "ecs:cluster", [ClusterArn(config)])),
             // A task on Fargate could be put into any subnet of the account.
             Allow("TasksRunOnTheClustersInstances", "ecs:RegisterTaskDefinition", [.. definitions, pull],
-                ("ForAllValues:StringEquals", "ecs:compute-compatibility", ["EC2"]), ("Null", "ecs:compute-compatibility", ["false"])),
+                ("ForAllValues:StringEquals", "ecs:compute-compatibility", ["EC2"]),
+                ("Null", "ecs:compute-compatibility", ["false"])),
             Allow("TasksRunWithTheseTwoRoles", "iam:PassRole", [executionRole, taskRole],
                 ("StringEquals", "iam:PassedToService", ["ecs-tasks.amazonaws.com"])),
             // The pipeline makes certificates and passwords; nobody else reads the CA's key.
             Allow("TheCasKeyIsForTheDeployRoleAlone", "ssm:DeleteParameter GetParameter PutParameter",
                 [config.Arn("ssm", $"parameter{config.CaPath}/*")]),
             Allow("ParametersOfThisClusterOnly", "ssm:GetParameter GetParameters GetParametersByPath",
-                [config.Arn("ssm", $"parameter{config.ParameterPath}"), config.Arn("ssm", $"parameter{config.ParameterPath}/*")]),
+                [config.Arn("ssm", $"parameter{config.ParameterPath}"), ParameterArn(config, "*")]),
             Allow("VerifyUsesTheRolesOwnRights", "sts:AssumeRole", [executionRole]),
             .. HttpsCertificate(config),
         ]);
@@ -58,15 +63,21 @@ internal static class DeployPolicies
     {
         const string reference = "/aws/reference/secretsmanager/";
         var name = config.HttpsCertificate;
-        if (name.Length == 0 || name.StartsWith($"{config.ParameterPath}/", StringComparison.Ordinal)) yield break;
+        if (name.Length == 0) yield break;
+
+        // The role may already read everything under the cluster's own path.
+        if (name.StartsWith($"{config.ParameterPath}/", StringComparison.Ordinal)) yield break;
+
         yield return Allow("TheTeamsCertificate", "ssm:GetParameter", [config.Arn("ssm", $"parameter{name}")]);
+
         // A secret's ARN ends with six random characters.
         if (name.StartsWith(reference, StringComparison.Ordinal))
             yield return Allow("TheSecretBehindIt", "secretsmanager:GetSecretValue",
                 [config.Arn("secretsmanager", $"secret:{name[reference.Length..]}-??????")]);
     }
 
-    // IAM takes 10240 characters of inline policies for a role and 6144 of each managed one, so what ProvisionInfra needs is cut in three.
+    // The rights of ProvisionInfra are split into three policies, because IAM allows 10240 characters for all inline
+    // policies of a role and 6144 for each managed policy.
 
     public static string ProvisionEc2(InfraConfig config, MadeArns made) =>
         Document([.. ProvisioningRights.Ec2(config, made), .. ProvisioningRights.Key(config, made)]);
@@ -78,7 +89,8 @@ internal static class DeployPolicies
         [
             .. ProvisioningRights.Named(config, made),
             Allow("TheRecommendedAmi", "ssm:GetParameter", EcsAmi.ParameterArns(config.Region)),
-            Allow("InstancesRunWithTheseTwoRoles", "iam:PassRole", [Role(config.RoleName("instance")), Role(config.RoleName("bastion"))],
+            Allow("InstancesRunWithTheseTwoRoles", "iam:PassRole",
+                [Role(config.RoleName("instance")), Role(config.RoleName("bastion"))],
                 ("StringEquals", "iam:PassedToService", ["ec2.amazonaws.com"])),
             Allow("FirstUseOfAServiceInAnAccount", "iam:CreateServiceLinkedRole", [Role("aws-service-role/*")],
                 ("StringEquals", "iam:AWSServiceName",
@@ -93,27 +105,45 @@ internal static class DeployPolicies
     [
         .. Read(config),
         .. state.Read,
-        // Without the superuser's and the deploy user's password, and without a node's key: looking is done as the smoke user.
-        Allow("WhatASmokeTestNeeds", "ssm:GetParameter GetParameters",
-            [.. new[] { "bootstrapped", "ca-certificate", "roll/*", "tls/state", "users/quorum-smoke-*", "users/smoke" }
-                .Select(name => config.Arn("ssm", $"parameter{config.ParameterPath}/{name}"))]),
-        Allow("APlanLooksUpZonesAddressesAndTheGivenNetwork",
-            "ec2:DescribeAccountAttributes DescribeAddresses DescribeAvailabilityZones"
-                + (config.VpcId.Length > 0 ? LookupsOfAGivenNetwork : ""),
-            ["*"]),
-        // The call that lists parameters with their versions can also decrypt them, and the key that AWS manages lets anybody.
+        // The role asks as the smoke user. It gets no node's key, nor the superuser's or the deploy user's password.
+        Allow("WhatASmokeTestNeeds", "ssm:GetParameter GetParameters", SmokeTestParameters(config)),
+        Allow("APlanLooksUpZonesAddressesAndTheGivenNetwork", LookupsOfAPlan(config), ["*"]),
+        // The call that lists parameters with their versions can also decrypt them, and the AWS-managed key lets
+        // anybody decrypt. So decryption is denied explicitly.
         Allow("APlanSeesWhichSecureSettingsChanged", "ssm:GetParametersByPath", [Keystore(config)]),
-        Allow("SecureSettingsStaySecret", "kms:Decrypt", ["*"],
-            ("StringLike", "kms:EncryptionContext:PARAMETER_ARN", [$"{Keystore(config)}/*"])) with { Effect = "Deny" },
-        .. When(config.Kibana, Allow("APlanLooksUpKibanasImage", "ecr:DescribeImages", [Kibana.RepositoryArn(config)])),
+        DenyDecryptingSecureSettings(config),
+        .. When(config.Kibana,
+            Allow("APlanLooksUpKibanasImage", "ecr:DescribeImages", [Kibana.RepositoryArn(config)])),
         Allow("TheRecommendedAmiToPin", "ssm:GetParameter", EcsAmi.ParameterArns(config.Region)),
         .. When(made.Key.Length > 0,
-            Allow("ParametersAreEncrypted", "kms:Decrypt", [made.Key], ProvisioningRights.OnlyThroughItsServices(config))),
+            Allow("ParametersAreEncrypted", "kms:Decrypt", [made.Key],
+                ProvisioningRights.OnlyThroughItsServices(config))),
     ]);
 
-    private static string Keystore(InfraConfig config) => config.Arn("ssm", $"parameter{config.ParameterPath}/keystore");
+    private static string[] SmokeTestParameters(InfraConfig config)
+    {
+        string[] names =
+            ["bootstrapped", "ca-certificate", "roll/*", "tls/state", "users/quorum-smoke-*", "users/smoke"];
+        return [.. names.Select(name => ParameterArn(config, name))];
+    }
 
-    // Describing and asking. The private cluster is reached by a document that can only ask as the smoke user.
+    private static string LookupsOfAPlan(InfraConfig config)
+    {
+        const string always = "ec2:DescribeAccountAttributes DescribeAddresses DescribeAvailabilityZones";
+        return config.VpcId.Length > 0 ? always + LookupsOfAGivenNetwork : always;
+    }
+
+    private static Statement DenyDecryptingSecureSettings(InfraConfig config)
+    {
+        var decrypt = Allow("SecureSettingsStaySecret", "kms:Decrypt", ["*"],
+            ("StringLike", "kms:EncryptionContext:PARAMETER_ARN", [$"{Keystore(config)}/*"]));
+        return decrypt with { Effect = "Deny" };
+    }
+
+    /// <summary>
+    /// Returns the rights to describe resources and to query the private cluster. Queries go through an SSM document
+    /// that can only ask as the smoke user.
+    /// </summary>
     private static Statement[] Read(InfraConfig config) =>
     [
         Allow("DescribeHasNoResourceLevel",
@@ -124,19 +154,20 @@ internal static class DeployPolicies
             pricing:GetProducts ssm:DescribeInstanceInformation GetCommandInvocation sts:GetCallerIdentity
             """,
             ["*"]),
-        Allow("TheImageItsScanAndItsRetention", ReadsImages, [config.Arn("ecr", $"repository/{config.RepositoryName}")]),
+        Allow("TheImageItsScanAndItsRetention", ReadsImages, [RepositoryArn(config)]),
         Allow("PartsOfThisClusterOnly",
             """
             ecs:DescribeClusters DescribeContainerInstances DescribeServiceDeployments DescribeServices DescribeTasks ListAttributes
             ListContainerInstances ListServiceDeployments
             """,
             [
-                config.Arn("ecs", $"cluster/{config.ClusterName}"),
+                ClusterArn(config),
                 .. OfCluster(config, "container-instance", "service", "service-deployment", "task"),
             ]),
-        // Asked for a whole cluster these two have no resource: a statement that names one does not allow them.
+        // These two calls have no resource when they list a whole cluster, so a statement that names one would not
+        // allow them.
         Allow("ListsOfThisClusterByCondition", "ecs:ListServices ListTasks", ["*"],
-            ("ArnEquals", "ecs:cluster", [config.Arn("ecs", $"cluster/{config.ClusterName}")])),
+            ("ArnEquals", "ecs:cluster", [ClusterArn(config)])),
         Allow("StreamsAreNamedByTask", "logs:FilterLogEvents GetLogEvents DescribeLogStreams",
             [config.Arn("logs", $"log-group:{config.LogGroup}:*")]),
         Allow("AsksThePrivateClusterAsItsSmokeUser", "ssm:SendCommand", [SmokeDocument.Arn(config)]),
@@ -144,17 +175,30 @@ internal static class DeployPolicies
         Allow("TheBastionByItsTag", "ssm:SendCommand StartSession", [config.Arn("ec2", "instance/*")], NoShell,
             ("StringEquals", "ssm:resourceTag/quorum:cluster", [config.ClusterName]),
             ("StringEquals", "ssm:resourceTag/quorum:role", ["bastion"])),
-        Allow("ASlotStandsInForALostBastion", "ssm:SendCommand StartSession", [config.Arn("ec2", "instance/*")], NoShell,
+        Allow("ASlotStandsInForALostBastion", "ssm:SendCommand StartSession",
+            [config.Arn("ec2", "instance/*")], NoShell,
             ("StringEquals", "ssm:resourceTag/quorum:cluster", [config.ClusterName]),
             ("StringLike", "ssm:resourceTag/quorum:slot", ["es-*"])),
-        // The id of a role's session does not begin with aws:userid, but this tag of it does.
+        // The id of a role's session does not begin with aws:userid, but this tag of the session does.
         Allow("ItsOwnSessions", "ssm:ResumeSession TerminateSession", [config.Arn("ssm", "session/*")],
             ("StringLike", "ssm:resourceTag/aws:ssmmessages:session-id", ["${aws:userid}*"])),
         Allow("AChannelNeedsItsSessionsToken", "ssmmessages:OpenDataChannel", [config.Arn("ssm", "session/*")]),
     ];
 
-    /// <summary>Without it, a session that names no document is a shell, for which AWS may check no right on a document.</summary>
+    /// <summary>
+    /// This condition forbids a shell. A session that names no document is a shell, and without the condition AWS may
+    /// start it without checking any right on a document.
+    /// </summary>
     private static (string, string, string[]) NoShell => ("BoolIfExists", "ssm:SessionDocumentAccessCheck", ["true"]);
+
+    private static string ClusterArn(InfraConfig config) => config.Arn("ecs", $"cluster/{config.ClusterName}");
+
+    private static string RepositoryArn(InfraConfig config) => config.Arn("ecr", $"repository/{config.RepositoryName}");
+
+    private static string ParameterArn(InfraConfig config, string name) =>
+        config.Arn("ssm", $"parameter{config.ParameterPath}/{name}");
+
+    private static string Keystore(InfraConfig config) => ParameterArn(config, "keystore");
 
     private static IEnumerable<string> OfCluster(InfraConfig config, params string[] kinds) =>
         kinds.Select(kind => config.Arn("ecs", $"{kind}/{config.ClusterName}/*"));

@@ -8,18 +8,22 @@ using Pulumi.Aws.Ssm;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// How nodes and clients find the cluster: the private DNS zone, the load balancer in front of port 9200, and the SSM parameter path.
+/// Lets nodes and clients find the cluster. It holds the private DNS zone, the load balancer in front of port 9200,
+/// and the SSM parameters that list the masters.
 /// </summary>
 public sealed class Discovery : Part
 {
-    /// <summary>Parameters below the cluster's path.</summary>
+    /// <summary>The names of two parameters below the cluster's path.</summary>
     internal const string SeedHosts = "seed-hosts", InitialMasters = "initial-masters";
 
     private const int DeregistrationSeconds = 30, HealthSeconds = 10, HealthCount = 2, DrainingSeconds = 300;
 
     private const int MissingNameSeconds = 10;
 
-    /// <summary>What Route 53 gives every private zone, but for the last field: how long a missing name is remembered.</summary>
+    /// <summary>
+    /// The SOA record that Route 53 gives every private zone, without its last field. That field says how long
+    /// resolvers remember that a name is missing.
+    /// </summary>
     private const string StartOfAuthority = "ns-1536.awsdns-00.co.uk. awsdns-hostmaster.amazon.com. 1 7200 900 1209600";
 
     public Discovery(InfraConfig config, Network network, Firewall firewall, Resource parent)
@@ -29,18 +33,14 @@ public sealed class Discovery : Part
         {
             Name = config.DnsZone,
             Comment = $"Slots of the Elasticsearch cluster {config.ClusterName}",
-            // The slots write their own records; deleting the zone must not depend on having found them all.
+            // The slots write their own records, and those must not block the deletion of the zone.
             ForceDestroy = true,
             Vpcs = new ZoneVpcArgs { VpcId = network.Vpc.Id },
             Tags = Tags("dns-zone"),
         }, Kept);
         Authority = AddAuthority();
-        if (config.LoadBalancer) AddBalancer(network, firewall);
-        // A task reads these when it starts. In its definition, a change of masters would restart every slot.
-        AddList(SeedHosts, "Master-eligible slots, for discovery.seed_hosts",
-            config.Kept.With(config.Slots).Where(slot => slot.Seed).Select(slot => $"{slot.Name}.{config.DnsZone}"));
-        AddList(InitialMasters, "The voters at the first start of the cluster",
-            config.Slots.Where(slot => slot.MasterEligible).Select(slot => slot.Name));
+        if (config.LoadBalancer) AddLoadBalancing(network, firewall);
+        AddMasterLists();
         RegisterOutputs();
     }
 
@@ -53,12 +53,12 @@ public sealed class Discovery : Part
 
     public TargetGroup? Targets { get; private set; }
 
-    /// <summary>Name of the load balancer in the private zone; the nodes' certificates have it too.</summary>
+    /// <summary>Returns the load balancer's name in the private zone. The nodes' certificates include it.</summary>
     public static string ClientName(string zone) => $"elasticsearch.{zone}";
 
     /// <summary>
-    /// The first nodes look for masters that have not booted yet. With the record that Route 53 makes, the VPC's resolver would go on
-    /// saying "no such name" for five minutes.
+    /// Shortens the time for which a missing name is cached. The first nodes look for masters that have not booted
+    /// yet, and with Route 53's own record the VPC's resolver would answer "no such name" for five minutes.
     /// </summary>
     private Record AddAuthority()
     {
@@ -75,33 +75,64 @@ public sealed class Discovery : Part
         return new("dns-authority", args, new() { Parent = this, RetainOnDelete = true });
     }
 
-    private void AddList(string name, string description, IEnumerable<string> items) => _ = new Parameter($"parameter-{name}", new()
+    /// <summary>
+    /// Stores the masters in parameters that a task reads when it starts. If they were in the task definition, a change
+    /// of masters would restart every slot.
+    /// </summary>
+    private void AddMasterLists()
     {
-        Name = $"{Config.ParameterPath}/{name}",
-        Type = "StringList",
-        // Value would be treated as a secret; names are none.
-        InsecureValue = string.Join(',', items),
-        Description = description,
-        Tags = Tags($"parameter-{name}"),
-    }, Child);
+        var seedHosts = Config.Kept.With(Config.Slots)
+            .Where(slot => slot.Seed)
+            .Select(slot => $"{slot.Name}.{Config.DnsZone}");
+        AddList(SeedHosts, "Master-eligible slots, for discovery.seed_hosts", seedHosts);
 
-    private void AddBalancer(Network network, Firewall firewall)
+        var voters = Config.Slots.Where(slot => slot.MasterEligible).Select(slot => slot.Name);
+        AddList(InitialMasters, "The voters at the first start of the cluster", voters);
+    }
+
+    private void AddList(string name, string description, IEnumerable<string> items)
     {
-        Balancer = new LoadBalancer("balancer", new()
+        _ = new Parameter($"parameter-{name}", new()
+        {
+            Name = $"{Config.ParameterPath}/{name}",
+            Type = "StringList",
+            // Pulumi would treat Value as a secret, and these names are not secret.
+            InsecureValue = string.Join(',', items),
+            Description = description,
+            Tags = Tags($"parameter-{name}"),
+        }, Child);
+    }
+
+    private void AddLoadBalancing(Network network, Firewall firewall)
+    {
+        Balancer = AddBalancer(network, firewall);
+        Targets = AddTargets(network);
+        AddListener(Balancer, Targets);
+        AddClientRecord(Balancer);
+    }
+
+    private LoadBalancer AddBalancer(Network network, Firewall firewall)
+    {
+        var isShared = Config.EndpointPrincipals.Count > 0;
+        return new LoadBalancer("balancer", new()
         {
             Name = $"{Config.ClusterName}-es",
             Internal = true,
             LoadBalancerType = "network",
             Subnets = network.PrivateSubnets.Select(subnet => subnet.Id).ToArray(),
             SecurityGroups = firewall.Balancer!.Id,
-            // Whom the endpoint service lets in comes from addresses that no rule here knows.
-            EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic = Config.EndpointPrincipals.Count > 0 ? (Input<string>)"off" : null,
+            // Clients of the endpoint service come from addresses that no security group rule here knows.
+            EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic = isShared ? (Input<string>)"off" : null,
             // A zone whose only data slot is being rolled still answers.
             EnableCrossZoneLoadBalancing = true,
             EnableDeletionProtection = false,
             Tags = Tags("balancer"),
         }, Child);
-        Targets = new TargetGroup("balancer-targets", new()
+    }
+
+    private TargetGroup AddTargets(Network network)
+    {
+        return new TargetGroup("balancer-targets", new()
         {
             Name = $"{Config.ClusterName}-es",
             Port = Firewall.HttpPort,
@@ -111,15 +142,16 @@ public sealed class Discovery : Part
             DeregistrationDelay = DeregistrationSeconds,
             HealthCheck = new TargetGroupHealthCheckArgs
             {
-                // Elasticsearch closes this port a while before a roll stops the node: by then the balancer sends it no more connections.
-                // Without a master it is closed on all nodes, and then the balancer sends connections to all of them again.
+                // Elasticsearch closes this port a while before a roll stops the node, so the balancer has stopped
+                // sending it connections by then. Without a master the port is closed on all nodes, and the balancer
+                // then sends connections to all of them again.
                 Protocol = "TCP",
                 Port = $"{Firewall.ReadinessPort}",
                 Interval = HealthSeconds,
                 HealthyThreshold = HealthCount,
                 UnhealthyThreshold = HealthCount,
             },
-            // Who is connected stays so until the node itself closes the connection.
+            // An open connection stays open until the node itself closes it.
             TargetHealthStates = new TargetGroupTargetHealthStateArgs
             {
                 EnableUnhealthyConnectionTermination = false,
@@ -127,20 +159,33 @@ public sealed class Discovery : Part
             },
             Tags = Tags("balancer-targets"),
         }, Child);
+    }
+
+    private void AddListener(LoadBalancer balancer, TargetGroup targets)
+    {
         _ = new Listener("balancer-listener", new()
         {
-            LoadBalancerArn = Balancer.Arn,
+            LoadBalancerArn = balancer.Arn,
             Port = Firewall.HttpPort,
             Protocol = "TCP",
-            DefaultActions = new ListenerDefaultActionArgs { Type = "forward", TargetGroupArn = Targets.Arn },
+            DefaultActions = new ListenerDefaultActionArgs { Type = "forward", TargetGroupArn = targets.Arn },
             Tags = Tags("balancer-listener"),
         }, Child);
+    }
+
+    private void AddClientRecord(LoadBalancer balancer)
+    {
         _ = new Record("balancer-record", new()
         {
             ZoneId = Zone.ZoneId,
             Name = ClientName(Config.DnsZone),
             Type = "A",
-            Aliases = new RecordAliasArgs { Name = Balancer.DnsName, ZoneId = Balancer.ZoneId, EvaluateTargetHealth = true },
+            Aliases = new RecordAliasArgs
+            {
+                Name = balancer.DnsName,
+                ZoneId = balancer.ZoneId,
+                EvaluateTargetHealth = true,
+            },
         }, Child);
     }
 }

@@ -3,26 +3,28 @@ using Pulumi.Aws.Ec2;
 
 namespace Quorum.Infra.Components;
 
-/// <summary>Interface endpoints in every private subnet, so that slots reach the services a roll needs without the NAT gateways.</summary>
+/// <summary>
+/// Adds interface endpoints to every private subnet, so that slots reach the services a roll needs without NAT.
+/// </summary>
 public sealed class Endpoints : Part
 {
     public static readonly IReadOnlyList<string> Services =
         ["ecr.api", "ecr.dkr", "ecs", "ecs-agent", "ecs-telemetry", "logs", "ssm", "ssmmessages", "ec2messages"];
 
-    /// <summary>The regions opened before 2024. In later ones the agent of Systems Manager uses ssmmessages alone.</summary>
+    /// <summary>The regions opened before 2024. In later ones the SSM agent uses only ssmmessages.</summary>
     private static readonly string[] WithEc2Messages =
     [
-        "af-south-1", "ap-east-1", "ap-northeast-1", "ap-northeast-2", "ap-northeast-3", "ap-south-1", "ap-south-2", "ap-southeast-1",
-        "ap-southeast-2", "ap-southeast-3", "ap-southeast-4", "ca-central-1", "ca-west-1", "eu-central-1", "eu-central-2", "eu-north-1",
-        "eu-south-1", "eu-south-2", "eu-west-1", "eu-west-2", "eu-west-3", "il-central-1", "me-central-1", "me-south-1", "sa-east-1",
-        "us-east-1", "us-east-2", "us-west-1", "us-west-2",
+        "af-south-1", "ap-east-1", "ap-northeast-1", "ap-northeast-2", "ap-northeast-3", "ap-south-1", "ap-south-2",
+        "ap-southeast-1", "ap-southeast-2", "ap-southeast-3", "ap-southeast-4", "ca-central-1", "ca-west-1",
+        "eu-central-1", "eu-central-2", "eu-north-1", "eu-south-1", "eu-south-2", "eu-west-1", "eu-west-2", "eu-west-3",
+        "il-central-1", "me-central-1", "me-south-1", "sa-east-1", "us-east-1", "us-east-2", "us-west-1", "us-west-2",
     ];
 
     public Endpoints(InfraConfig config, Network network, Firewall firewall, Resource parent)
         : base("Endpoints", "endpoints", config, parent)
     {
         var missing = Services.Except(network.Given?.Served ?? []);
-        foreach (var service in missing.Where(service => service != "ec2messages" || WithEc2Messages.Contains(config.Region)))
+        foreach (var service in missing.Where(ExistsInRegion))
         {
             var name = $"endpoint-{service.Replace('.', '-')}";
             _ = new VpcEndpoint(name, new()
@@ -41,4 +43,6 @@ public sealed class Endpoints : Part
     }
 
     internal static string NameOf(InfraConfig config, string service) => $"com.amazonaws.{config.Region}.{service}";
+
+    private bool ExistsInRegion(string service) => service != "ec2messages" || WithEc2Messages.Contains(Config.Region);
 }

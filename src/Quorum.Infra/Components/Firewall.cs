@@ -5,7 +5,8 @@ using Pulumi.Aws.Vpc;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// Who may talk to whom. Every inbound rule names another group; an address only for clients in other VPCs, SSH and endpoints.
+/// The security groups and their rules. An inbound rule names another group as its source. Only the rules for clients
+/// in other VPCs, for SSH and for endpoints name addresses.
 /// </summary>
 public sealed class Firewall : Part
 {
@@ -14,49 +15,21 @@ public sealed class Firewall : Part
 
     private readonly Network network;
 
-    public Firewall(InfraConfig config, Network network, Resource parent) : base("Firewall", "firewall", config, parent)
+    public Firewall(InfraConfig config, Network network, Resource parent)
+        : base("Firewall", "firewall", config, parent)
     {
         this.network = network;
+
         Slots = Group("slots", "Elasticsearch nodes");
         Clients = Group("clients", "May use Elasticsearch through its load balancer");
         Between("transport", Slots, Slots, TransportPort, "Elasticsearch transport between the slots");
         Out("slots-https", Slots, "AWS services and the image registry through NAT or endpoints");
-        if (config.LoadBalancer)
-        {
-            Balancer = Group("balancer", "Load balancer of Elasticsearch");
-            Between("balancer-slots", Balancer, Slots, HttpPort, "Elasticsearch HTTP from the load balancer");
-            Between("balancer-readiness", Balancer, Slots, ReadinessPort, "Health checks of the load balancer");
-            Between("clients-balancer", Clients, Balancer, HttpPort, "Elasticsearch HTTP from its clients");
-            foreach (var cidr in config.ClientCidrs)
-                From(cidr, $"clients-{InAName(cidr)}", Balancer, HttpPort, "Clients in another VPC");
-        }
 
-        if (config.Bastion)
-        {
-            Bastion = Group("bastion", "Bastion reached by Session Manager");
-            Between("bastion-slots", Bastion, Slots, HttpPort, "Elasticsearch HTTP from the bastion");
-            Between("slots-http", Slots, Slots, HttpPort, "Elasticsearch HTTP from a slot that stands in for the bastion");
-            if (Balancer is not null)
-            {
-                // The proof of a roll writes through the load balancer too, as the cluster's clients do.
-                Between("bastion-balancer", Bastion, Balancer, HttpPort, "Elasticsearch HTTP from the bastion");
-            }
-
-            Out("bastion-https", Bastion, "Session Manager through NAT or endpoints");
-            if (config.BastionSshCidr.Length > 0)
-                From(config.BastionSshCidr, "bastion-ssh", Bastion, SshPort, "SSH from the configured block");
-        }
-
+        // The order matters: each group's rules name the groups above it.
+        if (config.LoadBalancer) Balancer = AddBalancer();
+        if (config.Bastion) Bastion = AddBastion();
         if (config.Kibana) Kibana = AddKibana();
-        if (config.InterfaceEndpoints)
-        {
-            Endpoints = Group("endpoints", "Interface endpoints of AWS services");
-            Between("slots-endpoints", Slots, Endpoints, HttpsPort, "AWS services from the slots");
-            if (Bastion is not null) Between("bastion-endpoints", Bastion, Endpoints, HttpsPort, "AWS services from the bastion");
-            // The endpoints' private names take these services over for the whole VPC.
-            foreach (var block in network.Given?.Blocks ?? [config.VpcCidr])
-                From(block, $"endpoints-{InAName(block)}", Endpoints, HttpsPort, "AWS services from every workload of the VPC");
-        }
+        if (config.InterfaceEndpoints) Endpoints = AddEndpoints();
 
         RegisterOutputs();
     }
@@ -73,6 +46,35 @@ public sealed class Firewall : Part
 
     internal SecurityGroup? Kibana { get; }
 
+    private SecurityGroup AddBalancer()
+    {
+        var balancer = Group("balancer", "Load balancer of Elasticsearch");
+        Between("balancer-slots", balancer, Slots, HttpPort, "Elasticsearch HTTP from the load balancer");
+        Between("balancer-readiness", balancer, Slots, ReadinessPort, "Health checks of the load balancer");
+        Between("clients-balancer", Clients, balancer, HttpPort, "Elasticsearch HTTP from its clients");
+        foreach (var cidr in Config.ClientCidrs)
+            From(cidr, $"clients-{InAName(cidr)}", balancer, HttpPort, "Clients in another VPC");
+
+        return balancer;
+    }
+
+    private SecurityGroup AddBastion()
+    {
+        var bastion = Group("bastion", "Bastion reached by Session Manager");
+        Between("bastion-slots", bastion, Slots, HttpPort, "Elasticsearch HTTP from the bastion");
+        Between("slots-http", Slots, Slots, HttpPort, "Elasticsearch HTTP from a slot that stands in for the bastion");
+
+        // The proof of a roll writes through the load balancer too, as the cluster's clients do.
+        if (Balancer is not null)
+            Between("bastion-balancer", bastion, Balancer, HttpPort, "Elasticsearch HTTP from the bastion");
+
+        Out("bastion-https", bastion, "Session Manager through NAT or endpoints");
+        if (Config.BastionSshCidr.Length > 0)
+            From(Config.BastionSshCidr, "bastion-ssh", bastion, SshPort, "SSH from the configured block");
+
+        return bastion;
+    }
+
     private SecurityGroup AddKibana()
     {
         const int port = Components.Kibana.Port;
@@ -81,9 +83,28 @@ public sealed class Firewall : Part
         Between("kibana-elasticsearch", kibana, Balancer ?? Slots, HttpPort, "Elasticsearch HTTP from Kibana");
         Between("clients-kibana", Clients, kibana, port, "Kibana from the clients of the cluster");
         if (Bastion is null) return kibana;
+
         Between("bastion-kibana", Bastion, kibana, port, "Kibana from the bastion");
         Between("slots-kibana", Slots, kibana, port, "Kibana from a slot that stands in for the bastion");
         return kibana;
+    }
+
+    private SecurityGroup AddEndpoints()
+    {
+        var endpoints = Group("endpoints", "Interface endpoints of AWS services");
+        Between("slots-endpoints", Slots, endpoints, HttpsPort, "AWS services from the slots");
+        if (Bastion is not null)
+            Between("bastion-endpoints", Bastion, endpoints, HttpsPort, "AWS services from the bastion");
+
+        // The endpoints' private DNS names apply to the whole VPC, so every workload in it must be let in.
+        var blocks = network.Given?.Blocks ?? [Config.VpcCidr];
+        foreach (var block in blocks)
+        {
+            var name = $"endpoints-{InAName(block)}";
+            From(block, name, endpoints, HttpsPort, "AWS services from every workload of the VPC");
+        }
+
+        return endpoints;
     }
 
     private static string InAName(string cidr) => cidr.Replace('.', '-').Replace('/', '-');
@@ -133,14 +154,15 @@ public sealed class Firewall : Part
             Tags = Tags(name),
         }, Child);
 
-    private void Out(string name, SecurityGroup from, string description) => _ = new SecurityGroupEgressRule(name, new()
-    {
-        SecurityGroupId = from.Id,
-        CidrIpv4 = "0.0.0.0/0",
-        IpProtocol = "tcp",
-        FromPort = HttpsPort,
-        ToPort = HttpsPort,
-        Description = description,
-        Tags = Tags(name),
-    }, Child);
+    private void Out(string name, SecurityGroup from, string description) =>
+        _ = new SecurityGroupEgressRule(name, new()
+        {
+            SecurityGroupId = from.Id,
+            CidrIpv4 = "0.0.0.0/0",
+            IpProtocol = "tcp",
+            FromPort = HttpsPort,
+            ToPort = HttpsPort,
+            Description = description,
+            Tags = Tags(name),
+        }, Child);
 }

@@ -4,52 +4,39 @@ using Pulumi.Aws.Iam;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// GitHub's workflows without stored keys: a deploy role for one environment of one repository, and a role for the nightly smoke test that
-/// changes nothing. Trust names the subject in both of GitHub's forms: the immutable one (owner and repository with their ids), and the one
-/// by names, which older repositories have. The repository's id is a condition of its own, so that whoever takes over a name that was given
-/// up does not get in.
+/// Lets GitHub's workflows use AWS without stored keys. One environment of one repository may assume the deploy role.
+/// The nightly smoke test has a role that changes nothing.
 /// </summary>
+/// <remarks>
+/// The trust policy names the subject in both of GitHub's forms: the immutable one, with the ids of owner and
+/// repository, and the one with names only, which older repositories have. A separate condition checks the
+/// repository's id, so that whoever takes over an abandoned name does not get in.
+/// </remarks>
 public sealed class GitHubTrust : Part
 {
     private const string Issuer = "token.actions.githubusercontent.com";
 
-    /// <summary>GitHub environment of nightly.yml: a job with an environment has it, and not the branch, in its subject.</summary>
+    /// <summary>
+    /// The GitHub environment of nightly.yml. The subject of a job with an environment names it, and not the branch.
+    /// </summary>
     private const string NightlyEnvironment = "nightly";
 
-    /// <summary>As long as GitHub lets a job run: credentials that end in the middle of a roll would leave a slot down.</summary>
+    /// <summary>
+    /// A deploy session lasts as long as GitHub lets a job run, because credentials that expire during a roll would
+    /// leave a slot down.
+    /// </summary>
     private const int DeploySessionSeconds = 6 * 3600, DefaultSessionSeconds = 3600;
 
-    /// <summary>GitHub environment of plan.yml. Any branch may use it, so a role trusts it only when asked to.</summary>
+    /// <summary>The GitHub environment of plan.yml. Any branch may use it, so it is trusted only on request.</summary>
     private const string PlanEnvironment = "plan";
 
     public GitHubTrust(InfraConfig config, Access access, Output<MadeArns> made, Resource parent)
         : base("GitHubTrust", "github", config, parent)
     {
-        var provider = Output.Create(ProviderArn(config));
-        if (config.CreateGitHubProvider)
-            provider = new OpenIdConnectProvider("github-provider", new()
-            {
-                Url = $"https://{Issuer}",
-                ClientIdLists = "sts.amazonaws.com",
-                Tags = Tags("github-provider"),
-            }, Child).Arn;
+        var providerArn = config.CreateGitHubProvider ? AddProvider().Arn : Output.Create(ProviderArn(config));
         var state = new StateRights(config, Deployment.Instance.StackName);
-        DeployRole = AddRole(
-            "deploy", provider, [$"environment:{config.GitHubEnvironment}"], "GitHub's deploy workflow", DeploySessionSeconds);
-        AddPolicy("deploy", DeployRole, Output.Tuple(access.ExecutionRole.Arn, access.TaskRole.Arn)
-            .Apply(roles => DeployPolicies.Deploy(config, roles.Item1, roles.Item2)));
-        AddManagedPolicy("provision-ec2", DeployRole, "ProvisionInfra: network, machines, volumes, key",
-            made.Apply(arns => DeployPolicies.ProvisionEc2(config, arns)));
-        AddManagedPolicy("provision-named", DeployRole, "ProvisionInfra: what carries the cluster's name",
-            made.Apply(arns => DeployPolicies.ProvisionNamed(config, arns)));
-        AddManagedPolicy("provision-state", DeployRole, "ProvisionInfra: Pulumi's state, and reading what it is compared with",
-            made.Apply(arns => DeployPolicies.ProvisionState(config, state, arns)));
-        // The deploy environment as well: refresh.yml has its region from there, and the deploy role may do all of this anyway.
-        string[] looking =
-            [$"environment:{NightlyEnvironment}", $"ref:refs/heads/{config.GitHubBranch}", $"environment:{config.GitHubEnvironment}"];
-        if (config.GitHubPlans) looking = [.. looking, $"environment:{PlanEnvironment}"];
-        NightlyRole = AddRole("nightly", provider, looking, "GitHub's nightly smoke test: changes nothing", DefaultSessionSeconds);
-        AddPolicy("nightly", NightlyRole, made.Apply(arns => DeployPolicies.Nightly(config, state, arns)));
+        DeployRole = AddDeployRole(providerArn, access, state, made);
+        NightlyRole = AddNightlyRole(providerArn, state, made);
         RegisterOutputs();
     }
 
@@ -59,30 +46,89 @@ public sealed class GitHubTrust : Part
 
     public Role NightlyRole { get; }
 
-    internal void LetDeployKibana(Role role, Network network) => AddManagedPolicy(
-        KibanaRights.PolicyName, DeployRole, "Kibana's image, service and tunnel",
-        Output.All(network.PrivateSubnets.Select(subnet => subnet.Id).Prepend(role.Arn))
-            .Apply(ids => KibanaRights.Deploy(Config, ids[0], [.. ids.Skip(1)])));
+    internal void LetDeployKibana(Role role, Network network)
+    {
+        var subnetIds = network.PrivateSubnets.Select(subnet => subnet.Id);
+        var roleThenSubnets = Output.All(subnetIds.Prepend(role.Arn));
+        var document = roleThenSubnets.Apply(ids => KibanaRights.Deploy(Config, ids[0], [.. ids.Skip(1)]));
+        AddManagedPolicy(KibanaRights.PolicyName, DeployRole, "Kibana's image, service and tunnel", document);
+    }
+
+    private OpenIdConnectProvider AddProvider() => new("github-provider", new()
+    {
+        Url = $"https://{Issuer}",
+        ClientIdLists = "sts.amazonaws.com",
+        Tags = Tags("github-provider"),
+    }, Child);
+
+    private Role AddDeployRole(Output<string> providerArn, Access access, StateRights state, Output<MadeArns> made)
+    {
+        string[] subjects = [$"environment:{Config.GitHubEnvironment}"];
+        var role = AddRole("deploy", providerArn, subjects, "GitHub's deploy workflow", DeploySessionSeconds);
+
+        var pipelineRights = Output.Tuple(access.ExecutionRole.Arn, access.TaskRole.Arn)
+            .Apply(roles => DeployPolicies.Deploy(Config, roles.Item1, roles.Item2));
+        AddPolicy("deploy", role, pipelineRights);
+
+        AddManagedPolicy("provision-ec2", role, "ProvisionInfra: network, machines, volumes, key",
+            made.Apply(arns => DeployPolicies.ProvisionEc2(Config, arns)));
+        AddManagedPolicy("provision-named", role, "ProvisionInfra: what carries the cluster's name",
+            made.Apply(arns => DeployPolicies.ProvisionNamed(Config, arns)));
+        AddManagedPolicy("provision-state", role,
+            "ProvisionInfra: Pulumi's state, and reading what it is compared with",
+            made.Apply(arns => DeployPolicies.ProvisionState(Config, state, arns)));
+        return role;
+    }
+
+    private Role AddNightlyRole(Output<string> providerArn, StateRights state, Output<MadeArns> made)
+    {
+        List<string> subjects =
+        [
+            $"environment:{NightlyEnvironment}",
+            $"ref:refs/heads/{Config.GitHubBranch}",
+            // refresh.yml takes its region from the deploy environment, whose own role may do all of this anyway.
+            $"environment:{Config.GitHubEnvironment}",
+        ];
+        if (Config.GitHubPlans) subjects.Add($"environment:{PlanEnvironment}");
+
+        const string description = "GitHub's nightly smoke test: changes nothing";
+        var role = AddRole("nightly", providerArn, subjects, description, DefaultSessionSeconds);
+        AddPolicy("nightly", role, made.Apply(arns => DeployPolicies.Nightly(Config, state, arns)));
+        return role;
+    }
 
     private Role AddRole(
-        string name, Output<string> provider, string[] subjects, string description, int sessionSeconds) => new($"role-{name}", new()
+        string name, Output<string> providerArn, IReadOnlyList<string> subjects, string description, int sessionSeconds)
+    {
+        return new($"role-{name}", new()
         {
             Name = Config.RoleName(name),
             Description = description,
             MaxSessionDuration = sessionSeconds,
-            AssumeRolePolicy = provider.Apply(arn => Policy.Document(Policy.Allow(null, "sts:AssumeRoleWithWebIdentity", [],
-                ("StringEquals", $"{Issuer}:aud", ["sts.amazonaws.com"]),
-                ("StringEquals", $"{Issuer}:repository_id", [Config.GitHubRepository.Split('@')[^1]]),
-                ("StringEquals", $"{Issuer}:sub", [.. subjects.SelectMany(subject => new[]
-            {
-                $"repo:{Config.GitHubRepository}:{subject}", $"repo:{ByName(Config.GitHubRepository)}:{subject}",
-            })])) with
-            { Principal = ("Federated", arn) })),
+            AssumeRolePolicy = providerArn.Apply(arn => TrustPolicy(arn, subjects)),
             Tags = Tags($"role-{name}"),
         }, Child);
+    }
 
-    // owner@1/name@2 → owner/name
-    private static string ByName(string immutable) => string.Join('/', immutable.Split('/').Select(part => part.Split('@')[0]));
+    private string TrustPolicy(string providerArn, IReadOnlyList<string> subjects)
+    {
+        var repositoryId = Config.GitHubRepository.Split('@')[^1];
+        var assume = Policy.Allow(null, "sts:AssumeRoleWithWebIdentity", [],
+            ("StringEquals", $"{Issuer}:aud", ["sts.amazonaws.com"]),
+            ("StringEquals", $"{Issuer}:repository_id", [repositoryId]),
+            ("StringEquals", $"{Issuer}:sub", [.. subjects.SelectMany(InBothForms)]));
+        return Policy.Document(assume with { Principal = ("Federated", providerArn) });
+    }
+
+    private string[] InBothForms(string subject) =>
+        [$"repo:{Config.GitHubRepository}:{subject}", $"repo:{WithoutIds(Config.GitHubRepository)}:{subject}"];
+
+    /// <summary>Turns <c>owner@1/name@2</c> into <c>owner/name</c>.</summary>
+    private static string WithoutIds(string repository)
+    {
+        var names = repository.Split('/').Select(part => part.Split('@')[0]);
+        return string.Join('/', names);
+    }
 
     private void AddManagedPolicy(string name, Role role, string description, Output<string> document)
     {
@@ -93,6 +139,10 @@ public sealed class GitHubTrust : Part
             PolicyDocument = document,
             Tags = Tags($"policy-{name}"),
         }, Child);
-        _ = new RolePolicyAttachment($"policy-{name}-attached", new() { Role = role.Name, PolicyArn = policy.Arn }, Child);
+        _ = new RolePolicyAttachment($"policy-{name}-attached", new()
+        {
+            Role = role.Name,
+            PolicyArn = policy.Arn,
+        }, Child);
     }
 }

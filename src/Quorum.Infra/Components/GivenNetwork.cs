@@ -2,7 +2,10 @@ using Pulumi.Aws.Ec2;
 
 namespace Quorum.Infra.Components;
 
-/// <summary>The VPC and the private subnets that the configuration names: somebody else's, so nothing in them is made or changed.</summary>
+/// <summary>
+/// The VPC and the private subnets that the configuration names. Somebody else owns them, so Quorum neither creates
+/// nor changes them.
+/// </summary>
 internal sealed class GivenNetwork
 {
     public List<ConfigProblem> Problems { get; } = [];
@@ -10,75 +13,99 @@ internal sealed class GivenNetwork
     /// <summary>The VPC's address blocks.</summary>
     public List<string> Blocks { get; } = [];
 
-    /// <summary>Services whose names an endpoint of somebody else answers to. A VPC can have only one such endpoint for each.</summary>
+    /// <summary>
+    /// The services for which somebody else's endpoint already has the private DNS name. A VPC can have only one such
+    /// endpoint for each service.
+    /// </summary>
     public List<string> Served { get; } = [];
 
-    /// <summary>Looks them up before anything is planned.</summary>
+    /// <summary>Looks up the VPC and the subnets before anything is planned.</summary>
     /// <returns>Null when the cluster makes its own network.</returns>
     public static async Task<GivenNetwork?> FindAsync(InfraConfig config)
     {
         if (config.VpcId.Length == 0) return null;
-        var given = new GivenNetwork();
-        var problems = given.Problems;
-        await LookAsync("vpcId", config.VpcId, async () =>
-        {
-            var vpc = await GetVpc.InvokeAsync(new() { Id = config.VpcId });
-            given.Blocks.AddRange(vpc.CidrBlockAssociations.Where(block => block.State == "associated").Select(block => block.CidrBlock));
-            foreach (var service in config.InterfaceEndpoints ? Endpoints.Services : [])
-                if (await IsServedAsync(config, service)) given.Served.Add(service);
-            return vpc.EnableDnsSupport && vpc.EnableDnsHostnames
-                ? []
-                : ["a VPC with enableDnsSupport and enableDnsHostnames: without them the nodes' private names mean nothing"];
-        });
-        foreach (var (index, id) in config.SubnetIds.Index())
-            await LookAsync("subnetIds", id, async () =>
-            {
-                var subnet = await GetSubnet.InvokeAsync(new() { Id = id });
-                var zone = config.Zones[index];
-                return
-                [
-                    .. subnet.VpcId == config.VpcId ? (string[])[] : [$"a subnet of {config.VpcId}; it is in {subnet.VpcId}"],
-                    .. subnet.AvailabilityZone == zone ? (string[])[] : [$"a subnet in {zone}; it is in {subnet.AvailabilityZone}"],
-                    .. subnet.MapPublicIpOnLaunch ? (string[])["a private subnet; it gives public addresses to its machines"] : [],
-                ];
-            });
-        return given;
 
-        async Task LookAsync(string key, string id, Func<Task<string[]>> look)
+        var given = new GivenNetwork();
+        await given.CheckAsync("vpcId", config.VpcId, () => given.InspectVpcAsync(config));
+        foreach (var (index, id) in config.SubnetIds.Index())
+            await given.CheckAsync("subnetIds", id, () => InspectSubnetAsync(config, id, index));
+
+        return given;
+    }
+
+    /// <summary>Records a problem for each expectation that is not met, or one if the lookup fails.</summary>
+    private async Task CheckAsync(string key, string id, Func<Task<List<string>>> inspect)
+    {
+        try
         {
-            try
-            {
-                problems.AddRange((await look()).Select(right => new ConfigProblem(key, id, $"expected {right}")));
-            }
-            catch (Exception missing)
-            {
-                // The provider's own words: there is none, or the credentials may not look.
-                problems.Add(new(key, id, $"it cannot be read: {missing.Message}"));
-            }
+            var unmet = await inspect();
+            Problems.AddRange(unmet.Select(expectation => new ConfigProblem(key, id, $"expected {expectation}")));
         }
+        catch (Exception failure)
+        {
+            // The provider's message says whether the resource is missing or the credentials may not read it.
+            Problems.Add(new(key, id, $"it cannot be read: {failure.Message}"));
+        }
+    }
+
+    /// <summary>Fills <see cref="Blocks"/> and <see cref="Served"/>, and returns the unmet expectations.</summary>
+    private async Task<List<string>> InspectVpcAsync(InfraConfig config)
+    {
+        var vpc = await GetVpc.InvokeAsync(new() { Id = config.VpcId });
+        var associated = vpc.CidrBlockAssociations.Where(block => block.State == "associated");
+        Blocks.AddRange(associated.Select(block => block.CidrBlock));
+
+        if (config.InterfaceEndpoints)
+        {
+            foreach (var service in Endpoints.Services)
+                if (await IsServedAsync(config, service)) Served.Add(service);
+        }
+
+        if (vpc.EnableDnsSupport && vpc.EnableDnsHostnames) return [];
+        return
+            ["a VPC with enableDnsSupport and enableDnsHostnames: without them the nodes' private names mean nothing"];
+    }
+
+    /// <summary>Returns the expectations that the subnet does not meet.</summary>
+    private static async Task<List<string>> InspectSubnetAsync(InfraConfig config, string id, int zoneIndex)
+    {
+        var subnet = await GetSubnet.InvokeAsync(new() { Id = id });
+        var zone = config.Zones[zoneIndex];
+
+        var unmet = new List<string>();
+        if (subnet.VpcId != config.VpcId) unmet.Add($"a subnet of {config.VpcId}; it is in {subnet.VpcId}");
+        if (subnet.AvailabilityZone != zone) unmet.Add($"a subnet in {zone}; it is in {subnet.AvailabilityZone}");
+        if (subnet.MapPublicIpOnLaunch) unmet.Add("a private subnet; it gives public addresses to its machines");
+        return unmet;
     }
 
     private static async Task<bool> IsServedAsync(InfraConfig config, string service)
     {
         var name = Endpoints.NameOf(config, service);
         var tags = new Dictionary<string, string> { ["quorum:cluster"] = config.ClusterName };
-        return await HasPrivateNamesAsync(new() { VpcId = config.VpcId, ServiceName = name, Tags = tags }) is null
-            && await HasPrivateNamesAsync(new() { VpcId = config.VpcId, ServiceName = name, State = "available" }) is true;
+
+        var ours = new GetVpcEndpointArgs { VpcId = config.VpcId, ServiceName = name, Tags = tags };
+        var clusterHasItsOwn = await HasPrivateNamesAsync(ours) is not null;
+        if (clusterHasItsOwn) return false;
+
+        var anyAvailable = new GetVpcEndpointArgs { VpcId = config.VpcId, ServiceName = name, State = "available" };
+        return await HasPrivateNamesAsync(anyAvailable) is true;
     }
 
     /// <returns>Null when there is no such endpoint.</returns>
     private static async Task<bool?> HasPrivateNamesAsync(GetVpcEndpointArgs wanted)
     {
-        // The provider can only look one up. It tells of none or several in its error.
+        // The provider can only look up exactly one endpoint. It throws when it finds none or several.
         try
         {
-            return (await GetVpcEndpoint.InvokeAsync(wanted)).PrivateDnsEnabled;
+            var endpoint = await GetVpcEndpoint.InvokeAsync(wanted);
+            return endpoint.PrivateDnsEnabled;
         }
         catch (Exception none) when (none.Message.Contains("no matching EC2 VPC Endpoint", StringComparison.Ordinal))
         {
             return null;
         }
-        catch (Exception several) when (several.Message.Contains("multiple EC2 VPC Endpoints", StringComparison.Ordinal))
+        catch (Exception many) when (many.Message.Contains("multiple EC2 VPC Endpoints", StringComparison.Ordinal))
         {
             return true;
         }

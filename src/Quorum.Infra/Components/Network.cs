@@ -3,12 +3,12 @@ using Pulumi.Aws.Ec2;
 
 namespace Quorum.Infra.Components;
 
-/// <summary>A part of the network, made here or given.</summary>
+/// <summary>A VPC or a subnet, whether this stack creates it or the configuration names it.</summary>
 public sealed record Place(Output<string> Id);
 
 /// <summary>
-/// VPC over the zones: public subnets for NAT gateways only, private ones for everything else, and the ways out. Nothing of it when the
-/// configuration names a network.
+/// The VPC across the zones, with its routes out. Public subnets hold only NAT gateways, and private subnets hold
+/// everything else. Nothing is created when the configuration names an existing network.
 /// </summary>
 public sealed class Network : Part
 {
@@ -20,68 +20,90 @@ public sealed class Network : Part
         {
             Vpc = new(Output.Create(config.VpcId));
             privateSubnets.AddRange(config.SubnetIds.Select(id => new Place(Output.Create(id))));
-            RegisterOutputs();
-            return;
+        }
+        else
+        {
+            Vpc = new(AddVpc().Id);
+            AddSubnetsAndRoutes();
         }
 
-        var vpc = new Vpc("vpc", new()
-        {
-            CidrBlock = config.VpcCidr,
-            EnableDnsHostnames = true,
-            EnableDnsSupport = true,
-            Tags = Tags("vpc"),
-        }, Child);
-        Vpc = new(vpc.Id);
-        var gateway = new InternetGateway("internet", new() { VpcId = Vpc.Id, Tags = Tags("internet") }, Child);
-        var publicTable = new RouteTable("public-routes", new() { VpcId = Vpc.Id, Tags = Tags("public-routes") }, Child);
-        _ = new Route("public-default", new()
-        {
-            RouteTableId = publicTable.Id,
-            DestinationCidrBlock = "0.0.0.0/0",
-            GatewayId = gateway.Id,
-        }, Child);
-
-        var plan = new AddressPlan(config.VpcCidr);
-        var privateTables = new List<RouteTable>();
-        NatGateway? nat = null;
-        for (var index = 0; index < config.ZoneLetters.Count; index++)
-        {
-            var letter = config.ZoneLetters[index];
-            var publicSubnet = AddSubnet($"public-{letter}", config.Zones[index], plan.Public(index), publicTable);
-            if (nat is null || config.NatGateways == "zone") nat = AddNat(letter, publicSubnet, gateway);
-            var table = new RouteTable($"private-routes-{letter}", new()
-            {
-                VpcId = Vpc.Id,
-                Tags = Tags($"private-routes-{letter}"),
-            }, Child);
-            _ = new Route($"private-default-{letter}", new()
-            {
-                RouteTableId = table.Id,
-                DestinationCidrBlock = "0.0.0.0/0",
-                NatGatewayId = nat.Id,
-            }, Child);
-            privateTables.Add(table);
-            privateSubnets.Add(new(AddSubnet($"private-{letter}", config.Zones[index], plan.Private(index), table).Id));
-        }
-
-        _ = new VpcEndpoint("endpoint-s3", new()
-        {
-            VpcId = Vpc.Id,
-            ServiceName = $"com.amazonaws.{config.Region}.s3",
-            VpcEndpointType = "Gateway",
-            RouteTableIds = privateTables.Select(table => table.Id).ToArray(),
-            Tags = Tags("endpoint-s3"),
-        }, Child);
         RegisterOutputs();
     }
 
     public Place Vpc { get; }
 
-    /// <summary>One in each zone.</summary>
+    /// <summary>The private subnets, one in each zone.</summary>
     public IReadOnlyList<Place> PrivateSubnets => privateSubnets;
 
-    /// <summary>What was looked up; null for the cluster's own network.</summary>
+    /// <summary>The facts about a given network, or null when the cluster has its own.</summary>
     internal GivenNetwork? Given { get; init; }
+
+    private Vpc AddVpc() => new("vpc", new()
+    {
+        CidrBlock = Config.VpcCidr,
+        EnableDnsHostnames = true,
+        EnableDnsSupport = true,
+        Tags = Tags("vpc"),
+    }, Child);
+
+    private void AddSubnetsAndRoutes()
+    {
+        var gateway = new InternetGateway("internet", new() { VpcId = Vpc.Id, Tags = Tags("internet") }, Child);
+        var publicTable = AddPublicRoutes(gateway);
+
+        var plan = new AddressPlan(Config.VpcCidr);
+        var privateTables = new List<RouteTable>();
+        NatGateway? nat = null;
+        foreach (var (index, letter) in Config.ZoneLetters.Index())
+        {
+            var zone = Config.Zones[index];
+            var publicSubnet = AddSubnet($"public-{letter}", zone, plan.Public(index), publicTable);
+            if (nat is null || Config.NatGateways == "zone") nat = AddNat(letter, publicSubnet, gateway);
+
+            var privateTable = AddPrivateRoutes(letter, nat);
+            privateTables.Add(privateTable);
+
+            var privateSubnet = AddSubnet($"private-{letter}", zone, plan.Private(index), privateTable);
+            privateSubnets.Add(new(privateSubnet.Id));
+        }
+
+        AddS3Endpoint(privateTables);
+    }
+
+    private RouteTable AddPublicRoutes(InternetGateway gateway)
+    {
+        var table = AddRouteTable("public-routes");
+        _ = new Route("public-default", new()
+        {
+            RouteTableId = table.Id,
+            DestinationCidrBlock = "0.0.0.0/0",
+            GatewayId = gateway.Id,
+        }, Child);
+        return table;
+    }
+
+    private RouteTable AddPrivateRoutes(string letter, NatGateway nat)
+    {
+        var table = AddRouteTable($"private-routes-{letter}");
+        _ = new Route($"private-default-{letter}", new()
+        {
+            RouteTableId = table.Id,
+            DestinationCidrBlock = "0.0.0.0/0",
+            NatGatewayId = nat.Id,
+        }, Child);
+        return table;
+    }
+
+    private RouteTable AddRouteTable(string name) => new(name, new() { VpcId = Vpc.Id, Tags = Tags(name) }, Child);
+
+    private void AddS3Endpoint(List<RouteTable> tables) => _ = new VpcEndpoint("endpoint-s3", new()
+    {
+        VpcId = Vpc.Id,
+        ServiceName = $"com.amazonaws.{Config.Region}.s3",
+        VpcEndpointType = "Gateway",
+        RouteTableIds = tables.Select(table => table.Id).ToArray(),
+        Tags = Tags("endpoint-s3"),
+    }, Child);
 
     private Subnet AddSubnet(string name, string zone, string cidr, RouteTable table)
     {
@@ -90,7 +112,7 @@ public sealed class Network : Part
             VpcId = Vpc.Id,
             AvailabilityZone = zone,
             CidrBlock = cidr,
-            // Nothing gets a public address by itself, in the public subnets neither: NAT gateways bring theirs.
+            // Even public subnets assign no public addresses, because NAT gateways bring their own.
             MapPublicIpOnLaunch = false,
             Tags = Tags(name),
         }, Child);
@@ -100,7 +122,8 @@ public sealed class Network : Part
 
     private NatGateway AddNat(string letter, Subnet subnet, InternetGateway gateway)
     {
-        var address = new Eip($"nat-address-{letter}", new() { Domain = "vpc", Tags = Tags($"nat-address-{letter}") }, Child);
+        var addressName = $"nat-address-{letter}";
+        var address = new Eip(addressName, new() { Domain = "vpc", Tags = Tags(addressName) }, Child);
         return new NatGateway($"nat-{letter}", new()
         {
             SubnetId = subnet.Id,

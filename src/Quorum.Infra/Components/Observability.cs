@@ -4,120 +4,166 @@ using Pulumi.Aws.CloudWatch;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// Log group, dashboard, and the alarms of things a person must look at. What AWS cannot know, each slot reports itself every five minutes
-/// (<c>userdata/slot.sh</c>), and the elected master's slot for the cluster. Silence is a breach: who is down reports nothing.
+/// The log group, the dashboard, and the alarms that need a person. Every five minutes each slot reports what AWS
+/// cannot know (<c>userdata/slot.sh</c>), and the elected master's slot also reports for the cluster. Missing data
+/// counts as a breach by default, because a slot that is down reports nothing.
 /// </summary>
 public sealed class Observability : Part
 {
     /// <summary>Namespace of the metrics that the slots report themselves.</summary>
     public const string MetricNamespace = "Quorum";
 
-    /// <summary>Of each slot's data volume. The forecast reads it.</summary>
+    /// <summary>These metrics say how full a slot's data volume is. The forecast reads them.</summary>
     internal const string DiskUsedBytes = "DiskUsedBytes", DiskUsedPercent = "DiskUsedPercent";
 
     private const int Minute = 60, Report = 300, Quarter = 900, Hour = 3600;
-    private const int SlotDownMinutes = 5, CreditReports = 3, BusyQuarters = 3, BusyPercent = 80, BusyMasterPercent = 50;
+    private const int SlotDownMinutes = 5, CreditReports = 3;
+    private const int BusyQuarters = 3, BusyPercent = 80, BusyMasterPercent = 50;
     private const int KibanaDownReports = 2;
 
-    /// <summary>Half an hour at full load. A new instance has no credits, and borrows a few to start.</summary>
+    /// <summary>This is half an hour at full load. A new instance has no credits, and borrows a few to start.</summary>
     private const int BorrowedCreditsPerCpu = 30;
 
-    /// <summary>For metrics that instances with an earlier start-up script do not report, and those that AWS tells late.</summary>
+    /// <summary>
+    /// Keeps missing data from firing an alarm. It is for metrics that instances with an earlier start-up script do not
+    /// report, and for those that AWS publishes late.
+    /// </summary>
     private const string Unknown = "missing";
 
-    private static readonly Watched[]
-        OfSlot =
-        [
-            new("disk", DiskUsedPercent, 80, Report, 3),
-            new("root-disk", "RootDiskUsedPercent", 80, Report, 3, Silence: Unknown),
-            new("heap", "HeapUsedPercent", 85, Report, 3),
-            new("old-generation", "OldGenerationPercent", 80, Report, 3, Silence: Unknown),
-            new("queues", "QueuedRequests", 100, Report, 3, Silence: Unknown),
-            new("rejected", "RejectedRequests", 0, Report, 3),
-            new("restarts", "TaskStarts", 2, Quarter, 1, "Sum"),
-            // The metric counts down.
-            new("certificate", "CertificateDays", 30, Hour, 1, "Minimum"),
-        ],
-        OfCluster =
-        [
-            new("red", "ClusterStatus", 1, Report, 2),
-            new("unassigned", "UnassignedShards", 0, Report, 12),
-            new("masters", "MasterChanges", 3, Hour, 1, "Sum"),
-            new("snapshot-age", "SnapshotAgeHours", 26, Hour, 3, "Minimum"),
-            new("writes-blocked", "WriteBlocks", 0, Report, 1, Silence: Unknown),
-            new("shards", "ShardsPerNode", 900, Report, 3, Silence: Unknown),
-        ];
+    private static readonly Watched[] SlotMetrics =
+    [
+        new("disk", DiskUsedPercent, Limit: 80, Report, Periods: 3),
+        new("root-disk", "RootDiskUsedPercent", Limit: 80, Report, Periods: 3, Silence: Unknown),
+        new("heap", "HeapUsedPercent", Limit: 85, Report, Periods: 3),
+        new("old-generation", "OldGenerationPercent", Limit: 80, Report, Periods: 3, Silence: Unknown),
+        new("queues", "QueuedRequests", Limit: 100, Report, Periods: 3, Silence: Unknown),
+        new("rejected", "RejectedRequests", Limit: 0, Report, Periods: 3),
+        new("restarts", "TaskStarts", Limit: 2, Quarter, Periods: 1, "Sum"),
+        // This metric counts down, so its alarm fires below the limit.
+        new("certificate", "CertificateDays", Limit: 30, Hour, Periods: 1, "Minimum"),
+    ];
+
+    private static readonly Watched[] ClusterMetrics =
+    [
+        new("red", "ClusterStatus", Limit: 1, Report, Periods: 2),
+        new("unassigned", "UnassignedShards", Limit: 0, Report, Periods: 12),
+        new("masters", "MasterChanges", Limit: 3, Hour, Periods: 1, "Sum"),
+        new("snapshot-age", "SnapshotAgeHours", Limit: 26, Hour, Periods: 3, "Minimum"),
+        new("writes-blocked", "WriteBlocks", Limit: 0, Report, Periods: 1, Silence: Unknown),
+        new("shards", "ShardsPerNode", Limit: 900, Report, Periods: 3, Silence: Unknown),
+    ];
 
     public Observability(InfraConfig config, Encryption encryption, Resource parent)
         : base("Observability", "observability", config, parent)
     {
-        var logs = new LogGroupArgs { Name = config.LogGroup, RetentionInDays = config.LogRetentionDays, Tags = Tags("logs") };
-        if (encryption.KeyArn is { } key) logs.KmsKeyId = key;
-        Logs = new LogGroup("logs", logs, Child);
-        _ = new Dashboard("dashboard", new()
-        {
-            DashboardName = config.ClusterName,
-            DashboardBody = DashboardBody.Of(config, OfCluster.Select(each => (each.Metric, each.Statistic, "Cluster"))
-                .Concat(OfSlot.Select(each => (each.Metric, each.Statistic, "Cluster,Slot")))
-                .Append((DiskUsedBytes, "Maximum", "Cluster,Slot"))),
-        }, Child);
-        foreach (var watched in OfCluster) Alarm(watched, null);
+        Logs = AddLogGroup(encryption);
+        AddDashboard();
+        foreach (var watched in ClusterMetrics) Alarm(watched, slot: null);
         if (config.Kibana) WatchKibana();
         RegisterOutputs();
     }
 
     public LogGroup Logs { get; }
 
-    /// <summary>Names of the alarms as IAM matches them. No cluster's name has a slash, so that none reaches another's.</summary>
+    /// <summary>
+    /// Returns the IAM pattern of the cluster's alarm names. No cluster's name has a slash, so the pattern cannot match
+    /// another cluster's alarms.
+    /// </summary>
     public static string AlarmNames(InfraConfig config) => $"{config.ClusterName}/*";
 
     public void Watch(Slot slot)
     {
-        var name = slot.Spec.Name;
-        var group = new Dictionary<string, string> { ["AutoScalingGroupName"] = slot.GroupName };
-        Alarm("down", name, SlotDownMinutes, new()
+        WatchInstance(slot);
+        foreach (var watched in SlotMetrics) Alarm(watched, slot.Spec.Name);
+        WatchProcessor(slot);
+        WatchCredits(slot);
+    }
+
+    private LogGroup AddLogGroup(Encryption encryption)
+    {
+        var args = new LogGroupArgs
         {
-            Namespace = "AWS/AutoScaling",
-            MetricName = "GroupInServiceInstances",
-            Dimensions = group,
-            Statistic = "Minimum",
-            Period = Minute,
-            ComparisonOperator = "LessThanThreshold",
-            Threshold = 1,
-            TreatMissingData = "breaching",
-        });
-        foreach (var watched in OfSlot) Alarm(watched, name);
-        Alarm("processor", name, BusyQuarters, new()
+            Name = Config.LogGroup,
+            RetentionInDays = Config.LogRetentionDays,
+            Tags = Tags("logs"),
+        };
+        if (encryption.KeyArn is { } key) args.KmsKeyId = key;
+        return new("logs", args, Child);
+    }
+
+    private void AddDashboard()
+    {
+        var clusterGraphs = ClusterMetrics.Select(each => (each.Metric, each.Statistic, "Cluster"));
+        var slotGraphs = SlotMetrics
+            .Select(each => (each.Metric, each.Statistic, "Cluster,Slot"))
+            .Append((DiskUsedBytes, "Maximum", "Cluster,Slot"));
+
+        _ = new Dashboard("dashboard", new()
+        {
+            DashboardName = Config.ClusterName,
+            DashboardBody = DashboardBody.Of(Config, clusterGraphs.Concat(slotGraphs)),
+        }, Child);
+    }
+
+    private void WatchInstance(Slot slot) => Alarm("down", slot.Spec.Name, SlotDownMinutes, new()
+    {
+        Namespace = "AWS/AutoScaling",
+        MetricName = "GroupInServiceInstances",
+        Dimensions = GroupDimension(slot),
+        Statistic = "Minimum",
+        Period = Minute,
+        ComparisonOperator = "LessThanThreshold",
+        Threshold = 1,
+        TreatMissingData = "breaching",
+    });
+
+    private void WatchProcessor(Slot slot)
+    {
+        var isDedicatedMaster = slot.Spec is { MasterEligible: true, HoldsData: false };
+        Alarm("processor", slot.Spec.Name, BusyQuarters, new()
         {
             Namespace = "AWS/EC2",
             MetricName = "CPUUtilization",
-            Dimensions = group,
+            Dimensions = GroupDimension(slot),
             Statistic = "Average",
             Period = Quarter,
             ComparisonOperator = "GreaterThanThreshold",
-            Threshold = slot.Spec is { MasterEligible: true, HoldsData: false } ? BusyMasterPercent : BusyPercent,
+            Threshold = isDedicatedMaster ? BusyMasterPercent : BusyPercent,
             TreatMissingData = Unknown,
         });
-        if (InstanceTypes.Find(slot.Spec.InstanceType) is { Burstable: true } shape)
-            Alarm("credits", name, CreditReports, new()
-            {
-                Namespace = "AWS/EC2",
-                MetricName = "CPUSurplusCreditBalance",
-                Dimensions = group,
-                Statistic = "Minimum",
-                Period = Report,
-                ComparisonOperator = "GreaterThanThreshold",
-                Threshold = BorrowedCreditsPerCpu * shape.VirtualCpus,
-                TreatMissingData = Unknown,
-            });
     }
 
-    // ECS reports a service's processor only while a task runs, also without Container Insights.
+    private void WatchCredits(Slot slot)
+    {
+        var shape = InstanceTypes.Find(slot.Spec.InstanceType);
+        if (shape is not { Burstable: true }) return;
+
+        Alarm("credits", slot.Spec.Name, CreditReports, new()
+        {
+            Namespace = "AWS/EC2",
+            MetricName = "CPUSurplusCreditBalance",
+            Dimensions = GroupDimension(slot),
+            Statistic = "Minimum",
+            Period = Report,
+            ComparisonOperator = "GreaterThanThreshold",
+            Threshold = BorrowedCreditsPerCpu * shape.VirtualCpus,
+            TreatMissingData = Unknown,
+        });
+    }
+
+    private static Dictionary<string, string> GroupDimension(Slot slot) =>
+        new() { ["AutoScalingGroupName"] = slot.GroupName };
+
+    // ECS reports a service's CPU use only while a task runs. It does so even without Container Insights.
     private void WatchKibana() => Alarm(Kibana.Name, null, KibanaDownReports, new()
     {
         Namespace = "AWS/ECS",
         MetricName = "CPUUtilization",
-        Dimensions = new Dictionary<string, string> { ["ClusterName"] = Config.ClusterName, ["ServiceName"] = Kibana.Name },
+        Dimensions = new Dictionary<string, string>
+        {
+            ["ClusterName"] = Config.ClusterName,
+            ["ServiceName"] = Kibana.Name,
+        },
         Statistic = "SampleCount",
         Period = Report,
         ComparisonOperator = "LessThanThreshold",
@@ -130,6 +176,7 @@ public sealed class Observability : Part
     {
         var dimensions = new Dictionary<string, string> { ["Cluster"] = Config.ClusterName };
         if (slot is not null) dimensions["Slot"] = slot;
+
         Alarm(watched.Name, slot, watched.Periods, new()
         {
             Namespace = MetricNamespace,
@@ -159,9 +206,16 @@ public sealed class Observability : Part
         _ = new MetricAlarm($"alarm-{name.Replace('/', '-')}", args, Child);
     }
 
-    /// <summary>A metric of the slots' own, and when somebody is told.</summary>
-    /// <param name="Seconds">Length of one period.</param>
-    /// <param name="Periods">How many in a row must be over the limit.</param>
+    /// <summary>A metric that the slots report, and the condition on which its alarm fires.</summary>
+    /// <param name="Seconds">The length of one period.</param>
+    /// <param name="Periods">How many periods in a row must be over the limit.</param>
+    /// <param name="Silence">How CloudWatch treats missing data.</param>
     private sealed record Watched(
-        string Name, string Metric, double Limit, int Seconds, int Periods, string Statistic = "Maximum", string Silence = "breaching");
+        string Name,
+        string Metric,
+        double Limit,
+        int Seconds,
+        int Periods,
+        string Statistic = "Maximum",
+        string Silence = "breaching");
 }

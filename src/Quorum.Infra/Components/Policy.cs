@@ -5,31 +5,48 @@ namespace Quorum.Infra.Components;
 
 /// <summary>One statement of an IAM policy.</summary>
 /// <param name="Because">
-/// Why the right is needed, or why it cannot be less, in letters and digits: it becomes the Sid, so that the reason is also in the account.
+/// Why the right is needed, or why it cannot be narrower, in letters and digits. It becomes the Sid, so that the
+/// reason can also be read in the account.
 /// </param>
-/// <param name="Conditions">All of them must hold.</param>
+/// <param name="Conditions">The conditions, all of which must hold.</param>
 public sealed record Statement(
-    string? Because, string[] Actions, string[] Resources, (string Operator, string Key, string[] Values)[] Conditions)
+    string? Because,
+    string[] Actions,
+    string[] Resources,
+    (string Operator, string Key, string[] Values)[] Conditions)
 {
     public string Effect { get; init; } = "Allow";
 
-    /// <summary>Only in policies of roles and of resources.</summary>
+    /// <summary>Whom the statement is about. Only trust policies and resource policies have a principal.</summary>
     public (string Kind, string Value)? Principal { get; init; }
 }
 
 public static class Policy
 {
-    private static readonly JsonSerializerOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions Options = new()
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
 
     /// <param name="actions">
-    /// Separated by white space. One without a service is of the service before it: <c>ecs:RunTask StopTask</c>.
+    /// The actions, separated by white space. An action without a service prefix takes that of the action before it,
+    /// as in <c>ecs:RunTask StopTask</c>.
     /// </param>
     public static Statement Allow(
-        string? because, string actions, string[] resources, params (string Operator, string Key, string[] Values)[] when)
+        string? because,
+        string actions,
+        string[] resources,
+        params (string Operator, string Key, string[] Values)[] when)
     {
         var all = actions.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
         for (var index = 1; index < all.Length; index++)
-            if (!all[index].Contains(':')) all[index] = $"{all[index - 1].Split(':')[0]}:{all[index]}";
+        {
+            if (all[index].Contains(':')) continue;
+
+            var service = all[index - 1].Split(':')[0];
+            all[index] = $"{service}:{all[index]}";
+        }
+
         return new(because, all, resources, when);
     }
 
@@ -37,15 +54,25 @@ public static class Policy
 
     public static string Document(params IEnumerable<Statement> statements)
     {
-        // IAM refuses a policy in which two statements have the same Sid; two may well have the same reason.
-        var reasons = new Dictionary<string, int>();
-        var json = statements.Select(statement =>
+        var timesUsed = new Dictionary<string, int>();
+        var json = new List<Dictionary<string, object>>();
+        foreach (var statement in statements)
         {
-            if (statement.Because is not { } reason) return Json(statement, null);
-            var count = reasons[reason] = reasons.GetValueOrDefault(reason) + 1;
-            return Json(statement, count == 1 ? reason : $"{reason}{count}");
-        });
+            var sid = UniqueSid(statement.Because, timesUsed);
+            json.Add(Json(statement, sid));
+        }
+
         return JsonSerializer.Serialize(new { Version = "2012-10-17", Statement = json }, Options);
+    }
+
+    /// <summary>Numbers a repeated reason, because IAM refuses two statements with the same Sid.</summary>
+    private static string? UniqueSid(string? reason, Dictionary<string, int> timesUsed)
+    {
+        if (reason is null) return null;
+
+        var count = timesUsed.GetValueOrDefault(reason) + 1;
+        timesUsed[reason] = count;
+        return count == 1 ? reason : $"{reason}{count}";
     }
 
     private static Dictionary<string, object> Json(Statement statement, string? sid)
@@ -53,13 +80,21 @@ public static class Policy
         var json = new Dictionary<string, object>();
         if (sid is not null) json["Sid"] = sid;
         json["Effect"] = statement.Effect;
-        if (statement.Principal is var (kind, value))
-            json["Principal"] = value == "*" ? value : new Dictionary<string, string> { [kind] = value };
+        if (statement.Principal is { } principal) json["Principal"] = PrincipalJson(principal.Kind, principal.Value);
         json["Action"] = statement.Actions;
         if (statement.Resources.Length > 0) json["Resource"] = statement.Resources;
-        if (statement.Conditions.Length > 0)
-            json["Condition"] = statement.Conditions.GroupBy(condition => condition.Operator)
-                .ToDictionary(group => group.Key, group => group.ToDictionary(condition => condition.Key, condition => condition.Values));
+        if (statement.Conditions.Length > 0) json["Condition"] = ConditionsByOperator(statement);
         return json;
+    }
+
+    private static object PrincipalJson(string kind, string value) =>
+        value == "*" ? value : new Dictionary<string, string> { [kind] = value };
+
+    private static Dictionary<string, Dictionary<string, string[]>> ConditionsByOperator(Statement statement)
+    {
+        var groups = statement.Conditions.GroupBy(condition => condition.Operator);
+        return groups.ToDictionary(
+            group => group.Key,
+            group => group.ToDictionary(condition => condition.Key, condition => condition.Values));
     }
 }

@@ -3,10 +3,13 @@ using Pulumi.Aws.Ec2;
 
 namespace Quorum.Infra.Components;
 
-/// <summary>The way in by PrivateLink, for accounts and roles that are named: an endpoint service in front of the load balancer.</summary>
+/// <summary>
+/// Lets the named accounts and roles in by PrivateLink, through an endpoint service in front of the load balancer.
+/// </summary>
 public sealed class Sharing : Part
 {
-    public Sharing(InfraConfig config, Discovery discovery, Resource parent) : base("Sharing", "sharing", config, parent)
+    public Sharing(InfraConfig config, Discovery discovery, Resource parent)
+        : base("Sharing", "sharing", config, parent)
     {
         Service = new VpcEndpointService("endpoint-service", new()
         {

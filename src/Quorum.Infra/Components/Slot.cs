@@ -9,7 +9,8 @@ namespace Quorum.Infra.Components;
 /// <summary>One slot: the data volume, and an Auto Scaling group of exactly one instance that attaches it.</summary>
 public sealed class Slot : Part
 {
-    public Slot(InfraConfig config, SlotSpec spec, SlotContext context, Resource parent) : base("Slot", $"slot-{spec.Name}", config, parent)
+    public Slot(InfraConfig config, SlotSpec spec, SlotContext context, Resource parent)
+        : base("Slot", $"slot-{spec.Name}", config, parent)
     {
         Spec = spec;
         Volume = AddVolume(context.Encryption);
@@ -46,23 +47,33 @@ public sealed class Slot : Part
 
     private LaunchTemplate AddTemplate(SlotContext context)
     {
-        var machine = Machine(GroupName, Spec.InstanceType, context.AmiOf(Spec.InstanceType), context.Access.InstanceProfile, hops: 2);
+        var ami = context.AmiOf(Spec.InstanceType);
+        var machine = Machine(GroupName, Spec.InstanceType, ami, context.Access.InstanceProfile, hops: 2);
         machine.UserData = context.Discovery.Zone.ZoneId.Apply(zone => UserData.Base64(Config, Spec, zone));
         machine.VpcSecurityGroupIds = context.Firewall.Slots.Id;
-        // AWS's default, unless the account has another. A new instance has no credits, and would be throttled while it recovers shards.
+
+        // Unlimited is AWS's default, but an account can change that. A new instance has no credits, and would be
+        // throttled while it recovers shards.
         if (InstanceTypes.Find(Spec.InstanceType) is { Burstable: true })
             machine.CreditSpecification = new LaunchTemplateCreditSpecificationArgs { CpuCredits = "unlimited" };
+
         machine.Monitoring = new LaunchTemplateMonitoringArgs { Enabled = true };
-        machine.TagSpecifications.Add(new LaunchTemplateTagSpecificationArgs { ResourceType = "instance", Tags = SlotTags(Spec.Name) });
-        // Not tagged with the slot: user data finds the data volume by that tag.
-        machine.TagSpecifications.Add(new LaunchTemplateTagSpecificationArgs { ResourceType = "volume", Tags = Tags($"{Spec.Name}-root") });
+        machine.TagSpecifications.Add(TagsAtLaunch("instance", SlotTags(Spec.Name)));
+        // The root volume must not have the slot's tag, because the user data finds the data volume by that tag.
+        machine.TagSpecifications.Add(TagsAtLaunch("volume", Tags($"{Spec.Name}-root")));
         machine.UpdateDefaultVersion = true;
         machine.Tags = SlotTags($"{Spec.Name}-template");
+
+        // The image is ignored, or every new AMI that AWS recommends would replace all slots' instances at once.
         var options = Child;
-        // Otherwise every new AMI that AWS recommends would replace the instances of all slots at once.
-        if (!Config.PinsAmiOf(Spec.InstanceType) && !Spec.HasNewProcessor) options.IgnoreChanges.Add("imageId");
+        var keepsItsImage = !Config.PinsAmiOf(Spec.InstanceType) && !Spec.HasNewProcessor;
+        if (keepsItsImage) options.IgnoreChanges.Add("imageId");
+
         return new($"{Spec.Name}-template", machine, options);
     }
+
+    private static LaunchTemplateTagSpecificationArgs TagsAtLaunch(string type, Dictionary<string, string> tags) =>
+        new() { ResourceType = type, Tags = tags };
 
     private void AddGroup(SlotContext context, LaunchTemplate template)
     {
@@ -74,11 +85,19 @@ public sealed class Slot : Part
     }
 }
 
-/// <summary>What every slot stands on.</summary>
-/// <param name="AmiOf">AMI id for an instance type's processor architecture.</param>
+/// <summary>The shared components that every slot needs.</summary>
+/// <param name="AmiOf">Returns the AMI id for an instance type's processor architecture.</param>
 public sealed record SlotContext(
-    Network Network, Firewall Firewall, Encryption Encryption, Discovery Discovery, Access Access, Func<string, string> AmiOf)
+    Network Network,
+    Firewall Firewall,
+    Encryption Encryption,
+    Discovery Discovery,
+    Access Access,
+    Func<string, string> AmiOf)
 {
-    /// <summary>Routes, rules and policies. An agent that starts without them sleeps up to 30 minutes before it tries again.</summary>
+    /// <summary>
+    /// The routes, rules and policies that must exist before an instance boots. An agent that starts without them
+    /// sleeps for up to 30 minutes before it tries again.
+    /// </summary>
     internal Resource[] BeforeTheFirstBoot { get; init; } = [];
 }

@@ -5,13 +5,14 @@ using System.Text.Json.Serialization;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The Systems Manager document that asks the private cluster as its smoke user. Whoever may send this document, and no other, to the
-/// bastion has no shell there and no other user's password: the parameter with the password is fixed here, and what the sender chooses is
-/// checked by Systems Manager and stands in single quotes. The script sends requests to the cluster's nodes only.
+/// The Systems Manager document that queries the private cluster as its smoke user. Whoever may send only this document
+/// to the bastion gets no shell there and no other user's password. The password's parameter is fixed here. Systems
+/// Manager validates the sender's values, and the script has them in single quotes. The script sends requests only to
+/// the cluster's nodes.
 /// </summary>
 public static class SmokeDocument
 {
-    /// <summary>They take turns, so that a password can be rotated without a moment in which none is good.</summary>
+    /// <summary>The two smoke users take turns, so that one password is always valid during a rotation.</summary>
     public static readonly IReadOnlyList<string> Users = ["quorum-smoke-a", "quorum-smoke-b"];
 
     private const int CommandSeconds = 120;
@@ -23,46 +24,58 @@ public static class SmokeDocument
 
     private static readonly string[] ReservedByAws = ["aws", "amazon", "amzn"];
 
-    /// <summary>With a prefix where AWS would refuse the name. No cluster's name has a dot, so it cannot be another cluster's.</summary>
-    public static string Name(string clusterName) => ReservedByAws.Any(start => clusterName.StartsWith(start, StringComparison.Ordinal))
-        ? $"quorum.{clusterName}-smoke"
-        : $"{clusterName}-smoke";
+    /// <summary>
+    /// Returns the document's name, with a prefix where AWS would refuse the plain one. No cluster's name has a dot,
+    /// so the prefixed name cannot be another cluster's.
+    /// </summary>
+    public static string Name(string clusterName)
+    {
+        var isReserved = ReservedByAws.Any(start => clusterName.StartsWith(start, StringComparison.Ordinal));
+        return isReserved ? $"quorum.{clusterName}-smoke" : $"{clusterName}-smoke";
+    }
 
     public static string Arn(InfraConfig config) => config.Arn("ssm", $"document/{Name(config.ClusterName)}");
 
-    public static string Content(InfraConfig config) => JsonSerializer.Serialize(
-        new
+    public static string Content(InfraConfig config)
+    {
+        var parameters = new Dictionary<string, object>
+        {
+            ["do"] = OneOf("Send the requests, or read the next piece of their answers", "run", "piece"),
+            ["id"] = Text("Of the command, chosen by the sender", "^[0-9a-f]{32}$"),
+            ["user"] = OneOf("Which of the two smoke users", [.. Users]),
+            ["body"] = Text("The requests as JSON; gzip, then base64", "^[A-Za-z0-9+/=]*$", ""),
+            ["from"] = Text("Where the next piece begins", "^[0-9]{1,9}$", "0"),
+        };
+        var step = new
+        {
+            action = "aws:runShellScript",
+            name = "ask",
+            inputs = new { timeoutSeconds = $"{CommandSeconds}", runCommand = new[] { Script(config) } },
+        };
+        var document = new
         {
             schemaVersion = "2.2",
             description = $"Asks the Elasticsearch cluster {config.ClusterName} as its smoke user, which can only look",
-            parameters = new Dictionary<string, object>
-            {
-                ["do"] = OneOf("Send the requests, or read the next piece of their answers", "run", "piece"),
-                ["id"] = Text("Of the command, chosen by the sender", "^[0-9a-f]{32}$"),
-                ["user"] = OneOf("Which of the two smoke users", [.. Users]),
-                ["body"] = Text("The requests as JSON; gzip, then base64", "^[A-Za-z0-9+/=]*$", ""),
-                ["from"] = Text("Where the next piece begins", "^[0-9]{1,9}$", "0"),
-            },
-            mainSteps = new[]
-            {
-                new
-                {
-                    action = "aws:runShellScript",
-                    name = "ask",
-                    inputs = new { timeoutSeconds = $"{CommandSeconds}", runCommand = new[] { Script(config) } },
-                },
-            },
-        },
-        Options);
+            parameters,
+            mainSteps = new[] { step },
+        };
+        return JsonSerializer.Serialize(document, Options);
+    }
 
-    // Systems Manager puts the parameters in where their names stand in double braces.
+    // Systems Manager replaces each name in double braces with that parameter's value.
     private static string Script(InfraConfig config) => BastionScript.Text(
         job: null,
-        ("do", "{{ do }}"), ("id", "{{ id }}"), ("user", "{{ user }}"), ("body", "{{ body }}"), ("from", "{{ from }}"),
-        ("password", config.ParameterPath + "/users/{{ user }}"), ("ca", $"{config.ParameterPath}/ca-certificate"),
+        ("do", "{{ do }}"),
+        ("id", "{{ id }}"),
+        ("user", "{{ user }}"),
+        ("body", "{{ body }}"),
+        ("from", "{{ from }}"),
+        ("password", config.ParameterPath + "/users/{{ user }}"),
+        ("ca", $"{config.ParameterPath}/ca-certificate"),
         ("zone", $"{config.DnsZone}:{Firewall.HttpPort}"));
 
-    private static object OneOf(string description, params string[] allowedValues) => new { type = "String", description, allowedValues };
+    private static object OneOf(string description, params string[] allowedValues) =>
+        new { type = "String", description, allowedValues };
 
     private static object Text(string description, string allowedPattern, string? @default = null) =>
         new { type = "String", description, allowedPattern, @default };

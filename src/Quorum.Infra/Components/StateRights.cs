@@ -3,8 +3,9 @@ using static Quorum.Infra.Components.Policy;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// Rights on Pulumi's state and on the key of its secrets. Both are made by hand before the first deployment, and several stacks may share
-/// them: a role gets this stack's objects and no others, so that staging's workflow cannot rewrite production's state.
+/// The rights on Pulumi's state bucket and on the key of its secrets. A person creates both before the first
+/// deployment, and several stacks may share them. A role gets only this stack's objects, so that staging's workflow
+/// cannot rewrite production's state.
 /// </summary>
 internal sealed class StateRights(InfraConfig config, string stack)
 {
@@ -27,30 +28,47 @@ internal sealed class StateRights(InfraConfig config, string stack)
         .. UseKey("EncryptsTheState", "kms:Encrypt"),
     ];
 
-    // Pulumi keeps checkpoint, history, backups and locks of a stack in folders of their own: .pulumi/KIND/PROJECT/STACK…
+    // Pulumi keeps a stack's checkpoint, history, backups and locks in separate folders: .pulumi/KIND/PROJECT/STACK…
     private string Objects => $"arn:aws:s3:::{bucket?.Name}/.pulumi";
 
-    private string[] OfThisStack => [$"{Objects}/*/{InfraProgram.Project}/{stack}.*", $"{Objects}/*/{InfraProgram.Project}/{stack}/*"];
+    private string[] OfThisStack =>
+        [$"{Objects}/*/{InfraProgram.Project}/{stack}.*", $"{Objects}/*/{InfraProgram.Project}/{stack}/*"];
 
     private IEnumerable<Statement> UseKey(string because, string action)
     {
-        if (key is not var (name, region)) yield break;
-        var account = $"arn:aws:kms:{region}:{config.AccountId}:";
-        var alias = name.IndexOf(Alias, StringComparison.Ordinal);
-        // A policy cannot name a key by its alias. The alias is a condition instead.
-        yield return alias < 0
-            ? Allow(because, action, [name.StartsWith("arn:", StringComparison.Ordinal) ? name : $"{account}key/{name}"])
-            : Allow(because, action, [$"{(alias > 0 ? name[..alias] : account)}key/*"],
-                ("ForAnyValue:StringEquals", "kms:ResourceAliases", [name[alias..]]));
+        if (key is null) return [];
+
+        var (name, region) = key.Value;
+        var accountPrefix = $"arn:aws:kms:{region}:{config.AccountId}:";
+        var aliasStart = name.IndexOf(Alias, StringComparison.Ordinal);
+        if (aliasStart < 0)
+        {
+            var keyArn = name.StartsWith("arn:", StringComparison.Ordinal) ? name : $"{accountPrefix}key/{name}";
+            return [Allow(because, action, [keyArn])];
+        }
+
+        // A policy cannot name a key by its alias, so the alias becomes a condition.
+        var arnPrefix = aliasStart > 0 ? name[..aliasStart] : accountPrefix;
+        var alias = name[aliasStart..];
+        return
+        [
+            Allow(because, action, [$"{arnPrefix}key/*"], ("ForAnyValue:StringEquals", "kms:ResourceAliases", [alias])),
+        ];
     }
 
-    /// <summary><c>scheme://name?region=…</c>; null for a URL of another kind, which needs no rights on AWS.</summary>
+    /// <summary>Parses <c>scheme://name?region=…</c>.</summary>
+    /// <returns>Null for a URL with another scheme, which needs no rights on AWS.</returns>
     private static (string Name, string Region)? Parse(InfraConfig config, string url, string scheme)
     {
         if (!url.StartsWith(scheme, StringComparison.Ordinal)) return null;
+
         var parts = url[scheme.Length..].Split('?', 2);
-        const string region = "region=";
-        var given = parts[^1].Split('&').FirstOrDefault(option => option.StartsWith(region, StringComparison.Ordinal));
-        return (parts[0].Trim('/'), given?[region.Length..] ?? config.Region);
+        var name = parts[0].Trim('/');
+        var options = parts[^1].Split('&');
+
+        const string regionPrefix = "region=";
+        var regionOption = options.FirstOrDefault(option => option.StartsWith(regionPrefix, StringComparison.Ordinal));
+        var region = regionOption?[regionPrefix.Length..] ?? config.Region;
+        return (name, region);
     }
 }
