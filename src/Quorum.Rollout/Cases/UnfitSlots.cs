@@ -2,30 +2,52 @@ using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout.Cases;
 
-/// <summary>A slot is in the cluster, but cannot take its shards. No waiting helps.</summary>
+/// <summary>Handles a slot that is in the cluster but cannot take its shards. Waiting does not help it.</summary>
 internal static class UnfitSlots
 {
-    /// <summary>The cause may have gone with the process on which they failed. Only what fails again is held against a slot.</summary>
+    /// <summary>
+    /// Retries failed copies once, because the cause may have ended with the process on which they failed. Only a copy
+    /// that fails again counts against a slot.
+    /// </summary>
     public static Decision? FailedCopiesAreTriedAgain(RollView view)
     {
-        if (!HasWork(view) || ShardRules.Failed(view).FirstOrDefault()?.Failure is not { } failure) return null;
-        if (view.Memory.RetriedAt is not { } retried) return new Decision(DecisionKind.Retry, failure.On);
-        var settled = retried + view.Policy.StaleReadWindow;
+        if (!HasWork(view)) return null;
+
+        var failure = ShardRules.Failed(view).FirstOrDefault()?.Failure;
+        if (failure is null) return null;
+        if (view.Memory.RetriedAt is not { } retriedAt) return new Decision(DecisionKind.Retry, failure.On);
+
+        var settledAt = retriedAt + view.Policy.StaleReadWindow;
+        if (view.Now >= settledAt) return null;
+
         var why = new Finding(AllRules.KeepsShards.Name, failure.Reason, ShardRules.TryAgain);
-        return view.Now < settled ? new Decision(DecisionKind.Wait, failure.On, WaitFor.Recovery, why, Until: settled) : null;
+        return new Decision(DecisionKind.Wait, failure.On, WaitFor.Recovery, why, Until: settledAt);
     }
 
     public static Decision? NeedAWayOut(RollView view)
     {
         var unfit = view.Unfit & view.Up;
-        if (unfit.IsEmpty || !HasWork(view) || AllRules.KeepsShards.Check(view, SlotSet.Empty) is not { } found) return null;
+        if (unfit.IsEmpty || !HasWork(view)) return null;
+
+        var finding = AllRules.KeepsShards.Check(view, SlotSet.Empty);
+        if (finding is null) return null;
+
+        return TurnsBack(view, unfit)
+            ? new Decision(DecisionKind.TurnBack, unfit, Why: finding)
+            : Decider.Halt(finding, unfit);
+    }
+
+    private static bool TurnsBack(RollView view, SlotSet unfit)
+    {
         var record = view.Record;
-        var goesBack = view.Policy.AutomaticRollback
+        var mayTurnBack = view.Policy.AutomaticRollback
             && record is { Direction: RollDirection.Forward, ChangesRoles: false }
             && view.MayGoBack
-            && !view.Goal.Refreshes
-            && !(unfit & record.TouchedSlots).Where(slot => record.PreviousOf(slot) is not null).IsEmpty;
-        return goesBack ? new Decision(DecisionKind.TurnBack, unfit, Why: found) : Decider.Halt(found, unfit);
+            && !view.Goal.Refreshes;
+        if (!mayTurnBack) return false;
+
+        var withPreviousRevision = (unfit & record.TouchedSlots).Where(slot => record.PreviousOf(slot) is not null);
+        return !withPreviousRevision.IsEmpty;
     }
 
     private static bool HasWork(RollView view) => !(view.Outdated | view.Record.TouchedSlots).IsEmpty;

@@ -5,8 +5,8 @@ using System.Text;
 namespace Quorum.Rollout;
 
 /// <summary>The <c>node.attr</c> settings that a slot gets with its next revision.</summary>
-/// <param name="Values">Null for a value that only the node can fill in.</param>
-/// <param name="AreAll">Nothing else in the image can set one.</param>
+/// <param name="Values">The values by name. A value is null when only the node can fill it in.</param>
+/// <param name="AreAll">True when nothing else in the image can set an attribute.</param>
 internal sealed record PlannedAttributes(IReadOnlyDictionary<string, string?> Values, bool AreAll);
 
 /// <summary>The <c>require</c>, <c>include</c> and <c>exclude</c> settings of an index or of the cluster.</summary>
@@ -19,47 +19,54 @@ internal sealed class AllocationFilter
 
     private AllocationFilter(List<Rule> rules) => _rules = rules;
 
-    /// <summary>Stands for the filter in a roll's record. Names are left out, because a drain changes them.</summary>
-    public string Key => field ??= Convert.ToHexStringLower(
-        SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', _rules.Where(rule => rule.Attribute != "_name").Select(rule => rule.Text))))
-            .AsSpan(0, KeyBytes));
+    /// <summary>
+    /// Identifies the filter in a roll's record. The key leaves out node names, because a drain changes them.
+    /// </summary>
+    public string Key => field ??= ComputeKey();
 
-    /// <param name="settings">Each as <c>name=value</c>.</param>
-    /// <returns>Null when none of them is a filter. Tiers are no filter here.</returns>
+    /// <param name="settings">The settings, each written as <c>name=value</c>.</param>
+    /// <returns>Null when none of the settings is a filter. Tier settings do not count as filters.</returns>
     public static AllocationFilter? Of(IEnumerable<string> settings)
     {
-        List<Rule> rules =
-        [
-            .. from text in settings.Order(StringComparer.Ordinal)
-               let setting = text.Split('=', 2)
-               let name = setting[0].Split(Infix, 2)[^1].Split('.', 2)
-               let patterns = setting[^1].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-               where name is ["require" or "include" or "exclude", not ("_tier" or "_tier_preference")] && patterns.Length > 0
-               select new Rule(text, name[0], name[1], patterns),
-        ];
+        var rules = settings.Order(StringComparer.Ordinal).Select(ParseRule).OfType<Rule>().ToList();
         return rules.Count == 0 ? null : new(rules);
     }
 
     public bool Admits(NodeView node) => Admits(attribute => ValueOf(node, attribute));
 
-    /// <summary>Whatever it says of names.</summary>
-    public bool AdmitsAttributesOf(NodeView node) => Admits(attribute => attribute == "_name" ? null : ValueOf(node, attribute));
+    /// <summary>Returns whether the filter admits the node when rules about node names are ignored.</summary>
+    public bool AdmitsAttributesOf(NodeView node) =>
+        Admits(attribute => attribute == "_name" ? null : ValueOf(node, attribute));
 
-    /// <summary>Whether it will admit the slot as it is planned. What cannot be known yet is no obstacle.</summary>
-    /// <param name="node">Null while the slot has none.</param>
+    /// <summary>
+    /// Returns whether the filter will admit the slot as planned. A value that is not known yet passes.
+    /// </summary>
+    /// <param name="node">Null while the slot has no node.</param>
     public bool Admits(RollSlot slot, NodeView? node) => Admits(attribute => attribute switch
     {
         "_name" => slot.Name,
         "zone" => slot.Zone,
         _ when slot.Attributes?.Value is { } planned && planned.Values.TryGetValue(attribute, out var value) => value,
-        // Elasticsearch's own attributes begin with an underscore, or have a dot.
-        _ when slot.Attributes?.Value.AreAll == true && attribute is not ['_', ..] && !attribute.Contains('.') => "",
+        _ when slot.Attributes?.Value.AreAll == true && !IsBuiltIn(attribute) => "",
         _ when node is not null => ValueOf(node, attribute),
         "_id" => "new",
         _ => null,
     });
 
     public override string ToString() => string.Join(" and ", _rules.Select(rule => rule.Text));
+
+    private static Rule? ParseRule(string text)
+    {
+        var setting = text.Split('=', 2);
+        var name = setting[0].Split(Infix, 2)[^1].Split('.', 2);
+        if (name is not ["require" or "include" or "exclude", not ("_tier" or "_tier_preference")]) return null;
+
+        var patterns = setting[^1].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        return patterns.Length > 0 ? new Rule(text, Kind: name[0], Attribute: name[1], patterns) : null;
+    }
+
+    /// <summary>Elasticsearch's own attributes begin with an underscore or contain a dot.</summary>
+    private static bool IsBuiltIn(string attribute) => attribute is ['_', ..] || attribute.Contains('.');
 
     private static string ValueOf(NodeView node, string attribute) => attribute switch
     {
@@ -69,7 +76,16 @@ internal sealed class AllocationFilter
         _ => node.Attributes?.GetValueOrDefault(attribute) ?? "",
     };
 
-    /// <param name="valueOf">Empty when the node does not have the attribute; null when that is not known.</param>
+    private string ComputeKey()
+    {
+        var texts = _rules.Where(rule => rule.Attribute != "_name").Select(rule => rule.Text);
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', texts)));
+        return Convert.ToHexStringLower(hash.AsSpan(0, KeyBytes));
+    }
+
+    /// <param name="valueOf">
+    /// Returns an empty string when the node lacks the attribute, and null when the value is not known.
+    /// </param>
     private bool Admits(Func<string, string?> valueOf)
     {
         var includes = _rules.FindAll(rule => rule.Kind == "include");
@@ -82,7 +98,8 @@ internal sealed class AllocationFilter
     {
         public bool Admits(string value)
         {
-            var matches = Patterns.Count(pattern => FileSystemName.MatchesSimpleExpression(pattern, value, ignoreCase: false));
+            var matches = Patterns.Count(
+                pattern => FileSystemName.MatchesSimpleExpression(pattern, value, ignoreCase: false));
             return Kind switch
             {
                 "require" => matches == Patterns.Length,

@@ -2,72 +2,109 @@ using static Quorum.Rollout.Reshaping.ReshapeDecider;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>A slot gives up its copies, then its vote. Only then is it stopped, or restarted with other roles.</summary>
+/// <summary>
+/// Decides how slots depart. A slot gives up its copies and then its vote. Only then is it stopped, or restarted with
+/// other roles.
+/// </summary>
 internal static class Departures
 {
     public static ReshapeDecision? SlotsAreStopping(ReshapeView view)
     {
         var slots = view.Ending & (view.Shape.Leaving | view.Marks.All);
         if (slots.IsEmpty) return null;
-        return Wait(view, ReshapeReason.Stopping(view, slots), view.Policy.StopTimeout + view.Policy.StopGrace, slots);
+
+        var patience = view.Policy.StopTimeout + view.Policy.StopGrace;
+        return Wait(view, ReshapeReason.Stopping(view, slots), patience, slots);
     }
 
     public static ReshapeDecision? ASlotChangesItsRoles(ReshapeView view)
     {
-        if (view.Next(view.Changing) is not { IsEmpty: false } slot) return null;
+        var slot = view.Next(view.Changing);
+        if (slot.IsEmpty) return null;
+
         return Drain(view, slot.Where(view.MustBeEmptied))
             ?? LeaveVoting(view, slot & view.LosingVote)
             ?? Blocked(view, slot)
             ?? new(ReshapeKind.ChangeRoles, slot);
     }
 
-    /// <summary>All at once, so that no copy moves twice.</summary>
+    /// <summary>Drains all leaving slots at once, so that no copy moves twice.</summary>
     public static ReshapeDecision? LeavingSlotsHoldCopies(ReshapeView view) => Drain(view, view.ToStop);
 
-    public static ReshapeDecision? SlotsWithoutAVoteLeave(ReshapeView view) =>
-        view.ToStop - view.LosingVote is { IsEmpty: false } slots ? Stop(view, slots) : null;
+    public static ReshapeDecision? SlotsWithoutAVoteLeave(ReshapeView view)
+    {
+        var slots = view.ToStop - view.LosingVote;
+        return slots.IsEmpty ? null : Stop(view, slots);
+    }
 
-    public static ReshapeDecision? AMasterLeaves(ReshapeView view) =>
-        view.Next(view.ToStop) is { IsEmpty: false } slot ? LeaveVoting(view, slot) ?? Stop(view, slot) : null;
+    public static ReshapeDecision? AMasterLeaves(ReshapeView view)
+    {
+        var slot = view.Next(view.ToStop);
+        if (slot.IsEmpty) return null;
 
-    /// <summary>The rules are asked once more, because somebody else may have stopped a slot that was not empty.</summary>
+        return LeaveVoting(view, slot) ?? Stop(view, slot);
+    }
+
+    /// <summary>Checks the rules once more, because somebody else may have stopped a slot that was not empty.</summary>
     public static ReshapeDecision AllHaveLeft(ReshapeView view)
     {
-        var (leaving, services) = (view.Shape.Leaving, view.Shape.Leaving - view.Slots.Missing);
-        if (!leaving.IsEmpty && Blocked(view, leaving) is { } blocked) return blocked;
+        var leaving = view.Shape.Leaving;
+        var blocked = leaving.IsEmpty ? null : Blocked(view, leaving);
+        if (blocked is not null) return blocked;
+
+        var services = leaving - view.Slots.Missing;
         return services.IsEmpty ? new(ReshapeKind.Complete, leaving) : new(ReshapeKind.Remove, services);
     }
 
-    /// <summary>Goes by the shard table: a shutdown record says COMPLETE even of a node that holds copies which cannot move.</summary>
+    /// <summary>
+    /// Drains the slots until the shard table shows them empty. A shutdown record cannot tell that: it says COMPLETE
+    /// even for a node that holds copies which cannot move.
+    /// </summary>
     private static ReshapeDecision? Drain(ReshapeView view, SlotSet slots)
     {
-        var (record, filter) = view.Unmarked(slots);
-        if (!(record | filter).IsEmpty) return new(ReshapeKind.Drain, record | filter);
-        if (!view.Cluster.Shards.Any(shard => shard.Placed.Overlaps(slots))) return null;
+        var (needRecord, needFilter) = view.Unmarked(slots);
+        var unmarked = needRecord | needFilter;
+        if (!unmarked.IsEmpty) return new(ReshapeKind.Drain, unmarked);
+
+        var holdCopies = view.Cluster.Shards.Any(shard => shard.Placed.Overlaps(slots));
+        if (!holdCopies) return null;
+
         // A shard does not move while it is being copied into a snapshot.
-        return view.Cluster is { Relocating: 0, Initializing: 0, SnapshotsInFlight: 0 }
+        var isStalled = view.Cluster is { Relocating: 0, Initializing: 0, SnapshotsInFlight: 0 };
+        return isStalled
             ? Wait(view, ReshapeReason.Stalled(view, slots), view.Policy.ShortBudget, slots)
             : Wait(view, ReshapeReason.Draining(view, slots), TimeSpan.MaxValue, slots);
     }
 
     private static ReshapeDecision? LeaveVoting(ReshapeView view, SlotSet slot)
     {
-        if (!slot.IsWithin(view.Marks.Excluded))
-        {
-            if (ReshapeReason.ExclusionOfOthers(view) is { } theirs) return Wait(view, theirs, view.Policy.ShortBudget, slot);
-            return Blocked(view, slot) ?? new(ReshapeKind.LeaveVoting, slot);
-        }
-        return view.Cluster.Voters.Overlaps(slot) ? Wait(view, ReshapeReason.StillVotes(view, slot), view.Policy.ShortBudget, slot) : null;
+        if (!slot.IsWithin(view.Marks.Excluded)) return ExcludeFromVoting(view, slot);
+        if (!view.Cluster.Voters.Overlaps(slot)) return null;
+
+        return Wait(view, ReshapeReason.StillVotes(view, slot), view.Policy.ShortBudget, slot);
+    }
+
+    private static ReshapeDecision ExcludeFromVoting(ReshapeView view, SlotSet slot)
+    {
+        var theirs = ReshapeReason.ExclusionOfOthers(view);
+        if (theirs is not null) return Wait(view, theirs, view.Policy.ShortBudget, slot);
+
+        return Blocked(view, slot) ?? new(ReshapeKind.LeaveVoting, slot);
     }
 
     private static ReshapeDecision Stop(ReshapeView view, SlotSet slots)
     {
-        var recorded = view.Slots.Memory.PreparedAt ?? view.Slots.Memory.StartedAt;
-        if (slots.Overlaps(view.Marks.Recorded) && view.Slots.Now - recorded < view.Policy.BalancerDrain)
-            return Wait(view, ReshapeReason.Balancer, TimeSpan.MaxValue, slots);
+        var recordedAt = view.Slots.Memory.PreparedAt ?? view.Slots.Memory.StartedAt;
+        var mayGetConnections = slots.Overlaps(view.Marks.Recorded)
+            && view.Slots.Now - recordedAt < view.Policy.BalancerDrain;
+        if (mayGetConnections) return Wait(view, ReshapeReason.Balancer, TimeSpan.MaxValue, slots);
+
         return Blocked(view, slots) ?? new(ReshapeKind.Stop, slots);
     }
 
-    private static ReshapeDecision? Blocked(ReshapeView view, SlotSet slots) =>
-        ReshapeRules.Check(view, slots) is { } found ? Wait(view, found, found.Patience, slots) : null;
+    private static ReshapeDecision? Blocked(ReshapeView view, SlotSet slots)
+    {
+        var finding = ReshapeRules.Check(view, slots);
+        return finding is null ? null : Wait(view, finding, finding.Patience, slots);
+    }
 }

@@ -2,18 +2,22 @@ using System.Collections.Immutable;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>The master and data roles of every slot at one point of the way. A slot that is not there has none.</summary>
+/// <summary>
+/// Holds the master and data roles of every slot at one point of a reshaping. A slot that does not exist has none.
+/// </summary>
 internal readonly struct Layout(ImmutableArray<SlotRoles> roles)
 {
     public SlotRoles this[int slot] => roles[slot].Duties();
 
-    public static Layout Of(Goal goal, Func<int, SlotRoles> rolesOf) => new([.. Enumerable.Range(0, goal.Slots.Length).Select(rolesOf)]);
+    public static Layout Of(Goal goal, Func<int, SlotRoles> rolesOf) =>
+        new([.. Enumerable.Range(0, goal.Slots.Length).Select(rolesOf)]);
 
-    public static string NameOf(SlotRoles tier) => Enum.IsDefined(tier) ? $"data_{tier.ToString().ToLowerInvariant()}" : "data";
+    public static string NameOf(SlotRoles tier) =>
+        Enum.IsDefined(tier) ? $"data_{tier.ToString().ToLowerInvariant()}" : "data";
 
     public Layout With(int slot, SlotRoles given) => new(roles.SetItem(slot, given));
 
-    /// <summary>Slots with one of these roles.</summary>
+    /// <summary>Returns the slots that have any of these roles.</summary>
     public SlotSet Serving(SlotRoles wanted)
     {
         var slots = SlotSet.Empty;
@@ -24,7 +28,9 @@ internal readonly struct Layout(ImmutableArray<SlotRoles> roles)
         return slots;
     }
 
-    /// <summary>Where Elasticsearch puts the shard: on the first of its tiers that has a node.</summary>
+    /// <summary>
+    /// Returns the tier in which Elasticsearch puts the shard: the first of its tiers that has a node.
+    /// </summary>
     public SlotRoles TierOf(ShardView shard)
     {
         foreach (var tier in shard.Tiers)

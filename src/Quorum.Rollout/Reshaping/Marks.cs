@@ -4,13 +4,15 @@ using System.IO.Enumeration;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// What a reshaping sets in the cluster: remove records, names in the allocation filter, voting exclusions. Each says that it is ours,
-/// so any later run can take it back without a stored record. Filters and exclusions have no field for a reason, so there each of our
-/// names is written together with a signed twin that matches no node.
+/// Reads the marks that a reshaping sets in the cluster: remove records, names in the allocation filter and voting
+/// exclusions. Each mark says that it is ours, so any later run can take it back without a stored record. Filters and
+/// exclusions have no field for a reason, so each of our names there comes with a signed twin that matches no node.
 /// </summary>
 internal sealed class Marks
 {
-    private const string ReasonPrefix = "quorum-reshape:", Signature = ".by-quorum", Filter = "cluster.routing.allocation.exclude._name=";
+    private const string ReasonPrefix = "quorum-reshape:";
+    private const string Signature = ".by-quorum";
+    private const string Filter = "cluster.routing.allocation.exclude._name=";
 
     private readonly ClusterSnapshot _cluster;
     private readonly Goal _goal;
@@ -18,10 +20,10 @@ internal sealed class Marks
 
     public Marks(ClusterSnapshot cluster, Goal goal)
     {
-        (_cluster, _goal) = (cluster, goal);
-        _filter = cluster.StuckSettings.FirstOrDefault(IsFilter) is { } setting
-            ? [.. setting[Filter.Length..].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)]
-            : [];
+        _cluster = cluster;
+        _goal = goal;
+        _filter = NamesInFilter(cluster);
+
         Filtered = SlotsOf(Ours(_filter));
         Recorded = SlotsOf(cluster.ShutdownRecords.Where(IsOurs).Select(NameIn));
         Excluded = SlotsOf(Ours(cluster.VotingExclusions));
@@ -31,13 +33,12 @@ internal sealed class Marks
 
     public SlotSet Recorded { get; }
 
-    /// <summary>From voting.</summary>
+    /// <summary>The slots that we excluded from voting.</summary>
     public SlotSet Excluded { get; }
 
     public SlotSet All => Filtered | Recorded | Excluded;
 
-    public SlotSet FilteredByOthers => _filter.IsEmpty ? SlotSet.Empty : _goal.All.Where(slot =>
-        Theirs(_filter).Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, _goal.Slots[slot].Name, ignoreCase: false)));
+    public SlotSet FilteredByOthers => _filter.IsEmpty ? SlotSet.Empty : _goal.All.Where(IsFilteredByOthers);
 
     public ImmutableArray<string> ExcludedByOthers => Theirs(_cluster.VotingExclusions);
 
@@ -45,16 +46,19 @@ internal sealed class Marks
 
     public static string[] Signed(string slot) => [slot, slot + Signature];
 
-    public static bool IsOurs(ShutdownRecord record) => record.Reason.StartsWith(ReasonPrefix, StringComparison.Ordinal);
+    public static bool IsOurs(ShutdownRecord record) =>
+        record.Reason.StartsWith(ReasonPrefix, StringComparison.Ordinal);
 
-    /// <summary>The slots that we put into a filter or among the voting exclusions.</summary>
-    public static IEnumerable<string> Ours(IEnumerable<string> names) =>
-        names.Where(name => name.EndsWith(Signature, StringComparison.Ordinal)).Select(name => name[..^Signature.Length]);
+    /// <summary>Returns the slots that we put into a filter or among the voting exclusions.</summary>
+    public static IEnumerable<string> Ours(IEnumerable<string> names) => names
+        .Where(name => name.EndsWith(Signature, StringComparison.Ordinal))
+        .Select(name => name[..^Signature.Length]);
 
-    /// <summary>The filter with other people's names as they are, and exactly these slots as ours.</summary>
-    public IReadOnlyList<string> FilterOf(SlotSet slots) => [.. Theirs(_filter), .. _goal.NamesOf(slots).SelectMany(Signed)];
+    /// <summary>Returns a filter that keeps other people's names and has exactly these slots as ours.</summary>
+    public IReadOnlyList<string> FilterOf(SlotSet slots) =>
+        [.. Theirs(_filter), .. _goal.NamesOf(slots).SelectMany(Signed)];
 
-    // "Beyond" includes the marks of slots that no longer exist.
+    // A mark is "beyond" the slots when it is on any other slot, including one that no longer exists.
     public IEnumerable<ShutdownRecord> RecordsBeyond(SlotSet slots) =>
         _cluster.ShutdownRecords.Where(record => IsOurs(record) && IsBeyond(slots, NameIn(record)));
 
@@ -62,16 +66,29 @@ internal sealed class Marks
 
     public bool ExcludesBeyond(SlotSet slots) => Ours(_cluster.VotingExclusions).Any(name => IsBeyond(slots, name));
 
-    /// <summary>The cluster as a roll shall see it: neither our marks nor anybody's filter on a leaving slot are leftovers.</summary>
+    /// <summary>
+    /// Returns the cluster as a roll should see it. Our marks, and anybody's filter on a leaving slot, are hidden
+    /// because they are not leftovers.
+    /// </summary>
     public ClusterSnapshot Hidden(IReadOnlyList<string> leaving)
     {
-        var (settings, filter) = (_cluster.StuckSettings.RemoveAll(IsFilter), Theirs(_filter).RemoveAll(leaving.Contains));
+        var settings = _cluster.StuckSettings.RemoveAll(IsFilter);
+        var filter = Theirs(_filter).RemoveAll(leaving.Contains);
         return _cluster with
         {
             ShutdownRecords = _cluster.ShutdownRecords.RemoveAll(IsOurs),
             VotingExclusions = ExcludedByOthers,
             StuckSettings = filter.IsEmpty ? settings : settings.Add(Filter + string.Join(',', filter)),
         };
+    }
+
+    private static ImmutableArray<string> NamesInFilter(ClusterSnapshot cluster)
+    {
+        var setting = cluster.StuckSettings.FirstOrDefault(IsFilter);
+        if (setting is null) return [];
+
+        var names = setting[Filter.Length..];
+        return [.. names.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
     }
 
     private static bool IsFilter(string setting) => setting.StartsWith(Filter, StringComparison.Ordinal);
@@ -83,5 +100,12 @@ internal sealed class Marks
 
     private bool IsBeyond(SlotSet slots, string name) => !slots.Contains(_goal.IndexOf(name));
 
-    private SlotSet SlotsOf(IEnumerable<string> names) => SlotSet.Of(names.Select(_goal.IndexOf).Where(slot => slot >= 0));
+    private bool IsFilteredByOthers(int slot)
+    {
+        var name = _goal.Slots[slot].Name;
+        return Theirs(_filter).Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
+    }
+
+    private SlotSet SlotsOf(IEnumerable<string> names) =>
+        SlotSet.Of(names.Select(_goal.IndexOf).Where(slot => slot >= 0));
 }

@@ -4,7 +4,9 @@ using static Quorum.Rollout.Rules.WaysOut;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>Everything that speaks against a reshaping before it begins. A cluster that only grows is never refused.</summary>
+/// <summary>
+/// Finds every reason to refuse a reshaping before it begins. A cluster that only grows is never refused.
+/// </summary>
 internal static class Refusals
 {
     private static readonly Func<ReshapeView, IEnumerable<Finding?>>[] All =
@@ -17,17 +19,28 @@ internal static class Refusals
         DataHasNoPlace,
     ];
 
-    public static ImmutableArray<Finding> Of(ReshapeView view) =>
-        (view.Changing | view.ToStop).IsEmpty ? [] : [.. All.SelectMany(find => find(view)).OfType<Finding>()];
+    public static ImmutableArray<Finding> Of(ReshapeView view)
+    {
+        if ((view.Changing | view.ToStop).IsEmpty) return [];
 
-    /// <summary>No copy moves to an older node, so there would be no way back to the slots that were drained.</summary>
+        return [.. All.SelectMany(find => find(view)).OfType<Finding>()];
+    }
+
+    /// <summary>
+    /// Refuses a new version together with a new shape. No copy moves to an older node, so the copies could not return
+    /// to the slots that were drained.
+    /// </summary>
     private static IEnumerable<Finding> VersionChangesToo(ReshapeView view)
     {
         // Slots that are down for good must not keep an upgrade from being finished.
         if (view.Changing.IsEmpty && !view.ToStop.Overlaps(view.Cluster.Joined)) yield break;
+
         var wanted = view.Shape.Declared.Slots[0].Version;
-        if (!wanted.IsKnown || view.Cluster.Nodes.FirstOrDefault(node => node is not null && node.Version != wanted) is not { } other)
-            yield break;
+        if (!wanted.IsKnown) yield break;
+
+        var other = view.Cluster.Nodes.FirstOrDefault(node => node is not null && node.Version != wanted);
+        if (other is null) yield break;
+
         yield return new(
             "version-and-shape",
             $"Elasticsearch would go from {other.Version} to {wanted} while slots leave or change their roles: "
@@ -39,42 +52,61 @@ internal static class Refusals
     {
         const string rule = "ha-cluster";
         var masters = view.Declared.Serving(SlotRoles.Master).Count;
-        if (view.LosingVote.IsEmpty || masters >= (view.Policy.SkipRules.Contains(rule) ? 1 : ReshapeRules.LeastVoters)) yield break;
+        var least = view.Policy.SkipRules.Contains(rule) ? 1 : ReshapeRules.LeastVoters;
+        if (view.LosingVote.IsEmpty || masters >= least) yield break;
+
         yield return new(
             rule,
-            $"{Count(masters, "master")} would be left without {view.Goal.Names(view.LosingVote)}, and it takes three to survive a failure",
+            $"{Count(masters, "master")} would be left without {view.Goal.Names(view.LosingVote)}, "
+                + "and it takes three to survive a failure",
             $"declare a master in each of three zones; {OrSkip(rule)}");
     }
 
-    /// <summary>New indices go to the content tier and new data streams to the hot one, so these two are needed even when empty.</summary>
+    /// <summary>
+    /// Refuses to remove a tier that is in use. The content and hot tiers are needed even when empty, because new
+    /// indices and new data streams go there.
+    /// </summary>
     private static IEnumerable<Finding> TierLosesItsLastNode(ReshapeView view)
     {
         var shards = view.Cluster.Shards.ToLookup(view.Present.TierOf);
         foreach (var tier in shards.Select(group => group.Key).Union([SlotRoles.Content, SlotRoles.Hot]))
         {
-            if (view.Present.Serving(tier).IsEmpty || !view.Declared.Serving(tier).IsEmpty) continue;
-            var name = Layout.NameOf(tier);
-            var (loss, keep) = ($"tier {name} would lose its last node", $"keep a group with the role {name}");
-            yield return shards[tier].FirstOrDefault() is not { } first
-                ? new("tier-last-node", $"{loss}, and new indices need one", keep)
-                : new(
-                    "tier-vanishes",
-                    $"{loss}, and holds {Size(shards[tier].Sum(Room.BytesOf))} of {Room.Indices(shards[tier])}",
-                    $"{keep}, or first move each index to a tier that stays: PUT /{first.Index}/_settings "
-                        + """{"index.routing.allocation.include._tier_preference":"data_hot"}""");
+            var vanishes = !view.Present.Serving(tier).IsEmpty && view.Declared.Serving(tier).IsEmpty;
+            if (vanishes) yield return LossOf(tier, shards[tier]);
         }
     }
 
-    /// <summary>At the end, and on the way there while a slot that changes its roles is empty.</summary>
+    private static Finding LossOf(SlotRoles tier, IEnumerable<ShardView> shards)
+    {
+        var name = Layout.NameOf(tier);
+        var loss = $"tier {name} would lose its last node";
+        var keep = $"keep a group with the role {name}";
+
+        var first = shards.FirstOrDefault();
+        if (first is null) return new("tier-last-node", $"{loss}, and new indices need one", keep);
+
+        return new(
+            "tier-vanishes",
+            $"{loss}, and holds {Size(shards.Sum(Room.BytesOf))} of {Room.Indices(shards)}",
+            $"{keep}, or first move each index to a tier that stays: PUT /{first.Index}/_settings "
+                + """{"index.routing.allocation.include._tier_preference":"data_hot"}""");
+    }
+
+    /// <summary>
+    /// Checks that the data fits at the end, and also on the way, while a slot that changes its roles is empty.
+    /// </summary>
     private static IEnumerable<Finding> DataHasNoPlace(ReshapeView view)
     {
         var found = new Room(view, view.Present, view.Declared, SlotSet.Empty).Lacks();
+
         var layout = view.Present;
         foreach (var slot in view.InOrder(view.Changing))
         {
-            if (found.Count == 0 && view.MustBeEmptied(slot)) found = new Room(view, layout, layout, SlotSet.Of(slot)).Lacks();
+            if (found.Count == 0 && view.MustBeEmptied(slot))
+                found = new Room(view, layout, layout, SlotSet.Of(slot)).Lacks();
             layout = layout.With(slot, view.Declared[slot]);
         }
+
         return found;
     }
 }

@@ -1,6 +1,8 @@
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>The decision of a reshaping. Like <see cref="Decider"/>, it is a pure function of what was observed.</summary>
+/// <summary>
+/// Decides the next step of a reshaping. Like <see cref="Decider"/>, it is a pure function of what was observed.
+/// </summary>
 internal static class ReshapeDecider
 {
     /// <summary>The first case that applies decides, and the last one always applies.</summary>
@@ -31,13 +33,19 @@ internal static class ReshapeDecider
 
     public static ReshapeDecision Halt(Finding why) => new(ReshapeKind.Halt) { Why = [why] };
 
-    /// <summary>Waits as long as the patience lasts, then halts with the same finding. Waits that take turns end too.</summary>
+    /// <summary>
+    /// Waits as long as the patience lasts, and then halts with the same finding. The budget for progress also ends
+    /// waits whose reasons alternate.
+    /// </summary>
     public static ReshapeDecision Wait(ReshapeView view, Finding why, TimeSpan patience, SlotSet slots = default)
     {
-        var (wait, memory, now) = (new ReshapeDecision(ReshapeKind.Wait, slots) { Why = [why] }, view.Slots.Memory, view.Slots.Now);
-        var isOver = patience <= TimeSpan.Zero
-            || (memory.Waiting == wait.Key && now - memory.WaitingSince > patience)
-            || now - memory.LastActionAt > view.Policy.NoProgressBudget;
-        return isOver ? wait with { Kind = ReshapeKind.Halt } : wait;
+        var wait = new ReshapeDecision(ReshapeKind.Wait, slots) { Why = [why] };
+        var memory = view.Slots.Memory;
+        var now = view.Slots.Now;
+
+        var cannotHelp = patience <= TimeSpan.Zero;
+        var hasWaitedTooLong = memory.Waiting == wait.Key && now - memory.WaitingSince > patience;
+        var makesNoProgress = now - memory.LastActionAt > view.Policy.NoProgressBudget;
+        return cannotHelp || hasWaitedTooLong || makesNoProgress ? wait with { Kind = ReshapeKind.Halt } : wait;
     }
 }

@@ -38,7 +38,7 @@ public enum ReshapeKind
 /// <summary>The next thing to do, and why.</summary>
 public sealed record ReshapeDecision(ReshapeKind Kind, SlotSet Slots = default)
 {
-    /// <summary>What is waited for, or everything that speaks against going on.</summary>
+    /// <summary>Holds what the run waits for, or every reason not to go on.</summary>
     public ImmutableArray<Finding> Why { get; init; } = [];
 
     internal WaitKey Key => new(WaitFor.Rule, Why.FirstOrDefault()?.Name);

@@ -3,8 +3,9 @@ using System.Collections.Immutable;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Observe, decide, act, wait, until the cluster has its declared shape. Nothing is stored: whatever kills the driver, the next run reads
-/// ECS and Elasticsearch and goes on, also towards another shape. With nothing to reshape it is a plain roll. One instance is for one run.
+/// Observes, decides, acts and waits until the cluster has its declared shape. The driver stores nothing: if it is
+/// killed, the next run reads ECS and Elasticsearch and goes on, even towards another shape. With nothing to reshape,
+/// it does a plain roll. One instance serves one run.
 /// </summary>
 public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
 {
@@ -15,10 +16,10 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
     private RollLock _lock = null!;
     private ReshapeActions _actions = null!;
     private string? _lastTold;
-    private int _count;
-    private bool _isReady;
+    private int _actionCount;
+    private bool _hasCalledBeforeFirstStep;
 
-    /// <summary>This run has seen more to do than a plain roll.</summary>
+    /// <summary>True once this run has seen more to do than a plain roll.</summary>
     private bool _reshapes;
 
     public async ValueTask<ReshapeResult> RunAsync(Shape shape, CancellationToken cancellation)
@@ -29,13 +30,15 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         {
             await _lock.TakeAsync(shape.Goal.ClusterName, cancellation);
             _actions = new ReshapeActions(shape, _ports, world.Port, policy);
+
             var result = await ReshapeAsync(cancellation);
             if (_reshapes && result.End != RollEnd.Completed) await CleanUpAsync();
             return result;
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            throw new RollCancelledException(_lastTold is null ? "cancelled before anything was done" : $"cancelled at: {_lastTold}");
+            throw new RollCancelledException(
+                _lastTold is null ? "cancelled before anything was done" : $"cancelled at: {_lastTold}");
         }
         finally
         {
@@ -51,7 +54,10 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
             cancellation.ThrowIfCancellationRequested();
             try
             {
-                if (await StepAsync(await _actions.ObserveAsync(cancellation), cancellation) is { } result) return result;
+                var view = await _actions.ObserveAsync(cancellation);
+                var result = await StepAsync(view, cancellation);
+                if (result is not null) return result;
+
                 errorsInARow = 0;
             }
             catch (TransientPortException trouble) when (++errorsInARow <= policy.MaxErrorsInARow)
@@ -66,19 +72,23 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         }
     }
 
-    /// <returns>Null while it goes on.</returns>
+    /// <returns>Null while the reshaping goes on.</returns>
     private async ValueTask<ReshapeResult?> StepAsync(ReshapeView view, CancellationToken cancellation)
     {
         var decision = ReshapeDecider.Decide(view);
         _reshapes |= view.Reshapes || !view.Marks.All.IsEmpty;
-        if (await _lock.FindOtherHolderAsync(now: _reshapes && decision.Kind != ReshapeKind.Wait) is { } holder)
-            return End(RollEnd.Superseded, HaltReason.LockLost(holder));
-        if (!_isReady && decision.Kind is ReshapeKind.Drain or ReshapeKind.LeaveVoting or ReshapeKind.Stop)
+
+        var holder = await _lock.FindOtherHolderAsync(now: _reshapes && decision.Kind != ReshapeKind.Wait);
+        if (holder is not null) return End(RollEnd.Superseded, HaltReason.LockLost(holder));
+
+        var takesSomethingAway = decision.Kind is ReshapeKind.Drain or ReshapeKind.LeaveVoting or ReshapeKind.Stop;
+        if (takesSomethingAway && !_hasCalledBeforeFirstStep)
         {
             await _lock.KeepDuringAsync(world.BeforeFirstStep?.Invoke(cancellation) ?? Task.CompletedTask);
-            _isReady = true;
+            _hasCalledBeforeFirstStep = true;
             return null;
         }
+
         Tell(view, decision);
         switch (decision.Kind)
         {
@@ -94,42 +104,66 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         }
     }
 
-    private async ValueTask<ReshapeResult?> ActAsync(ReshapeView view, ReshapeDecision decision, CancellationToken cancellation)
+    private async ValueTask<ReshapeResult?> ActAsync(
+        ReshapeView view, ReshapeDecision decision, CancellationToken cancellation)
     {
-        if (++_count > policy.MaxActions) return End(RollEnd.Halted, HaltReason.TooManyActions(policy.MaxActions));
-        var repeats = _actions.Repeats(decision);
-        if (repeats && _actions.SinceProgress > policy.ShortBudget)
-            return End(RollEnd.Halted, HaltReason.NoEffect(decision.Explain(view.Shape), policy.ShortBudget));
-        if (repeats) await PauseAsync(_actions.SinceProgress, cancellation);
+        _actionCount++;
+        if (_actionCount > policy.MaxActions) return End(RollEnd.Halted, HaltReason.TooManyActions(policy.MaxActions));
+
+        if (_actions.Repeats(decision))
+        {
+            if (_actions.SinceProgress > policy.ShortBudget)
+                return End(RollEnd.Halted, HaltReason.NoEffect(decision.Explain(view.Shape), policy.ShortBudget));
+
+            await PauseAsync(_actions.SinceProgress, cancellation);
+        }
+
         if (decision.Kind is ReshapeKind.Roll or ReshapeKind.Revive or ReshapeKind.ChangeRoles)
             return await RollAsync(view, decision, cancellation);
+
         await _actions.DoAsync(view, decision);
         return null;
     }
 
-    private async ValueTask<ReshapeResult?> RollAsync(ReshapeView view, ReshapeDecision decision, CancellationToken cancellation)
+    private async ValueTask<ReshapeResult?> RollAsync(
+        ReshapeView view, ReshapeDecision decision, CancellationToken cancellation)
     {
-        if (decision.Kind == ReshapeKind.ChangeRoles && InnerRoll.BadStopIn(_rolls[^1]) is { } killed) return End(RollEnd.Halted, killed);
-        var last = view.Changing.IsWithin(view.Cluster.Joined) ? null : await _ports.Store.ReadRecordAsync(view.Goal, cancellation);
-        var goal = InnerRoll.GoalOf(view, decision, last);
-        var driver = new RollDriver(InnerRoll.WithoutMarks(_reshapes ? world.For(goal) : _ports, view.Shape), policy, _lock)
+        var badStop = decision.Kind == ReshapeKind.ChangeRoles ? InnerRoll.BadStopIn(_rolls[^1]) : null;
+        if (badStop is not null) return End(RollEnd.Halted, badStop);
+
+        var isChangingSlotDown = !view.Changing.IsWithin(view.Cluster.Joined);
+        var lastRecord = isChangingSlotDown ? await _ports.Store.ReadRecordAsync(view.Goal, cancellation) : null;
+        var goal = InnerRoll.GoalOf(view, decision, lastRecord);
+
+        var roll = await DriverFor(view, goal).RunAsync(goal, cancellation);
+        _rolls.Add(roll);
+        _actions.Did(view, decision);
+
+        // A cluster that could not be read before the roll may still have marks of ours.
+        var isAllDone = !_reshapes && (view.Slots.ClusterRead || view.Slots.Bootstrapped is null);
+        if (isAllDone) return End(roll.End);
+
+        // After a revival that failed, the next decision says what the cluster lacks.
+        var goesOn = roll.End == RollEnd.Completed || decision.Kind == ReshapeKind.Revive;
+        return goesOn ? null : End(roll.End);
+    }
+
+    private RollDriver DriverFor(ReshapeView view, Goal goal)
+    {
+        var ports = _reshapes ? world.For(goal) : _ports;
+        return new RollDriver(InnerRoll.WithoutMarks(ports, view.Shape), policy, _lock)
         {
             FirstLook = _reshapes || goal.Refreshes ? null : view.Slots.Observation,
             AgainstStop = (now, set) => InnerRoll.AgainstStop(view, goal, now, set),
         };
-        var roll = await driver.RunAsync(goal, cancellation);
-        _rolls.Add(roll);
-        _actions.Did(view, decision);
-        // A cluster that could not be read before the roll may still have marks of ours.
-        var isAllDone = !_reshapes && (view.Slots.ClusterRead || view.Slots.Bootstrapped is null);
-        // After a revival that failed, the next decision says what the cluster lacks.
-        return isAllDone || (roll.End != RollEnd.Completed && decision.Kind != ReshapeKind.Revive) ? End(roll.End) : null;
     }
 
-    /// <summary>Asks Elasticsearch why a drain stalls, while the marks still stand.</summary>
-    private async ValueTask<ImmutableArray<Finding>> ExplainAsync(ReshapeView view, ReshapeDecision halt, CancellationToken cancellation)
+    /// <summary>Asks Elasticsearch why a drain stalls, while the marks are still set.</summary>
+    private async ValueTask<ImmutableArray<Finding>> ExplainAsync(
+        ReshapeView view, ReshapeDecision halt, CancellationToken cancellation)
     {
         if (halt.Why is not [{ Name: ReshapeReason.StalledName } stalled]) return halt.Why;
+
         var (shard, copy) = ReshapeReason.FirstCopyOn(view, halt.Slots);
         try
         {
@@ -143,7 +177,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         }
     }
 
-    /// <summary>Takes our marks back as far as that can be done. What is left, the next run finds.</summary>
+    /// <summary>Takes our marks back as far as possible. The next run finds those that are left.</summary>
     private async ValueTask CleanUpAsync()
     {
         for (var tries = 0; tries < CleaningTries; tries++)
@@ -152,8 +186,13 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
             {
                 var view = await _actions.ObserveAsync(CancellationToken.None);
                 if (view.Slots is not { Ecs.Unread: null, ReadTooEarly: null }) return;
-                if (Tidying.AfterAHalt(view) is not { Why.IsEmpty: true } cleaning) return;
-                if (await _lock.FindOtherHolderAsync(now: true) is not null) return;
+
+                var cleaning = Tidying.AfterAHalt(view);
+                if (cleaning is null || !cleaning.Why.IsEmpty) return;
+
+                var holder = await _lock.FindOtherHolderAsync(now: true);
+                if (holder is not null) return;
+
                 await _actions.DoAsync(view, cleaning);
             }
             catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
@@ -168,6 +207,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
     {
         _actions.Decided(view, decision);
         if (!_reshapes && decision.Kind != ReshapeKind.Wait) return;
+
         var text = decision.Explain(view.Shape);
         if (text != _lastTold) world.Decided?.Invoke(decision, text);
         _lastTold = text;
@@ -176,5 +216,6 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
     private Task PauseAsync(TimeSpan waited, CancellationToken cancellation) =>
         _ports.Clock.Delay(policy.Poll.After(waited, _ports.Chance()), cancellation);
 
-    private ReshapeResult End(RollEnd end, params ImmutableArray<Finding> why) => new(end, why, [.. _rolls], [], _actions.Pace);
+    private ReshapeResult End(RollEnd end, params ImmutableArray<Finding> why) =>
+        new(end, why, [.. _rolls], [], _actions.Pace);
 }

@@ -3,31 +3,39 @@ using static Quorum.Foundation.Words;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <param name="Copies">What moves off the slots in this step, as they are filled now.</param>
+/// <param name="Copies">
+/// The number of copies that move off the slots in this step, by what they hold at present.
+/// </param>
 public sealed record ReshapeStep(ReshapeKind Kind, IReadOnlyList<string> Slots, int Copies, long Bytes, string Text);
 
-/// <summary>The way from the cluster as it is to the cluster as declared. The new slots need not exist yet.</summary>
+/// <summary>Lists the steps from the present cluster to the declared one. The new slots need not exist yet.</summary>
 public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArray<ReshapeStep> Steps)
 {
     public bool IsEmpty => Steps.IsEmpty && Refusals.IsEmpty;
 
-    /// <param name="ecs">Read with <see cref="Shape.Goal"/>, like <paramref name="cluster"/>.</param>
-    /// <param name="last">What the last drain took.</param>
-    public static ReshapePlan Of(Shape shape, EcsSnapshot ecs, ClusterSnapshot cluster, Policy policy, DrainPace last = default)
+    /// <param name="ecs">Must be read with <see cref="Shape.Goal"/>, like <paramref name="cluster"/>.</param>
+    /// <param name="last">The size and duration of the last drain.</param>
+    public static ReshapePlan Of(
+        Shape shape, EcsSnapshot ecs, ClusterSnapshot cluster, Policy policy, DrainPace last = default)
     {
         if (ecs.Unread is { } unread) return new([HaltReason.EcsUnreadable(unread)], []);
-        var view = new ReshapeView(shape, policy, cluster.At, ecs, cluster, null, new RollMemory { StartedAt = cluster.At });
+
+        var memory = new RollMemory { StartedAt = cluster.At };
+        var view = new ReshapeView(shape, policy, cluster.At, ecs, cluster, bootstrapped: null, memory);
+
         var isBlind = cluster.Unread is not null && !(view.Changing | view.ToStop).IsEmpty;
-        return new(
-            isBlind ? [HaltReason.ClusterUnreadable(cluster.Unread!)] : Reshaping.Refusals.Of(view),
-            [.. Way(view).Where(step => !step.Slots.IsEmpty).Select(step => Describe(view, step, last))]);
+        var refusals = isBlind ? [HaltReason.ClusterUnreadable(cluster.Unread!)] : Reshaping.Refusals.Of(view);
+        var steps = Way(view).Where(step => !step.Slots.IsEmpty).Select(step => Describe(view, step, last));
+        return new(refusals, [.. steps]);
     }
 
     private static IEnumerable<ReshapeDecision> Way(ReshapeView view)
     {
-        // What an interrupted run began for a shape that is no longer declared.
-        yield return new(ReshapeKind.EndDrain, (view.Marks.Filtered | view.Marks.Recorded) - view.Changing - view.Shape.Leaving);
-        yield return new(ReshapeKind.ClearVotingExclusions, view.Marks.Excluded - view.Changing - view.Shape.Leaving);
+        // These two steps undo what an interrupted run began for a shape that is no longer declared.
+        var departing = view.Changing | view.Shape.Leaving;
+        yield return new(ReshapeKind.EndDrain, (view.Marks.Filtered | view.Marks.Recorded) - departing);
+        yield return new(ReshapeKind.ClearVotingExclusions, view.Marks.Excluded - departing);
+
         yield return new(ReshapeKind.Roll, view.New);
         foreach (var slot in view.InOrder(view.Changing).Select(SlotSet.Of))
         {
@@ -35,6 +43,7 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
             yield return new(ReshapeKind.LeaveVoting, slot & view.LosingVote);
             yield return new(ReshapeKind.ChangeRoles, slot);
         }
+
         yield return new(ReshapeKind.Drain, view.ToStop);
         yield return new(ReshapeKind.Stop, view.ToStop - view.LosingVote);
         foreach (var slot in view.InOrder(view.ToStop & view.LosingVote).Select(SlotSet.Of))
@@ -42,6 +51,7 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
             yield return new(ReshapeKind.LeaveVoting, slot);
             yield return new(ReshapeKind.Stop, slot);
         }
+
         yield return new(ReshapeKind.Remove, view.Shape.Leaving);
     }
 

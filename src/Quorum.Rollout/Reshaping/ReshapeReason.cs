@@ -3,18 +3,22 @@ using static Quorum.Rollout.Rules.WaysOut;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>What a reshaping waits for, and says when it has waited too long.</summary>
+/// <summary>Describes what a reshaping waits for. It halts with the same finding when it has waited too long.</summary>
 internal static class ReshapeReason
 {
-    public const string DrainingName = "draining", StalledName = "drain-stalled";
+    public const string DrainingName = "draining";
+    public const string StalledName = "drain-stalled";
     public const string WatchRecoveries = "watch GET /_cat/recovery?active_only=true; run again to continue";
-    public const string SeeVoters = "see GET /_cluster/state?filter_path=metadata.cluster_coordination; then run again";
+    public const string SeeVoters =
+        "see GET /_cluster/state?filter_path=metadata.cluster_coordination; then run again";
 
     public static readonly Finding Settling = new("settling", "ECS may not show the last change yet", "run again");
 
-    public static readonly Finding Balancer = new("balancer", "the load balancer may still send connections to leaving slots", "run again");
+    public static readonly Finding Balancer =
+        new("balancer", "the load balancer may still send connections to leaving slots", "run again");
 
-    public static Finding Draining(ReshapeView view, SlotSet slots) => new(DrainingName, Left(view, slots), WatchRecoveries);
+    public static Finding Draining(ReshapeView view, SlotSet slots) =>
+        new(DrainingName, Left(view, slots), WatchRecoveries);
 
     public static Finding Stalled(ReshapeView view, SlotSet slots)
     {
@@ -22,8 +26,8 @@ internal static class ReshapeReason
         return new(
             StalledName,
             $"{Left(view, slots)}, and shard {shard} is not moving",
-            $"give it a place to go, or declare the slots as they were; then run again. See GET /{shard.Index}/_settings and "
-                + ExplainAllocation(shard, copy.Primary));
+            "give it a place to go, or declare the slots as they were; then run again. "
+                + $"See GET /{shard.Index}/_settings and {ExplainAllocation(shard, copy.Primary)}");
     }
 
     public static (ShardView Shard, CopyView Copy) FirstCopyOn(ReshapeView view, SlotSet slots)
@@ -40,13 +44,21 @@ internal static class ReshapeReason
         $"{slot} {(votes ? "votes" : "holds copies")} again, so it cannot change its roles now",
         "check that nobody else is changing the cluster's exclusions; then run again");
 
-    public static Finding Stopping(ReshapeView view, SlotSet slots) =>
-        new("stopping", $"not stopped yet: {view.Goal.Names(slots)}", "look at the ECS agent on the slot's instance; then run again");
+    public static Finding Stopping(ReshapeView view, SlotSet slots) => new(
+        "stopping",
+        $"not stopped yet: {view.Goal.Names(slots)}",
+        "look at the ECS agent on the slot's instance; then run again");
 
-    public static Finding? ExclusionOfOthers(ReshapeView view) => view.Marks.ExcludedByOthers is not [_, ..] names ? null : new(
-        "exclusion-of-others",
-        $"somebody else excluded {string.Join(", ", names)} from voting, and exclusions can only be cleared all at once",
-        "when nobody needs it: DELETE /_cluster/voting_config_exclusions?wait_for_removal=false; then run again");
+    public static Finding? ExclusionOfOthers(ReshapeView view)
+    {
+        var names = view.Marks.ExcludedByOthers;
+        if (names.IsEmpty) return null;
+
+        return new(
+            "exclusion-of-others",
+            $"somebody else excluded {List(names)} from voting, and exclusions can only be cleared all at once",
+            "when nobody needs it: DELETE /_cluster/voting_config_exclusions?wait_for_removal=false; then run again");
+    }
 
     private static string Left(ReshapeView view, SlotSet slots)
     {

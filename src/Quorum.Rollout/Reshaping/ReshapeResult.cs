@@ -3,10 +3,20 @@ using System.Collections.Immutable;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>How a reshaping ended.</summary>
-/// <param name="Why">Every refusal, or the reason of the halt. Empty when it completed, and when the last roll ended it.</param>
-/// <param name="Removed">Slots that hold nothing and have no service: their instances may go. Empty unless it completed.</param>
+/// <param name="Why">
+/// Every refusal, or the reason for the halt. It is empty when the reshaping completed, and when its last roll ended
+/// it.
+/// </param>
+/// <param name="Removed">
+/// The slots that hold nothing and have no service, so that their instances may go. It is empty unless the reshaping
+/// completed.
+/// </param>
 public sealed record ReshapeResult(
-    RollEnd End, ImmutableArray<Finding> Why, ImmutableArray<RollResult> Rolls, IReadOnlyList<string> Removed, DrainPace Pace);
+    RollEnd End,
+    ImmutableArray<Finding> Why,
+    ImmutableArray<RollResult> Rolls,
+    IReadOnlyList<string> Removed,
+    DrainPace Pace);
 
 /// <summary>How much was moved off slots, and how long that took.</summary>
 public readonly record struct DrainPace(long Bytes, TimeSpan Took)

@@ -5,7 +5,7 @@ using static Quorum.Rollout.Rules.WaysOut;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>What must hold before a slot loses its vote, changes its roles, is stopped or is removed.</summary>
+/// <summary>Checks what must hold before a slot loses its vote, changes its roles, is stopped or is removed.</summary>
 internal static class ReshapeRules
 {
     public const int LeastVoters = 3;
@@ -35,54 +35,92 @@ internal static class ReshapeRules
     }
 
     private static Func<ReshapeView, SlotSet, Finding?> Rule(
-        string name, Func<Policy, TimeSpan> patience, Func<ReshapeView, SlotSet, Obstacle?> find) =>
-        (view, slots) => find(view, slots) is { } found ? new(name, found.Text, found.WayOut) { Patience = patience(view.Policy) } : null;
+        string name, Func<Policy, TimeSpan> patience, Func<ReshapeView, SlotSet, Obstacle?> find)
+    {
+        return (view, slots) =>
+        {
+            var obstacle = find(view, slots);
+            if (obstacle is null) return null;
+
+            return new(name, obstacle.Text, obstacle.WayOut) { Patience = patience(view.Policy) };
+        };
+    }
 
     private static Obstacle? DeclaredSlotsAreUp(ReshapeView view, SlotSet slots)
     {
-        var down = view.Shape.Staying - (view.Slots.Up | (view.Slots.Outdated - view.Slots.Away));
-        return down.IsEmpty ? null : new(
+        var present = view.Slots.Up | (view.Slots.Outdated - view.Slots.Away);
+        var down = view.Shape.Staying - present;
+        if (down.IsEmpty) return null;
+
+        return new(
             $"not every declared slot is in the cluster: {view.Goal.Names(down)}",
             $"{Advice.Status} shows each slot's task and last exit code; then run again");
     }
 
-    /// <summary>The cluster does not say what a node holds while it is away. Any shard that is missing may be there.</summary>
+    /// <summary>
+    /// Requires a started copy of every shard on another slot. The cluster does not say what a node holds while it is
+    /// away, so any missing shard may be there.
+    /// </summary>
     private static Obstacle? NoOnlyCopy(ReshapeView view, SlotSet slots)
     {
         var leaving = slots & view.Shape.Leaving;
-        if (leaving.IsEmpty || view.Cluster.Shards.FirstOrDefault(each => !each.HasStartedOutside(leaving)) is not { } shard) return null;
+        if (leaving.IsEmpty) return null;
+
+        var shard = view.Cluster.Shards.FirstOrDefault(each => !each.HasStartedOutside(leaving));
+        if (shard is null) return null;
+
         return new(
-            $"shard {shard} has no started copy on a slot that stays, so its only copy may be on {view.Goal.Names(leaving)}",
-            $"bring the slot back, or restore or delete {shard.Index}; then run again. See {ExplainAllocation(shard, primary: true)}");
+            $"shard {shard} has no started copy on a slot that stays, "
+                + $"so its only copy may be on {view.Goal.Names(leaving)}",
+            $"bring the slot back, or restore or delete {shard.Index}; then run again. "
+                + $"See {ExplainAllocation(shard, primary: true)}");
     }
 
-    /// <summary>Somebody is at work on the node, and nobody knows since when the load balancer avoids it.</summary>
+    /// <summary>
+    /// Objects to another person's shutdown record. That person is working on the node, and it is not known since when
+    /// the load balancer has avoided it.
+    /// </summary>
     private static Obstacle? NoRecordOfOthers(ReshapeView view, SlotSet slots)
     {
         var running = slots & view.Shape.Leaving & view.Cluster.Joined;
-        var theirs = view.Cluster.ShutdownRecords.FirstOrDefault(record => running.Contains(record.Slot) && !Marks.IsOurs(record));
-        return theirs is null ? null : new(
+        var theirs = view.Cluster.ShutdownRecords
+            .FirstOrDefault(record => running.Contains(record.Slot) && !Marks.IsOurs(record));
+        if (theirs is null) return null;
+
+        return new(
             $"{view.Slots.NameOf(theirs.Slot)} has a shutdown record of somebody else: \"{theirs.Reason}\"",
             $"when nobody needs it: DELETE /_nodes/{theirs.NodeId}/shutdown; then run again");
     }
 
-    /// <summary>A moving copy is listed at its source, and may have set out for one of these slots before the drain began.</summary>
-    private static Obstacle? NothingMoves(ReshapeView view, SlotSet slots) =>
-        view.Cluster.Shards.FirstOrDefault(shard => shard.Copies.Any(copy => copy.State == CopyState.Relocating)) is { } moving
-            ? new($"shard {moving} is moving", ReshapeReason.WatchRecoveries)
-            : null;
+    /// <summary>
+    /// Requires that no copy moves. A moving copy is listed at its source, and it may have set out for one of these
+    /// slots before the drain began.
+    /// </summary>
+    private static Obstacle? NothingMoves(ReshapeView view, SlotSet slots)
+    {
+        var moving = view.Cluster.Shards
+            .FirstOrDefault(shard => shard.Copies.Any(copy => copy.State == CopyState.Relocating));
+        return moving is null ? null : new($"shard {moving} is moving", ReshapeReason.WatchRecoveries);
+    }
 
-    /// <summary>Of an even number of masters one does not vote, so a new master counts as soon as it has joined.</summary>
+    /// <summary>
+    /// Requires enough voters, and enough masters besides these slots. A new master counts as soon as it has joined,
+    /// because one master does not vote when their number is even.
+    /// </summary>
     private static Obstacle? ThreeVoters(ReshapeView view, SlotSet slots)
     {
         if (!slots.Overlaps(view.LosingVote | view.Shape.Leaving)) return null;
+
         var cluster = view.Cluster;
         var least = Math.Min(LeastVoters, TopologyRules.WholeConfiguration(view.Declared.Serving(SlotRoles.Master)));
         var masters = cluster.Joined.Where(slot => (cluster.Nodes[slot]!.Roles & SlotRoles.Master) != 0);
-        var (voting, others) = ((cluster.Voters & masters).Count, (masters - slots).Count);
-        return voting >= least && others >= least ? null : new(
-            $"the cluster has {Count(voting, "voter")}, and {Count(others, "master")} besides {view.Goal.Names(slots)}; "
-                + $"it needs {least} of each",
+        var voting = (cluster.Voters & masters).Count;
+        var others = (masters - slots).Count;
+        if (voting >= least && others >= least) return null;
+
+        return new(
+            $"the cluster has {Count(voting, "voter")}, and {Count(others, "master")} "
+                + $"besides {view.Goal.Names(slots)}; it needs {least} of each",
             ReshapeReason.SeeVoters);
     }
 }

@@ -1,13 +1,21 @@
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>An observation seen against a shape: which slots come, change and go. Made once for each decision.</summary>
+/// <summary>
+/// Compares an observation with a shape, to tell which slots come, change and go. Each decision gets a new view.
+/// </summary>
 internal sealed class ReshapeView
 {
     /// <summary>A reshaping keeps no record. Each roll in it has its own.</summary>
     private static readonly RollRecord NoRecord = new() { RollId = "", Fingerprint = "" };
 
     public ReshapeView(
-        Shape shape, Policy policy, DateTimeOffset now, EcsSnapshot ecs, ClusterSnapshot cluster, string? bootstrapped, RollMemory memory)
+        Shape shape,
+        Policy policy,
+        DateTimeOffset now,
+        EcsSnapshot ecs,
+        ClusterSnapshot cluster,
+        string? bootstrapped,
+        RollMemory memory)
     {
         Shape = shape;
         Slots = new RollView(new Observation(now, ecs, cluster, NoRecord, bootstrapped, memory), Goal, policy);
@@ -22,7 +30,7 @@ internal sealed class ReshapeView
 
     public bool HasRevived { get; init; }
 
-    /// <summary>The refusals were asked in this run, and none applied.</summary>
+    /// <summary>This run has checked the refusals, and none applied.</summary>
     public bool HasPassedRefusals { get; init; }
 
     public Shape Shape { get; }
@@ -32,7 +40,7 @@ internal sealed class ReshapeView
 
     public Marks Marks { get; }
 
-    /// <summary>As it is once the new slots have joined.</summary>
+    /// <summary>The roles that the slots have once the new slots have joined.</summary>
     public Layout Present { get; }
 
     public Layout Declared { get; }
@@ -54,53 +62,77 @@ internal sealed class ReshapeView
     /// <summary>Slots that were told to stop, and whose task or node is still there.</summary>
     public SlotSet Ending => Slots.Stopping | ((Slots.Missing | Slots.Stopped) & Cluster.Joined);
 
-    public SlotSet LosingVote => (Present.Serving(SlotRoles.Master) - Declared.Serving(SlotRoles.Master)) & (Changing | ToStop);
+    public SlotSet LosingVote =>
+        (Present.Serving(SlotRoles.Master) - Declared.Serving(SlotRoles.Master)) & (Changing | ToStop);
 
-    /// <summary>More is to be done than a roll can do.</summary>
+    /// <summary>True when there is more to do than a roll can do.</summary>
     public bool Reshapes => !(Changing | Shape.Leaving).IsEmpty;
 
     /// <summary>
-    /// Roles are gained before others are given up. A slot that was begun is finished, one that is down has least to lose, and the
-    /// elected master gives up its vote last. Zone by zone, two groups can even swap their tiers.
+    /// Sorts the slots into the order in which they change. Slots that only gain roles come before slots that give some
+    /// up, and new masters come first. Then come a slot that was begun, and a slot that is down, which has least to
+    /// lose. The elected master gives up its vote last. The rest goes zone by zone, so that two groups can even swap
+    /// their tiers.
     /// </summary>
-    public IEnumerable<int> InOrder(SlotSet slots) => slots.AsEnumerable().OrderBy(slot => (
-        (Present[slot] & ~Declared[slot]) != 0,
-        (Declared[slot] & ~Present[slot] & SlotRoles.Master) == 0,
-        !(Marks.Excluded | (Marks.Filtered & Changing)).Contains(slot),
-        Cluster.Joined.Contains(slot),
-        slot == Cluster.ElectedMaster && LosingVote.Contains(slot),
-        Goal.ZoneOf(slot)));
+    public IEnumerable<int> InOrder(SlotSet slots) => slots.AsEnumerable()
+        .OrderBy(LosesRoles)
+        .ThenByDescending(BecomesMaster)
+        .ThenByDescending(WasBegun)
+        .ThenBy(slot => Cluster.Joined.Contains(slot))
+        .ThenBy(slot => slot == Cluster.ElectedMaster && LosingVote.Contains(slot))
+        .ThenBy(slot => Goal.ZoneOf(slot));
 
     public SlotSet Next(SlotSet slots) => SlotSet.Of(InOrder(slots).Take(1));
 
-    /// <summary>With its new roles the slot may hold no data, or not every shard that it may hold now.</summary>
+    /// <summary>
+    /// Returns true when the slot's new roles allow no data, or not every shard that its present roles allow.
+    /// </summary>
     public bool MustBeEmptied(int slot)
     {
-        var (had, keeps) = (Present[slot] & SlotRoles.AnyData, Declared[slot] & SlotRoles.AnyData);
+        var had = Present[slot] & SlotRoles.AnyData;
+        var keeps = Declared[slot] & SlotRoles.AnyData;
         if ((had & ~keeps) == 0) return false;
-        return keeps is SlotRoles.None or SlotRoles.Frozen
-            || Cluster.Shards.Select(Present.TierOf).Any(tier => (tier & had) != 0 && (tier & keeps) == 0);
+        if (keeps is SlotRoles.None or SlotRoles.Frozen) return true;
+
+        var tiersInUse = Cluster.Shards.Select(Present.TierOf);
+        return tiersInUse.Any(tier => (tier & had) != 0 && (tier & keeps) == 0);
     }
 
     /// <summary>
-    /// What is still to be set so that the slots drain. A record needs the node's id and would replace somebody else's. A slot that stays
-    /// gets the filter, because the record of its restart would replace ours.
+    /// Returns the slots that still need a remove record or a filter to drain. A record needs the node's id, and it
+    /// would replace another person's record. A slot that stays gets the filter, because the record of its restart
+    /// would replace ours.
     /// </summary>
     public (SlotSet Record, SlotSet Filter) Unmarked(SlotSet slots)
     {
-        var record = (Slots.UsesRecords ? slots & Shape.Leaving & Cluster.Joined : SlotSet.Empty)
-            .Where(slot => Cluster.ShutdownRecords.All(each => each.NodeId != Cluster.Nodes[slot]!.Id));
-        return (record, slots - record - Marks.Recorded - Marks.Filtered - Marks.FilteredByOthers);
+        var mayGetRecord = Slots.UsesRecords ? slots & Shape.Leaving & Cluster.Joined : SlotSet.Empty;
+        var record = mayGetRecord.Where(slot => !HasShutdownRecord(slot));
+        var filter = slots - record - Marks.Recorded - Marks.Filtered - Marks.FilteredByOthers;
+        return (record, filter);
     }
 
-    public (int Copies, long Bytes) LoadOf(SlotSet slots) => (
-        Cluster.Shards.Sum(shard => (shard.Placed & slots).Count),
-        Cluster.Shards.Sum(shard => (shard.Placed & slots).Count * shard.Bytes));
+    public (int Copies, long Bytes) LoadOf(SlotSet slots)
+    {
+        var copies = Cluster.Shards.Sum(shard => (shard.Placed & slots).Count);
+        var bytes = Cluster.Shards.Sum(shard => (shard.Placed & slots).Count * shard.Bytes);
+        return (copies, bytes);
+    }
+
+    private bool LosesRoles(int slot) => (Present[slot] & ~Declared[slot]) != 0;
+
+    private bool BecomesMaster(int slot) => (Declared[slot] & ~Present[slot] & SlotRoles.Master) != 0;
+
+    private bool WasBegun(int slot) => (Marks.Excluded | (Marks.Filtered & Changing)).Contains(slot);
+
+    private bool HasShutdownRecord(int slot) =>
+        Cluster.ShutdownRecords.Any(record => record.NodeId == Cluster.Nodes[slot]!.Id);
 
     private SlotRoles PresentRoles(int slot)
     {
-        var (service, planned) = (Slots.Ecs.Slots[slot], Goal.Slots[slot]);
+        var service = Slots.Ecs.Slots[slot];
+        var planned = Goal.Slots[slot];
         if (!service.Exists || service.TaskDefinition == planned.Target) return Declared[slot];
+
         return service.Roles ?? Cluster.Nodes[slot]?.Roles ?? planned.Roles;
     }
 }

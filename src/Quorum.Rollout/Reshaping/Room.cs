@@ -3,8 +3,9 @@ using static Quorum.Foundation.Words;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Whether the slots of a layout can hold the shards, by Elasticsearch's rules: one copy of a shard on a node, an even share of its copies
-/// in a zone, the filters and limits that people have set, and no disk above the low watermark. Only tiers that lose a slot are judged.
+/// Checks whether the slots of a layout can hold the shards. It follows Elasticsearch's rules: one copy of a shard on a
+/// node, an even share of its copies in a zone, the filters and limits that people have set, and no disk above the low
+/// watermark. It checks only the tiers that lose a slot.
 /// </summary>
 /// <param name="emptied">A slot that still has its roles and must hold nothing.</param>
 internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSet emptied)
@@ -12,7 +13,8 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     private const int MostNames = 5;
     private const double DefaultWatermark = 0.85;
 
-    private readonly string _when = emptied.IsEmpty ? "" : $"while {view.Goal.Names(emptied)} is drained to change its roles, ";
+    private readonly string _when =
+        emptied.IsEmpty ? "" : $"while {view.Goal.Names(emptied)} is drained to change its roles, ";
 
     /// <summary>The cluster's filter without our own marks.</summary>
     private readonly AllocationFilter? _common = view.Marks.Hidden([]).Filter;
@@ -22,135 +24,226 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     public static string Indices(IEnumerable<ShardView> shards)
     {
         var names = shards.Select(shard => shard.Index).Distinct().ToList();
-        return string.Join(", ", names.Take(MostNames)) + (names.Count > MostNames ? $" and {names.Count - MostNames} more indices" : "");
+        var shown = List(names, MostNames);
+        return names.Count > MostNames ? $"{shown} indices" : shown;
     }
 
     public List<Finding> Lacks()
     {
+        var pools = Pools();
+        var findings = new List<Finding>();
+        foreach (var pool in pools.Where(pool => pool.Shrinks))
+        {
+            var open = Admitted(pool, _common);
+            findings.AddRange(TooFewNodes(pool));
+            findings.AddRange(Forbidden(pool, open));
+            findings.AddRange(TooManyShardsPerNode(pool, open));
+            findings.AddRange(TooLittleDisk(pool, pools));
+        }
+
+        return findings;
+    }
+
+    /// <summary>Groups the tiers by their slots, because tiers on the same slots share their disks.</summary>
+    private List<Pool> Pools()
+    {
         var closed = emptied | view.Marks.FilteredByOthers | (view.Shape.Leaving - view.Cluster.Joined);
-        // A tier that vanishes is refused for that. Tiers on the same slots share their disks.
-        var tiers = view.Cluster.Shards.GroupBy(after.TierOf).Where(tier => !after.Serving(tier.Key).IsEmpty);
-        var pools = tiers.GroupBy(tier => after.Serving(tier.Key) - closed).Select(same => new Pool(
-            string.Join(" and ", same.Select(tier => Layout.NameOf(tier.Key)).Order(StringComparer.Ordinal)),
-            same.Key,
-            same.Any(tier => !before.Serving(tier.Key).IsWithin(after.Serving(tier.Key) - emptied)),
-            [.. same.SelectMany(tier => tier)])).ToList();
-        return
-        [
-            .. pools.Where(pool => pool.Shrinks)
-                .SelectMany(pool => TooFewNodes(pool).Concat(Forbidden(pool)).Concat(TooLittleDisk(pool, pools))),
-        ];
+
+        // A tier that vanishes is left out, because it has a refusal of its own.
+        return view.Cluster.Shards
+            .GroupBy(after.TierOf)
+            .Where(tier => !after.Serving(tier.Key).IsEmpty)
+            .GroupBy(tier => after.Serving(tier.Key) - closed)
+            .Select(tiers => PoolOf(tiers.Key, tiers))
+            .ToList();
+    }
+
+    private Pool PoolOf(SlotSet slots, IEnumerable<IGrouping<SlotRoles, ShardView>> tiers)
+    {
+        var names = tiers.Select(tier => Layout.NameOf(tier.Key)).Order(StringComparer.Ordinal);
+        var shrinks = tiers.Any(tier => !before.Serving(tier.Key).IsWithin(after.Serving(tier.Key) - emptied));
+        return new(string.Join(" and ", names), slots, shrinks, [.. tiers.SelectMany(tier => tier)]);
     }
 
     private IEnumerable<Finding> TooFewNodes(Pool pool)
     {
-        foreach (var shards in pool.Shards.GroupBy(shard => shard.LeastCopies ?? shard.Copies.Length))
+        foreach (var shards in pool.Shards.GroupBy(NeededCopies))
         {
-            var (copies, places) = (shards.Key, Places(pool, shards.Key));
+            var copies = shards.Key;
+            var places = Places(pool, copies);
             if (places >= copies) continue;
-            var needs = $"{_when}each shard of {Indices(shards)} has {Count(copies, "copy", "copies")}, but tier {pool.Name} would have";
+
+            var needs = $"{_when}each shard of {Indices(shards)} has {Count(copies, "copy", "copies")}, "
+                + $"but tier {pool.Name} would have";
             var index = shards.First().Index;
-            var orFewer = places < 2 ? "" : $$""", or PUT /{{index}}/_settings {"index.number_of_replicas":{{places - 1}}}""";
-            yield return pool.Slots.Count < copies
-                ? new("too-many-replicas", $"{needs} {Count(pool.Slots.Count, "node")}", $"declare more slots for the tier{orFewer}")
-                : new(
+            var orFewer = places < 2
+                ? ""
+                : $$""", or PUT /{{index}}/_settings {"index.number_of_replicas":{{places - 1}}}""";
+
+            if (pool.Slots.Count < copies)
+            {
+                yield return new(
+                    "too-many-replicas",
+                    $"{needs} {Count(pool.Slots.Count, "node")}",
+                    $"declare more slots for the tier{orFewer}");
+            }
+            else
+            {
+                yield return new(
                     "copy-loses-zone",
                     $"{needs} nodes in {Count(ByZone(pool).Count(), "zone")}, with places for {places}",
                     $"declare a slot of the tier in each zone{orFewer}");
+            }
         }
     }
 
-    /// <summary>Copies that must move, and for which the tier has nodes enough, but which a setting keeps off them.</summary>
-    private IEnumerable<Finding> Forbidden(Pool pool)
+    /// <summary>
+    /// Finds copies that must move and have enough nodes in the tier, but that a setting keeps off those nodes.
+    /// </summary>
+    /// <param name="open">The part of the pool that the cluster's filter admits.</param>
+    private IEnumerable<Finding> Forbidden(Pool pool, Pool open)
     {
-        var open = Admitted(pool, _common);
-        var moving = pool.Shards.GroupBy(shard => shard.Index)
-            .Where(index => index.Any(shard => !shard.Placed.IsWithin(pool.Slots)) && Places(pool, Copies(index)) >= Copies(index));
-        // Indices that one template made are told as one.
-        var found = from index in moving
-                    let obstacle = Against(index, Admitted(open, index.First().Filter))
-                    where obstacle is not null
-                    group index.First() by obstacle.Value into same
-                    select new Finding(
-                        same.Key.Name,
-                        $"{_when}the copies of {Indices(same)} could not all move: {same.Key.Why}",
-                        $"declare more slots that may hold them, or first change that setting: PUT /{same.First().Index}/_settings");
-        foreach (var finding in found) yield return finding;
-        var all = pool.Shards.Sum(shard => shard.LeastCopies ?? shard.Copies.Length);
-        if (view.Cluster.MostPerNode is not { } most || all <= (long)most * open.Slots.Count) yield break;
+        var moving = pool.Shards
+            .GroupBy(shard => shard.Index)
+            .Where(index => index.Any(shard => !shard.Placed.IsWithin(pool.Slots)))
+            .Where(index => Places(pool, Copies(index)) >= Copies(index));
+
+        // Indices with the same obstacle, such as those from one template, share one finding.
+        return from index in moving
+               let obstacle = Against(index, Admitted(open, index.First().Filter))
+               where obstacle is not null
+               group index.First() by obstacle.Value into same
+               select new Finding(
+                   same.Key.Name,
+                   $"{_when}the copies of {Indices(same)} could not all move: {same.Key.Why}",
+                   "declare more slots that may hold them, or first change that setting: "
+                       + $"PUT /{same.First().Index}/_settings");
+    }
+
+    private IEnumerable<Finding> TooManyShardsPerNode(Pool pool, Pool open)
+    {
+        if (view.Cluster.MostPerNode is not { } most) yield break;
+
+        var copies = pool.Shards.Sum(NeededCopies);
+        var nodes = open.Slots.Count;
+        if (copies <= (long)most * nodes) yield break;
+
         yield return new(
             "shards-per-node",
-            $"{_when}tier {pool.Name} has {all} copies, but cluster.routing.allocation.total_shards_per_node={most} allows "
-                + $"{most * open.Slots.Count} on {Count(open.Slots.Count, "node")}",
+            $"{_when}tier {pool.Name} has {copies} copies, "
+                + $"but cluster.routing.allocation.total_shards_per_node={most} allows "
+                + $"{most * nodes} on {Count(nodes, "node")}",
             "declare more slots for the tier, or first raise that setting");
     }
 
     private (string Name, string Why)? Against(IGrouping<string, ShardView> index, Pool admitted)
     {
-        var (shard, copies) = (index.First(), Copies(index));
-        if (Places(admitted, copies) is var places && places < copies)
+        var shard = index.First();
+        var copies = Copies(index);
+        var places = Places(admitted, copies);
+        if (places < copies)
         {
             var filters = string.Join(" and ", new[] { shard.Filter, _common }.OfType<AllocationFilter>());
-            return ("allocation-filter", $"{filters} leaves places for {places} of each shard's {Count(copies, "copy", "copies")}");
+            var why = $"{filters} leaves places for {places} of each shard's {Count(copies, "copy", "copies")}";
+            return ("allocation-filter", why);
         }
+
         if (shard.MostPerNode is not { } most) return null;
-        var fit = ByZone(admitted).Sum(slots => Math.Min((long)most * slots.Count, index.Count() * InZone(slots, copies)));
-        var all = index.Count() * copies;
-        return fit >= all
-            ? null
-            : ("shards-per-node", $"index.routing.allocation.total_shards_per_node={most} leaves places for {fit} of {all} copies");
+
+        var shards = index.Count();
+        var fit = ByZone(admitted).Sum(slots => Math.Min((long)most * slots.Count, shards * InZone(slots, copies)));
+        var all = shards * copies;
+        if (fit >= all) return null;
+
+        return (
+            "shards-per-node",
+            $"index.routing.allocation.total_shards_per_node={most} leaves places for {fit} of {all} copies");
     }
 
-    private static int Copies(IEnumerable<ShardView> index) => index.Max(shard => shard.LeastCopies ?? shard.Copies.Length);
+    private static int NeededCopies(ShardView shard) => shard.LeastCopies ?? shard.Copies.Length;
 
-    private Pool Admitted(Pool pool, AllocationFilter? filter) => filter is null
-        ? pool
-        : pool with { Slots = pool.Slots.Where(slot => filter.Admits(view.Goal.Slots[slot], view.Cluster.Nodes[slot])) };
+    private static int Copies(IEnumerable<ShardView> index) => index.Max(NeededCopies);
+
+    private Pool Admitted(Pool pool, AllocationFilter? filter)
+    {
+        if (filter is null) return pool;
+
+        var slots = pool.Slots.Where(slot => filter.Admits(view.Goal.Slots[slot], view.Cluster.Nodes[slot]));
+        return pool with { Slots = slots };
+    }
 
     private IEnumerable<Finding> TooLittleDisk(Pool pool, List<Pool> all)
     {
-        const string name = "no-room", wayOut = "declare more slots or larger volumes for the tier, or delete data first";
         if (pool.Slots.IsEmpty) yield break;
-        var loads = (from other in all
-                     where other.Slots.IsWithin(pool.Slots)
-                     from shards in other.Shards.GroupBy(shard => shard.Copies.Length)
-                     select (Pool: other, Copies: shards.Key, Bytes: shards.Sum(shard => shard.Bytes))).ToList();
-        var needed = loads.Sum(load => load.Bytes * Math.Min(load.Copies, Places(load.Pool, load.Copies)));
-        // Room in one zone is of no use to copies that must be in another.
-        var zones = ByZone(pool).Select(slots => (Slots: slots, Bytes: slots.AsEnumerable().Sum(Usable))).ToList();
-        var fits = zones.Sum(zone =>
-            Math.Min(zone.Bytes, loads.Sum(load => load.Bytes * InZone(load.Pool.Slots & zone.Slots, load.Copies))));
-        var (largest, disk) = (pool.Shards.MaxBy(shard => shard.Bytes)!, pool.Slots.AsEnumerable().Max(Usable));
-        if (needed > fits)
-        {
-            var each = string.Join(", ", zones.Select(zone => $"{Size(zone.Bytes)} in {view.Goal.Slots[zone.Slots.First].Zone}"));
-            yield return new(
-                name,
-                $"{_when}tier {pool.Name} holds {Size(needed)}, but only {Size(fits)} would fit (below the low watermark: {each})",
-                wayOut);
-        }
-        else if (largest.Bytes > disk)
-        {
-            yield return new(
-                name, $"{_when}shard {largest} has {Size(largest.Bytes)}, but no disk of tier {pool.Name} takes over {Size(disk)}", wayOut);
-        }
+
+        var why = WhyDataDoesNotFit(pool, all) ?? WhyLargestShardDoesNotFit(pool);
+        if (why is null) yield break;
+
+        yield return new(
+            "no-room", _when + why, "declare more slots or larger volumes for the tier, or delete data first");
     }
 
-    private IEnumerable<SlotSet> ByZone(Pool pool) =>
-        Enumerable.Range(0, view.Goal.Zones.Length).Select(zone => view.Goal.InZone(zone) & pool.Slots).Where(slots => !slots.IsEmpty);
+    private string? WhyDataDoesNotFit(Pool pool, List<Pool> all)
+    {
+        var loads = all.Where(other => other.Slots.IsWithin(pool.Slots)).SelectMany(LoadsOf).ToList();
+        var needed = loads.Sum(load => load.Bytes * Math.Min(load.Copies, Places(load.Pool, load.Copies)));
+
+        // Room in one zone is of no use to copies that must be in another.
+        var zones = ByZone(pool).Select(slots => (Slots: slots, Bytes: slots.AsEnumerable().Sum(Usable))).ToList();
+        var fits = zones.Sum(zone => Math.Min(zone.Bytes, MostBytesIn(zone.Slots, loads)));
+        if (needed <= fits) return null;
+
+        var perZone = zones.Select(zone => $"{Size(zone.Bytes)} in {view.Goal.Slots[zone.Slots.First].Zone}");
+        return $"tier {pool.Name} holds {Size(needed)}, but only {Size(fits)} would fit "
+            + $"(below the low watermark: {List(perZone)})";
+    }
+
+    private string? WhyLargestShardDoesNotFit(Pool pool)
+    {
+        var largest = pool.Shards.MaxBy(shard => shard.Bytes)!;
+        var disk = pool.Slots.AsEnumerable().Max(Usable);
+        if (largest.Bytes <= disk) return null;
+
+        return $"shard {largest} has {Size(largest.Bytes)}, but no disk of tier {pool.Name} takes over {Size(disk)}";
+    }
+
+    private static IEnumerable<Load> LoadsOf(Pool pool) => pool.Shards
+        .GroupBy(shard => shard.Copies.Length)
+        .Select(shards => new Load(pool, Copies: shards.Key, Bytes: shards.Sum(shard => shard.Bytes)));
+
+    private long MostBytesIn(SlotSet zone, List<Load> loads) =>
+        loads.Sum(load => load.Bytes * InZone(load.Pool.Slots & zone, load.Copies));
+
+    private IEnumerable<SlotSet> ByZone(Pool pool) => Enumerable.Range(0, view.Goal.Zones.Length)
+        .Select(zone => view.Goal.InZone(zone) & pool.Slots)
+        .Where(slots => !slots.IsEmpty);
 
     private int Places(Pool pool, int copies) => ByZone(pool).Sum(slots => InZone(slots, copies));
 
-    /// <summary>How many copies of one shard these slots of a zone may hold. A zone that is being left still counts.</summary>
-    private int InZone(SlotSet slots, int copies) => Math.Min(slots.Count, (int)Math.Ceiling((double)copies / view.Goal.Zones.Length));
+    /// <summary>
+    /// Returns how many copies of one shard these slots of a zone may hold. A zone that the cluster is leaving still
+    /// counts.
+    /// </summary>
+    private int InZone(SlotSet slots, int copies)
+    {
+        var evenShare = (int)Math.Ceiling((double)copies / view.Goal.Zones.Length);
+        return Math.Min(slots.Count, evenShare);
+    }
 
-    /// <summary>A slot that has no node yet is taken to have the watermark of the others.</summary>
+    /// <summary>
+    /// Returns the bytes below the low watermark. A slot that has no node yet is assumed to have the watermark of the
+    /// others.
+    /// </summary>
     private long Usable(int slot)
     {
         var node = view.Cluster.Nodes[slot] ?? view.Cluster.Nodes.FirstOrDefault(each => each is not null);
         return (long)(view.Shape.DiskBytes(slot) * (node?.LowWatermark ?? DefaultWatermark));
     }
 
-    /// <summary>The shards that must be on these slots.</summary>
+    /// <summary>Holds a set of slots and the shards that must be on them.</summary>
     private sealed record Pool(string Name, SlotSet Slots, bool Shrinks, List<ShardView> Shards);
+
+    /// <summary>Sums up the shards of a pool that have the same number of copies.</summary>
+    /// <param name="Bytes">The size of one copy of each of those shards together.</param>
+    private sealed record Load(Pool Pool, int Copies, long Bytes);
 }

@@ -6,23 +6,28 @@ public sealed class Shape
     private readonly IReadOnlyDictionary<string, long> _diskBytes;
 
     /// <param name="leaving">Slots that exist and are no longer declared. They never get another revision.</param>
-    /// <param name="diskBytes">Size of each slot's volume, by its name.</param>
+    /// <param name="diskBytes">The size of each slot's volume, by the slot's name.</param>
     public Shape(Goal declared, IEnumerable<RollSlot> leaving, IReadOnlyDictionary<string, long> diskBytes)
     {
-        (Declared, _diskBytes) = (declared, diskBytes);
-        Goal = new Goal(declared.ClusterName, declared.Slots.Concat(leaving.Select(slot => slot with { Target = null, Digest = "" })));
+        Declared = declared;
+        _diskBytes = diskBytes;
+
+        var withoutTarget = leaving.Select(slot => slot with { Target = null, Digest = "" });
+        Goal = new Goal(declared.ClusterName, declared.Slots.Concat(withoutTarget));
         Leaving = Goal.All.Where(slot => declared.IndexOf(Goal.Slots[slot].Name) < 0);
     }
 
     public Goal Declared { get; }
 
-    /// <summary>Declared and leaving slots. Every slot index of a reshaping means this order.</summary>
+    /// <summary>
+    /// Holds the declared and the leaving slots. Every slot index of a reshaping refers to this order.
+    /// </summary>
     public Goal Goal { get; }
 
     public SlotSet Leaving { get; }
 
     public SlotSet Staying => Goal.All - Leaving;
 
-    /// <summary>0 when it is not known: such a slot offers no room.</summary>
+    /// <summary>Returns the size of the slot's volume, or 0 when it is not known. Such a slot offers no room.</summary>
     internal long DiskBytes(int slot) => _diskBytes.GetValueOrDefault(Goal.Slots[slot].Name);
 }

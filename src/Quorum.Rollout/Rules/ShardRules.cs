@@ -3,7 +3,10 @@ using static Quorum.Rollout.Rules.WaysOut;
 
 namespace Quorum.Rollout.Rules;
 
-/// <summary>Whether slots can hold what they held. Health does not tell: other nodes may take the copies, until none is left.</summary>
+/// <summary>
+/// Checks that slots can still hold what they held. Cluster health does not show this, because other nodes take the
+/// copies until no such node is left.
+/// </summary>
 internal static class ShardRules
 {
     public const string Name = "keeps-shards";
@@ -14,33 +17,50 @@ internal static class ShardRules
     {
         // Halting half way back would leave two revisions.
         if (view.Record.Direction == RollDirection.Back && !view.Outdated.IsEmpty) return null;
-        return (view.Unfit & view.Up) is { IsEmpty: false } unfit ? CannotTake(view, unfit.First) : view.WouldLose;
+
+        var unfit = view.Unfit & view.Up;
+        return unfit.IsEmpty ? view.WouldLose : CannotTake(view, unfit.First);
     }
 
-    /// <summary>Slots that cannot take a shard: its copy failed there, or a filter that admitted them does so no longer.</summary>
+    /// <summary>
+    /// Returns the slots that cannot take a shard, because its copy failed there or because a filter no longer admits
+    /// them.
+    /// </summary>
     public static SlotSet Unfit(RollView view)
     {
         if (view.Policy.SkipRules.Contains(Name)) return SlotSet.Empty;
+
         var failed = Failed(view).Aggregate(SlotSet.Empty, (slots, shard) => slots | shard.Failure!.On);
-        var barred = view.Record.Held.IsEmpty ? SlotSet.Empty : view.Cluster.Joined.Where(slot => Barring(view, slot) is not null);
+        var barred = view.Record.Held.IsEmpty
+            ? SlotSet.Empty
+            : view.Cluster.Joined.Where(slot => Barring(view, slot) is not null);
         return (failed | barred) & view.Cluster.Joined;
     }
 
-    /// <summary>Who rolls a cluster that is not green has accepted the copies that it lacks.</summary>
+    /// <summary>
+    /// Returns the shards with a failed copy. It returns none when the green rule is skipped, because the person has
+    /// then accepted missing copies.
+    /// </summary>
     public static IEnumerable<ShardView> Failed(RollView view) =>
         view.Cluster.Health == HealthStatus.Green || view.Policy.SkipRules.Contains(AllRules.Green.Name)
             ? []
             : view.Cluster.Shards.Where(shard => shard.Failure is not null);
 
-    /// <summary>The filters that let the slot hold what it holds now, each with one of those shards.</summary>
-    public static IEnumerable<(AllocationFilter Filter, ShardView Shard)> Admitting(ClusterSnapshot cluster, int slot) =>
-        cluster.Nodes[slot] is { } node
-            ? Filters(cluster, cluster.Shards.Where(shard => shard.Placed.Contains(slot))).Where(each => each.Filter.Admits(node))
-            : [];
-
-    private static IEnumerable<(AllocationFilter Filter, ShardView Shard)> Filters(ClusterSnapshot cluster, IEnumerable<ShardView> shards)
+    /// <summary>Returns the filters that let the slot hold its shards, each with one of those shards.</summary>
+    public static IEnumerable<(AllocationFilter Filter, ShardView Shard)> Admitting(ClusterSnapshot cluster, int slot)
     {
-        var own = shards.Where(shard => shard.Filter is not null).Select(shard => (Filter: shard.Filter!, Shard: shard));
+        if (cluster.Nodes[slot] is not { } node) return [];
+
+        var held = cluster.Shards.Where(shard => shard.Placed.Contains(slot));
+        return Filters(cluster, held).Where(each => each.Filter.Admits(node));
+    }
+
+    private static IEnumerable<(AllocationFilter Filter, ShardView Shard)> Filters(
+        ClusterSnapshot cluster, IEnumerable<ShardView> shards)
+    {
+        var own = shards
+            .Where(shard => shard.Filter is not null)
+            .Select(shard => (Filter: shard.Filter!, Shard: shard));
         var common = cluster.Filter is { } filter ? shards.Take(1).Select(shard => (Filter: filter, Shard: shard)) : [];
         return own.DistinctBy(each => each.Filter.Key).Concat(common);
     }
@@ -49,43 +69,64 @@ internal static class ShardRules
     {
         var held = view.Record.HeldBy(slot);
         if (held.Length == 0) return null;
+
         foreach (var each in Filters(view.Cluster, view.Cluster.Shards))
         {
-            if (held.Contains(each.Filter.Key) && !each.Filter.AdmitsAttributesOf(view.Cluster.Nodes[slot]!)) return each;
+            var admittedBefore = held.Contains(each.Filter.Key);
+            if (admittedBefore && !each.Filter.AdmitsAttributesOf(view.Cluster.Nodes[slot]!)) return each;
         }
+
         return null;
     }
 
     private static Obstacle CannotTake(RollView view, int slot)
     {
-        var isNew = view.Record.Direction == RollDirection.Forward && view.Record.TouchedSlots.Contains(slot) && !view.Goal.Refreshes;
-        var what = $"{view.NameOf(slot)} {(isNew ? "joined with the new revision" : "is in the cluster")}, but cannot take";
+        var isNew = view.Record.Direction == RollDirection.Forward
+            && view.Record.TouchedSlots.Contains(slot)
+            && !view.Goal.Refreshes;
+        var state = isNew ? "joined with the new revision" : "is in the cluster";
+        var what = $"{view.NameOf(slot)} {state}, but cannot take";
         var orBack = isNew && view.MayGoBack && !view.Record.ChangesRoles ? $"; or go back: {Advice.Rollback}" : "";
-        if (Barring(view, slot) is var (filter, barred))
-            return new($"{what} {barred.Index} any more: it does not match {filter}", ChangeOneOfThem(barred) + orBack);
+
+        if (Barring(view, slot) is { } barring)
+        {
+            return new(
+                $"{what} {barring.Shard.Index} any more: it does not match {barring.Filter}",
+                ChangeOneOfThem(barring.Shard) + orBack);
+        }
+
         var shard = Failed(view).First(each => each.Failure!.On.Contains(slot));
         return new(
             $"{what} shard {shard}: {shard.Failure!.Reason}",
-            $"if a file or plugin is missing, add it to images/elasticsearch, then {Advice.Deploy}{orBack}\nelse {TryAgain}");
+            $"if a file or plugin is missing, add it to images/elasticsearch, then {Advice.Deploy}{orBack}\n"
+                + $"else {TryAgain}");
     }
 
-    /// <summary>What the next revision would do is refused before the first slot is touched.</summary>
+    /// <summary>
+    /// Finds a shard that a slot could not hold with its next revision, so that the roll is refused before it touches a
+    /// slot.
+    /// </summary>
     public static Obstacle? WouldLose(RollView view)
     {
         foreach (var slot in view.Outdated)
         {
-            if (view.Goal.Slots[slot] is not { Attributes: not null } planned) continue;
+            var planned = view.Goal.Slots[slot];
+            if (planned.Attributes is null) continue;
+
             foreach (var (filter, shard) in Admitting(view.Cluster, slot))
             {
                 if (filter.Admits(planned, view.Cluster.Nodes[slot])) continue;
+
                 return new(
-                    $"{planned.Name} holds shard {shard}, but its new node.attr settings would not match {filter}", ChangeOneOfThem(shard));
+                    $"{planned.Name} holds shard {shard}, but its new node.attr settings would not match {filter}",
+                    ChangeOneOfThem(shard));
             }
         }
+
         return null;
     }
 
     private static string ChangeOneOfThem(ShardView shard) =>
-        $"keep the attribute as it was, or first change the filter (PUT /{shard.Index}/_settings) so that it admits both values; "
-            + $"then {Advice.Deploy}; {OrSkip(Name)}";
+        $"keep the attribute as it was, or first change the filter (PUT /{shard.Index}/_settings) "
+            + $"so that it admits both values; then {Advice.Deploy}; {OrSkip(Name)}";
 }
