@@ -2,7 +2,10 @@ using Quorum.Infra.Components;
 
 namespace Quorum.Infra;
 
-/// <summary>A team's own resources. Every class in <c>infra/</c> that implements this is called once the cluster is defined.</summary>
+/// <summary>
+/// Adds a team's own resources. Every class in <c>infra/</c> that implements this is called once the cluster is
+/// defined.
+/// </summary>
 public interface IOwnResources
 {
     /// <param name="cluster">Make it the parent of what you add, or of your component.</param>

@@ -4,19 +4,25 @@ using Quorum.Infra.Components;
 
 namespace Quorum.Infra;
 
-/// <summary>The program as the engine, a test and the graph export run it.</summary>
+/// <summary>Defines the Pulumi program for the engine, the tests and the graph export.</summary>
 public static class InfraProgram
 {
     /// <summary>Configuration namespace: the project's name in Pulumi.yaml.</summary>
     public const string Project = "quorum";
 
-    /// <summary>The program in <c>infra/</c>, as the build has it beside itself. Null in a build that does not refer to it.</summary>
-    internal static Assembly? OfTheBuild { get; } =
-        Path.Combine(AppContext.BaseDirectory, "Infra.dll") is var file && File.Exists(file) ? Assembly.LoadFrom(file) : null;
+    /// <summary>
+    /// <summary>
+    /// Holds the program in <c>infra/</c>, loaded from the build's own folder. It is null in a build that does not
+    /// refer to it.
+    /// </summary>
+    internal static Assembly? OfTheBuild { get; } = LoadProgramOfTheBuild();
 
-    /// <summary>Defines the cluster and the calling program's <see cref="IOwnResources"/> for Pulumi's engine.</summary>
+    /// <summary>
+    /// Defines the cluster and the calling program's <see cref="IOwnResources"/> for Pulumi's engine.
+    /// </summary>
     /// <returns>The exit code.</returns>
-    public static Task<int> RunAsync() => Deployment.RunAsync(() => DefineAsync(Configuration(), null, Assembly.GetEntryAssembly()));
+    public static Task<int> RunAsync() =>
+        Deployment.RunAsync(() => DefineAsync(Configuration(), options: null, Assembly.GetEntryAssembly()));
 
     /// <exception cref="RunException">The configuration is wrong; every problem is listed.</exception>
     public static InfraConfig Configuration()
@@ -32,16 +38,29 @@ public static class InfraProgram
         }
     }
 
-    /// <returns>The stack's outputs, see <c>InfraOutputs</c> of the pipeline.</returns>
-    public static Task<IDictionary<string, object?>> DefineAsync(InfraConfig config, ComponentResourceOptions? options = null) =>
+    /// <returns>The stack's outputs, which the pipeline reads as <c>InfraOutputs</c>.</returns>
+    public static Task<IDictionary<string, object?>> DefineAsync(
+        InfraConfig config, ComponentResourceOptions? options = null) =>
         DefineAsync(config, options, program: null);
 
     internal static async Task<IDictionary<string, object?>> DefineAsync(
         InfraConfig config, ComponentResourceOptions? options, Assembly? program)
     {
         var cluster = await Cluster.CreateAsync(config, options);
-        foreach (var type in program?.GetTypes().Where(type => !type.IsAbstract && type.IsAssignableTo(typeof(IOwnResources))) ?? [])
-            ((IOwnResources)Activator.CreateInstance(type)!).AddTo(cluster);
+
+        var types = program?.GetTypes() ?? [];
+        foreach (var type in types.Where(type => !type.IsAbstract && type.IsAssignableTo(typeof(IOwnResources))))
+        {
+            var ownResources = (IOwnResources)Activator.CreateInstance(type)!;
+            ownResources.AddTo(cluster);
+        }
+
         return cluster.Outputs;
+    }
+
+    private static Assembly? LoadProgramOfTheBuild()
+    {
+        var file = Path.Combine(AppContext.BaseDirectory, "Infra.dll");
+        return File.Exists(file) ? Assembly.LoadFrom(file) : null;
     }
 }

@@ -5,9 +5,9 @@ using static Quorum.Infra.InfraConfigValidator;
 namespace Quorum.Infra;
 
 /// <summary>
-/// Everything the infrastructure is told. Made either from the keys of <c>Pulumi.&lt;stack&gt;.yaml</c> or from the pipeline's settings.
-/// Each property that can be set is a key; docs/infrastructure.md describes them, in this order. The validator and the JSON
-/// schema both read the attributes.
+/// Holds the whole configuration of the infrastructure. It is made from the keys of <c>Pulumi.&lt;stack&gt;.yaml</c> or
+/// from the pipeline's settings. Each settable property is a key, and docs/infrastructure.md describes the keys in this
+/// order. The validator and the JSON schema both read the attributes.
 /// </summary>
 public sealed record InfraConfig
 {
@@ -26,10 +26,13 @@ public sealed record InfraConfig
     [Range(MinVolume, MaxVolume)] public int MasterVolumeSize { get; init; } = 20;
     public string AmiId { get; init; } = "";
 
-    /// <summary>JSON, see docs/node-groups.md. Empty means the short form: the keys above alone.</summary>
+    /// <summary>
+    /// Declares the groups in JSON; see docs/node-groups.md. When it is empty, the keys above declare the slots alone,
+    /// which is called the short form.
+    /// </summary>
     public string NodeGroups { get; init; } = "";
 
-    /// <summary>Written by the pipeline: what the stack keeps beyond the declared slots.</summary>
+    /// <summary>Says what the stack keeps beyond the declared slots. The pipeline writes it.</summary>
     public string KeptSlots { get; init; } = "";
 
     public string VpcCidr { get; init; } = "10.42.0.0/16";
@@ -45,8 +48,9 @@ public sealed record InfraConfig
     public string BastionInstanceType { get; init; } = "t3.micro";
     public string BastionSshCidr { get; init; } = "";
 
-    // What CloudWatch Logs accepts.
-    [AllowedValues(1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653)]
+    // CloudWatch Logs accepts only these values.
+    [AllowedValues(
+        1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653)]
     public int LogRetentionDays { get; init; } = 30;
     public string KmsKey { get; init; } = "aws";
     public string HttpsCertificate { get; init; } = "";
@@ -71,15 +75,21 @@ public sealed record InfraConfig
     /// <summary>The declared slots.</summary>
     public IReadOnlyList<SlotSpec> Slots => NodeGroup.SlotsOf(Groups, this);
 
-    internal IReadOnlyList<NodeGroup> Groups => NodeGroups != "" ? new NodeGroupReader(NodeGroups).Groups
-        : DedicatedMasters ? [new(NodeGroup.Master), new(NodeGroup.Data)]
-        : [new(NodeGroup.Data)];
+    internal IReadOnlyList<NodeGroup> Groups
+    {
+        get
+        {
+            if (NodeGroups != "") return new NodeGroupReader(NodeGroups).Groups;
+
+            return DedicatedMasters ? [new(NodeGroup.Master), new(NodeGroup.Data)] : [new(NodeGroup.Data)];
+        }
+    }
 
     internal KeptSlots Kept => Infra.KeptSlots.Read(KeptSlots) ?? throw new InfraConfigException(Validate());
 
     /// <summary><see cref="AmiId"/> is for slots with the processor architecture of this type.</summary>
-    internal string AmiInstanceType => Slots.FirstOrDefault(slot => NodeRole.IsInTier(slot.Roles, NodeRole.Content))?.InstanceType
-        ?? InstanceType;
+    internal string AmiInstanceType =>
+        Slots.FirstOrDefault(slot => NodeRole.IsInTier(slot.Roles, NodeRole.Content))?.InstanceType ?? InstanceType;
 
     internal string KibanaRepositoryName => $"{RepositoryName}/kibana";
 
@@ -87,7 +97,10 @@ public sealed record InfraConfig
 
     public string ParameterPath => $"/quorum/{ClusterName}";
 
-    /// <summary>Not below <see cref="ParameterPath"/>: who reads the slots' secrets must not be able to make certificates.</summary>
+    /// <summary>
+    /// This path is outside <see cref="ParameterPath"/>, so that a reader of the slots' secrets cannot issue
+    /// certificates.
+    /// </summary>
     public string CaPath => $"/quorum-ca/{ClusterName}";
 
     public string LogGroup => $"/quorum/{ClusterName}/elasticsearch";
@@ -97,36 +110,46 @@ public sealed record InfraConfig
     /// <summary>IAM names are global to the account, so they carry the region.</summary>
     public string RoleName(string role) => $"{ClusterName}-{Region}-{role}";
 
-    /// <summary>ARN of something in this account and region.</summary>
+    /// <summary>Returns the ARN of a resource in this account and region.</summary>
     public string Arn(string service, string rest) => $"arn:aws:{service}:{Region}:{AccountId}:{rest}";
 
-    /// <summary>All values by key, as text, in the order of the keys: for the engine's configuration and for the graph.</summary>
+    /// <summary>
+    /// Returns all values as text, in the order of the keys, for the engine's configuration and the graph.
+    /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> ToKeys() =>
         [.. InfraConfigKeys.All.Select(key => KeyValuePair.Create(key.Name, key.Get(this)))];
 
-    /// <exception cref="InfraConfigException">A value is missing, unreadable or wrong; all problems are listed.</exception>
+    /// <exception cref="InfraConfigException">A value is missing, unreadable or wrong; all problems are
+    /// listed.</exception>
     public static InfraConfig FromKeys(Func<string, string?> value)
     {
         var problems = new List<ConfigProblem>();
         var config = new InfraConfig { ClusterName = "", Region = "", AccountId = "" };
         foreach (var key in InfraConfigKeys.All)
         {
-            if (value(key.Name) is { } text)
+            var text = value(key.Name);
+            if (text is null)
             {
-                if (key.Set(config, text) is { } read) config = read;
-                else problems.Add(new(key.Name, text, $"expected {key.Right}"));
+                if (key.Required)
+                    problems.Add(new(key.Name, "", $"must be set: pulumi config set quorum:{key.Name} …"));
+                continue;
             }
-            else if (key.Required) problems.Add(new(key.Name, "", $"must be set: pulumi config set quorum:{key.Name} …"));
+
+            var changed = key.Set(config, text);
+            if (changed is null) problems.Add(new(key.Name, text, $"expected {key.Right}"));
+            else config = changed;
         }
 
         var unreadable = problems.Select(problem => problem.Key).ToHashSet();
         problems.AddRange(config.Validate().Where(problem => !unreadable.Contains(problem.Key)));
-        return problems.Count == 0 ? config : throw new InfraConfigException(problems);
+        if (problems.Count > 0) throw new InfraConfigException(problems);
+
+        return config;
     }
 
     public IReadOnlyList<ConfigProblem> Validate() => [.. InfraConfigValidator.Validate(this)];
 
-    /// <summary>As much of <see cref="VolumeIops"/> as a volume of this size can have.</summary>
+    /// <summary>Returns <see cref="VolumeIops"/>, limited to what a volume of this size can have.</summary>
     internal int IopsFor(int size) => (int)Math.Min(VolumeIops, (long)size * IopsPerGiB);
 
     internal int ThroughputFor(int iops) => Math.Min(VolumeThroughput, iops / IopsPerThroughput);
@@ -137,8 +160,8 @@ public sealed record InfraConfig
     internal static string Text(int value) => value.ToString(CultureInfo.InvariantCulture);
 }
 
-/// <param name="Key">Configuration key without the namespace, e.g. <c>vpcCidr</c>.</param>
-/// <param name="Right">What would be right, with an example.</param>
+/// <param name="Key">The configuration key without its namespace, e.g. <c>vpcCidr</c>.</param>
+/// <param name="Right">Says what would be right, with an example.</param>
 public sealed record ConfigProblem(string Key, string Value, string Right)
 {
     public override string ToString() => $"quorum:{Key} = {(Value.Length == 0 ? "(empty)" : Value)}: {Right}";

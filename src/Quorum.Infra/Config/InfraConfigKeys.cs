@@ -5,7 +5,10 @@ using System.Text.Json;
 
 namespace Quorum.Infra;
 
-/// <summary>A property of <see cref="InfraConfig"/> in camel case. Turns the key's text into the value and back.</summary>
+/// <summary>
+/// Represents a property of <see cref="InfraConfig"/> as a key in camel case. It converts between the key's text and
+/// the property's value.
+/// </summary>
 public sealed class InfraConfigKey(PropertyInfo property)
 {
     private readonly Type type = property.PropertyType;
@@ -16,8 +19,16 @@ public sealed class InfraConfigKey(PropertyInfo property)
 
     internal PropertyInfo Property => property;
 
-    /// <summary>What a readable text looks like.</summary>
-    public string Right => type == typeof(int) ? "a whole number in digits" : type == typeof(bool) ? "true or false" : "text";
+    /// <summary>Says what the key's text must look like.</summary>
+    public string Right
+    {
+        get
+        {
+            if (type == typeof(int)) return "a whole number in digits";
+            if (type == typeof(bool)) return "true or false";
+            return "text";
+        }
+    }
 
     public string Get(InfraConfig config) => property.GetValue(config) switch
     {
@@ -26,26 +37,36 @@ public sealed class InfraConfigKey(PropertyInfo property)
         var value => Convert.ToString(value, CultureInfo.InvariantCulture)!,
     };
 
-    /// <returns>The configuration with the value read; null when the text cannot be read.</returns>
+    /// <returns>A copy of the configuration with the new value, or null when the text cannot be read.</returns>
     public InfraConfig? Set(InfraConfig config, string text)
     {
-        object? value = type == typeof(int)
-                ? int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null
-            : type == typeof(bool) ? bool.TryParse(text, out var flag) ? flag : null
-            : type == typeof(string) ? text
-            : text.Length == 0 ? []
-            : text.Split(',', StringSplitOptions.TrimEntries);
+        var value = Parse(text);
         if (value is null) return null;
+
         var changed = config with { };
         property.SetValue(changed, value);
         return changed;
+    }
+
+    private object? Parse(string text)
+    {
+        if (type == typeof(int))
+            return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+        if (type == typeof(bool)) return bool.TryParse(text, out var flag) ? flag : null;
+        if (type == typeof(string)) return text;
+
+        return text.Length == 0 ? Array.Empty<string>() : text.Split(',', StringSplitOptions.TrimEntries);
     }
 }
 
 public static class InfraConfigKeys
 {
     public static readonly IReadOnlyList<InfraConfigKey> All =
-        [.. typeof(InfraConfig).GetProperties().Where(property => property.CanWrite).Select(property => new InfraConfigKey(property))];
+    [
+        .. typeof(InfraConfig).GetProperties()
+            .Where(property => property.CanWrite)
+            .Select(property => new InfraConfigKey(property)),
+    ];
 
     internal static InfraConfigKey? Find(string name) => All.FirstOrDefault(key => key.Name == name);
 }

@@ -14,10 +14,10 @@ internal static class InfraConfigValidator
     internal const int MinThroughput = 125, MaxThroughput = 2000, IopsPerThroughput = 4;
     private const int WidestVpc = 16, NarrowestVpc = 20, WidestSsh = 8;
 
-    // arn:aws:service:region:account:…
+    // These are positions in an ARN, which has the form arn:aws:service:region:account:…
     private const int ArnRegion = 3, ArnAccount = 4;
 
-    /// <summary>Each is named in the permissions boundary, of which IAM takes 6144 characters.</summary>
+    /// <summary>The permissions boundary names each source, and IAM limits a boundary to 6144 characters.</summary>
     private const int MaxRestoreSources = 2;
 
     private const string BucketName = @"^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]\z";
@@ -28,184 +28,366 @@ internal static class InfraConfigValidator
     private const string GitHubName = @"^[A-Za-z0-9._/-]{1,255}\z";
 
     private const string Principal = @"^arn:aws:iam::[0-9]{12}:(root|(user|role)/[A-Za-z0-9_+=,.@/-]{1,512})\z";
+    private const string EcrName = @"^(?=.{2,256}\z)[a-z0-9]+([._-][a-z0-9]+)*(/[a-z0-9]+([._-][a-z0-9]+)*)*\z";
+
     private static readonly IPNetwork[] Private =
         [IPNetwork.Parse("10.0.0.0/8"), IPNetwork.Parse("172.16.0.0/12"), IPNetwork.Parse("192.168.0.0/16")];
 
-    // AWS refuses such a group, load balancer or bucket when it is made, in the middle of an apply.
+    // AWS refuses a security group, load balancer or bucket with such a prefix, but only in the middle of an apply.
     private static readonly string[] KeptByAws = ["sg-", "internal-", "sthree-", "amzn-s3-demo-"];
 
-    public static IEnumerable<ConfigProblem> Validate(InfraConfig config) =>
-        Texts(config).Concat(Numbers(config)).Concat(Instances(config)).Concat(Addresses(config))
-            .Where(rule => !rule.Holds).Select(rule => new ConfigProblem(rule.Key, rule.Value, $"expected {rule.Right}"))
-            .Concat(NodeGroupRules.Problems(config));
+    private static readonly Func<InfraConfig, IEnumerable<Rule>>[] RulesInOrder =
+    [
+        ClusterName,
+        RegionAndAccount,
+        RepositoryName,
+        Slots,
+        NatGateways,
+        HttpsCertificate,
+        KmsKey,
+        RestoreSources,
+        AlarmTopic,
+        PermissionsBoundary,
+        GitHub,
+        Sizes,
+        Retention,
+        Instances,
+        ZonesAndAddresses,
+        Clients,
+        ExistingVpc,
+        BastionSsh,
+    ];
 
-    /// <returns>What to write instead; null when Elasticsearch can run on the type.</returns>
+    public static IEnumerable<ConfigProblem> Validate(InfraConfig config) => RulesInOrder
+        .SelectMany(rules => rules(config))
+        .Where(rule => !rule.Holds)
+        .Select(rule => new ConfigProblem(rule.Key, rule.Value, $"expected {rule.Right}"))
+        .Concat(NodeGroupRules.Problems(config));
+
+    /// <returns>What to write instead, or null when Elasticsearch can run on the type.</returns>
     public static string? WhyNoNodeType(string type) => InstanceTypes.Find(type) switch
     {
         null => InstanceTypes.Instead(type),
-        { MemoryMiB: < MinMemoryMiB } shape => $"a type with at least {MinMemoryMiB} MiB of memory (it has {shape.MemoryMiB}): "
+        { MemoryMiB: < MinMemoryMiB } shape =>
+            $"a type with at least {MinMemoryMiB} MiB of memory (it has {shape.MemoryMiB}): "
             + "half is Elasticsearch's heap, the rest its file cache, e.g. t3.medium",
         _ => null,
     };
 
-    private static IEnumerable<(bool Holds, string Key, string Value, string Right)> Texts(InfraConfig config)
+    private static IEnumerable<Rule> ClusterName(InfraConfig config)
     {
-        var (name, region, key, topic, boundary) =
-            (config.ClusterName, config.Region, config.KmsKey, config.AlarmTopicArn, config.PermissionsBoundary);
-        yield return (Is(name, @"^(?=.{2,24}\z)[a-z][a-z0-9]*(-[a-z0-9]+)*\z"), "clusterName", name,
+        var name = config.ClusterName;
+        yield return new(
+            Is(name, @"^(?=.{2,24}\z)[a-z][a-z0-9]*(-[a-z0-9]+)*\z"),
+            "clusterName", name,
             "2 to 24 lower-case letters, digits and single hyphens, beginning with a letter, e.g. quorum-staging");
-        yield return (!KeptByAws.Any(start => name.StartsWith(start, StringComparison.Ordinal)), "clusterName", name,
-            $"another beginning than {string.Join(", ", KeptByAws)}: AWS keeps them, and security groups, load balancer and bucket are "
-            + "named after the cluster, e.g. quorum-staging");
-        yield return (Is(region, @"^[a-z]{2}(-[a-z]+)+-[1-9]\z"), "region", region, "an AWS region, e.g. eu-central-1");
-        yield return (!Is(region, "^(cn|us-gov|us-iso[a-z]?|eu-iso[a-z]?)-"), "region", region,
+        yield return new(
+            !KeptByAws.Any(start => name.StartsWith(start, StringComparison.Ordinal)),
+            "clusterName", name,
+            $"another beginning than {string.Join(", ", KeptByAws)}: AWS keeps them, "
+                + "and security groups, load balancer and bucket are named after the cluster, e.g. quorum-staging");
+    }
+
+    private static IEnumerable<Rule> RegionAndAccount(InfraConfig config)
+    {
+        yield return new(
+            Is(config.Region, @"^[a-z]{2}(-[a-z]+)+-[1-9]\z"),
+            "region", config.Region,
+            "an AWS region, e.g. eu-central-1");
+        yield return new(
+            !Is(config.Region, "^(cn|us-gov|us-iso[a-z]?|eu-iso[a-z]?)-"),
+            "region", config.Region,
             "a region of the partition aws, e.g. eu-central-1: "
-            + "the policies' ARNs begin with arn:aws:, which IAM refuses in China, GovCloud and the isolated regions");
-        yield return (Is(config.AccountId, @"^[0-9]{12}\z"), "accountId", config.AccountId,
+                + "the policies' ARNs begin with arn:aws:, which IAM refuses in China, GovCloud "
+                + "and the isolated regions");
+        yield return new(
+            Is(config.AccountId, @"^[0-9]{12}\z"),
+            "accountId", config.AccountId,
             "the 12 digits of the AWS account to deploy into, e.g. 123456789012");
-        yield return (Is(config.RepositoryName, @"^(?=.{2,256}\z)[a-z0-9]+([._-][a-z0-9]+)*(/[a-z0-9]+([._-][a-z0-9]+)*)*\z"),
-            "repositoryName", config.RepositoryName, "an ECR repository name: 2 to 256 lower-case letters, digits, and . _ - between them, "
-            + "parts separated by /, e.g. quorum/elasticsearch");
-        yield return (!config.Kibana || config.KibanaRepositoryName.Length <= 256, "repositoryName", config.RepositoryName,
+    }
+
+    private static IEnumerable<Rule> RepositoryName(InfraConfig config)
+    {
+        yield return new(
+            Is(config.RepositoryName, EcrName),
+            "repositoryName", config.RepositoryName,
+            "an ECR repository name: 2 to 256 lower-case letters, digits, and . _ - between them, "
+                + "parts separated by /, e.g. quorum/elasticsearch");
+        yield return new(
+            !config.Kibana || config.KibanaRepositoryName.Length <= 256,
+            "repositoryName", config.RepositoryName,
             "a shorter one: Kibana's repository has /kibana added, and ECR takes 256 characters");
-        yield return (config.AmiId == "" || EcsAmi.IsId(config.AmiId), "amiId", config.AmiId,
+    }
+
+    private static IEnumerable<Rule> Slots(InfraConfig config)
+    {
+        yield return new(
+            config.AmiId == "" || EcsAmi.IsId(config.AmiId),
+            "amiId", config.AmiId,
             "an AMI id, e.g. ami-0123456789abcdef0, or nothing");
-        yield return (KeptSlots.Read(config.KeptSlots) is not null, "keptSlots", "(unreadable)", "what ./build.sh ProvisionInfra writes");
+        yield return new(
+            KeptSlots.Read(config.KeptSlots) is not null,
+            "keptSlots", "(unreadable)",
+            "what ./build.sh ProvisionInfra writes");
+    }
+
+    private static IEnumerable<Rule> NatGateways(InfraConfig config)
+    {
         yield return Declared<AllowedValuesAttribute>(config, "natGateways", _ => "zone (one in each zone) or one");
+    }
+
+    private static IEnumerable<Rule> HttpsCertificate(InfraConfig config)
+    {
+        var https = config.HttpsCertificate;
 
         // Somebody may paste the certificate itself, with its key.
-        var https = config.HttpsCertificate;
-        yield return (https == "" || Is(https, @"^/[A-Za-z0-9_./-]{0,126}[A-Za-z0-9_.-]\z"), "httpsCertificate",
-            https.Contains("-----", StringComparison.Ordinal) ? "(secret)" : https,
+        var shown = https.Contains("-----", StringComparison.Ordinal) ? "(secret)" : https;
+        yield return new(
+            https == "" || Is(https, @"^/[A-Za-z0-9_./-]{0,126}[A-Za-z0-9_.-]\z"),
+            "httpsCertificate", shown,
             $"the name of an SSM parameter of up to 128 characters, e.g. {config.ParameterPath}/https, "
-            + "or /aws/reference/secretsmanager/NAME for a secret");
-        yield return (!Is(https, "^/quorum/[^/]+/(keystore|logins|roll|tls|users)/"), "httpsCertificate", https,
+                + "or /aws/reference/secretsmanager/NAME for a secret");
+        yield return new(
+            !Is(https, "^/quorum/[^/]+/(keystore|logins|roll|tls|users)/"),
+            "httpsCertificate", https,
             $"a parameter outside the pipeline's own folders, e.g. {config.ParameterPath}/https");
+    }
 
-        // AWS would find out in the middle of an apply that a thing is elsewhere.
-        yield return (key is "aws" or "own" || Is(key, KeyArn), "kmsKey", key, "aws, own, or the ARN of a key");
-        yield return (!Is(key, KeyArn) || Of(key, ArnRegion) == region, "kmsKey", key, $"a key of {region}, where the volumes are");
-        yield return (AreFew(config.RestoreFrom, BucketName), "restoreFrom", string.Join(',', config.RestoreFrom),
-            $"names of up to {MaxRestoreSources} snapshot buckets, e.g. quorum-prod-snapshots-123456789012-eu-central-1");
-        yield return (AreFew(config.RestoreKeys, KeyArn), "restoreKeys", string.Join(',', config.RestoreKeys),
+    private static IEnumerable<Rule> KmsKey(InfraConfig config)
+    {
+        var key = config.KmsKey;
+        var isArn = Is(key, KeyArn);
+        yield return new(key is "aws" or "own" || isArn, "kmsKey", key, "aws, own, or the ARN of a key");
+
+        // AWS refuses a key, topic or policy of another region or account only in the middle of an apply.
+        yield return new(
+            !isArn || PartOf(key, ArnRegion) == config.Region,
+            "kmsKey", key,
+            $"a key of {config.Region}, where the volumes are");
+    }
+
+    private static IEnumerable<Rule> RestoreSources(InfraConfig config)
+    {
+        yield return new(
+            AreFew(config.RestoreFrom, BucketName),
+            "restoreFrom", string.Join(',', config.RestoreFrom),
+            $"names of up to {MaxRestoreSources} snapshot buckets, "
+                + "e.g. quorum-prod-snapshots-123456789012-eu-central-1");
+        yield return new(
+            AreFew(config.RestoreKeys, KeyArn),
+            "restoreKeys", string.Join(',', config.RestoreKeys),
             $"ARNs of up to {MaxRestoreSources} keys that encrypt the buckets of restoreFrom");
-        yield return (topic == "" || Is(topic, TopicArn), "alarmTopicArn", topic, "the ARN of an SNS topic, or nothing");
-        yield return (!Is(topic, TopicArn) || Of(topic, ArnRegion) == region, "alarmTopicArn", topic,
-            $"a topic of {region}, where the alarms are");
-        yield return (boundary is "own" or "off" || Is(boundary, PolicyArn), "permissionsBoundary", boundary,
+    }
+
+    private static IEnumerable<Rule> AlarmTopic(InfraConfig config)
+    {
+        var topic = config.AlarmTopicArn;
+        var isArn = Is(topic, TopicArn);
+        yield return new(topic == "" || isArn, "alarmTopicArn", topic, "the ARN of an SNS topic, or nothing");
+        yield return new(
+            !isArn || PartOf(topic, ArnRegion) == config.Region,
+            "alarmTopicArn", topic,
+            $"a topic of {config.Region}, where the alarms are");
+    }
+
+    private static IEnumerable<Rule> PermissionsBoundary(InfraConfig config)
+    {
+        var boundary = config.PermissionsBoundary;
+        var isArn = Is(boundary, PolicyArn);
+        yield return new(
+            boundary is "own" or "off" || isArn,
+            "permissionsBoundary", boundary,
             "own, off, or the ARN of a policy");
-        yield return (!Is(boundary, PolicyArn) || Of(boundary, ArnAccount) == "aws" || Of(boundary, ArnAccount) == config.AccountId,
-            "permissionsBoundary", boundary, $"a policy of the account {config.AccountId}, or one of AWS's own");
+        yield return new(
+            !isArn || PartOf(boundary, ArnAccount) == "aws" || PartOf(boundary, ArnAccount) == config.AccountId,
+            "permissionsBoundary", boundary,
+            $"a policy of the account {config.AccountId}, or one of AWS's own");
+    }
 
+    private static IEnumerable<Rule> GitHub(InfraConfig config)
+    {
         if (config.GitHubRepository == "") yield break;
-        yield return (Is(config.GitHubRepository, @"^[A-Za-z0-9-]+@[0-9]+/[A-Za-z0-9._-]+@[0-9]+\z"), "gitHubRepository",
-            config.GitHubRepository, "owner@owner-id/repository@repository-id, e.g. octo-org@1234/octo-repo@5678; "
-            + "gh api repos/OWNER/NAME --jq '[.owner.id,.id]' prints the ids");
-        yield return (Is(config.GitHubEnvironment, GitHubName), "gitHubEnvironment", config.GitHubEnvironment,
+
+        yield return new(
+            Is(config.GitHubRepository, @"^[A-Za-z0-9-]+@[0-9]+/[A-Za-z0-9._-]+@[0-9]+\z"),
+            "gitHubRepository", config.GitHubRepository,
+            "owner@owner-id/repository@repository-id, e.g. octo-org@1234/octo-repo@5678; "
+                + "gh api repos/OWNER/NAME --jq '[.owner.id,.id]' prints the ids");
+        yield return new(
+            Is(config.GitHubEnvironment, GitHubName),
+            "gitHubEnvironment", config.GitHubEnvironment,
             "the name of a GitHub environment, e.g. production");
-        yield return (Is(config.GitHubBranch, GitHubName), "gitHubBranch", config.GitHubBranch, "the name of a branch, e.g. main");
+        yield return new(
+            Is(config.GitHubBranch, GitHubName),
+            "gitHubBranch", config.GitHubBranch,
+            "the name of a branch, e.g. main");
     }
 
-    private static IEnumerable<(bool Holds, string Key, string Value, string Right)> Numbers(InfraConfig config)
+    private static IEnumerable<Rule> Sizes(InfraConfig config)
     {
-        var (size, iops, throughput) = (config.VolumeSize, config.VolumeIops, config.VolumeThroughput);
-        yield return Range("slotsPerZone");
-        yield return Range("volumeSize");
-        yield return Range("volumeIops");
-        yield return (iops is <= MinIops or > MaxIops || iops <= (long)size * IopsPerGiB, "volumeIops", $"{iops}",
-            $"at most {IopsPerGiB} for each GiB of volumeSize: {(long)size * IopsPerGiB}");
-        yield return Range("volumeThroughput");
-        yield return (throughput is < MinThroughput or > MaxThroughput || throughput * IopsPerThroughput <= iops, "volumeThroughput",
-            $"{throughput}", $"at most a quarter of volumeIops: {iops / IopsPerThroughput}");
-        if (HasMasterGroup(config)) yield return Range("masterVolumeSize");
-        yield return Declared<AllowedValuesAttribute>(config, "logRetentionDays", days => $"one of {string.Join(", ", days.Values)}");
-        yield return Range("snapshotVersionDays");
+        yield return InRange(config, "slotsPerZone");
+        yield return InRange(config, "volumeSize");
 
-        (bool, string, string, string) Range(string key) =>
-            Declared<RangeAttribute>(config, key, range => $"a whole number from {range.Minimum} to {range.Maximum}");
+        var iops = config.VolumeIops;
+        var mostIops = (long)config.VolumeSize * IopsPerGiB;
+        yield return InRange(config, "volumeIops");
+        yield return new(
+            iops is <= MinIops or > MaxIops || iops <= mostIops,
+            "volumeIops", $"{iops}",
+            $"at most {IopsPerGiB} for each GiB of volumeSize: {mostIops}");
+
+        var throughput = config.VolumeThroughput;
+        yield return InRange(config, "volumeThroughput");
+        yield return new(
+            throughput is < MinThroughput or > MaxThroughput || throughput * IopsPerThroughput <= iops,
+            "volumeThroughput", $"{throughput}",
+            $"at most a quarter of volumeIops: {iops / IopsPerThroughput}");
+
+        if (HasMasterGroup(config)) yield return InRange(config, "masterVolumeSize");
     }
 
-    private static IEnumerable<(bool Holds, string Key, string Value, string Right)> Instances(InfraConfig config)
+    private static IEnumerable<Rule> Retention(InfraConfig config)
     {
-        var (data, master) = (InstanceTypes.Find(config.InstanceType), InstanceTypes.Find(config.MasterInstanceType));
-        yield return Node("instanceType", config.InstanceType);
-        if (HasMasterGroup(config)) yield return Node("masterInstanceType", config.MasterInstanceType);
+        yield return Declared<AllowedValuesAttribute>(
+            config, "logRetentionDays", days => $"one of {string.Join(", ", days.Values)}");
+        yield return InRange(config, "snapshotVersionDays");
+    }
+
+    private static IEnumerable<Rule> Instances(InfraConfig config)
+    {
+        yield return RunsElasticsearch("instanceType", config.InstanceType);
+        if (HasMasterGroup(config)) yield return RunsElasticsearch("masterInstanceType", config.MasterInstanceType);
+
         if (config is { DedicatedMasters: true, NodeGroups: "" })
-            yield return (data is null || master is null || data.Arm == master.Arm, "masterInstanceType", config.MasterInstanceType,
+        {
+            var data = InstanceTypes.Find(config.InstanceType);
+            var master = InstanceTypes.Find(config.MasterInstanceType);
+            yield return new(
+                data is null || master is null || data.Arm == master.Arm,
+                "masterInstanceType", config.MasterInstanceType,
                 $"a type with the processor architecture of {config.InstanceType}; only NodeGroups can mix them");
-        yield return (!config.Bastion || InstanceTypes.Find(config.BastionInstanceType) is not null, "bastionInstanceType",
-            config.BastionInstanceType, InstanceTypes.Instead(config.BastionInstanceType));
+        }
 
-        static (bool, string, string, string) Node(string key, string type) =>
-            WhyNoNodeType(type) is { } right ? (false, key, type, right) : (true, key, type, "");
+        yield return new(
+            !config.Bastion || InstanceTypes.Find(config.BastionInstanceType) is not null,
+            "bastionInstanceType", config.BastionInstanceType,
+            InstanceTypes.Instead(config.BastionInstanceType));
     }
 
-    private static bool HasMasterGroup(InfraConfig config) => config.Groups.Any(group => group.Name == NodeGroup.Master);
-
-    private static IEnumerable<(bool Holds, string Key, string Value, string Right)> Addresses(InfraConfig config)
+    private static IEnumerable<Rule> ZonesAndAddresses(InfraConfig config)
     {
         var letters = config.ZoneLetters;
-        yield return (
-            letters.Count == ZoneCount && letters.Distinct().Count() == ZoneCount && letters.All(letter => letter is [>= 'a' and <= 'z']),
+        yield return new(
+            letters.Count == ZoneCount && AreDistinct(letters) && letters.All(letter => letter is [>= 'a' and <= 'z']),
             "zoneLetters", string.Join(',', letters),
-            $"{ZoneCount} different letters, e.g. a,b,c: one master-eligible node in each of three zones survives the loss of one");
-        yield return (
+            $"{ZoneCount} different letters, e.g. a,b,c: "
+                + "one master-eligible node in each of three zones survives the loss of one");
+        yield return new(
             Block(config.VpcCidr) is { PrefixLength: >= WidestVpc and <= NarrowestVpc } vpc && IsPrivate(vpc),
             "vpcCidr", config.VpcCidr,
             $"a private IPv4 block from /{WidestVpc} to /{NarrowestVpc} with no host bits set, e.g. 10.42.0.0/16");
-
-        var (clients, principals) = (string.Join(',', config.ClientCidrs), string.Join(',', config.EndpointPrincipals));
-        yield return (
-            config.ClientCidrs.Distinct().Count() == config.ClientCidrs.Count
-                && config.ClientCidrs.All(cidr => Block(cidr) is { } block && IsPrivate(block)),
-            "clientCidrs", clients, "different private IPv4 blocks with no host bits set, e.g. 10.7.0.0/16,10.8.0.0/16; or nothing");
-        yield return (config.EndpointPrincipals.All(arn => Is(arn, Principal)), "endpointPrincipals", principals,
-            "ARNs of accounts, roles or users, separated by commas, e.g. arn:aws:iam::123456789012:root; or nothing");
-        yield return (clients == "" || config.LoadBalancer, "clientCidrs", clients, "nothing, or with it loadBalancer=true");
-        yield return (principals == "" || config.LoadBalancer, "endpointPrincipals", principals, "nothing, or with it loadBalancer=true");
-
-        var (subnets, given) = (config.SubnetIds, string.Join(',', config.SubnetIds));
-        yield return (config.VpcId == "" || Is(config.VpcId, $"^vpc-{AwsId}"), "vpcId", config.VpcId,
-            "the id of a VPC, e.g. vpc-0123456789abcdef0, or nothing");
-        yield return (config.VpcId != "" || subnets.Count == 0, "vpcId", config.VpcId, "the VPC of subnetIds");
-        yield return (
-            (config.VpcId == "" && subnets.Count == 0)
-                || (subnets.Count == letters.Count && subnets.Distinct().Count() == subnets.Count
-                    && subnets.All(subnet => Is(subnet, $"^subnet-{AwsId}"))),
-            "subnetIds", given, "with vpcId, the id of one private subnet for each of zoneLetters, in that order, e.g. "
-                + "subnet-0123456789abcdef0,subnet-…,subnet-…; else nothing");
-
-        if (config.BastionSshCidr == "") yield break;
-        var ssh = Block(config.BastionSshCidr);
-        yield return (ssh is not null, "bastionSshCidr", config.BastionSshCidr,
-            "an IPv4 block with no host bits set, e.g. 203.0.113.7/32, or nothing (Session Manager needs no open port)");
-        yield return (ssh is not { PrefixLength: < WidestSsh }, "bastionSshCidr", config.BastionSshCidr,
-            $"a block of /{WidestSsh} or smaller: SSH is never opened to the world");
-        yield return (config.Bastion, "bastionSshCidr", config.BastionSshCidr, "nothing, because bastion is false");
     }
 
-    /// <summary>An IPv4 block as it should be written; null for anything else.</summary>
-    private static IPNetwork? Block(string cidr) =>
-        IPNetwork.TryParse(cidr, out var block) && block.ToString() == cidr && block.BaseAddress.AddressFamily == AddressFamily.InterNetwork
-            ? block
-            : null;
+    private static IEnumerable<Rule> Clients(InfraConfig config)
+    {
+        var clients = string.Join(',', config.ClientCidrs);
+        var arePrivate = config.ClientCidrs.All(cidr => Block(cidr) is { } block && IsPrivate(block));
+        yield return new(
+            AreDistinct(config.ClientCidrs) && arePrivate,
+            "clientCidrs", clients,
+            "different private IPv4 blocks with no host bits set, e.g. 10.7.0.0/16,10.8.0.0/16; or nothing");
+
+        var principals = string.Join(',', config.EndpointPrincipals);
+        yield return new(
+            config.EndpointPrincipals.All(arn => Is(arn, Principal)),
+            "endpointPrincipals", principals,
+            "ARNs of accounts, roles or users, separated by commas, e.g. arn:aws:iam::123456789012:root; or nothing");
+
+        const string needsBalancer = "nothing, or with it loadBalancer=true";
+        yield return new(clients == "" || config.LoadBalancer, "clientCidrs", clients, needsBalancer);
+        yield return new(principals == "" || config.LoadBalancer, "endpointPrincipals", principals, needsBalancer);
+    }
+
+    private static IEnumerable<Rule> ExistingVpc(InfraConfig config)
+    {
+        var subnets = config.SubnetIds;
+        yield return new(
+            config.VpcId == "" || Is(config.VpcId, $"^vpc-{AwsId}"),
+            "vpcId", config.VpcId,
+            "the id of a VPC, e.g. vpc-0123456789abcdef0, or nothing");
+        yield return new(config.VpcId != "" || subnets.Count == 0, "vpcId", config.VpcId, "the VPC of subnetIds");
+
+        var makesOwnVpc = config.VpcId == "" && subnets.Count == 0;
+        var hasSubnetPerZone = subnets.Count == config.ZoneLetters.Count
+            && AreDistinct(subnets)
+            && subnets.All(subnet => Is(subnet, $"^subnet-{AwsId}"));
+        yield return new(
+            makesOwnVpc || hasSubnetPerZone,
+            "subnetIds", string.Join(',', subnets),
+            "with vpcId, the id of one private subnet for each of zoneLetters, in that order, e.g. "
+                + "subnet-0123456789abcdef0,subnet-…,subnet-…; else nothing");
+    }
+
+    private static IEnumerable<Rule> BastionSsh(InfraConfig config)
+    {
+        if (config.BastionSshCidr == "") yield break;
+
+        var ssh = Block(config.BastionSshCidr);
+        yield return new(
+            ssh is not null,
+            "bastionSshCidr", config.BastionSshCidr,
+            "an IPv4 block with no host bits set, e.g. 203.0.113.7/32, "
+                + "or nothing (Session Manager needs no open port)");
+        yield return new(
+            ssh is not { PrefixLength: < WidestSsh },
+            "bastionSshCidr", config.BastionSshCidr,
+            $"a block of /{WidestSsh} or smaller: SSH is never opened to the world");
+        yield return new(config.Bastion, "bastionSshCidr", config.BastionSshCidr, "nothing, because bastion is false");
+    }
+
+    private static Rule RunsElasticsearch(string key, string type)
+    {
+        var right = WhyNoNodeType(type);
+        return new(right is null, key, type, right ?? "");
+    }
+
+    private static Rule InRange(InfraConfig config, string key) =>
+        Declared<RangeAttribute>(config, key, range => $"a whole number from {range.Minimum} to {range.Maximum}");
+
+    /// <summary>Returns the rule that an attribute on the key's property declares.</summary>
+    private static Rule Declared<T>(InfraConfig config, string name, Func<T, string> right)
+        where T : ValidationAttribute
+    {
+        var key = InfraConfigKeys.Find(name)!;
+        var attribute = key.Property.GetCustomAttribute<T>()!;
+        return new(attribute.IsValid(key.Property.GetValue(config)), name, key.Get(config), right(attribute));
+    }
+
+    private static bool HasMasterGroup(InfraConfig config) =>
+        config.Groups.Any(group => group.Name == NodeGroup.Master);
+
+    /// <summary>Parses an IPv4 block in its canonical form, and returns null for anything else.</summary>
+    private static IPNetwork? Block(string cidr)
+    {
+        if (!IPNetwork.TryParse(cidr, out var block)) return null;
+
+        var isCanonical = block.ToString() == cidr;
+        return isCanonical && block.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? block : null;
+    }
 
     private static bool IsPrivate(IPNetwork block) =>
         Private.Any(all => all.Contains(block.BaseAddress) && all.PrefixLength <= block.PrefixLength);
 
-    /// <summary>The rule that stands as an attribute on the key's property.</summary>
-    private static (bool, string, string, string) Declared<T>(InfraConfig config, string name, Func<T, string> right)
-        where T : ValidationAttribute
-    {
-        var key = InfraConfigKeys.Find(name)!;
-        var rule = key.Property.GetCustomAttribute<T>()!;
-        return (rule.IsValid(key.Property.GetValue(config)), name, key.Get(config), right(rule));
-    }
+    private static bool AreDistinct(IReadOnlyList<string> values) => values.Distinct().Count() == values.Count;
 
     private static bool AreFew(IReadOnlyList<string> sources, string pattern) =>
         sources.Count <= MaxRestoreSources && sources.All(source => Is(source, pattern));
 
     private static bool Is(string text, string pattern) => Regex.IsMatch(text, pattern);
 
-    private static string Of(string arn, int part) => arn.Split(':')[part];
+    private static string PartOf(string arn, int part) => arn.Split(':')[part];
+
+    /// <param name="Value">The key's value, as the problem shows it.</param>
+    /// <param name="Right">Says what would be right. It follows the word "expected".</param>
+    private sealed record Rule(bool Holds, string Key, string Value, string Right);
 }

@@ -1,7 +1,8 @@
 namespace Quorum.Infra;
 
 /// <summary>
-/// What a plan must know of an instance type. Sizes as published by AWS; memory in MiB before the operating system takes its part.
+/// Holds what a plan must know about an instance type. The sizes are those that AWS publishes, so the memory includes
+/// the operating system's part.
 /// </summary>
 public sealed record InstanceShape(int VirtualCpus, int MemoryMiB, bool Arm, bool Burstable)
 {
@@ -9,10 +10,14 @@ public sealed record InstanceShape(int VirtualCpus, int MemoryMiB, bool Arm, boo
     internal int MaxHeapMiB => MemoryMiB / 2;
 }
 
-/// <summary>Only types on Nitro: there the data volume has the device name that the slots' user data waits for.</summary>
+/// <summary>
+/// Lists the supported instance types. All are on Nitro, because only there does the data volume have the device name
+/// that the slots' user data waits for.
+/// </summary>
 public static class InstanceTypes
 {
-    private static readonly string[] Usual = ["large", "xlarge", "2xlarge", "4xlarge", "8xlarge", "12xlarge", "16xlarge"];
+    private static readonly string[] Usual =
+        ["large", "xlarge", "2xlarge", "4xlarge", "8xlarge", "12xlarge", "16xlarge"];
 
     private static readonly Dictionary<string, int> Cpus = new()
     {
@@ -31,7 +36,7 @@ public static class InstanceTypes
         ["24xlarge"] = 96,
     };
 
-    // GiB of memory for each virtual processor.
+    // Each value is the family's memory in GiB for each virtual processor.
     private static readonly Dictionary<string, int> Families = new()
     {
         ["c5"] = 2,
@@ -70,21 +75,26 @@ public static class InstanceTypes
     internal static IEnumerable<string> Names =>
         Families.Keys.Concat(["t3", "t3a", "t4g"]).SelectMany(SizesOf, (family, size) => $"{family}.{size}");
 
-    /// <summary>What to write instead of a type that is not in the table.</summary>
-    public static string Instead(string type) =>
-        type.Split('.')[0] is var family && SizesOf(family) is { Count: > 0 } sizes
+    /// <summary>Says what to write instead of a type that is not in the table.</summary>
+    public static string Instead(string type)
+    {
+        var family = type.Split('.')[0];
+        var sizes = SizesOf(family);
+        return sizes.Count > 0
             ? $"a size that {family} has: {string.Join(", ", sizes)}"
             : $"a type of {string.Join(", ", Families.Keys)}, t3, t3a or t4g, e.g. m7g.large";
+    }
 
-    /// <summary>Null for a type that is not in the table.</summary>
+    /// <summary>Returns the type's shape, or null for a type that is not in the table.</summary>
     public static InstanceShape? Find(string type)
     {
         if (type.Split('.') is not [var family, var size] || !SizesOf(family).Contains(size)) return null;
-        // Graviton: the letter behind the generation.
+
+        // A Graviton family has a g after its generation.
         var arm = family.EndsWith('g');
-        return Families.TryGetValue(family, out var ratio)
-            ? new(Cpus[size], Cpus[size] * ratio * 1024, arm, false)
-            : new(Burstable[size].Cpus, Burstable[size].GiB * 1024, arm, true);
+        return Families.TryGetValue(family, out var gibPerCpu)
+            ? new(Cpus[size], Cpus[size] * gibPerCpu * 1024, arm, Burstable: false)
+            : new(Burstable[size].Cpus, Burstable[size].GiB * 1024, arm, Burstable: true);
     }
 
     private static IReadOnlyCollection<string> SizesOf(string family) => family switch

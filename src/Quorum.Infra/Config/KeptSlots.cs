@@ -8,7 +8,8 @@ namespace Quorum.Infra;
 /// <param name="Seeds">Declared slots that may still run as masters.</param>
 /// <param name="Targets">Declared slots that stay behind the load balancer until their successors run.</param>
 /// <param name="NewProcessor">Declared slots whose launch template has an AMI for the other architecture.</param>
-internal sealed record KeptSlots(SlotSpec[] Leaving, SlotSpec[] Volumes, string[] Seeds, string[] Targets, string[] NewProcessor)
+internal sealed record KeptSlots(
+    SlotSpec[] Leaving, SlotSpec[] Volumes, string[] Seeds, string[] Targets, string[] NewProcessor)
 {
     private static readonly JsonSerializerOptions Format = new(JsonSerializerDefaults.Web)
     {
@@ -32,7 +33,9 @@ internal sealed record KeptSlots(SlotSpec[] Leaving, SlotSpec[] Volumes, string[
 
     public string ToText() => this is ([], [], [], [], []) ? "" : JsonSerializer.Serialize(this, Format);
 
-    /// <summary>Every slot that the stack has something of. A slot that is declared again counts as declared.</summary>
+    /// <summary>
+    /// Returns every slot that still has a resource in the stack. A slot that is declared again counts as declared.
+    /// </summary>
     public IReadOnlyList<SlotSpec> With(IReadOnlyList<SlotSpec> declared) => SlotSpec.InOrder(
         declared.Select(Carried)
             .Concat(Leaving.Select(slot => slot with { State = SlotState.Leaving }))

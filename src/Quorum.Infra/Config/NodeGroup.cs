@@ -6,8 +6,8 @@ using static Quorum.Infra.InfraConfigValidator;
 namespace Quorum.Infra;
 
 /// <summary>
-/// Slots of one kind, as declared. What is null comes from the short form. Each property that can be set is a key; the reader and the
-/// JSON schema both use its type and range.
+/// Declares slots of one kind. A property that is null takes its value from the short form. Each settable property is a
+/// key, and the reader and the JSON schema both use its type and range.
 /// </summary>
 internal sealed record NodeGroup
 {
@@ -15,32 +15,36 @@ internal sealed record NodeGroup
     public const string Data = "data", Master = "master";
 
     public const int MaxSlots = 120;
-    public const string NamePattern = "(?!.{21})[a-z][a-z0-9]*(-[a-z0-9]+)*", HeapPattern = "[1-9][0-9]{0,5}[mMgG]";
+    public const string NamePattern = "(?!.{21})[a-z][a-z0-9]*(-[a-z0-9]+)*";
+    public const string HeapPattern = "[1-9][0-9]{0,5}[mMgG]";
 
     public NodeGroup(string name) => Name = name;
 
-    public static IReadOnlyList<PropertyInfo> Keys { get; } = [.. typeof(NodeGroup).GetProperties().Where(key => key.CanWrite)];
+    public static IReadOnlyList<PropertyInfo> Keys { get; } =
+        [.. typeof(NodeGroup).GetProperties().Where(key => key.CanWrite)];
 
     public string Name { get; }
 
     public IReadOnlyList<string>? Roles { get; init; }
     [Range(1, MaxSlots / ZoneCount)] public int? PerZone { get; init; }
 
-    /// <summary>Slots in all zones together. The first zones get the remainder.</summary>
+    /// <summary>The number of slots in all zones together. The first zones get the remainder.</summary>
     [Range(1, MaxSlots)] public int? Count { get; init; }
     public string? InstanceType { get; init; }
     [Range(MinVolume, MaxVolume)] public int? VolumeSize { get; init; }
     [Range(MinIops, MaxIops)] public int? VolumeIops { get; init; }
     [Range(MinThroughput, MaxThroughput)] public int? VolumeThroughput { get; init; }
 
-    /// <summary>In MiB.</summary>
+    /// <summary>The heap size in MiB.</summary>
     public int? Heap { get; init; }
     public IReadOnlyDictionary<string, string>? Attributes { get; init; }
     public bool? LoadBalancer { get; init; }
 
     private IReadOnlyList<string>? FixedRoles => Roles ?? (Name == Master ? [NodeRole.Master] : null);
 
-    /// <summary>Nothing about a slot depends on how many there are, so that one more changes none of the others.</summary>
+    /// <summary>
+    /// Returns the slots of the groups. No slot depends on how many there are, so adding one changes no other.
+    /// </summary>
     public static IReadOnlyList<SlotSpec> SlotsOf(IReadOnlyList<NodeGroup> groups, InfraConfig config)
     {
         var mastersDeclared = groups.Any(group => group.FixedRoles?.Contains(NodeRole.Master) == true);
@@ -48,13 +52,28 @@ internal sealed record NodeGroup
             from each in groups
             from zone in Enumerable.Range(0, config.ZoneLetters.Count)
             from number in Enumerable.Range(1, each.SlotsIn(zone, config))
-            select each.Slot(config, zone, number, each.FixedRoles ?? (number == 1 && !mastersDeclared ? [] : NodeRole.DataOnly)));
+            select each.Slot(config, zone, number, each.RolesOf(number, mastersDeclared)));
     }
 
-    private int SlotsIn(int zone, InfraConfig config) => Count is { } count
-        ? count / ZoneCount + (zone < count % ZoneCount ? 1 : 0)
+    /// <summary>
+    /// If no group declares masters, the first slot in each zone gets the default roles, which include master.
+    /// </summary>
+    private IReadOnlyList<string> RolesOf(int number, bool mastersDeclared)
+    {
+        if (FixedRoles is { } roles) return roles;
+
+        return number == 1 && !mastersDeclared ? [] : NodeRole.DataOnly;
+    }
+
+    private int SlotsIn(int zone, InfraConfig config)
+    {
+        if (Count is { } count) return count / ZoneCount + (zone < count % ZoneCount ? 1 : 0);
+        if (PerZone is { } perZone) return perZone;
+        if (Name == Master) return 1;
+
         // The validator also asks for the slots when SlotsPerZone is out of range.
-        : PerZone ?? (Name == Master ? 1 : Math.Clamp(config.SlotsPerZone, 0, MaxSlots));
+        return Math.Clamp(config.SlotsPerZone, 0, MaxSlots);
+    }
 
     private SlotSpec Slot(InfraConfig config, int zone, int number, IReadOnlyList<string> roles)
     {
@@ -68,7 +87,9 @@ internal sealed record NodeGroup
         var type = InstanceType ?? (Name == Master ? config.MasterInstanceType : config.InstanceType);
         var size = VolumeSize ?? (Name == Master ? config.MasterVolumeSize : config.VolumeSize);
         var iops = VolumeIops ?? config.IopsFor(size);
-        return new(name, config.Region + letter, zone, roles.Count == 0 || roles.Contains(NodeRole.Master), roles, type, size)
+        var isMasterEligible = roles.Count == 0 || roles.Contains(NodeRole.Master);
+
+        return new(name, config.Region + letter, zone, isMasterEligible, roles, type, size)
         {
             Group = Name,
             VolumeIops = iops,

@@ -6,14 +6,20 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Infra;
 
-/// <summary>Reads the JSON of <see cref="InfraConfig.NodeGroups"/>. A wrong value is noted and left out, and reading goes on.</summary>
+/// <summary>
+/// Reads the JSON of <see cref="InfraConfig.NodeGroups"/>. A wrong value is noted and left out, and reading goes on.
+/// </summary>
 internal sealed class NodeGroupReader
 {
     public const string Key = "nodeGroups";
     private const int MaxLength = 16 * 1024, ShownLength = 60;
     private const string Example = """{ "Roles": "data_hot data_content", "PerZone": 2 }""";
 
-    private static readonly JsonDocumentOptions Lenient = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
+    private static readonly JsonDocumentOptions Lenient = new()
+    {
+        AllowTrailingCommas = true,
+        CommentHandling = JsonCommentHandling.Skip,
+    };
 
     public NodeGroupReader(string text)
     {
@@ -29,10 +35,12 @@ internal sealed class NodeGroupReader
             foreach (var group in Members(json.RootElement, "")) ReadGroup(group.Name, group.Value);
             IsReadable = true;
         }
-        // The others are thrown for JSON that is no object, and for half a character.
+        // JSON that is not an object, and half of a surrogate pair, cause the other two exceptions.
         catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
         {
-            Refuse(text, $$"""expected a JSON object of groups, e.g. { "master": { "Roles": "master" }, "hot": {{Example}} }""");
+            Refuse(
+                text,
+                $$"""expected a JSON object of groups, e.g. { "master": { "Roles": "master" }, "hot": {{Example}} }""");
         }
     }
 
@@ -45,8 +53,13 @@ internal sealed class NodeGroupReader
     private void ReadGroup(string name, JsonElement json)
     {
         if (!Is(name, NodeGroup.NamePattern))
+        {
             Refuse(
-                name, "expected a group name of up to 20 lower-case letters, digits and single hyphens, beginning with a letter, e.g. hot");
+                name,
+                "expected a group name of up to 20 lower-case letters, digits and single hyphens, "
+                    + "beginning with a letter, e.g. hot");
+        }
+
         if (json.ValueKind != JsonValueKind.Object)
         {
             Refuse($"{name}={json}", $"expected an object, e.g. {Example}");
@@ -54,18 +67,29 @@ internal sealed class NodeGroupReader
         }
 
         var group = new NodeGroup(name);
-        foreach (var member in Members(json, $"{name}."))
-        {
-            var path = $"{name}.{member.Name}";
-            if (NodeGroup.Keys.FirstOrDefault(key => key.Name == member.Name) is not { } known)
-                Refuse(path, $"expected one of the keys {string.Join(", ", NodeGroup.Keys.Select(key => key.Name))}");
-            else if (member.Value.ValueKind != JsonValueKind.Null) known.SetValue(group, Value(known, path, member.Value));
-        }
+        foreach (var member in Members(json, $"{name}.")) ReadKey(group, member);
 
         if (group is { PerZone: not null, Count: not null }) Refuse(name, "expected PerZone or Count, not both");
         if (group is { Roles: null, Name: not (NodeGroup.Data or NodeGroup.Master) })
-            Refuse($"{name}.Roles", "must be set, e.g. \"data_hot data_content\", or [] for nodes that only coordinate");
+        {
+            Refuse(
+                $"{name}.Roles", "must be set, e.g. \"data_hot data_content\", or [] for nodes that only coordinate");
+        }
+
         Groups.Add(group);
+    }
+
+    private void ReadKey(NodeGroup group, JsonProperty member)
+    {
+        var path = $"{group.Name}.{member.Name}";
+        var known = NodeGroup.Keys.FirstOrDefault(key => key.Name == member.Name);
+        if (known is null)
+        {
+            Refuse(path, $"expected one of the keys {string.Join(", ", NodeGroup.Keys.Select(key => key.Name))}");
+            return;
+        }
+
+        if (member.Value.ValueKind != JsonValueKind.Null) known.SetValue(group, Value(known, path, member.Value));
     }
 
     private object? Value(PropertyInfo key, string path, JsonElement json)
@@ -77,32 +101,51 @@ internal sealed class NodeGroupReader
             nameof(NodeGroup.Roles) => Roles(path, json),
             nameof(NodeGroup.Attributes) when json.ValueKind == JsonValueKind.Object => Attributes(path, json),
             nameof(NodeGroup.Attributes) => Refuse(given, """expected an object, e.g. { "storage": "fast" }"""),
-            nameof(NodeGroup.InstanceType) =>
-                InfraConfigValidator.WhyNoNodeType(text) is { } right ? Refuse(given, $"expected {right}") : text,
-            nameof(NodeGroup.LoadBalancer) => bool.TryParse(text, out var flag) ? flag : Refuse(given, "expected true or false"),
-            nameof(NodeGroup.Heap) => Is(text, NodeGroup.HeapPattern)
-                ? int.Parse(text[..^1], CultureInfo.InvariantCulture) * (text[^1] is 'g' or 'G' ? 1024 : 1)
-                : Refuse(given, "expected a size like 4g or 1536m"),
-            _ => Number(key.GetCustomAttribute<RangeAttribute>()!),
+            nameof(NodeGroup.InstanceType) => InstanceType(given, text),
+            nameof(NodeGroup.LoadBalancer) => Flag(given, text),
+            nameof(NodeGroup.Heap) => HeapMiB(given, text),
+            _ => Number(given, text, key.GetCustomAttribute<RangeAttribute>()!),
         };
-
-        // In JSON, 300.0 is 300.
-        object? Number(RangeAttribute range) =>
-            int.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) && range.IsValid(number)
-                ? number
-                : Refuse(given, $"expected a whole number from {range.Minimum} to {range.Maximum}");
     }
 
-    /// <returns>In a fixed order: writing them in another one must not restart the nodes.</returns>
+    private object? InstanceType(string given, string text)
+    {
+        var right = InfraConfigValidator.WhyNoNodeType(text);
+        return right is null ? text : Refuse(given, $"expected {right}");
+    }
+
+    private object? Flag(string given, string text) =>
+        bool.TryParse(text, out var flag) ? flag : Refuse(given, "expected true or false");
+
+    private object? HeapMiB(string given, string text)
+    {
+        if (!Is(text, NodeGroup.HeapPattern)) return Refuse(given, "expected a size like 4g or 1536m");
+
+        var number = int.Parse(text[..^1], CultureInfo.InvariantCulture);
+        return text[^1] is 'g' or 'G' ? number * 1024 : number;
+    }
+
+    private object? Number(string given, string text, RangeAttribute range)
+    {
+        // In JSON, 300.0 is 300.
+        var isWhole = int.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number);
+        if (isWhole && range.IsValid(number)) return number;
+
+        return Refuse(given, $"expected a whole number from {range.Minimum} to {range.Maximum}");
+    }
+
+    /// <returns>The roles in a fixed order, so that writing them in another order does not restart the nodes.</returns>
     private string[] Roles(string path, JsonElement json)
     {
         var text = json.ValueKind == JsonValueKind.Array ? string.Join(' ', json.EnumerateArray()) : $"{json}";
         var roles = Regex.Split(text, @"[\s,+]").Where(role => role.Length > 0).ToList();
         if (roles is [] or [SlotSpec.CoordinatingOnly]) return [SlotSpec.CoordinatingOnly];
+
         foreach (var unknown in roles.Except(NodeRole.All))
             Refuse($"{path}={unknown}", $"expected a role that Elasticsearch knows: {string.Join(", ", NodeRole.All)}");
         if (roles.Contains(NodeRole.VotingOnly) && !roles.Contains(NodeRole.Master))
             Refuse($"{path}={text}", "voting_only needs the role master too");
+
         return [.. NodeRole.All.Intersect(roles).DefaultIfEmpty(SlotSpec.CoordinatingOnly)];
     }
 
@@ -112,13 +155,18 @@ internal sealed class NodeGroupReader
         foreach (var member in Members(json, $"{path}."))
         {
             var name = member.Name;
-            var value = member.Value.ValueKind == JsonValueKind.String ? member.Value.GetString()! : member.Value.GetRawText();
+            var kind = member.Value.ValueKind;
+            var value = kind == JsonValueKind.String ? member.Value.GetString()! : member.Value.GetRawText();
+
             // Elasticsearch takes only such names from the environment.
-            if (!Is(name, "[a-z][a-z0-9_]{0,63}")) Refuse($"{path}.{name}", "expected a name of up to 64 lower-case letters, digits and _");
-            else if (name == "zone") Refuse($"{path}.{name}", "expected another name: zone is always the slot's availability zone");
-            else if (member.Value.ValueKind == JsonValueKind.Null || !Is(value, "[A-Za-z0-9_.:/-]{1,128}"))
+            if (!Is(name, "[a-z][a-z0-9_]{0,63}"))
+                Refuse($"{path}.{name}", "expected a name of up to 64 lower-case letters, digits and _");
+            else if (name == "zone")
+                Refuse($"{path}.{name}", "expected another name: zone is always the slot's availability zone");
+            else if (kind == JsonValueKind.Null || !Is(value, "[A-Za-z0-9_.:/-]{1,128}"))
                 Refuse($"{path}.{name}={value}", "expected 1 to 128 letters, digits and _ . : / -");
-            else attributes[name] = value;
+            else
+                attributes[name] = value;
         }
 
         return attributes;
@@ -133,7 +181,7 @@ internal sealed class NodeGroupReader
         }
     }
 
-    /// <returns>Null, in the place of the value.</returns>
+    /// <returns>Always null, which stands for the refused value.</returns>
     private object? Refuse(string given, string right)
     {
         var line = given.ReplaceLineEndings(" ");

@@ -3,32 +3,41 @@ using System.Collections.ObjectModel;
 namespace Quorum.Infra;
 
 /// <summary>One slot as planned: one instance, one data volume, one ECS service of the same name.</summary>
-/// <param name="Name">Group, zone letter and number, e.g. <c>es-hot-a1</c>. The short form has <c>es-a1</c>, and <c>es-a0</c>.</param>
+/// <param name="Name">
+/// Consists of group, zone letter and number, e.g. <c>es-hot-a1</c>. The short form has <c>es-a1</c>, and <c>es-a0</c>
+/// for a dedicated master.
+/// </param>
 /// <param name="Roles">Elasticsearch node roles; empty means its default set.</param>
 public sealed record SlotSpec(
-    string Name, string Zone, int ZoneIndex, bool MasterEligible, IReadOnlyList<string> Roles, string InstanceType, int VolumeSize)
+    string Name,
+    string Zone,
+    int ZoneIndex,
+    bool MasterEligible,
+    IReadOnlyList<string> Roles,
+    string InstanceType,
+    int VolumeSize)
 {
     /// <summary>The only entry in the roles of a node that has none.</summary>
     public const string CoordinatingOnly = "coordinating_only";
 
     /// <summary>
-    /// The names without a group, as IAM matches: es-a1, es-a10. With a star instead, the rights of the cluster "quorum" would reach the
-    /// slots of a cluster "quorum-es".
+    /// These IAM patterns match the names without a group, such as es-a1 and es-a10. With a star instead, the rights of
+    /// the cluster "quorum" would reach the slots of a cluster "quorum-es".
     /// </summary>
     public static readonly IReadOnlyList<string> NamePatterns = ["es-??", "es-???"];
 
-    /// <summary>In the place of a slot's name: the task that only makes an instance pull an image.</summary>
+    /// <summary>The task that only makes an instance pull an image uses this instead of a slot's name.</summary>
     public const string ImagePull = "pull";
 
     public string Group { get; init; } = NodeGroup.Data;
 
-    /// <summary>0 leaves it to the configuration.</summary>
+    /// <summary>When this is 0, the configuration decides.</summary>
     public int VolumeIops { get; init; }
 
     /// <inheritdoc cref="VolumeIops"/>
     public int VolumeThroughput { get; init; }
 
-    /// <summary>Null leaves it to the image's JVM options, or to Elasticsearch.</summary>
+    /// <summary>When this is null, the image's JVM options or Elasticsearch decide.</summary>
     public int? HeapMiB { get; init; }
 
     /// <summary>The <c>node.attr</c> settings besides the zone.</summary>
@@ -47,19 +56,22 @@ public sealed record SlotSpec(
     internal bool HasNewProcessor { get; init; }
 
     /// <summary>
-    /// Name of a slot's Auto Scaling group, launch template and task family. No cluster's name has an underscore, so one IAM pattern
-    /// covers the slots of any group, and none of another cluster.
+    /// Returns the name of a slot's Auto Scaling group, launch template and task family. No cluster name has an
+    /// underscore, so one IAM pattern covers the slots of every group, and no slot of another cluster.
     /// </summary>
     public static string AwsName(string cluster, string slot) => $"{cluster}{(NamesItsGroup(slot) ? '_' : '-')}{slot}";
 
     internal static IEnumerable<string> AwsNamePatterns(string cluster) =>
         [.. NamePatterns.Select(slot => AwsName(cluster, slot)), $"{cluster}_*"];
 
-    /// <summary>By zone, group and number, whatever the order of the declaration.</summary>
+    /// <summary>Sorts the slots by zone, group and number, whatever the order of the declaration.</summary>
     internal static IReadOnlyList<SlotSpec> InOrder(IEnumerable<SlotSpec> slots) =>
     [
-        .. slots.OrderBy(slot => slot.ZoneIndex).ThenBy(slot => NamesItsGroup(slot.Name) ? slot.Group : "", StringComparer.Ordinal)
-            .ThenBy(slot => slot.Name.Length).ThenBy(slot => slot.Name, StringComparer.Ordinal),
+        .. slots
+            .OrderBy(slot => slot.ZoneIndex)
+            .ThenBy(slot => NamesItsGroup(slot.Name) ? slot.Group : "", StringComparer.Ordinal)
+            .ThenBy(slot => slot.Name.Length)
+            .ThenBy(slot => slot.Name, StringComparer.Ordinal),
     ];
 
     private static bool NamesItsGroup(string slot) => slot.Count('-') > 1;
@@ -69,7 +81,7 @@ internal enum SlotState
 {
     Declared,
 
-    /// <summary>No longer declared, but unchanged until it is empty.</summary>
+    /// <summary>The slot is no longer declared, but it stays unchanged until it is empty.</summary>
     Leaving,
 
     /// <summary>Only the volume is left.</summary>

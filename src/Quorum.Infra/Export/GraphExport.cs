@@ -8,8 +8,8 @@ using Pulumi.Utilities;
 namespace Quorum.Infra;
 
 /// <summary>
-/// Runs the program in test mode and gives its resources as JSON, byte for byte the same for the same configuration. References to other
-/// resources appear as their mock ids and ARNs; a secret appears as <c>{"secret":true}</c>.
+/// Runs the program in test mode and returns its resources as JSON. The same configuration gives the same bytes.
+/// References to other resources appear as their mock ids and ARNs, and a secret appears as <c>{"secret":true}</c>.
 /// </summary>
 public static class GraphExport
 {
@@ -23,54 +23,130 @@ public static class GraphExport
 
     private static readonly object Secret = new { secret = true };
 
-    /// <param name="stack">Name of the stack, as it appears in the URNs.</param>
+    /// <param name="stack">The name of the stack, as it appears in the URNs.</param>
     /// <exception cref="InfraConfigException">The configuration is wrong; every problem is listed.</exception>
     public static Task<string> ExportAsync(InfraConfig config, string stack)
     {
         var problems = config.Validate();
-        return problems.Count == 0
-            ? ExportAsync(config, stack, options => InfraProgram.DefineAsync(config, options, InfraProgram.OfTheBuild))
-            : throw new InfraConfigException(problems);
+        if (problems.Count > 0) throw new InfraConfigException(problems);
+
+        return ExportAsync(
+            config, stack, options => InfraProgram.DefineAsync(config, options, InfraProgram.OfTheBuild));
     }
 
-    /// <param name="program">Must hang everything below one component made with the given options.</param>
+    /// <param name="program">Must put every resource below one component that is made with the given options.</param>
     internal static async Task<string> ExportAsync(
-        InfraConfig config, string stack, Func<ComponentResourceOptions, Task<IDictionary<string, object?>>> program,
+        InfraConfig config,
+        string stack,
+        Func<ComponentResourceOptions, Task<IDictionary<string, object?>>> program,
         MockCloud? account = null)
     {
         var mocks = account ?? new MockCloud(config);
-        var made = new List<(Resource Resource, ResourceArgs Args, ResourceOptions Options)>();
-        // A mock is told neither parents nor options; a transformation, which every resource below the component inherits, is.
+        var made = new List<MadeResource>();
+
+        // A mock learns neither parents nor options. A transformation does, and every resource below the component
+        // inherits it.
         ResourceTransformationResult? Note(ResourceTransformationArgs args)
         {
-            lock (made) made.Add((args.Resource, args.Args, args.Options));
+            lock (made) made.Add(new(args.Resource, args.Args, args.Options));
             return null;
         }
 
         var options = new TestOptions { ProjectName = InfraProgram.Project, StackName = stack, IsPreview = false };
-        var (all, results) = await Deployment.TestAsync(mocks, options, () => program(new() { ResourceTransformations = { Note } }));
-        var outside = all.Except(made.Select(each => each.Resource))
-            .Where(resource => resource is CustomResource && !resource.GetResourceType().StartsWith("pulumi:", StringComparison.Ordinal))
-            .Select(resource => resource.GetResourceName()).Order(StringComparer.Ordinal).ToList();
-        if (outside.Count > 0)
-            throw new RunException($"{string.Join(", ", outside)} would be missing from the plan: add the option Parent = cluster.");
+        var (all, results) = await Deployment.TestAsync(
+            mocks, options, () => program(new() { ResourceTransformations = { Note } }));
+        ThrowIfOutsideTheComponent(all, made);
 
-        // The engine's rule: a child's type is qualified by its parents' types. Parents are made before their children.
+        var urns = UrnsOf(made, stack);
+        var nodes = new List<GraphNode>();
+        foreach (var each in made) nodes.Add(await NodeAsync(each, urns, mocks));
+        nodes.AddRange(ExistingSubnets(config, stack, urns));
+
+        var outputs = await OutputsAsync(results);
+        return Serialize(config, stack, nodes, outputs);
+    }
+
+    private static void ThrowIfOutsideTheComponent(IEnumerable<Resource> all, List<MadeResource> made)
+    {
+        var outside = all.Except(made.Select(each => each.Resource))
+            .Where(resource => resource is CustomResource)
+            .Where(resource => !resource.GetResourceType().StartsWith("pulumi:", StringComparison.Ordinal))
+            .Select(resource => resource.GetResourceName())
+            .Order(StringComparer.Ordinal)
+            .ToList();
+        if (outside.Count == 0) return;
+
+        throw new RunException(
+            $"{string.Join(", ", outside)} would be missing from the plan: add the option Parent = cluster.");
+    }
+
+    /// <summary>
+    /// Builds the URNs as the engine does: a child's type begins with its parents' types. Parents are made before their
+    /// children.
+    /// </summary>
+    private static Dictionary<Resource, string> UrnsOf(List<MadeResource> made, string stack)
+    {
         var urns = new Dictionary<Resource, string>();
-        foreach (var (resource, _, given) in made)
+        foreach (var (resource, _, options) in made)
         {
-            var type = (given.Parent is { } parent ? $"{urns[parent].Split("::")[2]}$" : "") + resource.GetResourceType();
-            urns[resource] = $"urn:pulumi:{stack}::{InfraProgram.Project}::{type}::{resource.GetResourceName()}";
+            var parentTypes = options.Parent is { } parent ? $"{urns[parent].Split("::")[2]}$" : "";
+            urns[resource] = Urn(stack, parentTypes + resource.GetResourceType(), resource.GetResourceName());
         }
 
-        var nodes = new List<GraphNode>();
-        foreach (var (resource, args, given) in made) nodes.Add(await NodeAsync(resource, args, given));
-        // Given subnets are nobody's resources here, but what stands in which zone is read from the graph.
+        return urns;
+    }
+
+    private static string Urn(string stack, string type, string name) =>
+        $"urn:pulumi:{stack}::{InfraProgram.Project}::{type}::{name}";
+
+    private static async Task<GraphNode> NodeAsync(
+        MadeResource made, Dictionary<Resource, string> urns, MockCloud mocks)
+    {
+        var (resource, args, options) = made;
+        var type = resource.GetResourceType();
+        var name = resource.GetResourceName();
+        var isCustom = resource is CustomResource;
+
+        var origins = await Origin.OfArgsAsync(args);
+        var inputs = new Dictionary<string, object?>();
+        if (isCustom)
+        {
+            foreach (var (key, value) in mocks.Find(type, name)!.Inputs)
+                inputs[key] = origins[key].IsSecret ? Secret : value;
+        }
+
+        var dependsOn = await OutputUtilities.GetValueAsync(options.DependsOn.ToOutput());
+        var dependencies = origins.Values.SelectMany(origin => origin.Resources)
+            .Concat(dependsOn)
+            .Distinct()
+            .Where(needed => needed != resource && urns.ContainsKey(needed))
+            .Select(needed => urns[needed])
+            .Order(StringComparer.Ordinal);
+
+        var parent = options.Parent is null ? null : urns[options.Parent];
+        var id = isCustom ? $"{name}-id" : null;
+        var isProtected = options.Protect == true;
+        return new(type, name, urns[resource], parent, isCustom, Sorted(inputs), id, dependencies, isProtected);
+    }
+
+    /// <summary>
+    /// Returns nodes for the subnets of an existing VPC. They are not resources of the stack, but readers of the graph
+    /// need them to tell what is in which zone.
+    /// </summary>
+    private static IEnumerable<GraphNode> ExistingSubnets(
+        InfraConfig config, string stack, Dictionary<Resource, string> urns)
+    {
+        const string type = "aws:ec2/subnet:Subnet";
         var network = urns.FirstOrDefault(pair => pair.Key.GetResourceType() == "quorum:index:Network").Value;
-        const string subnet = "aws:ec2/subnet:Subnet";
-        nodes.AddRange(config.SubnetIds.Index().Select(given => new GraphNode(
-            subnet, given.Item, $"urn:pulumi:{stack}::{InfraProgram.Project}::{subnet}::{given.Item}", network, Custom: false,
-            new { AvailabilityZone = config.Zones[given.Index], config.VpcId }, given.Item, [], Protect: false)));
+        foreach (var (index, id) in config.SubnetIds.Index())
+        {
+            var inputs = new { AvailabilityZone = config.Zones[index], config.VpcId };
+            yield return new(type, id, Urn(stack, type, id), network, Custom: false, inputs, id, [], Protect: false);
+        }
+    }
+
+    private static async Task<Dictionary<string, object?>> OutputsAsync(IDictionary<string, object?> results)
+    {
         var outputs = new Dictionary<string, object?>();
         foreach (var (name, value) in results)
         {
@@ -78,35 +154,26 @@ public static class GraphExport
             outputs[name] = origin.IsSecret ? Secret : origin.Value;
         }
 
-        return JsonSerializer.Serialize(
-            new
-            {
-                Project = InfraProgram.Project,
-                stack,
-                // A cluster without Kibana has no trace of it.
-                Config = Sorted(config.ToKeys().Where(pair => pair is not ("kibana", "false")).ToDictionary()),
-                Resources = nodes.OrderBy(node => node.Urn, StringComparer.Ordinal),
-                Outputs = Sorted(outputs),
-            },
-            Format) + "\n";
-
-        async Task<GraphNode> NodeAsync(Resource resource, ResourceArgs args, ResourceOptions given)
-        {
-            var (type, name) = (resource.GetResourceType(), resource.GetResourceName());
-            var inputs = new Dictionary<string, object?>();
-            var origins = await Origin.OfArgsAsync(args);
-            if (resource is CustomResource)
-                foreach (var (key, value) in mocks.Find(type, name)!.Inputs) inputs[key] = origins[key].IsSecret ? Secret : value;
-            var needed = origins.Values.SelectMany(origin => origin.Resources)
-                .Concat(await OutputUtilities.GetValueAsync(given.DependsOn.ToOutput())).Distinct()
-                .Where(needed => needed != resource && urns.ContainsKey(needed)).Select(needed => urns[needed]);
-            return new(
-                type, name, urns[resource], given.Parent is { } parent ? urns[parent] : null, resource is CustomResource, Sorted(inputs),
-                resource is CustomResource ? $"{name}-id" : null, needed.Order(StringComparer.Ordinal), given.Protect == true);
-        }
+        return outputs;
     }
 
-    /// <summary>The same value with the keys of every map in order.</summary>
+    private static string Serialize(
+        InfraConfig config, string stack, List<GraphNode> nodes, Dictionary<string, object?> outputs)
+    {
+        // The graph of a cluster without Kibana does not mention Kibana.
+        var keys = config.ToKeys().Where(pair => pair is not ("kibana", "false")).ToDictionary();
+        var graph = new
+        {
+            Project = InfraProgram.Project,
+            stack,
+            Config = Sorted(keys),
+            Resources = nodes.OrderBy(node => node.Urn, StringComparer.Ordinal),
+            Outputs = Sorted(outputs),
+        };
+        return JsonSerializer.Serialize(graph, Format) + "\n";
+    }
+
+    /// <summary>Returns a copy of the value in which the keys of every map are sorted.</summary>
     private static object? Sorted(object? value) => value switch
     {
         string => value,
@@ -116,10 +183,19 @@ public static class GraphExport
         _ => value,
     };
 
-    /// <param name="Parent">URN of the component it belongs to; null for the outermost.</param>
+    private sealed record MadeResource(Resource Resource, ResourceArgs Args, ResourceOptions Options);
+
+    /// <param name="Parent">The URN of the component that it belongs to, or null for the outermost one.</param>
     /// <param name="Id">Null for a component.</param>
-    /// <param name="Dependencies">URNs.</param>
+    /// <param name="Dependencies">The URNs of the resources that it needs.</param>
     private sealed record GraphNode(
-        string Type, string Name, string Urn, string? Parent, bool Custom, object? Inputs, string? Id, IEnumerable<string> Dependencies,
+        string Type,
+        string Name,
+        string Urn,
+        string? Parent,
+        bool Custom,
+        object? Inputs,
+        string? Id,
+        IEnumerable<string> Dependencies,
         bool Protect);
 }

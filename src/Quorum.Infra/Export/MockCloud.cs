@@ -6,8 +6,8 @@ using Pulumi.Testing;
 namespace Quorum.Infra;
 
 /// <summary>
-/// Plays the provider while a graph is made: ids are the logical name and <c>-id</c>, ARNs have the form AWS gives them, and nothing
-/// depends on time, chance or the order of calls.
+/// Stands in for the provider while a graph is made. An id is the logical name plus <c>-id</c>, ARNs have the form that
+/// AWS gives them, and nothing depends on time, chance or the order of calls.
 /// </summary>
 internal class MockCloud(InfraConfig config) : IMocks
 {
@@ -29,37 +29,74 @@ internal class MockCloud(InfraConfig config) : IMocks
         }
 
         var id = IdOf(args);
-        return Task.FromResult<(string?, object)>((id, args.Inputs.SetItems(Computed(args.Type!, id, args.Inputs))));
+        var state = args.Inputs.SetItems(Computed(args.Type!, id, args.Inputs));
+        return Task.FromResult<(string?, object)>((id, state));
     }
 
     public virtual Task<object> CallAsync(MockCallArgs args) => Task.FromResult<object>(args.Token switch
     {
-        "aws:index/getAvailabilityZones:getAvailabilityZones" => State(("names", config.ZoneLetters.Union(["a", "b", "c"])
-            .Order(StringComparer.Ordinal).Select(letter => (object)(config.Region + letter)).ToImmutableArray())),
+        "aws:index/getAvailabilityZones:getAvailabilityZones" => AvailabilityZones(),
         "aws:ssm/getParameter:getParameter" => State(("value", "ami-0" + Hash((string)args.Args["name"]))),
-        "aws:ec2/getVpc:getVpc" when config.VpcId.Equals(args.Args.GetValueOrDefault("id")) =>
-            State(("enableDnsHostnames", true), ("enableDnsSupport", true),
-                ("cidrBlockAssociations", ImmutableArray.Create<object>(State(("cidrBlock", config.VpcCidr), ("state", "associated"))))),
-        "aws:ec2/getVpcEndpoint:getVpcEndpoint" when config.VpcId.Equals(args.Args.GetValueOrDefault("vpcId")) =>
+        "aws:ec2/getVpc:getVpc" when NamesTheVpc(args, "id") => Vpc(),
+        "aws:ec2/getVpcEndpoint:getVpcEndpoint" when NamesTheVpc(args, "vpcId") =>
             State(("id", "not-looked-up"), ("privateDnsEnabled", false)),
-        "aws:ec2/getSubnet:getSubnet" when config.SubnetIds.Index().FirstOrDefault(each => each.Item == (string)args.Args["id"]) is
-        { Item: not null, Index: var index } =>
-            State(("availabilityZone", config.Zones[index]), ("vpcId", config.VpcId), ("mapPublicIpOnLaunch", false)),
+        "aws:ec2/getSubnet:getSubnet" when ZoneOfSubnet(args) is { } zone =>
+            State(("availabilityZone", zone), ("vpcId", config.VpcId), ("mapPublicIpOnLaunch", false)),
         "aws:ec2/getVpc:getVpc" or "aws:ec2/getSubnet:getSubnet" when config.VpcId.Length > 0 =>
-            throw new NotSupportedException($"{args.Token} has no answer in a plan: only the cluster's own network is known"),
-        // A team's own lookup. Only Pulumi's engine asks the account.
-        _ => State(("id", "not-looked-up"), ("arn", config.Arn("lookup", "not-looked-up")), ("accountId", config.AccountId))
-            .SetItems(args.Args),
+            throw new NotSupportedException(
+                $"{args.Token} has no answer in a plan: only the cluster's own network is known"),
+        _ => NotLookedUp(args),
     });
 
     protected virtual string IdOf(MockResourceArgs resource) => $"{resource.Name}-id";
 
-    /// <summary>What AWS adds to the inputs, as far as the program reads it.</summary>
-    private ImmutableDictionary<string, object> Computed(string type, string id, ImmutableDictionary<string, object> inputs)
+    private ImmutableDictionary<string, object> AvailabilityZones()
+    {
+        var letters = config.ZoneLetters.Union(["a", "b", "c"]).Order(StringComparer.Ordinal);
+        var names = letters.Select(letter => (object)(config.Region + letter)).ToImmutableArray();
+        return State(("names", names));
+    }
+
+    private bool NamesTheVpc(MockCallArgs args, string key) => config.VpcId.Equals(args.Args.GetValueOrDefault(key));
+
+    private ImmutableDictionary<string, object> Vpc()
+    {
+        var block = State(("cidrBlock", config.VpcCidr), ("state", "associated"));
+        return State(
+            ("enableDnsHostnames", true),
+            ("enableDnsSupport", true),
+            ("cidrBlockAssociations", ImmutableArray.Create<object>(block)));
+    }
+
+    /// <returns>Null when the call asks for a subnet that is not one of the cluster's.</returns>
+    private string? ZoneOfSubnet(MockCallArgs args)
+    {
+        foreach (var (index, id) in config.SubnetIds.Index())
+        {
+            if (id == (string)args.Args["id"]) return config.Zones[index];
+        }
+
+        return null;
+    }
+
+    /// <summary>Answers a team's own lookup with placeholders, because only Pulumi's engine asks the account.</summary>
+    private ImmutableDictionary<string, object> NotLookedUp(MockCallArgs args)
+    {
+        var placeholders = State(
+            ("id", "not-looked-up"),
+            ("arn", config.Arn("lookup", "not-looked-up")),
+            ("accountId", config.AccountId));
+        return placeholders.SetItems(args.Args);
+    }
+
+    /// <summary>Returns the values that AWS adds to the inputs, as far as the program reads them.</summary>
+    private ImmutableDictionary<string, object> Computed(
+        string type, string id, ImmutableDictionary<string, object> inputs)
     {
         string Name(string key = "name") => (string)inputs.GetValueOrDefault(key, id);
         string Iam(string rest) => $"arn:aws:iam::{config.AccountId}:{rest}";
         string Balancing(string rest) => config.Arn("elasticloadbalancing", $"{rest}/{Name()}/{Hash(id)}");
+
         return type switch
         {
             "aws:route53/zone:Zone" => State(("zoneId", id), ("arn", $"arn:aws:route53:::hostedzone/{id}")),
@@ -73,7 +110,8 @@ internal class MockCloud(InfraConfig config) : IMocks
             "aws:ecs/cluster:Cluster" => State(("arn", config.Arn("ecs", $"cluster/{Name()}"))),
             "aws:kms/key:Key" => State(("keyId", id), ("arn", config.Arn("kms", $"key/{id}"))),
             "aws:lb/loadBalancer:LoadBalancer" => State(
-                ("arn", Balancing("loadbalancer/net")), ("dnsName", $"{Name()}-{Hash(id)}.elb.{config.Region}.amazonaws.com"),
+                ("arn", Balancing("loadbalancer/net")),
+                ("dnsName", $"{Name()}-{Hash(id)}.elb.{config.Region}.amazonaws.com"),
                 ("zoneId", "Z26RNL4JYFTOTI")),
             "aws:ec2/vpcEndpointService:VpcEndpointService" =>
                 State(("serviceName", $"com.amazonaws.vpce.{config.Region}.vpce-svc-0{Hash(id)}")),

@@ -5,21 +5,26 @@ using Pulumi.Utilities;
 
 namespace Quorum.Infra;
 
-/// <summary>What a mock is not told of a value: which resources it comes from, and whether anything in it is secret.</summary>
+/// <summary>
+/// Holds what a mock does not learn about a value: the resources that it comes from, and whether any part is secret.
+/// </summary>
 internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resources, bool IsSecret)
 {
     private const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
-    /// <summary>Of each argument, by its wire name.</summary>
+    /// <summary>Returns the origin of each argument, by its wire name.</summary>
     public static async Task<Dictionary<string, Origin>> OfArgsAsync(InputArgs args)
     {
         var origins = new Dictionary<string, Origin>();
         foreach (var member in args.GetType().GetMembers(Members))
         {
-            // The attribute keeps its arguments to itself, so they are read from the metadata. A list has it on its field.
+            // The attribute does not expose its arguments, so they are read from the metadata. A list has the attribute
+            // on its field.
             var input = member.CustomAttributes.FirstOrDefault(data => data.AttributeType == typeof(InputAttribute));
-            if (input?.ConstructorArguments[0].Value is string name)
-                origins[name] = await OfAsync(member is FieldInfo field ? field.GetValue(args) : ((PropertyInfo)member).GetValue(args));
+            if (input?.ConstructorArguments[0].Value is not string name) continue;
+
+            var value = member is FieldInfo field ? field.GetValue(args) : ((PropertyInfo)member).GetValue(args);
+            origins[name] = await OfAsync(value);
         }
 
         return origins;
@@ -28,19 +33,42 @@ internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resou
     public static async Task<Origin> OfAsync(object? value)
     {
         if (value is null or string) return new(value, [], false);
+
         var type = value.GetType();
-        if (Argument(type, typeof(Input<>)) is { } input) return await CallAsync(nameof(OfInputAsync), input, value);
-        if (Argument(type, typeof(Output<>)) is { } output) return await CallAsync(nameof(OfOutputAsync), output, value);
-        if (Argument(type, typeof(Union<,>)) is not null) return await OfAsync(type.GetProperty("Value")!.GetValue(value));
-        var parts = value is InputArgs args ? [.. (await OfArgsAsync(args)).Values] : new List<Origin>();
-        if (value is IEnumerable items)
-            foreach (var item in value is IDictionary map ? map.Values : items) parts.Add(await OfAsync(item));
+        if (Argument(type, typeof(Input<>)) is { } input)
+            return await CallAsync(nameof(OfInputAsync), input, value);
+        if (Argument(type, typeof(Output<>)) is { } output)
+            return await CallAsync(nameof(OfOutputAsync), output, value);
+        if (Argument(type, typeof(Union<,>)) is not null)
+            return await OfAsync(type.GetProperty("Value")!.GetValue(value));
+
+        var parts = await OfPartsAsync(value);
         return new(value, [.. parts.SelectMany(part => part.Resources)], parts.Any(part => part.IsSecret));
     }
 
-    private static Task<Origin> CallAsync(string method, Type argument, object value) =>
-        (Task<Origin>)typeof(Origin).GetMethod(method, BindingFlags.Static | BindingFlags.NonPublic)!.MakeGenericMethod(argument)
-            .Invoke(null, [value])!;
+    private static async Task<List<Origin>> OfPartsAsync(object value)
+    {
+        var parts = new List<Origin>();
+        if (value is InputArgs args)
+        {
+            var origins = await OfArgsAsync(args);
+            parts.AddRange(origins.Values);
+        }
+
+        if (value is IEnumerable collection)
+        {
+            var items = value is IDictionary map ? map.Values : collection;
+            foreach (var item in items) parts.Add(await OfAsync(item));
+        }
+
+        return parts;
+    }
+
+    private static Task<Origin> CallAsync(string method, Type argument, object value)
+    {
+        var generic = typeof(Origin).GetMethod(method, BindingFlags.Static | BindingFlags.NonPublic)!;
+        return (Task<Origin>)generic.MakeGenericMethod(argument).Invoke(null, [value])!;
+    }
 
     private static Task<Origin> OfInputAsync<T>(Input<T> input) => OfOutputAsync(input.ToOutput());
 
@@ -48,12 +76,18 @@ internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resou
     {
         var inner = await OfAsync(await OutputUtilities.GetValueAsync(output));
         var resources = await OutputUtilities.GetDependenciesAsync(output);
-        return new(inner.Value, [.. resources, .. inner.Resources], inner.IsSecret || await Output.IsSecretAsync(output));
+        var isSecret = inner.IsSecret || await Output.IsSecretAsync(output);
+        return new(inner.Value, [.. resources, .. inner.Resources], isSecret);
     }
 
+    /// <summary>
+    /// Returns the first type argument of <paramref name="open"/>, or null when the type does not derive from it.
+    /// </summary>
     private static Type? Argument(Type? type, Type open)
     {
-        while (type is not null && !(type.IsGenericType && type.GetGenericTypeDefinition() == open)) type = type.BaseType;
+        while (type is not null && !(type.IsGenericType && type.GetGenericTypeDefinition() == open))
+            type = type.BaseType;
+
         return type?.GetGenericArguments()[0];
     }
 }

@@ -3,10 +3,12 @@ using Pulumi.Aws.Ssm;
 
 namespace Quorum.Infra.Components;
 
-/// <summary>What Kibana's service on Fargate stands on. The service itself belongs to the pipeline, like those of the slots.</summary>
+/// <summary>
+/// Defines what Kibana's service on Fargate needs. The pipeline owns the service itself, as it owns those of the slots.
+/// </summary>
 internal sealed class Kibana : Part
 {
-    /// <summary>Of the service, its container, its log streams, its role and its folder in SSM.</summary>
+    /// <summary>Names the service, its container, its log streams, its role and its folder in SSM.</summary>
     public const string Name = "kibana";
 
     public const int Port = 5601;
@@ -15,6 +17,7 @@ internal sealed class Kibana : Part
         : base("Kibana", Name, config, parent)
     {
         if (config.Bastion)
+        {
             _ = new Document("kibana-document", new()
             {
                 Name = TunnelDocument.KibanaName(config.ClusterName),
@@ -23,6 +26,8 @@ internal sealed class Kibana : Part
                 Content = TunnelDocument.KibanaContent(config),
                 Tags = Tags("kibana-document"),
             }, Child);
+        }
+
         var subnets = network.PrivateSubnets.Select(subnet => subnet.Id);
         Outputs = Output.All(subnets.Prepend(firewall.Kibana!.Id).Prepend(access.KibanaRole!.Arn))
             .Apply(ids => new Dictionary<string, object?>
@@ -34,10 +39,11 @@ internal sealed class Kibana : Part
         RegisterOutputs();
     }
 
-    /// <summary>See <c>KibanaOutputs</c> of the pipeline.</summary>
+    /// <summary>The pipeline reads these values as <c>KibanaOutputs</c>.</summary>
     public Output<Dictionary<string, object?>> Outputs { get; }
 
     public static string Family(string clusterName) => $"{clusterName}-{Name}";
 
-    public static string RepositoryArn(InfraConfig config) => config.Arn("ecr", $"repository/{config.KibanaRepositoryName}");
+    public static string RepositoryArn(InfraConfig config) =>
+        config.Arn("ecr", $"repository/{config.KibanaRepositoryName}");
 }

@@ -2,21 +2,30 @@ using static Quorum.Infra.Components.Policy;
 
 namespace Quorum.Infra.Components;
 
-/// <summary>What the deploy role may do besides when the cluster has Kibana.</summary>
+/// <summary>Defines the additional rights of the deploy role when the cluster has Kibana.</summary>
 internal static class KibanaRights
 {
     public const string PolicyName = "deploy-kibana", BoundaryName = "kibana-boundary";
 
     public static string Deploy(InfraConfig config, string role, string[] subnets)
     {
-        var policies = new[] { PolicyName, BoundaryName }.Select(name => $"arn:aws:iam::{config.AccountId}:policy/{config.RoleName(name)}");
+        var policies = new[] { PolicyName, BoundaryName }
+            .Select(name => $"arn:aws:iam::{config.AccountId}:policy/{config.RoleName(name)}");
         var definitions = config.Arn("ecs", $"task-definition/{Kibana.Family(config.ClusterName)}:*");
         var services = config.Arn("ecs", $"service/{config.ClusterName}/*");
         var tunnel = config.Arn("ssm", $"document/{TunnelDocument.KibanaName(config.ClusterName)}");
+
         return Document(
-            Allow("KibanasImage", $"{DeployPolicies.ReadsImages} {DeployPolicies.PushesImages}", [Kibana.RepositoryArn(config)]),
+            Allow(
+                "KibanasImage",
+                $"{DeployPolicies.ReadsImages} {DeployPolicies.PushesImages}",
+                [Kibana.RepositoryArn(config)]),
             Allow("KibanaRunsOnFargate", "ecs:RegisterTaskDefinition TagResource", [definitions]),
-            Allow("KibanaRunsWithItsOwnRole", "iam:PassRole", [role], ("StringEquals", "iam:PassedToService", ["ecs-tasks.amazonaws.com"])),
+            Allow(
+                "KibanaRunsWithItsOwnRole",
+                "iam:PassRole",
+                [role],
+                ("StringEquals", "iam:PassedToService", ["ecs-tasks.amazonaws.com"])),
             // Unlike a task on an instance, one on Fargate can be put into any subnet of the account.
             DenyServices("TasksStayInTheClustersSubnets", ("ForAnyValue:StringNotEquals", "ecs:subnet", subnets)),
             DenyServices("TasksGetNoPublicAddress", ("Bool", "ecs:auto-assign-public-ip", ["true"])),

@@ -4,19 +4,21 @@ using System.Text.Json;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The Session Manager document that forwards a local port to port 9200 of a slot or of the load balancer. IAM has no condition on a
-/// session's parameters, so AWS's own document would lead to every host that the bastion reaches.
+/// Defines the Session Manager document that forwards a local port to port 9200 of a slot or of the load balancer. IAM
+/// has no condition on a session's parameters, so AWS's own document would allow every host that the bastion reaches.
 /// </summary>
 internal static class TunnelDocument
 {
-    /// <summary>Its only parameter.</summary>
+    /// <summary>Names the document's only parameter.</summary>
     public const string Host = "host";
 
     public static string Name(string clusterName) => $"{SmokeDocument.Name(clusterName)[..^"smoke".Length]}tunnel";
 
     public static string KibanaName(string clusterName) => $"{Name(clusterName)}-{Kibana.Name}";
 
-    /// <summary>Kibana's task has no name, and all other hosts have one.</summary>
+    /// <summary>
+    /// Returns the document for a host. An IP address means Kibana, because its task is the only host without a name.
+    /// </summary>
     public static string NameFor(string clusterName, string host) =>
         IPAddress.TryParse(host, out _) ? KibanaName(clusterName) : Name(clusterName);
 
@@ -24,14 +26,19 @@ internal static class TunnelDocument
 
     public static bool IsBalancer(string host) => host.StartsWith(Discovery.ClientName(""), StringComparison.Ordinal);
 
-    // A pattern and not a list: only an administrator changes documents, and a new slot needs none.
+    // The hosts are a pattern and not a list, so that a new slot needs no change, which only an administrator may make.
     public static string Content(InfraConfig config) => Content(
-        $"the Elasticsearch cluster {config.ClusterName}", Firewall.HttpPort, "A slot or the load balancer, by its private name",
+        $"the Elasticsearch cluster {config.ClusterName}",
+        Firewall.HttpPort,
+        "A slot or the load balancer, by its private name",
         $"^(es-([a-z0-9-]{{1,20}}-)?[a-z][0-9]{{1,2}}|elasticsearch)[.]{config.DnsZone.Replace(".", "[.]")}$");
 
     // On this port the security groups let the bastion reach Kibana and nothing else.
     public static string KibanaContent(InfraConfig config) => Content(
-        $"Kibana of {config.ClusterName}", Kibana.Port, "The private address of its task", "^[0-9]{1,3}([.][0-9]{1,3}){3}$");
+        $"Kibana of {config.ClusterName}",
+        Kibana.Port,
+        "The private address of its task",
+        "^[0-9]{1,3}([.][0-9]{1,3}){3}$");
 
     private static string Content(string what, int port, string host, string pattern) => JsonSerializer.Serialize(new
     {
@@ -39,7 +46,13 @@ internal static class TunnelDocument
         description = $"Forwards a port to {what}",
         sessionType = "Port",
         parameters = new { host = new { type = "String", description = host, allowedPattern = pattern } },
-        // With 0 the plugin takes a free port.
-        properties = new { type = "LocalPortForwarding", host = "{{ host }}", portNumber = $"{port}", localPortNumber = "0" },
+        properties = new
+        {
+            type = "LocalPortForwarding",
+            host = "{{ host }}",
+            portNumber = $"{port}",
+            // With 0 the plugin takes a free port.
+            localPortNumber = "0",
+        },
     });
 }
