@@ -1,6 +1,7 @@
 namespace Quorum.Documentation;
 
-/// <param name="file">Its path from the root of Quorum's repository.</param>
+/// <summary>One page of the documentation.</summary>
+/// <param name="file">The page's path from the root of Quorum's repository.</param>
 /// <param name="text">Markdown that begins with a heading.</param>
 public sealed class ManualPage(string file, string text)
 {
@@ -12,8 +13,11 @@ public sealed class ManualPage(string file, string text)
 
     public string Title => text.Split('\n', 2)[0].TrimStart('#').Trim();
 
-    /// <summary>The file's name without folder and ending. A README is named after its folder.</summary>
-    internal static string NameOf(string path) =>
-        path.ToLowerInvariant().Split('#')[0].Replace(".md", "", StringComparison.Ordinal).Split('/', '\\')
-            .LastOrDefault(part => part is not ("" or "." or "docs" or "readme"), "contents");
+    /// <summary>Returns the file's name without folder and extension. A README is named after its folder.</summary>
+    internal static string NameOf(string path)
+    {
+        var withoutAnchor = path.ToLowerInvariant().Split('#')[0];
+        var parts = withoutAnchor.Replace(".md", "", StringComparison.Ordinal).Split('/', '\\');
+        return parts.LastOrDefault(part => part is not ("" or "." or "docs" or "readme"), "contents");
+    }
 }

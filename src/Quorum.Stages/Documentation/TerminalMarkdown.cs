@@ -6,7 +6,7 @@ using Markdig.Syntax.Inlines;
 namespace Quorum.Documentation;
 
 /// <summary>Lays Markdown out as plain text. Code is never broken across lines, so that it can be copied.</summary>
-/// <param name="follow">What to print for a link's address; null for nothing.</param>
+/// <param name="follow">Returns what to print for a link's address, or null to print nothing.</param>
 internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow)
 {
     private const int WidestToRead = 100;
@@ -15,9 +15,12 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
 
     private static readonly MarkdownPipeline Syntax = new MarkdownPipelineBuilder().UsePipeTables().Build();
 
-    public string Render(string markdown) => string.Concat(
-        Lines(Markdown.Parse(markdown, Syntax), Math.Min(columns, WidestToRead))
-            .Select(line => line.Replace(Unbreakable, ' ').TrimEnd() + "\n"));
+    public string Render(string markdown)
+    {
+        var document = Markdown.Parse(markdown, Syntax);
+        var lines = Lines(document, Math.Min(columns, WidestToRead));
+        return string.Concat(lines.Select(line => line.Replace(Unbreakable, ' ').TrimEnd() + "\n"));
+    }
 
     private IEnumerable<string> Lines(Block block, int width) => block switch
     {
@@ -25,8 +28,8 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
         ParagraphBlock paragraph => Wrap(Text(paragraph.Inline), width),
         FencedCodeBlock { Info: "mermaid" } picture => Wrap(Description(picture), width),
         CodeBlock code => code.Lines.ToString().Split('\n').Select(line => Indent + line),
-        Table table => Rows([.. table.Cast<TableRow>().Select(row => row.Cast<TableCell>().Select(Cell).ToArray())], width),
-        ListBlock list => list.Cast<ListItemBlock>().SelectMany(item => Item(list.IsOrdered ? $"{item.Order}. " : "• ", item, width)),
+        Table table => Rows([.. table.Cast<TableRow>().Select(Cells)], width),
+        ListBlock list => list.Cast<ListItemBlock>().SelectMany(item => Item(item, list.IsOrdered, width)),
         ContainerBlock blocks => Spaced(blocks.Select(each => Lines(each, width))),
         _ => [],
     };
@@ -45,31 +48,63 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
         _ => " ",
     };
 
-    /// <summary>A picture's source is not for reading. What it tells a screen reader is.</summary>
-    private static string Description(FencedCodeBlock picture) =>
-        picture.Lines.ToString().Split("accDescr:") is [_, var rest] ? $"In the picture: {rest.Split('\n')[0]}" : "";
-
-    private string Cell(TableCell cell) => string.Concat(cell.OfType<LeafBlock>().Select(leaf => Text(leaf.Inline))).Trim();
-
-    private IEnumerable<string> Item(string mark, ListItemBlock item, int width) =>
-        Lines(item, width - mark.Length).Select((line, at) => (at == 0 ? mark : "").PadRight(mark.Length) + line);
-
-    /// <summary>Columns where they fit; otherwise a paragraph for each row.</summary>
-    private static IEnumerable<string> Rows(string[][] rows, int width)
+    /// <summary>Returns the text that a diagram has for screen readers, because its source is hard to read.</summary>
+    private static string Description(FencedCodeBlock picture)
     {
-        var widths = rows[0].Select((_, at) => rows.Max(row => row.ElementAtOrDefault(at)?.Length ?? 0)).ToArray();
-        var lines = rows.Select(row => string.Join(Gap, row.Zip(widths, (cell, size) => cell.PadRight(size)))).ToArray();
-        if (lines[0].Length <= width) return [.. Underlined([lines[0]], '─'), .. lines[1..]];
-        return Spaced(rows.Skip(1).Select(row =>
-            from cell in row.Zip(rows[0], (text, head) => text.Length == 0 || head.Length == 0 ? text : $"{head}: {text}").Index()
-            from line in Wrap(cell.Item, width - Indent.Length).Index()
-            select (line.Index > 0 ? Indent : cell.Index > 0 ? Gap : "") + line.Item));
+        var parts = picture.Lines.ToString().Split("accDescr:");
+        return parts is [_, var rest] ? $"In the picture: {rest.Split('\n')[0]}" : "";
     }
 
-    private static string[] Underlined(string[] lines, char with) => [.. lines, new(with, lines.Append("").Max(line => line.Length))];
+    private string[] Cells(TableRow row) => [.. row.Cast<TableCell>().Select(Cell)];
 
-    private static IEnumerable<string> Spaced(IEnumerable<IEnumerable<string>> parts) =>
-        parts.Select(part => part.ToList()).Where(part => part.Count > 0).SelectMany(part => part.Prepend("")).Skip(1);
+    private string Cell(TableCell cell) =>
+        string.Concat(cell.OfType<LeafBlock>().Select(leaf => Text(leaf.Inline))).Trim();
+
+    private IEnumerable<string> Item(ListItemBlock item, bool isOrdered, int width)
+    {
+        var mark = isOrdered ? $"{item.Order}. " : "• ";
+        var indent = new string(' ', mark.Length);
+        return Lines(item, width - mark.Length).Select((line, index) => (index == 0 ? mark : indent) + line);
+    }
+
+    /// <summary>Lays a table out in columns if they fit. Otherwise each row becomes a paragraph.</summary>
+    private static IEnumerable<string> Rows(string[][] rows, int width)
+    {
+        var header = rows[0];
+        var widths = header.Select((_, column) => WidthOf(column)).ToArray();
+        var lines = rows.Select(InColumns).ToArray();
+        if (lines[0].Length <= width) return [.. Underlined([lines[0]], '─'), .. lines[1..]];
+
+        return Spaced(rows.Skip(1).Select(row => RowAsParagraph(row, header, width)));
+
+        int WidthOf(int column) => rows.Max(row => row.ElementAtOrDefault(column)?.Length ?? 0);
+
+        string InColumns(string[] row) => string.Join(Gap, row.Zip(widths, (cell, size) => cell.PadRight(size)));
+    }
+
+    private static IEnumerable<string> RowAsParagraph(string[] row, string[] header, int width)
+    {
+        foreach (var (column, (text, title)) in row.Zip(header).Index())
+        {
+            var labelled = text.Length == 0 || title.Length == 0 ? text : $"{title}: {text}";
+            var firstIndent = column == 0 ? "" : Gap;
+            foreach (var (index, line) in Wrap(labelled, width - Indent.Length).Index())
+                yield return (index == 0 ? firstIndent : Indent) + line;
+        }
+    }
+
+    private static string[] Underlined(string[] lines, char with)
+    {
+        var length = lines.Select(line => line.Length).DefaultIfEmpty(0).Max();
+        return [.. lines, new string(with, length)];
+    }
+
+    /// <summary>Joins the parts that have lines, with a blank line between them.</summary>
+    private static IEnumerable<string> Spaced(IEnumerable<IEnumerable<string>> parts) => parts
+        .Select(part => part.ToList())
+        .Where(part => part.Count > 0)
+        .SelectMany(part => part.Prepend(""))
+        .Skip(1);
 
     private static List<string> Wrap(string text, int width)
     {
