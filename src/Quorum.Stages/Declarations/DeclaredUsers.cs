@@ -5,7 +5,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Declarations;
 
-/// <summary>The entries of <c>users.yml</c>. Each is an <see cref="Account"/>, as a command would make it.</summary>
+/// <summary>Applies <c>users.yml</c>. Each entry is an <see cref="Account"/>, as a command would make it.</summary>
 internal sealed class DeclaredUsers(SecretStore store, SecretNames names, ElasticsearchClient superuser)
 {
     public const string KeyField = "api_key";
@@ -18,23 +18,31 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
     private static JsonObject Body(IEnumerable<string> roles, JsonNode? ownRole, KeyChoice? key)
     {
+        var sortedRoles = roles.Distinct().Order(StringComparer.Ordinal);
         var body = new JsonObject
         {
-            ["roles"] = new JsonArray([.. roles.Distinct().Order(StringComparer.Ordinal).Select(role => (JsonNode)role)]),
+            ["roles"] = new JsonArray([.. sortedRoles.Select(role => (JsonNode)role)]),
             ["own_role"] = ownRole?.DeepClone(),
         };
+
         // A login without a key has no such field, so that the receipts of earlier releases still fit.
         if (key is { IsWanted: true }) body[KeyField] = $"{key}";
         return body;
     }
 
-    /// <summary>The same definition for a cluster with Kibana.</summary>
-    public static Definition WithKibana(Definition definition) =>
-        definition.Account?.WithKibana(true) is { OwnRole.UsesKibana: true } reader
-            ? definition with { Account = reader, Body = Body(reader) }
-            : definition;
+    /// <summary>Gives a reader the rights that it needs in Kibana. It changes no other definition.</summary>
+    public static Definition WithKibana(Definition definition)
+    {
+        var account = definition.Account?.WithKibana(true);
+        if (account is not { OwnRole.UsesKibana: true }) return definition;
 
-    /// <summary>An application of an earlier release keeps its wide rights until its entry names others. Any other is narrow.</summary>
+        return definition with { Account = account, Body = Body(account) };
+    }
+
+    /// <summary>
+    /// Chooses the rights of an application whose entry names none. It keeps the wide rights that an earlier release
+    /// gave it. Every other application gets narrow rights.
+    /// </summary>
     public static Definition WithKeptRights(Definition definition, ClusterContent content)
     {
         if (definition.Account is not { KeepsItsRights: true } account) return definition;
@@ -45,31 +53,40 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         return definition with { Account = kept, Body = Body(kept) };
     }
 
-    /// <summary>Joins the two users of each account, so that a rotation is no change.</summary>
-    public static IEnumerable<Definition> Join(IEnumerable<Definition> users, IReadOnlyDictionary<Id, Definition> stored)
+    /// <summary>Joins the two users of each account, so that a password rotation does not count as a change.</summary>
+    public static IEnumerable<Definition> Join(
+        IEnumerable<Definition> users, IReadOnlyDictionary<Id, Definition> stored)
     {
         foreach (var account in users.GroupBy(user => user.Body["metadata"]?[ClusterAccounts.AccountKey]?.ToString()))
         {
             var roles = account.SelectMany(user => user.Uses).ToList();
-            var own = roles.Find(role => role.IsQuorums) is { } id ? stored.GetValueOrDefault(id) : null;
+            var ownRoleId = roles.Find(role => role.IsQuorums);
+            var ownRole = ownRoleId is null ? null : stored.GetValueOrDefault(ownRoleId);
             var key = KeyChoice.In(account.First().Body["metadata"]);
-            if (account.Key is not null)
-                yield return new(new(Kind.User, account.Key), Body(roles.Select(role => role.Name), own?.Body, key))
-                {
-                    IsDisabled = account.Any(user => user.Body["metadata"]?[ClusterAccounts.DisabledKey] is not null),
-                };
-            else foreach (var user in account) yield return user with { Id = user.Id with { Kind = Kind.OtherUser } };
+
+            if (account.Key is null)
+            {
+                foreach (var user in account) yield return user with { Id = user.Id with { Kind = Kind.OtherUser } };
+                continue;
+            }
+
+            var body = Body(roles.Select(role => role.Name), ownRole?.Body, key);
+            var isDisabled = account.Any(user => user.Body["metadata"]?[ClusterAccounts.DisabledKey] is not null);
+            yield return new(new(Kind.User, account.Key), body) { IsDisabled = isDisabled };
         }
     }
 
-    /// <summary>For each login that these changes disable, the command that deletes it.</summary>
-    public static IEnumerable<string> HowToDelete(ChangeSet set) =>
-        from change in set.Changes
-        where change.Verb == Verb.Disable
-        let name = change.Id.Name
-        let account = new Account(name, [.. change.Stored!.Uses.Select(role => role.Name)])
-        let command = account.Command.With("--login-action", "remove")
-        select $"put {name} back into users.yml to enable it again, or delete it for good: {command}";
+    /// <summary>Tells how to enable or delete each login that these changes disable.</summary>
+    public static Remedy HowToDelete(ChangeSet set) =>
+        Remedy.Join(set.Changes.Where(change => change.Verb == Verb.Disable).Select(HowToDelete));
+
+    private static Remedy HowToDelete(Change disabled)
+    {
+        var name = disabled.Id.Name;
+        var account = new Account(name, [.. disabled.Stored!.Uses.Select(role => role.Name)]);
+        var command = account.Command.With("--login-action", "remove");
+        return $"put {name} back into users.yml to enable it again, or delete it for good: {command}";
+    }
 
     /// <exception cref="StageException">A password that is needed is missing or unfit.</exception>
     public async Task RequirePasswordsAsync(ChangeSet set, CancellationToken cancellation)
@@ -80,11 +97,12 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     /// <exception cref="StageException">A login gets its first API key, and requests go by RunCommand.</exception>
     public async Task RequireTunnelForKeysAsync(ChangeSet set, CancellationToken cancellation)
     {
-        foreach (var change in set.Changes.Where(change => change.Acts && HasKey(change.Wanted) && !HasKey(change.Stored)))
-            await _accounts.Keys.RequireTunnelAsync(change.Id.Name, cancellation);
+        var firstKeys = set.Changes.Where(change => change.Acts && HasKey(change.Wanted) && !HasKey(change.Stored));
+        foreach (var change in firstKeys) await _accounts.Keys.RequireTunnelAsync(change.Id.Name, cancellation);
     }
 
-    public static bool HasKey(Definition? definition) => definition?.Id.Kind == Kind.User && definition.Body[KeyField] is not null;
+    public static bool HasKey(Definition? definition) =>
+        definition?.Id.Kind == Kind.User && definition.Body[KeyField] is not null;
 
     public async Task ApplyAsync(Change change, CancellationToken cancellation)
     {
@@ -93,23 +111,34 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
             await _accounts.DisableAsync(change.Id.Name, cancellation);
             return;
         }
-        // A new account takes the password that it finds for its first user.
-        if (await InitialPasswordAsync(change, cancellation) is { } password)
-            await store.WriteSecretAsync(names.UserPassword($"{account.Name}-a"), password, overwrite: true, cancellation);
-        // Replaced whole: somebody may have added a kind of right that the account does not compare.
-        if (account.OwnRole is { } role) await superuser.DefineAsync(new Id(Kind.Role, role.Name).Path, role.ToJson(), cancellation);
-        // Deploy sees to the API keys of all logins afterwards, because a changed role concerns them too.
+
+        // A new account uses the password that is already stored for its first user.
+        var password = await InitialPasswordAsync(change, cancellation);
+        if (password is not null)
+        {
+            var parameter = names.UserPassword($"{account.Name}-a");
+            await store.WriteSecretAsync(parameter, password, overwrite: true, cancellation);
+        }
+
+        // The whole role is replaced, because somebody may have added a kind of right that the account ignores.
+        if (account.OwnRole is { } role)
+            await superuser.DefineAsync(new Id(Kind.Role, role.Name).Path, role.ToJson(), cancellation);
+
+        // Deploy updates the API keys of all logins afterwards, because a changed role affects them too.
         await _accounts.EnsurePasswordAsync(account, cancellation);
     }
 
     private async Task<string?> InitialPasswordAsync(Change change, CancellationToken cancellation)
     {
         if (change is not { Verb: Verb.Create, Wanted.InitialPassword: { } reference }) return null;
+
         var parameter = $"{names.Path}/{reference}";
-        return await store.ReadAsync(parameter, cancellation) is { Length: >= MinPassword } value && value.All(char.IsAsciiLetterOrDigit)
-            ? value
-            : throw new StageException(
-                $"{change.Wanted.Place}: the SSM parameter {parameter} is missing, or is not {MinPassword} or more letters and digits.",
-                "store it as a SecureString, or delete initial_password to have one made");
+        var password = await store.ReadAsync(parameter, cancellation);
+        if (password is { Length: >= MinPassword } && password.All(char.IsAsciiLetterOrDigit)) return password;
+
+        throw new StageException(
+            $"{change.Wanted.Place}: the SSM parameter {parameter} is missing, "
+            + $"or is not {MinPassword} or more letters and digits.",
+            "store it as a SecureString, or delete initial_password to have one made");
     }
 }

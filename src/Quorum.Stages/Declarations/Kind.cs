@@ -18,32 +18,40 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
         User = new("users", "user", "/_security/user"),
         OtherUser = User with { Noun = "native user" };
 
-    /// <summary>Each comes after those that it may refer to.</summary>
+    /// <summary>The order in which the kinds are applied. Each comes after the kinds that it may refer to.</summary>
     public static readonly Kind[] InOrder = [Setting, Slm, Ilm, Pipeline, Component, Template, Role, User];
 
     public static readonly string[] SetByElasticsearch =
-        ["created_date", "created_date_millis", "modified_date", "modified_date_millis", "transient_metadata", "username"];
+    [
+        "created_date", "created_date_millis", "modified_date", "modified_date_millis",
+        "transient_metadata", "username",
+    ];
 
     public bool IsOneFile => this == Setting || this == User;
 
     /// <summary>
-    /// A lifecycle policy runs with the rights of its author, who must be allowed to delete indices. Whoever writes roles or users can
-    /// take every right. A template can give people's indices any alias, and a pipeline can change their documents. The deploy user gets
-    /// none of these.
+    /// Whether applying this kind needs rights that the deploy user must not have. A lifecycle policy runs with the
+    /// rights of its author, who must be allowed to delete indices. Whoever writes roles or users can take every
+    /// right. A template can give people's indices any alias, and a pipeline can change their documents.
     /// </summary>
     public bool NeedsSuperuser => this != Setting && this != Slm;
 
-    /// <summary>The definitions in an answer, each as it could be put again.</summary>
+    /// <summary>Returns the definitions in the answer of a GET, each in the form that a PUT accepts.</summary>
     public IEnumerable<Definition> Read(JsonObject answer)
     {
         var entries = answer[$"{Wrapper}s"] is JsonArray list
             ? list.Select(entry => KeyValuePair.Create($"{entry!["name"]}", (JsonNode?)entry))
             : answer;
+
         foreach (var (name, entry) in entries)
         {
-            var body = (Wrapper is null ? entry : entry![Wrapper])!.DeepClone().AsObject();
+            var unwrapped = Wrapper is null ? entry : entry![Wrapper];
+            var body = unwrapped!.DeepClone().AsObject();
             foreach (var added in SetByElasticsearch) body.Remove(added);
-            yield return new(new(this, name), this == Ilm ? new JsonObject { ["policy"] = body } : body);
+
+            // The PUT of a lifecycle policy needs the wrapper.
+            if (this == Ilm) body = new JsonObject { ["policy"] = body };
+            yield return new(new(this, name), body);
         }
     }
 }

@@ -1,9 +1,13 @@
 using System.Text.Json.Nodes;
 using Quorum.Declarations.Known;
+using Quorum.Foundation;
 
 namespace Quorum.Declarations;
 
-/// <summary>What Elasticsearch would refuse of well-formed files, and what it would take to the team's harm. Pure.</summary>
+/// <summary>
+/// Finds what Elasticsearch would refuse in well-formed files, and what it would accept although it harms the team. It
+/// sends no request.
+/// </summary>
 internal sealed class Objections
 {
     private readonly ClusterContent _content;
@@ -11,7 +15,8 @@ internal sealed class Objections
     public Objections(ClusterContent content, IReadOnlyList<Definition> declared)
     {
         _content = content;
-        // As the cluster is when each file's turn comes. Removals come last.
+
+        // This tracks what the cluster has when each file is applied. Removals come last, so nothing leaves it.
         var present = new Dictionary<Id, Definition>(content.Stored);
         foreach (var definition in declared.Where(each => !content.Unsupported.Contains(each.Id.Kind)))
         {
@@ -25,89 +30,141 @@ internal sealed class Objections
 
     public List<string> Warnings { get; } = [];
 
-    /// <summary>For what is wrong only on some clusters.</summary>
-    private List<string> OfThisCluster => _content.IsKnown ? Refusals : Warnings;
+    /// <summary>Takes the problems that depend on the cluster. They are only warnings if it was not asked.</summary>
+    private List<string> ClusterProblems => _content.IsKnown ? Refusals : Warnings;
 
     private void Check(Definition definition, Dictionary<Id, Definition> present)
     {
-        var (kind, body) = (definition.Id.Kind, definition.Body);
-        if (_content.TooLarge(definition) is { } size) Add(OfThisCluster, definition, size, "split it, or use a tunnel or direct access");
+        var kind = definition.Id.Kind;
+        CheckSize(definition);
         if (kind == Kind.Setting) return;
-        foreach (var name in Settings(definition).Select(setting => setting.Name))
+
+        foreach (var (name, _) in Settings(definition))
             CheckName(definition, name, "index setting", Vocabulary.IndexSettings);
+
         if (kind == Kind.Role) CheckRole(definition);
-        if (kind == Kind.Slm && new Cron($"{body["schedule"]}").Problem is { } problem)
-            Add(Refusals, definition, $"the schedule {problem}", "write one such as 0 30 1 * * ?");
-        if (kind == Kind.Slm && !_content.Repositories.Contains($"{body["repository"]}"))
-            Add(
-                OfThisCluster, definition,
-                $"there is no repository {body["repository"]}", $"use {string.Join(" or ", _content.Repositories)}");
-        if (_content.IsBasic && PaidFeature(definition) is { } feature)
-            Add(OfThisCluster, definition, $"the Basic licence lacks {feature}", "delete it, or install a licence first");
-        if (kind != Kind.Template) return;
-        var rivals =
-            from other in present.Values
-            where other.Id.Kind == kind && other.Id != definition.Id && other.Priority == definition.Priority
-            // The plan skips a file whose rival an earlier release made of it.
-            where other.Id.Name != $"{definition.Id.Name}.{definition.Profile}"
-            where Patterns(other).Any(theirs => Patterns(definition).Any(ours => Vocabulary.Overlap(ours, theirs)))
-            select other.Id;
-        foreach (var rival in rivals)
-            Add(Refusals, definition, $"{rival} matches the same indices with the same priority {definition.Priority}", "choose another");
+        if (kind == Kind.Slm) CheckSnapshotPolicy(definition);
+        if (_content.IsBasic) CheckLicence(definition);
+        if (kind == Kind.Template) CheckClashes(definition, present);
+    }
+
+    private void CheckSize(Definition definition)
+    {
+        var problem = _content.TooLarge(definition);
+        if (problem is not null)
+            Add(ClusterProblems, definition, problem, "split it, or use a tunnel or direct access");
+    }
+
+    private void CheckSnapshotPolicy(Definition policy)
+    {
+        var problem = new Cron($"{policy.Body["schedule"]}").Problem;
+        if (problem is not null) Add(Refusals, policy, $"the schedule {problem}", "write one such as 0 30 1 * * ?");
+
+        var repository = $"{policy.Body["repository"]}";
+        if (_content.Repositories.Contains(repository)) return;
+
+        var known = string.Join(" or ", _content.Repositories);
+        Add(ClusterProblems, policy, $"there is no repository {repository}", $"use {known}");
+    }
+
+    private void CheckLicence(Definition definition)
+    {
+        var feature = PaidFeature(definition);
+        if (feature is null) return;
+
+        Add(ClusterProblems, definition, $"the Basic licence lacks {feature}", "delete it, or install a licence first");
+    }
+
+    private void CheckClashes(Definition template, Dictionary<Id, Definition> present)
+    {
+        foreach (var other in present.Values.Where(other => Clashes(template, other)))
+        {
+            var problem = $"{other.Id} matches the same indices with the same priority {template.Priority}";
+            Add(Refusals, template, problem, "choose another");
+        }
+    }
+
+    private static bool Clashes(Definition template, Definition other)
+    {
+        if (other.Id.Kind != Kind.Template || other.Id == template.Id) return false;
+        if (other.Priority != template.Priority) return false;
+
+        // An earlier release stored a file such as logs.staging.json as the template logs.staging. A clash with that
+        // old copy is not refused here, because ChangeSet skips the file and asks a person to delete the copy.
+        if (other.Id.Name == $"{template.Id.Name}.{template.Profile}") return false;
+
+        return Patterns(other).Any(theirs => Patterns(template).Any(ours => Vocabulary.Overlap(ours, theirs)));
     }
 
     private void CheckRole(Definition role)
     {
-        foreach (var name in Named(role.Body["cluster"])) CheckName(role, name, "cluster privilege", Vocabulary.ClusterPrivileges);
-        foreach (var name in (role.Body["indices"] as JsonArray ?? []).SelectMany(rights => Named(rights?["privileges"])))
-            CheckName(role, name, "index privilege", Vocabulary.IndexPrivileges);
+        foreach (var name in PrivilegeNames(role.Body["cluster"]))
+            CheckName(role, name, "cluster privilege", Vocabulary.ClusterPrivileges);
 
-        // A name with a colon is a single action.
-        static IEnumerable<string> Named(JsonNode? list) =>
-            JsonTree.Texts(list).Where(name => !name.Contains(':')).Select(name => name.ToLowerInvariant());
+        foreach (var name in IndexRights(role).SelectMany(rights => PrivilegeNames(rights?["privileges"])))
+            CheckName(role, name, "index privilege", Vocabulary.IndexPrivileges);
     }
+
+    /// <summary>Leaves out the names with a colon, because they are single actions and not privileges.</summary>
+    private static IEnumerable<string> PrivilegeNames(JsonNode? list) =>
+        JsonTree.Texts(list).Where(name => !name.Contains(':')).Select(name => name.ToLowerInvariant());
+
+    private static JsonArray IndexRights(Definition role) => role.Body["indices"] as JsonArray ?? [];
 
     private void CheckName(Definition definition, string name, string what, Vocabulary known)
     {
-        if (known.Meant(name) is { } meant) Add(Refusals, definition, $"{name} is no {what}", $"did you mean {meant}?");
-        else if (!known.Has(name)) Add(Warnings, definition, $"{name} is no {what} that Quorum knows", "check its spelling");
+        var meant = known.Meant(name);
+        if (meant is not null)
+            Add(Refusals, definition, $"{name} is no {what}", $"did you mean {meant}?");
+        else if (!known.Has(name))
+            Add(Warnings, definition, $"{name} is no {what} that Quorum knows", "check its spelling");
     }
 
     private void CheckReplicas(Definition template, Dictionary<Id, Definition> present)
     {
-        var parts = JsonTree.Texts(template.Body["composed_of"]).Select(name => present.GetValueOrDefault(new(Kind.Component, name)));
-        var settings = parts.OfType<Definition>().Append(template).SelectMany(Settings).ToLookup(each => each.Name, each => each.Value);
-        var most = settings["index.auto_expand_replicas"].LastOrDefault()?.Split('-') is [_, var upper]
-            ? upper
-            : settings["index.number_of_replicas"].LastOrDefault();
-        if (most == "0")
-            Add(Warnings, template, "its indices get no replica, so they fail the smoke test and halt every roll", "give them one");
+        var components = JsonTree.Texts(template.Body["composed_of"])
+            .Select(name => present.GetValueOrDefault(new(Kind.Component, name)))
+            .OfType<Definition>();
+        var settings = components.Append(template).SelectMany(Settings).ToLookup(each => each.Name, each => each.Value);
+
+        var autoExpand = settings["index.auto_expand_replicas"].LastOrDefault();
+        var fixedCount = settings["index.number_of_replicas"].LastOrDefault();
+        var maxReplicas = autoExpand?.Split('-') is [_, var upper] ? upper : fixedCount;
+        if (maxReplicas != "0") return;
+
+        const string problem = "its indices get no replica, so they fail the smoke test and halt every roll";
+        Add(Warnings, template, problem, "give them one");
     }
 
     private static string? PaidFeature(Definition definition)
     {
         if (definition.Id.Kind == Kind.Role)
-            return (definition.Body["indices"] as JsonArray ?? [])
-                .Any(rights => (rights?["field_security"] ?? rights?["query"]) is not null)
-                ? "field and document level security"
-                : null;
+            return IndexRights(definition).Any(LimitsFieldsOrDocuments) ? "field and document level security" : null;
+
         if (definition.Id.Kind == Kind.Pipeline)
-            return (definition.Body["processors"] as JsonArray ?? []).OfType<JsonObject>()
-                .Any(processor => processor["redact"] is JsonObject redact && $"{redact["skip_if_unlicensed"]}" != "true")
-                ? "the redact processor"
-                : null;
-        return JsonTree.Leaves(definition.Body["policy"]).Any(leaf => leaf.Path.Contains(".actions.searchable_snapshot"))
-            ? "searchable snapshots"
-            : null;
+        {
+            var processors = definition.Body["processors"] as JsonArray ?? [];
+            return processors.OfType<JsonObject>().Any(MustRedact) ? "the redact processor" : null;
+        }
+
+        var policy = JsonTree.Leaves(definition.Body["policy"]);
+        return policy.Any(leaf => leaf.Path.Contains(".actions.searchable_snapshot")) ? "searchable snapshots" : null;
     }
+
+    private static bool LimitsFieldsOrDocuments(JsonNode? rights) =>
+        rights?["field_security"] is not null || rights?["query"] is not null;
+
+    private static bool MustRedact(JsonObject processor) =>
+        processor["redact"] is JsonObject redact && $"{redact["skip_if_unlicensed"]}" != "true";
 
     private static IEnumerable<string> Patterns(Definition template) => JsonTree.Texts(template.Body["index_patterns"]);
 
     private static IEnumerable<(string Name, string Value)> Settings(Definition definition) =>
         from leaf in JsonTree.Leaves(definition.Body["template"]?["settings"])
         where leaf.Value is not (null or JsonObject)
-        select (leaf.Path.StartsWith("index.", StringComparison.Ordinal) ? leaf.Path : $"index.{leaf.Path}", $"{leaf.Value}");
+        let name = leaf.Path.StartsWith("index.", StringComparison.Ordinal) ? leaf.Path : $"index.{leaf.Path}"
+        select (name, $"{leaf.Value}");
 
-    private static void Add(List<string> list, Definition definition, string problem, string remedy) =>
+    private static void Add(List<string> list, Definition definition, string problem, Remedy remedy) =>
         list.Add($"{definition.Place}: {problem} → {remedy}".ReplaceLineEndings(" "));
 }
