@@ -5,29 +5,41 @@ namespace Quorum.Images;
 /// <summary>One instruction with its continued lines joined. Lines are counted from 1.</summary>
 internal sealed partial record Instruction(int Line, int LastLine, string Text)
 {
-    /// <summary>What COPY or ADD takes from the context, written as words or as a JSON array.</summary>
-    public IEnumerable<string> Sources => Paths.SkipLast(1).Where(source => !source.Contains("://", StringComparison.Ordinal));
+    /// <summary>The paths that COPY or ADD takes from the context, written as words or as a JSON array.</summary>
+    public IEnumerable<string> Sources =>
+        Paths.SkipLast(1).Where(source => !source.Contains("://", StringComparison.Ordinal));
 
-    /// <summary>Where they go; null for any other instruction.</summary>
+    /// <summary>The destination of COPY or ADD. It is null for any other instruction.</summary>
     public string? Target => Paths.LastOrDefault();
 
-    /// <summary>All after the instruction's name.</summary>
+    /// <summary>The text after the instruction's name.</summary>
     public string Arguments => Text[(Text.IndexOf(' ') + 1)..].TrimStart();
 
-    /// <summary>What ENV or ARG sets, also in the old form <c>ENV name value</c>.</summary>
-    public IEnumerable<(string Name, string Value)> Variables => (Is("ENV") || Is("ARG") ? Assignment().Matches(Arguments).ToList() : [])
-        .Select(found => (found.Groups["name"].Value, found.Groups["value"].Value.Trim('"', '\'')));
+    /// <summary>The variables that ENV or ARG sets, also in the old form <c>ENV name value</c>.</summary>
+    public IEnumerable<(string Name, string Value)> Variables
+    {
+        get
+        {
+            if (!Is("ENV") && !Is("ARG")) return [];
+
+            var assignments = Assignment().Matches(Arguments);
+            return assignments.Select(found => (found.Groups["name"].Value, Unquoted(found.Groups["value"].Value)));
+        }
+    }
 
     private IEnumerable<string> Paths
     {
         get
         {
             var words = Copy().Match(Text).Groups["words"].Value;
-            return (JsonArray().IsMatch(words) ? Quoted() : Word()).Matches(words).Select(word => word.Value.Trim('"', '\''));
+            var pathPattern = JsonArray().IsMatch(words) ? Quoted() : Word();
+            return pathPattern.Matches(words).Select(word => Unquoted(word.Value));
         }
     }
 
     public bool Is(string name) => Text.StartsWith(name + " ", StringComparison.OrdinalIgnoreCase);
+
+    private static string Unquoted(string word) => word.Trim('"', '\'');
 
     [GeneratedRegex(@"^(COPY|ADD) +(?!.*(--from=|<<))(--\S+ +)*(?<words>.+)$", RegexOptions.IgnoreCase)]
     private static partial Regex Copy();
@@ -54,19 +66,29 @@ internal sealed partial class Dockerfile(string text)
 
     public List<Instruction> Instructions { get; } = [.. Join(text)];
 
-    /// <summary>The instructions that make the image: those of the last stage, after those of the stages that it starts from.</summary>
+    /// <summary>
+    /// The instructions that make the image: first those of the stages that the last stage starts from, then its own.
+    /// </summary>
     public List<Instruction> Final => field ??= ReadFinal();
 
-    /// <summary>True when a COPY or ADD may take this path of the context.</summary>
-    public bool Copies(string path) =>
-        (_sources ??= [.. Instructions.SelectMany(each => each.Sources).Select(Matcher)]).Exists(takes => takes(path));
+    /// <summary>Returns true when a COPY or ADD may take this path of the context.</summary>
+    public bool Copies(string path)
+    {
+        _sources ??= [.. Instructions.SelectMany(each => each.Sources).Select(Matcher)];
+        return _sources.Exists(takes => takes(path));
+    }
 
-    /// <summary>Tells the paths that a source of COPY names. A variable may stand for anything; a malformed pattern names none.</summary>
+    /// <summary>
+    /// Returns a test for the paths that a source of COPY names. A variable may stand for anything, and a malformed
+    /// pattern names no path.
+    /// </summary>
     public static Func<string, bool> Matcher(string source)
     {
+        var variableStart = source.IndexOf('$');
+        var glob = variableStart < 0 ? source : source[..variableStart] + "**";
         try
         {
-            var pattern = DockerIgnore.Pattern(source.Split('$') is [var start, _, ..] ? start + "**" : source);
+            var pattern = DockerIgnore.Pattern(glob);
             return path => pattern?.IsMatch(path) ?? true;
         }
         catch (ArgumentException)
@@ -75,12 +97,12 @@ internal sealed partial class Dockerfile(string text)
         }
     }
 
-    /// <summary>The image that the last stage starts from, through earlier stages, with build arguments filled in.</summary>
+    /// <summary>
+    /// Returns the image that the last stage starts from. It follows earlier stages and fills in the build arguments.
+    /// </summary>
     public (int Line, string Image) Base(IReadOnlyDictionary<string, string> arguments)
     {
-        var values = new Dictionary<string, string>();
-        foreach (var pair in Instructions.TakeWhile(each => each.Is("ARG")).SelectMany(Words).Select(word => word.Split('=', 2)))
-            values[pair[0]] = arguments.GetValueOrDefault(pair[0]) ?? Expand(pair.ElementAtOrDefault(1) ?? "", values);
+        var values = GlobalArguments(arguments);
         var stages = new Dictionary<string, (int, string)>(StringComparer.OrdinalIgnoreCase);
         var last = (1, "");
         foreach (var from in Instructions.Where(each => each.Is("FROM")))
@@ -94,27 +116,51 @@ internal sealed partial class Dockerfile(string text)
         return last;
     }
 
-    /// <summary>A word without its quotes, and with its variables filled in.</summary>
-    public static string Expand(string word, Dictionary<string, string> values) => Variable().Replace(
-        word.Trim('"', '\''),
-        found => values.GetValueOrDefault(found.Groups["name"].Value) is { Length: > 0 } value ? value : found.Groups["else"].Value);
+    /// <summary>Returns a word without its quotes, and with its variables filled in.</summary>
+    public static string Expand(string word, Dictionary<string, string> values)
+    {
+        return Variable().Replace(word.Trim('"', '\''), ValueOf);
+
+        string ValueOf(Match variable)
+        {
+            var value = values.GetValueOrDefault(variable.Groups["name"].Value);
+            return string.IsNullOrEmpty(value) ? variable.Groups["else"].Value : value;
+        }
+    }
 
     /// <summary>
-    /// The text with a step after the last FROM that installs the plugins. Without plugins there is no such step, because a RUN needs an
-    /// emulator to build for another platform.
+    /// Returns the text with a step after the last FROM that installs the plugins. Without plugins there is no such
+    /// step, because a RUN needs an emulator to build for another platform.
     /// </summary>
     public string Installing(IEnumerable<string> plugins)
     {
-        // The tool fails on a plugin that is there already.
-        var installed = Instructions.Where(each => each.Is("RUN") && each.Text.Contains(PluginTool, StringComparison.Ordinal))
+        // Plugins that the Dockerfile installs are skipped, because the tool fails on one that is installed already.
+        var installed = Instructions
+            .Where(each => each.Is("RUN") && each.Text.Contains(PluginTool, StringComparison.Ordinal))
             .SelectMany(each => each.Text.Split(' ', '"', '\'', ';'));
         var wanted = string.Concat(plugins.Except(installed).Select(plugin => $", \"{plugin}\""));
         if (wanted.Length == 0) return text;
+
+        var step = $"""RUN ["/usr/share/elasticsearch/bin/{PluginTool}", "install", "--batch"{wanted}]""";
+        var lastFrom = Instructions.Last(each => each.Is("FROM"));
         var lines = text.Split('\n').ToList();
-        lines.Insert(
-            Instructions.Last(each => each.Is("FROM")).LastLine,
-            $"""RUN ["/usr/share/elasticsearch/bin/{PluginTool}", "install", "--batch"{wanted}]""");
+        lines.Insert(lastFrom.LastLine, step);
         return string.Join('\n', lines);
+    }
+
+    /// <summary>Returns the values of the ARG instructions at the top, which a FROM can use.</summary>
+    private Dictionary<string, string> GlobalArguments(IReadOnlyDictionary<string, string> given)
+    {
+        var values = new Dictionary<string, string>();
+        foreach (var declaration in Instructions.TakeWhile(each => each.Is("ARG")).SelectMany(Words))
+        {
+            var parts = declaration.Split('=', 2);
+            var name = parts[0];
+            var defaultValue = parts.ElementAtOrDefault(1) ?? "";
+            values[name] = given.GetValueOrDefault(name) ?? Expand(defaultValue, values);
+        }
+
+        return values;
     }
 
     private List<Instruction> ReadFinal()
@@ -136,20 +182,25 @@ internal sealed partial class Dockerfile(string text)
         return stage;
     }
 
-    private static IEnumerable<string> Words(Instruction instruction) =>
-        instruction.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Skip(1).Where(word => !word.StartsWith('-'));
+    private static IEnumerable<string> Words(Instruction instruction) => instruction.Text
+        .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+        .Skip(1)
+        .Where(word => !word.StartsWith('-'));
 
     // Comments and blank lines between continued lines do not count.
     private static IEnumerable<Instruction> Join(string text)
     {
-        var (first, joined) = (0, "");
+        var first = 0;
+        var joined = "";
         foreach (var (index, raw) in text.Split('\n').Index())
         {
             var line = raw.Replace('\t', ' ').TrimEnd();
             if (line.Length == 0 || line.TrimStart().StartsWith('#')) continue;
+
             if (joined.Length == 0) first = index + 1;
             joined += line.TrimEnd('\\');
             if (line.EndsWith('\\')) continue;
+
             yield return new(first, index + 1, joined.Trim());
             joined = "";
         }

@@ -2,12 +2,14 @@ using Quorum.Images.Config;
 
 namespace Quorum.Images;
 
-/// <summary>The files that start a node. They come from this assembly, so that an update of Quorum updates them.</summary>
+/// <summary>
+/// The files that start a node. They come from this assembly, so that an update of Quorum updates them.
+/// </summary>
 public static class EntryPointFiles
 {
     public const string Script = "quorum-entrypoint.sh";
 
-    /// <summary>With the SHA-256 of the copy that the first release put into a team's folder.</summary>
+    /// <summary>Each file's name, with the SHA-256 of the copy that the first release gave to teams.</summary>
     private static readonly (string Name, string Released)[] Files =
     [
         (Script, "29e14f5ecced61e251505a88578b9ee4d3a144d0f2a27f95d464fafdfdd44c62"),
@@ -22,19 +24,25 @@ public static class EntryPointFiles
         return bytes;
     }
 
-    /// <summary>Adds those that the Dockerfile copies. A copy that the team has edited stays.</summary>
+    /// <summary>Adds the files that the Dockerfile copies. A copy that the team has edited is kept.</summary>
     internal static BuildContext AddTo(BuildContext context, Dockerfile dockerfile, Findings findings)
     {
         var entries = context.Entries.ToDictionary(entry => entry.Path);
         foreach (var (name, released) in Files.Where(file => dockerfile.Copies(file.Name)))
         {
-            if (entries.TryGetValue(name, out var copy) && Convert.ToHexStringLower(copy.Sha256) != released)
+            if (entries.TryGetValue(name, out var copy))
             {
-                findings.Warn(name, null, "this copy is used instead of Quorum's and gets no updates", "delete it unless you need it");
-                continue;
+                var isEdited = Convert.ToHexStringLower(copy.Sha256) != released;
+                if (isEdited)
+                {
+                    const string problem = "this copy is used instead of Quorum's and gets no updates";
+                    findings.Warn(name, null, problem, "delete it unless you need it");
+                    continue;
+                }
+
+                findings.Warn(name, null, "this copy is no longer used, because Quorum brings its own", "delete it");
             }
 
-            if (copy is not null) findings.Warn(name, null, "this copy is no longer used, because Quorum brings its own", "delete it");
             entries[name] = new(name, ContextKind.File, executable: name == Script, "", Read(name));
         }
 

@@ -20,7 +20,7 @@ public sealed class FileContent(Func<Stream> open)
 
     public byte[] Sha256 => (_measured ??= Measure()).Sha256;
 
-    /// <summary>As a registry writes the hash.</summary>
+    /// <summary>The hash in the form that a registry uses.</summary>
     public string Digest => "sha256:" + Convert.ToHexStringLower(Sha256);
 
     public Stream Open() => open();
@@ -29,7 +29,7 @@ public sealed class FileContent(Func<Stream> open)
 
     internal bool StartsWith(ReadOnlySpan<byte> start) => start.SequenceEqual(Head(start.Length));
 
-    /// <summary>The first bytes; fewer when there are no more.</summary>
+    /// <summary>Returns the first bytes. It returns fewer when the content is shorter.</summary>
     internal byte[] Head(int count)
     {
         using var reader = new BinaryReader(Open());
@@ -37,12 +37,7 @@ public sealed class FileContent(Func<Stream> open)
     }
 
     /// <inheritdoc cref="TextFile.WithoutMark"/>
-    internal FileContent WithoutMark() => !HasMark ? this : new(() =>
-    {
-        var stream = Open();
-        stream.Position += Encoding.UTF8.Preamble.Length;
-        return stream;
-    });
+    internal FileContent WithoutMark() => HasMark ? new(OpenAfterMark) : this;
 
     internal Utf8Check CheckUtf8()
     {
@@ -50,7 +45,10 @@ public sealed class FileContent(Func<Stream> open)
         return Utf8Check.Of(stream);
     }
 
-    /// <summary>What <paramref name="write"/> writes, ready to be read. Much of it goes to a temporary file.</summary>
+    /// <summary>
+    /// Returns a stream with what <paramref name="write"/> writes, ready to be read. Large content goes to a temporary
+    /// file.
+    /// </summary>
     internal static Stream Spool(long expectedBytes, Action<Stream> write)
     {
         Stream scratch = expectedBytes <= MaxScratchInMemory ? new MemoryStream((int)expectedBytes) : NamelessFile();
@@ -67,7 +65,14 @@ public sealed class FileContent(Func<Stream> open)
         }
     }
 
-    // Deleted while it is open, so that even a killed run leaves nothing behind.
+    private Stream OpenAfterMark()
+    {
+        var stream = Open();
+        stream.Position += Encoding.UTF8.Preamble.Length;
+        return stream;
+    }
+
+    // The file is deleted while it is open, so that even a killed run leaves nothing behind.
     private static FileStream NamelessFile()
     {
         var file = new FileStream(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.Delete);

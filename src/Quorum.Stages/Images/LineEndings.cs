@@ -1,25 +1,38 @@
 namespace Quorum.Images;
 
-/// <summary>A clone on Windows or with core.autocrlf may have CRLF, and a shell script with CRLF does not even start.</summary>
+/// <summary>
+/// Finds and removes CRLF line endings. A clone on Windows or with core.autocrlf may have them, and a shell script
+/// with CRLF does not start.
+/// </summary>
 internal static class LineEndings
 {
-    /// <summary>A NUL byte within this many bytes makes a file binary; the same window as git's.</summary>
+    /// <summary>A NUL byte within this many bytes makes a file binary. Git uses the same window.</summary>
     private const int BinaryWindow = 8000;
 
     private const byte Cr = (byte)'\r';
 
-    /// <summary>Text is what git takes for text: no NUL at its beginning, and every CR is followed by an LF.</summary>
+    /// <summary>
+    /// Returns true for text that has CRLF. As in git, text has no NUL at its beginning and an LF after every CR.
+    /// </summary>
     public static bool IsTextWithCrLf(Stream stream)
     {
         Span<byte> buffer = stackalloc byte[BinaryWindow];
         var block = Next(stream, buffer);
         if (block.Contains((byte)0)) return false;
+
         var hasCr = false;
-        for (; !block.IsEmpty; block = Next(stream, buffer))
+        while (!block.IsEmpty)
         {
-            if (block[..^1].Count(Cr) != block.Count("\r\n"u8) || (block[^1] == Cr && stream.ReadByte() != '\n')) return false;
+            var hasLoneCr = block[..^1].Count(Cr) != block.Count("\r\n"u8);
+            if (hasLoneCr) return false;
+
+            // A CR at the end of a block has its LF in the next byte of the stream.
+            if (block[^1] == Cr && stream.ReadByte() != '\n') return false;
+
             hasCr |= block.Contains(Cr);
+            block = Next(stream, buffer);
         }
+
         return hasCr;
     }
 

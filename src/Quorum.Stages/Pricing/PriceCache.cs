@@ -2,7 +2,10 @@ using System.Text.Json;
 
 namespace Quorum.Pricing;
 
-/// <summary>What the Price List has said of one region. A file that cannot be read or written only costs new requests.</summary>
+/// <summary>
+/// Stores the prices that the Price List gave for one region. A file that cannot be read or written is no error,
+/// because it only costs new requests.
+/// </summary>
 internal sealed class PriceCache(string root, string region)
 {
     public static readonly TimeSpan AgeLimit = TimeSpan.FromDays(7);
@@ -11,14 +14,14 @@ internal sealed class PriceCache(string root, string region)
 
     private readonly string _file = Path.Combine(root, ".nuke", "temp", "prices", $"{region}.json");
 
-    /// <returns>The prices that are young enough, by usage type.</returns>
+    /// <returns>The prices that have not expired, by usage type.</returns>
     public Dictionary<string, ListedPrice> Read(DateTimeOffset now)
     {
         try
         {
-            return (JsonSerializer.Deserialize<Dictionary<string, ListedPrice>>(File.ReadAllBytes(_file), Json) ?? [])
-                .Where(each => each.Value is { Month: null or > 0 } price && price.Read <= now && now - price.Read < AgeLimit)
-                .ToDictionary();
+            var bytes = File.ReadAllBytes(_file);
+            var stored = JsonSerializer.Deserialize<Dictionary<string, ListedPrice>>(bytes, Json) ?? [];
+            return stored.Where(each => IsUsable(each.Value, now)).ToDictionary();
         }
         catch (Exception unread) when (unread is JsonException or IOException or UnauthorizedAccessException)
         {
@@ -37,6 +40,13 @@ internal sealed class PriceCache(string root, string region)
         {
             // The next run asks again.
         }
+    }
+
+    private static bool IsUsable(ListedPrice? price, DateTimeOffset now)
+    {
+        if (price is null || price.Month <= 0) return false;
+
+        return price.Read <= now && now - price.Read < AgeLimit;
     }
 }
 

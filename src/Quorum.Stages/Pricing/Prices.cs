@@ -4,10 +4,12 @@ using Quorum.Settings;
 
 namespace Quorum.Pricing;
 
-/// <summary>What products cost a month: all from AWS's Price List for the region, or all from the table.</summary>
-/// <param name="Of">Null when the price is not known.</param>
-/// <param name="Region">Whose prices these are. With the table, it may not be the cluster's.</param>
-/// <param name="Source">For people: where they are from, and of which day.</param>
+/// <summary>
+/// The monthly prices of products. Either all come from AWS's Price List for the region, or all come from the table.
+/// </summary>
+/// <param name="Of">Returns a product's price, or null when it is not known.</param>
+/// <param name="Region">The region that the prices are for. With the table, it may not be the cluster's region.</param>
+/// <param name="Source">A text for people that says where the prices come from, and of which day they are.</param>
 internal sealed record Prices(Func<Product, decimal?> Of, string Region, string Source)
 {
     public static readonly Prices Table = new(
@@ -15,12 +17,15 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
         Product.TableRegion,
         $"Quorum's table for {Product.TableRegion} of {Product.TableDate}");
 
-    /// <summary>For all requests together.</summary>
+    /// <summary>The time limit for all requests together.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
 
-    /// <summary>Never fails for a price: whatever goes wrong, the table serves, and <see cref="Source"/> says why.</summary>
-    /// <param name="whyNotAsk">A reason not to call AWS. Cached prices still serve.</param>
-    /// <param name="wire">Takes the place of the signature and the network.</param>
+    /// <summary>
+    /// Returns the prices of the products. If anything goes wrong with the Price List, it falls back to the table, and
+    /// <see cref="Source"/> says why.
+    /// </summary>
+    /// <param name="whyNotAsk">A reason not to call AWS. Cached prices are still used.</param>
+    /// <param name="wire">A handler that replaces request signing and the network.</param>
     public static async Task<Prices> ForAsync(
         QuorumSettings settings,
         IClock clock,
@@ -31,16 +36,24 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
     {
         using var list = PriceList.Open(settings, wire);
         if (list is null)
-            return Instead(settings.Cloud == CloudKind.Local ? "this profile has no account" : "no Price List serves that region");
+        {
+            var isLocal = settings.Cloud == CloudKind.Local;
+            var reason = isLocal ? "this profile has no account" : "no Price List serves that region";
+            return FromTable(settings.Region, reason);
+        }
+
         var cache = new PriceCache(settings.Root, settings.Region);
         var known = cache.Read(clock.Now);
         var missing = products.Where(product => !known.ContainsKey(product.Usage)).Distinct().ToList();
-        if (missing.Count > 0 && (whyNotAsk ?? await AskAsync()) is { } why) return Instead(why);
-        var day = products.Select(product => known[product.Usage].Read).Append(clock.Now).Min();
-        return new(product => known.GetValueOrDefault(product.Usage)?.Month, settings.Region, $"AWS's Price List of {day:yyyy-MM-dd}");
+        if (missing.Count > 0)
+        {
+            var reason = whyNotAsk ?? await AskAsync();
+            if (reason is not null) return FromTable(settings.Region, reason);
+        }
 
-        Prices Instead(string reason) =>
-            Table with { Source = $"{Table.Source}{(settings.Region == Table.Region ? "" : $", not for {settings.Region}")} ({reason})" };
+        var oldest = products.Select(product => known[product.Usage].Read).Append(clock.Now).Min();
+        var source = $"AWS's Price List of {oldest:yyyy-MM-dd}";
+        return new(product => known.GetValueOrDefault(product.Usage)?.Month, settings.Region, source);
 
         async Task<string?> AskAsync()
         {
@@ -48,16 +61,24 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
             limit.CancelAfter(Limit);
             var before = known.Count;
             var failure = await AwsFailures.OrElse(
-                unread => unread.Message, () => AwsFailures.Classify(PriceList.Right, () => ReadAsync(limit.Token), cancellation));
-            // Also after a failure, so that a slow line gets further with each run.
+                unread => unread.Message,
+                () => AwsFailures.Classify(PriceList.Right, () => ReadAsync(limit.Token), cancellation));
+
+            // The cache is written after a failure too, so that a slow connection gets further with each run.
             if (known.Count > before) cache.Write(known);
             return failure;
         }
 
-        // One at a time, since AWS allows few requests a second. The search for credentials heeds no token.
+        // The products are read one at a time, because AWS allows few requests a second.
         async Task<string?> ReadAsync(CancellationToken limit)
         {
-            foreach (var product in missing) known[product.Usage] = new(await list.ReadAsync(product, limit).WaitAsync(limit), clock.Now);
+            foreach (var product in missing)
+            {
+                // WaitAsync enforces the limit, because the search for credentials ignores the token.
+                var month = await list.ReadAsync(product, limit).WaitAsync(limit);
+                known[product.Usage] = new(month, clock.Now);
+            }
+
             return null;
         }
     }
@@ -65,6 +86,12 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
     /// <summary>Small amounts keep their cents, so that no price looks like 0.</summary>
     public static string Say(decimal amount) => amount < 10 ? $"{amount:0.00} USD" : $"{amount:N0} USD";
 
-    /// <summary>E.g. <c>+ 120 USD a month</c>.</summary>
+    /// <summary>Returns a text such as <c>+ 120 USD a month</c>.</summary>
     public static string SayChange(decimal amount) => $"{(amount < 0 ? '-' : '+')} {Say(Math.Abs(amount))} a month";
+
+    private static Prices FromTable(string region, string reason)
+    {
+        var regionNote = region == Table.Region ? "" : $", not for {region}";
+        return Table with { Source = $"{Table.Source}{regionNote} ({reason})" };
+    }
 }

@@ -3,20 +3,30 @@ using Quorum.Infra;
 namespace Quorum.Pricing;
 
 /// <summary>
-/// Something that AWS sells: how its Price List finds it, and its price in the table. The table holds AWS's prices for us-east-1 in USD,
-/// as Karpenter (instances) and Infracost (the rest) publish them.
+/// Something that AWS sells: how to find it in the Price List, and its price in the table. The table holds AWS's prices
+/// for us-east-1 in USD, as Karpenter (instances) and Infracost (the rest) publish them.
 /// </summary>
-/// <param name="Usage">The usage type without a region's prefix. It tells the product from the others that the filters find.</param>
+/// <param name="Usage">
+/// The usage type without a region's prefix. It tells the product from the others that the filters find.
+/// </param>
 /// <param name="Filters">Pairs of <c>field=value</c>, joined by semicolons.</param>
-/// <param name="InTable">For an hour or a month, as <paramref name="IsHourly"/> says; null when the table lacks it.</param>
-/// <param name="IsGlobal">It belongs to no region.</param>
-internal sealed record Product(string Service, string Usage, string Filters, decimal? InTable, bool IsHourly = false, bool IsGlobal = false)
+/// <param name="InTable">
+/// The price for an hour or a month, as <paramref name="IsHourly"/> says. It is null when the table lacks the product.
+/// </param>
+/// <param name="IsGlobal">True when the product belongs to no region.</param>
+internal sealed record Product(
+    string Service, string Usage, string Filters, decimal? InTable, bool IsHourly = false, bool IsGlobal = false)
 {
-    public const string TableRegion = "us-east-1", TableDate = "2026-07-20";
+    public const string TableRegion = "us-east-1";
+    public const string TableDate = "2026-07-20";
 
-    private const string Ec2 = "AmazonEC2", Vpc = "AmazonVPC", CloudWatch = "AmazonCloudWatch", Gp3 = "volumeApiName=gp3";
+    private const string Ec2 = "AmazonEC2";
+    private const string Ecs = "AmazonECS";
+    private const string Vpc = "AmazonVPC";
+    private const string CloudWatch = "AmazonCloudWatch";
+    private const string Gp3 = "volumeApiName=gp3";
 
-    /// <summary>As AWS counts a month in its own estimates.</summary>
+    /// <summary>AWS counts a month as this many hours in its own estimates.</summary>
     private const int HoursAMonth = 730;
 
     public static readonly Product
@@ -25,19 +35,20 @@ internal sealed record Product(string Service, string Usage, string Filters, dec
         VolumeMiBs = new(Ec2, "EBS:VolumeP-Throughput.gp3", Gp3, 0.04m),
         NatGateway = new(Ec2, "NatGateway-Hours", "productFamily=NAT Gateway", 0.045m, IsHourly: true),
         PublicAddress = new(Vpc, "PublicIPv4:InUseAddress", "group=VPCPublicIPv4Address", 0.005m, IsHourly: true),
-        LoadBalancer = new("AWSELB", "LoadBalancerUsage", "productFamily=Load Balancer-Network", 0.0225m, IsHourly: true),
+        LoadBalancer = new(
+            "AWSELB", "LoadBalancerUsage", "productFamily=Load Balancer-Network", 0.0225m, IsHourly: true),
         Endpoint = new(Vpc, "VpcEndpoint-Hours", "productFamily=VpcEndpoint", 0.01m, IsHourly: true),
         Key = new("awskms", "KMS-Keys", "productFamily=Encryption Key", 1m),
         HostedZone = new("AmazonRoute53", "HostedZone", "productFamily=DNS Zone", 0.5m, IsGlobal: true),
         Alarm = new(CloudWatch, "CW:AlarmMonitorUsage", "productFamily=Alarm", 0.1m),
         Metric = new(CloudWatch, "CW:MetricMonitorUsage", "productFamily=Metric", 0.3m),
         Dashboard = new(CloudWatch, "DashboardsUsageHour", "productFamily=Dashboard", 3m, IsGlobal: true),
-        FargateCpu = new("AmazonECS", "Fargate-vCPU-Hours:perCPU", "productFamily=Compute", 0.04048m, IsHourly: true),
-        FargateGB = new("AmazonECS", "Fargate-GB-Hours", "productFamily=Compute", 0.004445m, IsHourly: true),
-        FargateArmCpu = new("AmazonECS", "Fargate-ARM-vCPU-Hours:perCPU", "productFamily=Compute", 0.03238m, IsHourly: true),
-        FargateArmGB = new("AmazonECS", "Fargate-ARM-GB-Hours", "productFamily=Compute", 0.00356m, IsHourly: true);
+        FargateCpu = new(Ecs, "Fargate-vCPU-Hours:perCPU", "productFamily=Compute", 0.04048m, IsHourly: true),
+        FargateGB = new(Ecs, "Fargate-GB-Hours", "productFamily=Compute", 0.004445m, IsHourly: true),
+        FargateArmCpu = new(Ecs, "Fargate-ARM-vCPU-Hours:perCPU", "productFamily=Compute", 0.03238m, IsHourly: true),
+        FargateArmGB = new(Ecs, "Fargate-ARM-GB-Hours", "productFamily=Compute", 0.00356m, IsHourly: true);
 
-    // An hour of the size large. Within a family, the price grows with the memory.
+    // These are the hourly prices of the size large. Within a family, the price grows with the memory.
     private static readonly Dictionary<string, decimal> Families = new()
     {
         ["c5"] = 0.085m,
@@ -66,17 +77,17 @@ internal sealed record Product(string Service, string Usage, string Filters, dec
         ["t4g"] = 0.0672m,
     };
 
-    /// <summary>On demand, with Linux.</summary>
+    /// <summary>Returns the product for an on-demand Linux instance.</summary>
     public static Product Instance(string type)
     {
         var family = type.Split('.')[0];
-        var size = (decimal?)InstanceTypes.Find(type)?.MemoryMiB / InstanceTypes.Find($"{family}.large")?.MemoryMiB;
-        return new(
-            Ec2,
-            $"BoxUsage:{type}",
-            $"instanceType={type};operatingSystem=Linux;tenancy=Shared;preInstalledSw=NA;capacitystatus=Used;marketoption=OnDemand",
-            Families.TryGetValue(family, out var large) ? large * size : null,
-            IsHourly: true);
+        decimal? memory = InstanceTypes.Find(type)?.MemoryMiB;
+        var timesLarge = memory / InstanceTypes.Find($"{family}.large")?.MemoryMiB;
+        var hourly = Families.TryGetValue(family, out var large) ? large * timesLarge : null;
+
+        var filters = $"instanceType={type};operatingSystem=Linux;tenancy=Shared;preInstalledSw=NA;"
+            + "capacitystatus=Used;marketoption=OnDemand";
+        return new(Ec2, $"BoxUsage:{type}", filters, hourly, IsHourly: true);
     }
 
     public decimal? ForAMonth(decimal? listed) => IsHourly ? listed * HoursAMonth : listed;

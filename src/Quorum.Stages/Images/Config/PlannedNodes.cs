@@ -1,7 +1,7 @@
 namespace Quorum.Images.Config;
 
-/// <summary>What the configuration must fit. All slots run the same image.</summary>
+/// <summary>The nodes that the configuration must fit. All slots run the same image.</summary>
 /// <param name="SmallestType">The instance type with the least memory.</param>
-/// <param name="MemoryMiB">Of Elasticsearch's container on that type.</param>
+/// <param name="MemoryMiB">The memory of Elasticsearch's container on that instance type.</param>
 /// <param name="AllHaveRoles">True when every slot's task definition sets <c>node.roles</c>.</param>
 public sealed record PlannedNodes(string SmallestType, int MemoryMiB, bool AllHaveRoles);

@@ -7,13 +7,15 @@ namespace Quorum.Images.Config;
 internal static partial class SecretSettings
 {
     public const string InClear = "would be pushed in clear with the image";
-    public const string KeystoreIsLost = "leaves its secrets in a layer of the image, and a node replaces that keystore at its start";
 
-    public static readonly string ForKeys =
+    public const string KeystoreIsLost =
+        "leaves its secrets in a layer of the image, and a node replaces that keystore at its start";
+
+    public static readonly Remedy ForKeys =
         $"let nobody pull the image who may not have the key; for port 9200, see {Advice.Docs("https-certificate")}";
 
-    /// <summary>Where a secret belongs.</summary>
-    public static string Instead(string setting = "SETTING") =>
+    /// <summary>Returns the remedy that says where a secret belongs.</summary>
+    public static Remedy Instead(string setting = "SETTING") =>
         $"delete it, and store the secret in SSM as keystore/{setting}: {Advice.Docs("secrets")}";
 
     public static bool IsSecret(string name) => KeystoreOnly().IsMatch(name) || SecretName().IsMatch(name);
@@ -21,26 +23,38 @@ internal static partial class SecretSettings
     /// <returns>True when the setting is a secret.</returns>
     public static bool Report(string file, Setting setting, Findings findings)
     {
-        var (line, name) = (setting.Line, setting.Name);
+        var name = setting.Name;
         if (KeystoreOnly().IsMatch(name))
         {
-            findings.Refuse(file, line, $"{name} {InClear}, and Elasticsearch takes it from its keystore only", Instead(name));
+            var problem = $"{name} {InClear}, and Elasticsearch takes it from its keystore only";
+            findings.Refuse(file, setting.Line, problem, Instead(name));
             return true;
         }
 
-        if (!setting.Values.Any(value => Login().IsMatch(value) || (IsSecret(name) && !NoSecret().IsMatch(value)))) return false;
-        var instead = HasSecureTwin().Match(name) is { Success: true } last ? Instead(name.Insert(last.Index, "secure_")) : Instead();
-        findings.Warn(file, line, $"{name} holds a secret, which {InClear}", instead);
+        if (!setting.Values.Any(value => HoldsSecret(name, value))) return false;
+
+        var lastPart = HasSecureTwin().Match(name);
+        Remedy remedy = lastPart.Success ? Instead(name.Insert(lastPart.Index, "secure_")) : Instead();
+        findings.Warn(file, setting.Line, $"{name} holds a secret, which {InClear}", remedy);
         return true;
     }
 
-    /// <summary>Comments are a part of the file in the image.</summary>
+    /// <summary>Warns of a secret that is commented out, because comments go into the image too.</summary>
     public static void CheckComments(TextFile file, Findings findings)
     {
         foreach (var (line, text) in file.Lines)
-            if (CommentedOut().Match(text) is { Success: true, Groups: var parts } && IsSecret(parts["name"].Value))
-                findings.Warn(file.Path, line, $"the comment with {parts["name"]} {InClear}", "delete it if the value is real");
+        {
+            var comment = CommentedOut().Match(text);
+            if (!comment.Success) continue;
+
+            var name = comment.Groups["name"].Value;
+            if (IsSecret(name))
+                findings.Warn(file.Path, line, $"the comment with {name} {InClear}", "delete it if the value is real");
+        }
     }
+
+    private static bool HoldsSecret(string name, string value) =>
+        Login().IsMatch(value) || (IsSecret(name) && !NoSecret().IsMatch(value));
 
     [GeneratedRegex("""
         ^((s3\.client\.[^.]+|discovery\.ec2)\.(access_key|secret_key|session_token|proxy\.(username|password))
@@ -54,10 +68,11 @@ internal static partial class SecretSettings
         """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex KeystoreOnly();
 
-    [GeneratedRegex(@"(?i)(password|passphrase|secret|token|(api|access|secret|private)_?key|headers\.authorization)\z")]
+    [GeneratedRegex(
+        @"(?i)(password|passphrase|secret|token|(api|access|secret|private)_?key|headers\.authorization)\z")]
     private static partial Regex SecretName();
 
-    // Nothing, a switch, or a variable.
+    // An empty value, a Boolean or a variable is not a secret.
     [GeneratedRegex(@"^(true|false|\$\w+|\$\{[\w.]+\})?\z")]
     private static partial Regex NoSecret();
 

@@ -1,46 +1,60 @@
 using System.Text.RegularExpressions;
+using Quorum.Foundation;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
 namespace Quorum.Images.Config;
 
-/// <param name="Name">With dots, however it was nested.</param>
-/// <param name="Values">One, unless it is a list.</param>
-/// <param name="Yaml">Name and value as one line of YAML.</param>
+/// <param name="Name">The full name with dots, however it was nested.</param>
+/// <param name="Values">The single value, or the items of a list.</param>
+/// <param name="Yaml">The name and the value as one line of YAML.</param>
 internal sealed record Setting(int Line, string Name, IReadOnlyList<string> Values, string Yaml)
 {
-    /// <summary>Elasticsearch also takes <c>a, b</c> for a list.</summary>
-    public IReadOnlyList<string> Items =>
-        [.. Values.SelectMany(value => value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))];
+    private const StringSplitOptions Trimmed = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
+
+    /// <summary>The values split at commas, because Elasticsearch also reads <c>a, b</c> as a list.</summary>
+    public IReadOnlyList<string> Items => [.. Values.SelectMany(value => value.Split(',', Trimmed))];
 }
 
-/// <summary>Reads <c>elasticsearch.yml</c> as Elasticsearch does: one document of names with values or lists of values.</summary>
+/// <summary>
+/// Reads <c>elasticsearch.yml</c> as Elasticsearch does: one document of names with values or lists of values.
+/// </summary>
 internal sealed partial class SettingsFile
 {
     public const string Path = "config/elasticsearch.yml";
 
-    private const int MaxDepth = 32, MaxNameLength = 256, MaxSettings = 1000;
+    private const int MaxDepth = 32;
+    private const int MaxNameLength = 256;
+    private const int MaxSettings = 1000;
 
-    // 8.x fills in ${NAME} before it parses, so those braces are not YAML's. Two private characters stand for them meanwhile.
-    private const char Open = '\uE000', Close = '\uE001';
+    // Elasticsearch 8.x fills in ${NAME} before it parses the file, so those braces are not YAML syntax.
+    // Two private-use characters take their place while the file is parsed here.
+    private const char Open = '\uE000';
+    private const char Close = '\uE001';
 
     private readonly OrderedDictionary<string, Setting> _settings = [];
     private readonly Findings _findings;
     private readonly Parser _parser;
     private readonly string _path;
 
-    private SettingsFile(string path, Parser parser, Findings findings) => (_path, _parser, _findings) = (path, parser, findings);
+    private SettingsFile(string path, Parser parser, Findings findings)
+    {
+        _path = path;
+        _parser = parser;
+        _findings = findings;
+    }
 
     private int Line => (int)(_parser.Current?.Start.Line ?? 1);
 
     /// <returns>The settings that could be read.</returns>
     public static IReadOnlyList<Setting> Read(TextFile file, Findings findings)
     {
-        var unprintable = file.Lines.Where(line => Unprintable().IsMatch(line.Text)).ToList();
-        foreach (var (line, text) in unprintable)
-            findings.Refuse(file.Path, line, $"{Unprintable().Match(text)} is not text", "delete it");
+        if (RefuseUnprintable(file, findings)) return [];
+
         var masked = file with { Text = Placeholder().Replace(file.Text, $"$${Open}$1{Close}") };
-        if (unprintable.Count > 0 || YamlSyntax.Open(masked, findings) is not { } parser) return [];
+        var parser = YamlSyntax.Open(masked, findings);
+        if (parser is null) return [];
+
         var reader = new SettingsFile(file.Path, parser, findings);
         try
         {
@@ -51,33 +65,59 @@ internal sealed partial class SettingsFile
             findings.Refuse(file.Path, reader.Line, "this is not the name of a setting", YamlSyntax.Form);
         }
 
-        if (reader._settings.Count <= MaxSettings) return [.. reader._settings.Values];
-        findings.Refuse(file.Path, null, $"the file has more than {MaxSettings} settings", "check that it is the file you meant");
-        return [];
+        if (reader._settings.Count > MaxSettings)
+        {
+            var problem = $"the file has more than {MaxSettings} settings";
+            findings.Refuse(file.Path, null, problem, "check that it is the file you meant");
+            return [];
+        }
+
+        return [.. reader._settings.Values];
     }
 
-    /// <summary>The file that starts: one setting on each line, between the comment lines of the original.</summary>
-    public static string Write(TextFile original, IEnumerable<Setting> settings) => string.Concat(
-        original.Lines.Select(line => (line.Number, Text: line.Text.TrimStart()))
-            .Where(line => line.Text.StartsWith('#'))
-            .Concat(settings.Select(setting => (Number: setting.Line, Text: setting.Yaml)))
-            .OrderBy(line => line.Number)
-            .Select(line => line.Text + "\n"));
+    /// <summary>
+    /// Returns the file that a node starts with: one setting on each line, between the comment lines of the original.
+    /// </summary>
+    public static string Write(TextFile original, IEnumerable<Setting> settings)
+    {
+        var comments = original.Lines
+            .Select(line => (line.Number, Text: line.Text.TrimStart()))
+            .Where(line => line.Text.StartsWith('#'));
+        var settingLines = settings.Select(setting => (Number: setting.Line, Text: setting.Yaml));
 
-    /// <summary><c>${NAME}</c> without a default value.</summary>
+        var lines = comments.Concat(settingLines).OrderBy(line => line.Number);
+        return string.Concat(lines.Select(line => line.Text + "\n"));
+    }
+
+    /// <summary>Matches a <c>${NAME}</c> that has no default value.</summary>
     [GeneratedRegex(@"\$\{([\w.]+)\}")]
     public static partial Regex Placeholder();
+
+    /// <returns>True when a line was refused.</returns>
+    private static bool RefuseUnprintable(TextFile file, Findings findings)
+    {
+        var unprintable = file.Lines.Where(line => Unprintable().IsMatch(line.Text)).ToList();
+        foreach (var (line, text) in unprintable)
+            findings.Refuse(file.Path, line, $"{Unprintable().Match(text)} is not text", "delete it");
+
+        return unprintable.Count > 0;
+    }
 
     private void ReadDocument()
     {
         _parser.Consume<StreamStart>();
         if (!_parser.TryConsume<DocumentStart>(out _)) return;
-        if (_parser.Accept<MappingStart>(out _)) ReadMapping("", 1);
+
+        if (_parser.Accept<MappingStart>(out _)) ReadMapping(prefix: "", depth: 1);
         else if (_parser.Current is Scalar { Value: "" }) _parser.MoveNext();
         else Skip("this is not a setting", YamlSyntax.Form);
         _parser.Consume<DocumentEnd>();
+
         if (_parser.Accept<DocumentStart>(out _))
-            _findings.Refuse(_path, Line, "a second document begins here, and Elasticsearch takes only one", "delete the --- line");
+        {
+            const string problem = "a second document begins here, and Elasticsearch takes only one";
+            _findings.Refuse(_path, Line, problem, "delete the --- line");
+        }
     }
 
     private void ReadMapping(string prefix, int depth)
@@ -89,14 +129,27 @@ internal sealed partial class SettingsFile
             var line = Line;
             var name = prefix + Text(_parser.Consume<Scalar>());
             if (depth > MaxDepth || name.Length > MaxNameLength)
-                Skip($"a name is longer than {MaxNameLength} characters or nested more than {MaxDepth} deep", "correct the name", line);
-            else if (Invisible().IsMatch(name)) Skip($"{name} has an invisible character", "type the line again", line);
-            else if (_parser.Accept<MappingStart>(out _)) ReadMapping(name + ".", depth + 1);
-            else if (ReadValue(name, line) is { } setting) Add(setting, sameKey: !keys.Add(name));
+            {
+                var problem = $"a name is longer than {MaxNameLength} characters or nested more than {MaxDepth} deep";
+                Skip(problem, "correct the name", line);
+            }
+            else if (Invisible().IsMatch(name))
+            {
+                Skip($"{name} has an invisible character", "type the line again", line);
+            }
+            else if (_parser.Accept<MappingStart>(out _))
+            {
+                ReadMapping(name + ".", depth + 1);
+            }
+            else
+            {
+                var setting = ReadValue(name, line);
+                if (setting is not null) Add(setting, sameKey: !keys.Add(name));
+            }
         }
     }
 
-    // Elasticsearch refuses the same key twice. Of a dotted and a nested one it takes the later.
+    // Elasticsearch refuses the same key twice. If a name is written once with dots and once nested, the later counts.
     private void Add(Setting setting, bool sameKey)
     {
         if (_settings.Remove(setting.Name, out var earlier))
@@ -111,32 +164,52 @@ internal sealed partial class SettingsFile
 
     private Setting? ReadValue(string name, int line)
     {
-        var key = PlainName().IsMatch(name) ? name : Quote(name);
-        if (!_parser.TryConsume<SequenceStart>(out var list))
-            return ReadScalar(name, line) is { } value ? new(line, name, [Text(value)], $"{key}: {Yaml(value)}") : null;
-        var (items, complete) = (new List<Scalar>(), true);
+        if (_parser.TryConsume<SequenceStart>(out var list)) return ReadList(name, line, list.Style);
+
+        var value = ReadScalar(name, line);
+        if (value is null) return null;
+
+        return new(line, name, [Text(value)], $"{YamlKey(name)}: {Yaml(value)}");
+    }
+
+    private Setting? ReadList(string name, int line, SequenceStyle style)
+    {
+        var items = new List<Scalar>();
+        var isComplete = true;
         while (!_parser.TryConsume<SequenceEnd>(out _))
         {
-            if (ReadScalar(name, Line) is { } item) items.Add(item);
-            else complete = false;
+            var item = ReadScalar(name, Line);
+            if (item is null) isComplete = false;
+            else items.Add(item);
         }
 
-        var written = items.Select(item =>
-            list.Style == SequenceStyle.Block && Text(item).AsSpan().ContainsAny(",[]{}?:") ? Quote(Text(item)) : Yaml(item));
-        return complete ? new(line, name, [.. items.Select(Text)], $"{key}: [{string.Join(", ", written)}]") : null;
+        if (!isComplete) return null;
+
+        var written = string.Join(", ", items.Select(item => YamlItem(item, style)));
+        return new(line, name, [.. items.Select(Text)], $"{YamlKey(name)}: [{written}]");
     }
 
     private Scalar? ReadScalar(string name, int line)
     {
         if (_parser.Current is Scalar { Style: ScalarStyle.Plain, Value: "" or "~" or "null" or "Null" or "NULL" })
+        {
             Skip($"{name} has no value", "give it one, or delete it", line);
-        else if (_parser.Current is AnchorAlias) Skip($"{name} has an alias, which Elasticsearch does not follow", "write the value out");
-        else if (_parser.TryConsume<Scalar>(out var scalar)) return scalar;
-        else Skip($"the list of {name} can hold only plain values", "put the item in quotes");
+            return null;
+        }
+
+        if (_parser.Current is AnchorAlias)
+        {
+            Skip($"{name} has an alias, which Elasticsearch does not follow", "write the value out");
+            return null;
+        }
+
+        if (_parser.TryConsume<Scalar>(out var scalar)) return scalar;
+
+        Skip($"the list of {name} can hold only plain values", "put the item in quotes");
         return null;
     }
 
-    private void Skip(string problem, string remedy, int? line = null)
+    private void Skip(string problem, Remedy remedy, int? line = null)
     {
         _findings.Refuse(_path, line ?? Line, problem, remedy);
         _parser.SkipThisAndNestedEvents();
@@ -144,14 +217,27 @@ internal sealed partial class SettingsFile
 
     private static string Text(Scalar scalar) => scalar.Value.Replace(Open, '{').Replace(Close, '}');
 
-    // Quotes can change the meaning: yes is true, and "yes" is not.
-    private static string Yaml(Scalar scalar) =>
-        scalar is { Style: ScalarStyle.Plain, Tag.IsEmpty: true } && !NeedsQuotes().IsMatch(scalar.Value)
-            ? Text(scalar)
-            : Quote(Text(scalar));
+    private static string YamlKey(string name) => PlainName().IsMatch(name) ? name : Quote(name);
 
-    private static string Quote(string text) =>
-        $"\"{Escaped().Replace(text, found => found.Value is "\"" or "\\" ? $"\\{found}" : $"\\u{(int)found.Value[0]:X4}")}\"";
+    // Every list is written in brackets, where some characters that are harmless in a block list become syntax.
+    private static string YamlItem(Scalar item, SequenceStyle style)
+    {
+        var text = Text(item);
+        var needsQuotes = style == SequenceStyle.Block && text.AsSpan().ContainsAny(",[]{}?:");
+        return needsQuotes ? Quote(text) : Yaml(item);
+    }
+
+    // A plain value stays plain where it can, because quotes can change the meaning: yes is true, and "yes" is not.
+    private static string Yaml(Scalar scalar)
+    {
+        var isPlain = scalar is { Style: ScalarStyle.Plain, Tag.IsEmpty: true } && !NeedsQuotes().IsMatch(scalar.Value);
+        return isPlain ? Text(scalar) : Quote(Text(scalar));
+    }
+
+    private static string Quote(string text) => $"\"{Escaped().Replace(text, Escape)}\"";
+
+    private static string Escape(Match character) =>
+        character.Value is "\"" or "\\" ? $"\\{character}" : $"\\u{(int)character.Value[0]:X4}";
 
     [GeneratedRegex(@"[\p{Cc}\u2028\u2029\uE000\uE001\uFFFE\uFFFF-[\t]]")]
     private static partial Regex Unprintable();

@@ -4,44 +4,68 @@ using YamlDotNet.Core;
 
 namespace Quorum.Images.Config;
 
-/// <summary>Makes YamlDotNet take what Elasticsearch's parser takes, and finds the line of a syntax error.</summary>
+/// <summary>Makes YamlDotNet accept what Elasticsearch accepts, and finds the line of a syntax error.</summary>
 internal static partial class YamlSyntax
 {
-    public const string Form = "write name: value, with a space after the colon; indent with spaces; put values such as * in quotes";
+    public const string Form =
+        "write name: value, with a space after the colon; indent with spaces; put values such as * in quotes";
 
     /// <returns>A parser that reads to the end without an error; null when the file is refused.</returns>
     public static Parser? Open(TextFile file, Findings findings)
     {
-        if (FirstError(file.Text) is not { } first) return Parse(file.Text);
+        var firstError = FirstError(file.Text);
+        if (firstError is not { } first) return Parse(file.Text);
+
         if (first.Problem == JsonText.TooDeep)
         {
             findings.Refuse(file.Path, (int)first.Line, first.Problem, "check that it is the file you meant");
             return null;
         }
-        // Elasticsearch does not mind how the further lines of a value in brackets or quotes are indented.
-        var indented = EnclosedValue().Replace(file.Text, found => found.Value.Replace("\n", $"\n{found.Groups["indent"]}  "));
-        if (FirstError(indented) is not var (line, problem)) return Parse(indented);
-        // The parser blames another line for these.
-        if (file.Lines.FirstOrDefault(each => WrongSpace().IsMatch(each.Text)) is (var number, not null))
-            (line, problem) = (number, "a tab or a non-breaking space stands where a space belongs");
+
+        var indented = IndentEnclosedValues(file.Text);
+        var remainingError = FirstError(indented);
+        if (remainingError is not { } remaining) return Parse(indented);
+
+        var (line, problem) = FirstWrongSpace(file) ?? remaining;
         findings.Refuse(file.Path, Math.Min((int)line, file.Lines.Count()), $"not valid YAML ({problem})", Form);
+        return null;
+    }
+
+    // Elasticsearch accepts any indentation on the later lines of a value in brackets or quotes. YamlDotNet does not.
+    private static string IndentEnclosedValues(string text) =>
+        EnclosedValue().Replace(text, found => found.Value.Replace("\n", $"\n{found.Groups["indent"]}  "));
+
+    // The parser blames the wrong line for a tab or a non-breaking space, so they are searched for here.
+    private static (long Line, string Problem)? FirstWrongSpace(TextFile file)
+    {
+        foreach (var (number, text) in file.Lines)
+        {
+            if (WrongSpace().IsMatch(text))
+                return (number, "a tab or a non-breaking space stands where a space belongs");
+        }
+
         return null;
     }
 
     private static Parser Parse(string text) => new(new StringReader(text.EndsWith('\n') ? text : text + "\n"));
 
-    /// <summary>Stops at once where the text is nested too deeply: the parser gets slower with each level.</summary>
+    /// <summary>
+    /// Returns the first syntax error, or null. It stops as soon as the text is nested too deeply, because the parser
+    /// gets slower with each level.
+    /// </summary>
     public static (long Line, string Problem)? FirstError(string text)
     {
         var parser = Parse(text);
         try
         {
-            for (var depth = 0; parser.MoveNext();)
+            var depth = 0;
+            while (parser.MoveNext())
             {
                 // The stream and the document count as two levels.
                 depth += parser.Current!.NestingIncrease;
                 if (depth > JsonText.MaxDepth + 2) return (parser.Current.Start.Line, JsonText.TooDeep);
             }
+
             return null;
         }
         catch (YamlException error)
