@@ -25,13 +25,11 @@ public sealed class KnownVersions
     /// <summary>Elastic releases about every three weeks.</summary>
     private static readonly TimeSpan Life = TimeSpan.FromDays(60);
 
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    private static readonly JsonSerializerOptions Json = new(JsonFormats.Strict)
     {
         AllowDuplicateProperties = false,
         AllowTrailingCommas = true,
         ReadCommentHandling = JsonCommentHandling.Skip,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
     };
 
     private static readonly Lazy<KnownVersions> Shipped = new(ReadShipped);

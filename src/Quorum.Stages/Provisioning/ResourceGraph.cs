@@ -8,9 +8,6 @@ namespace Quorum.Provisioning;
 public sealed record ResourceGraph(
     string Project, string Stack, IReadOnlyDictionary<string, string> Config, IReadOnlyList<GraphResource> Resources, JsonElement Outputs)
 {
-    private static readonly JsonSerializerOptions Json =
-        new(JsonSerializerDefaults.Web) { RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true };
-
     /// <summary>The image is also built for x86, although no slot needs that. Only the pipeline's settings tell.</summary>
     internal bool HasSpareX86Image { get; init; }
 
@@ -23,7 +20,7 @@ public sealed record ResourceGraph(
     {
         try
         {
-            return JsonSerializer.Deserialize<ResourceGraph>(json, Json)!;
+            return JsonSerializer.Deserialize<ResourceGraph>(json, JsonFormats.Strict)!;
         }
         catch (JsonException error)
         {

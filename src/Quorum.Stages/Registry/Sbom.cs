@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Settings;
 
@@ -18,7 +19,8 @@ public static class Sbom
 
     private const string MediaType = "application/vnd.cyclonedx+json";
 
-    private static readonly JsonSerializerOptions Json = new() { WriteIndented = true, NewLine = "\n" };
+    // The default encoder escapes more characters. Another one would change the document's digest.
+    private static readonly JsonSerializerOptions Json = new(JsonFormats.Readable) { Encoder = null };
 
     /// <param name="repository">Its address, without scheme.</param>
     public static byte[] Create(QuorumSettings settings, BuiltImage image, string repository, string digest)

@@ -10,9 +10,6 @@ public sealed record ScanException(string Name, DateOnly Until, string Reason)
 {
     public const string FileName = "scan-exceptions.json";
 
-    private static readonly JsonSerializerOptions Json =
-        new(JsonSerializerDefaults.Web) { RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true };
-
     /// <summary>Those in <c>scan-exceptions.json</c> beside the Dockerfile, if there is one.</summary>
     /// <exception cref="StageException">The file is not a list of name, until (yyyy-MM-dd) and reason.</exception>
     public static IReadOnlyList<ScanException> Read(string imageFolder)
@@ -21,7 +18,8 @@ public sealed record ScanException(string Name, DateOnly Until, string Reason)
         if (!File.Exists(file)) return [];
         try
         {
-            var exceptions = JsonSerializer.Deserialize<List<ScanException>>(File.ReadAllText(file), Json) ?? [];
+            var exceptions =
+                JsonSerializer.Deserialize<List<ScanException>>(File.ReadAllText(file), JsonFormats.Strict) ?? [];
             return exceptions.Find(exception => string.IsNullOrWhiteSpace(exception.Reason)) is { } silent
                 ? throw new JsonException($"{silent.Name} gives no reason")
                 : exceptions;

@@ -1,5 +1,5 @@
-using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Quorum.Foundation;
 
 namespace Quorum.Settings;
@@ -7,12 +7,12 @@ namespace Quorum.Settings;
 /// <summary>A file in the repository that pins what would change by itself otherwise: a base image's digest, an AMI.</summary>
 internal static class LockFile
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    private static readonly JsonSerializerOptions Json = new(JsonFormats.Readable)
     {
-        WriteIndented = true,
+        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+        PropertyNameCaseInsensitive = true,
+        NumberHandling = JsonNumberHandling.AllowReadingFromString,
         AllowDuplicateProperties = false,
-        NewLine = "\n",
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
     /// <param name="name">Path from the root.</param>
