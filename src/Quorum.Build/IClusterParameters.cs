@@ -3,7 +3,9 @@ using Quorum.Settings;
 
 namespace Quorum.Build;
 
-/// <summary>The parameters that all stages share, as they were given. The defaults are in .nuke/parameters.json.</summary>
+/// <summary>
+/// The parameters that all stages share, as they were given. The defaults are in .nuke/parameters.json.
+/// </summary>
 public interface IClusterParameters : INukeBuild
 {
     [Parameter("Where to deploy: 'local' (the embedded AWS on this machine) or 'aws'")]
@@ -39,7 +41,8 @@ public interface IClusterParameters : INukeBuild
     [Parameter("Size of each slot's data volume in GiB")]
     sealed string? VolumeSize => TryGetValue(() => VolumeSize);
 
-    [Parameter("Groups of slots with their own roles, number, instance type and volume, as JSON (./build.sh Docs node-groups)")]
+    [Parameter("Groups of slots with their own roles, number, instance type and volume, as JSON "
+        + "(./build.sh Docs node-groups)")]
     [ReadAs(ParameterKind.Json)]
     sealed string? NodeGroups => TryGetValue(() => NodeGroups);
 
@@ -49,7 +52,7 @@ public interface IClusterParameters : INukeBuild
     [Parameter("Name of the ECR repository")]
     sealed string? RepositoryName => TryGetValue(() => RepositoryName);
 
-    // The target has the plain name.
+    // The property cannot be named Kibana, because a target has that name.
     [Parameter("Whether the cluster has Kibana (./build.sh Docs kibana)", Name = "Kibana")]
     [ReadAs(ParameterKind.Switch)]
     sealed string? HasKibana => TryGetValue(() => HasKibana);
@@ -57,7 +60,8 @@ public interface IClusterParameters : INukeBuild
     [Parameter("Elasticsearch version to run, e.g. 8.19.26")]
     sealed string? ElasticsearchVersion => TryGetValue(() => ElasticsearchVersion);
 
-    [Parameter("Base image by tag; Elastic's of ElasticsearchVersion when not given. Its digest is in images/elasticsearch/base.lock.json")]
+    [Parameter("Base image by tag; Elastic's of ElasticsearchVersion when not given. "
+        + "Its digest is in images/elasticsearch/base.lock.json")]
     sealed string? BaseImage => TryGetValue(() => BaseImage);
 
     [Parameter("Platform of the image: 'linux/amd64', 'linux/arm64' or, in one index, 'linux/amd64+linux/arm64'")]
@@ -67,7 +71,8 @@ public interface IClusterParameters : INukeBuild
     [Parameter("How REST calls reach the cluster: 'direct' or 'ssm' (through the bastion)")]
     sealed string? ClusterAccess => TryGetValue(() => ClusterAccess);
 
-    [Parameter("For 'ssm' access: the file of session-manager-plugin if it is not on PATH, or 'none' to use RunCommand and no tunnel")]
+    [Parameter("For 'ssm' access: the file of session-manager-plugin if it is not on PATH, "
+        + "or 'none' to use RunCommand and no tunnel")]
     sealed string? SessionPlugin => TryGetValue(() => SessionPlugin);
 
     [Parameter("TLS and users of a new cluster: 'on', or on the embedded AWS only 'off'")]
@@ -81,19 +86,21 @@ public interface IClusterParameters : INukeBuild
     [ReadAs(ParameterKind.Switch)]
     sealed string? WriteProbe => TryGetValue(() => WriteProbe);
 
-    [Parameter("Whether a roll writes to indices of its own, to prove that no write is lost; as WriteProbe when not given")]
+    [Parameter("Whether a roll writes to indices of its own, to prove that no write is lost; "
+        + "as WriteProbe when not given")]
     [ReadAs(ParameterKind.Switch)]
     sealed string? WriteProof => TryGetValue(() => WriteProof);
 
-    [Parameter("RotateSecrets, Deploy: the applications were restarted since the new CA was published, so the nodes may use it")]
+    [Parameter("RotateSecrets, Deploy: the applications were restarted since the new CA was published, "
+        + "so the nodes may use it")]
     sealed bool ClientsRestarted => TryGetValue<bool?>(() => ClientsRestarted) ?? false;
 
     [Parameter("Known problems of a version to accept, joined by +; the result records them")]
     [ReadAs(ParameterKind.Names)]
     sealed string? AllowVersions => TryGetValue(() => AllowVersions);
 
-    [Parameter(
-        "Options of the infrastructure as key=value pairs joined by ;, e.g. natGateways=one;kmsKey=own (./build.sh Docs infrastructure)")]
+    [Parameter("Options of the infrastructure as key=value pairs joined by ;, e.g. natGateways=one;kmsKey=own "
+        + "(./build.sh Docs infrastructure)")]
     [ReadAs(ParameterKind.Pairs)]
     sealed string? InfraOptions => TryGetValue(() => InfraOptions);
 

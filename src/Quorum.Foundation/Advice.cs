@@ -1,22 +1,30 @@
 namespace Quorum.Foundation;
 
 /// <summary>
-/// A command that Quorum suggests: a target and its options. As text, it has what this run was given to find its cluster, so that a person
-/// can copy it as it is.
+/// A command that Quorum suggests: a target and its options. Its text includes what this run was given to find its
+/// cluster, so that a person can copy it as it is.
 /// </summary>
-/// <param name="Target">Several are separated by spaces.</param>
+/// <param name="Target">Several targets are separated by spaces.</param>
 /// <param name="Argument">What follows the target without an option's name: a path or a page.</param>
 internal sealed record Advice(string Target, string? Argument = null)
 {
-    /// <summary>The command that this run was started with. Options that are added take the place of the same ones in it.</summary>
+    /// <summary>The command that this run was started with. An added option replaces the same one in it.</summary>
     public static readonly Advice Again = new("(again)");
 
-    public static readonly Advice Deploy = new(nameof(Deploy)), Plan = new(nameof(Plan)), Status = new(nameof(Status));
-    public static readonly Advice Logs = new(nameof(Logs)), Verify = new(nameof(Verify)), Rollback = new(nameof(Rollback));
-    public static readonly Advice ProvisionInfra = new(nameof(ProvisionInfra)), RollService = new(nameof(RollService));
-    public static readonly Advice RotateSecrets = new(nameof(RotateSecrets)), RefreshInstances = new(nameof(RefreshInstances));
-    public static readonly Advice Snapshot = new(nameof(Snapshot)), Help = new("--help", "all");
-    public static readonly Advice ListNodes = new("Curl", "/_cat/nodes"), Forget = new Advice("LocalDown").With("--forget");
+    public static readonly Advice Deploy = new(nameof(Deploy));
+    public static readonly Advice Plan = new(nameof(Plan));
+    public static readonly Advice Status = new(nameof(Status));
+    public static readonly Advice Logs = new(nameof(Logs));
+    public static readonly Advice Verify = new(nameof(Verify));
+    public static readonly Advice Rollback = new(nameof(Rollback));
+    public static readonly Advice ProvisionInfra = new(nameof(ProvisionInfra));
+    public static readonly Advice RollService = new(nameof(RollService));
+    public static readonly Advice RotateSecrets = new(nameof(RotateSecrets));
+    public static readonly Advice RefreshInstances = new(nameof(RefreshInstances));
+    public static readonly Advice Snapshot = new(nameof(Snapshot));
+    public static readonly Advice Help = new("--help", "all");
+    public static readonly Advice ListNodes = new("Curl", "/_cat/nodes");
+    public static readonly Advice Forget = new Advice("LocalDown").With("--forget");
 
     /// <summary>A switch has no value.</summary>
     public IReadOnlyList<(string Name, string? Value)> Options { get; private init; } = [];
@@ -25,10 +33,11 @@ internal sealed record Advice(string Target, string? Argument = null)
 
     public static Advice Docs(string? page = null) => new(nameof(Docs), page);
 
-    /// <param name="option">As it is typed, e.g. <c>--logs-of</c>.</param>
-    public Advice With(string option, object? value = null) => this with { Options = [.. Options, (option, value?.ToString())] };
+    /// <param name="option">The option as it is typed, e.g. <c>--logs-of</c>.</param>
+    public Advice With(string option, object? value = null) =>
+        this with { Options = [.. Options, (option, value?.ToString())] };
 
-    /// <summary>Whether it needs the options of this kind that the run was given.</summary>
+    /// <summary>Says whether this command must repeat the run's options of the given kind.</summary>
     public bool Needs(Carry kind) => Target switch
     {
         nameof(Docs) or "--help" => false,
@@ -37,9 +46,15 @@ internal sealed record Advice(string Target, string? Argument = null)
         _ => kind != Carry.Never,
     };
 
-    public override string ToString() => Invocation.OfThisProcess?.Write(this)
-        ?? string.Join(' ', new[] { Invocation.Script, Target, Argument }.Concat(Words()).OfType<string>());
+    public override string ToString()
+    {
+        if (Invocation.OfThisProcess is { } run) return run.Write(this);
 
-    /// <summary>The options as the words of a command line.</summary>
-    public IEnumerable<string> Words() => Options.SelectMany(option => new[] { option.Name, option.Value }).OfType<string>();
+        string?[] words = [Invocation.Script, Target, Argument, .. Words()];
+        return string.Join(' ', words.OfType<string>());
+    }
+
+    /// <summary>Returns the options as the words of a command line.</summary>
+    public IEnumerable<string> Words() =>
+        Options.SelectMany(option => new[] { option.Name, option.Value }).OfType<string>();
 }

@@ -2,8 +2,9 @@ namespace Quorum.Foundation;
 
 /// <summary>How a run was started. It writes advice so that the command means the same cluster.</summary>
 /// <param name="typed">The words of the command line.</param>
-/// <param name="options">Those that the settings have, as they are typed.</param>
-internal sealed class Invocation(string profile, IReadOnlyList<string> typed, IReadOnlyList<(string Name, Carry Carry)> options)
+/// <param name="options">The options that the settings have, named as they are typed.</param>
+internal sealed class Invocation(
+    string profile, IReadOnlyList<string> typed, IReadOnlyList<(string Name, Carry Carry)> options)
 {
     public const string Script = "./build.sh";
 
@@ -17,35 +18,56 @@ internal sealed class Invocation(string profile, IReadOnlyList<string> typed, IR
     /// <summary>The options that need no value, so that a target may follow them.</summary>
     public IReadOnlyList<string> Switches { get; init; } = [];
 
-    /// <summary>The build sets it once, when it has read its input. In any other program it is null, and advice stays bare.</summary>
+    /// <summary>
+    /// The build sets this once, when it has read its input. In any other program it is null, and advice gets no
+    /// options from the run.
+    /// </summary>
     public static Invocation? OfThisProcess { get; set; }
 
-    public string Write(Advice advice) => string.Join(' ', advice.Target == Advice.Again.Target
-        ? [Script, .. Repeated(advice).Select(Quoted)]
-        : (string[])[Script, $"{advice.Target} {advice.Argument}".TrimEnd(), .. Carried(advice), .. advice.Words().Select(Quoted)]);
-
-    /// <summary>The words of this run that the advice needs and does not have itself, ready for a shell.</summary>
-    public IEnumerable<string> Carried(Advice advice)
+    public string Write(Advice advice)
     {
-        var own = advice.Options.ToLookup(option => option.Name, option => option.Value);
-        // A command that names another profile means another cluster.
-        if (!advice.Needs(Carry.Address) || own[Profile].Any(other => other != profile)) return [];
-        var words = from option in options
-                    where advice.Needs(option.Carry) && !own.Contains(option.Name)
-                    from word in AsTyped(option.Name)
-                    select word;
-        return (profile == DefaultProfile || own.Contains(Profile) ? words : [Profile, profile, .. words]).Select(Quoted);
+        if (advice.Target == Advice.Again.Target) return CommandLine(Repeated(advice).Select(Quoted));
+
+        var target = $"{advice.Target} {advice.Argument}".TrimEnd();
+        return CommandLine([target, .. Carried(advice), .. advice.Words().Select(Quoted)]);
     }
 
-    /// <summary>The option with its value; empty when it was not typed.</summary>
+    /// <summary>Returns the words of this run that the advice needs and lacks, quoted for a shell.</summary>
+    public IEnumerable<string> Carried(Advice advice)
+    {
+        if (!advice.Needs(Carry.Address)) return [];
+
+        // A command that names another profile means another cluster.
+        var own = advice.Options.ToLookup(option => option.Name, option => option.Value);
+        if (own[Profile].Any(other => other != profile)) return [];
+
+        var words = options
+            .Where(option => advice.Needs(option.Carry) && !own.Contains(option.Name))
+            .SelectMany(option => AsTyped(option.Name));
+        if (profile != DefaultProfile && !own.Contains(Profile)) words = [Profile, profile, .. words];
+
+        return words.Select(Quoted);
+    }
+
+    /// <summary>Returns the form in which names are compared, so that <c>--dry-run</c> equals <c>DryRun</c>.</summary>
+    public static string Bare(string option) => option.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
+
+    private static string CommandLine(IEnumerable<string> words) => string.Join(' ', words.Prepend(Script));
+
+    /// <summary>Returns the option with its value, or nothing when it was not typed.</summary>
     private string[] AsTyped(string option)
     {
-        // The added word lets a switch be the last one.
+        // ValueAt needs a word after the option. The added one lets it find a switch at the end of the line.
         string[] line = [.. typed, "-"];
-        return ValueAt(line, option) is not (> 0 and var at) ? []
-            : Switches.Contains(option) && !Truths.Contains(line[at].ToLowerInvariant()) ? [option]
-            : at == typed.Count ? []
-            : [option, line[at], .. line.Skip(at + 1).TakeWhile(IsPairOrPlatform)];
+        var at = ValueAt(line, option);
+        if (at == 0) return [];
+
+        var isBareSwitch = Switches.Contains(option) && !Truths.Contains(line[at].ToLowerInvariant());
+        if (isBareSwitch) return [option];
+        if (at == typed.Count) return [];
+
+        var restOfValue = line.Skip(at + 1).TakeWhile(IsPairOrPlatform);
+        return [option, line[at], .. restOfValue];
     }
 
     private List<string> Repeated(Advice advice)
@@ -55,26 +77,38 @@ internal sealed class Invocation(string profile, IReadOnlyList<string> typed, IR
         {
             var at = ValueAt(line, name);
             if (at == 0 || value is null) line.AddRange(Advice.Again.With(name, value).Words());
-            else line[at] = Growing.Contains(name) ? $"{line[at]}+{value}" : value;
+            else if (Growing.Contains(name)) line[at] = $"{line[at]}+{value}";
+            else line[at] = value;
         }
+
         return line;
     }
 
-    /// <returns>0 when the option is not there, or has no value.</returns>
-    private static int ValueAt(IReadOnlyList<string> line, string option) => line.SkipLast(1).Index()
-        .Where(word => word.Item.StartsWith('-') && Bare(word.Item) == Bare(option))
-        .Select(word => word.Index + 1)
-        .FirstOrDefault();
+    /// <returns>The index of the option's value, or 0 when the option is not there or has no value.</returns>
+    private static int ValueAt(IReadOnlyList<string> line, string option)
+    {
+        for (var at = 1; at < line.Count; at++)
+        {
+            var before = line[at - 1];
+            if (before.StartsWith('-') && Bare(before) == Bare(option)) return at;
+        }
 
-    /// <summary>The form in which names are compared: <c>--dry-run</c> is <c>DryRun</c>.</summary>
-    public static string Bare(string option) => option.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
+        return 0;
+    }
 
-    /// <summary>Such a word goes on with the value before it: <c>kmsKey=own</c>, <c>linux/arm64</c>.</summary>
-    private static bool IsPairOrPlatform(string word) =>
-        word.IndexOfAny(['=', '/']) is > 0 and var end && word[..end].All(char.IsAsciiLetterOrDigit);
+    /// <summary>A word such as <c>kmsKey=own</c> or <c>linux/arm64</c> continues the value before it.</summary>
+    private static bool IsPairOrPlatform(string word)
+    {
+        var end = word.IndexOfAny(['=', '/']);
+        return end > 0 && word[..end].All(char.IsAsciiLetterOrDigit);
+    }
 
-    private static string Quoted(string word) =>
-        word.Length > 0 && word.All(each => char.IsLetterOrDigit(each) || "_./:=+,@%-".Contains(each))
-            ? word
-            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    private static string Quoted(string word)
+    {
+        var isSafe = word.Length > 0 && word.All(each => char.IsLetterOrDigit(each) || "_./:=+,@%-".Contains(each));
+        if (isSafe) return word;
+
+        var escaped = word.Replace("'", @"'\''", StringComparison.Ordinal);
+        return $"'{escaped}'";
+    }
 }

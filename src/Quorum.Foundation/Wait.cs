@@ -4,17 +4,20 @@ using System.Runtime.CompilerServices;
 namespace Quorum.Foundation;
 
 /// <summary>
-/// The one way to wait for something: look, pause, look again, until a limit. It cannot be silent, because the progress display shows every
-/// wait that lasts.
+/// The one way to wait for something: look, pause and look again, until a limit. A wait is never silent, because the
+/// progress display shows every one that lasts.
 /// </summary>
 /// <param name="what">Completes "waiting for", e.g. <c>the bastion's agent</c>.</param>
 /// <param name="pause">Gives the pause after a look. The first look is number 1.</param>
 internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> pause, IClock clock)
 {
-    /// <summary>For a wait that ends by a rule of its own.</summary>
+    /// <summary>The limit of a wait that ends by a rule of its own.</summary>
     public static readonly TimeSpan NoLimit = TimeSpan.MaxValue;
 
-    /// <summary>The display of the running command sets this. Each wait below it stands here, with its start, while it lasts.</summary>
+    /// <summary>
+    /// The waits that are under way, each with its start time. The display of the running command sets this, and each
+    /// wait of that command adds itself while it lasts.
+    /// </summary>
     public static readonly AsyncLocal<ConcurrentDictionary<Wait, DateTimeOffset>?> UnderWay = new();
 
     private const double Growth = 1.5;
@@ -23,17 +26,24 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     {
     }
 
-    /// <summary>Pauses for something that may take a moment or an hour.</summary>
+    /// <summary>Returns growing pauses, for something that may take a moment or an hour.</summary>
     public static Func<int, TimeSpan> Growing(TimeSpan first, TimeSpan longest) =>
         looks => first * Math.Min(Math.Pow(Growth, looks - 1), longest / first);
 
-    public StageProgress Describe(TimeSpan waited) =>
-        new($"waiting for {what}", Durations.Text(waited) + (limit == NoLimit ? "" : $" of at most {Durations.Text(limit)}"));
+    public StageProgress Describe(TimeSpan waited)
+    {
+        var ofLimit = limit == NoLimit ? "" : $" of at most {Durations.Text(limit)}";
+        return new($"waiting for {what}", Durations.Text(waited) + ofLimit);
+    }
 
-    /// <summary>Yields the time waited so far before each look. The first look is at once, and the last one ends after the limit.</summary>
+    /// <summary>
+    /// Yields the time waited so far before each look. The first look is at once, and the last one ends after the
+    /// limit.
+    /// </summary>
     public async IAsyncEnumerable<TimeSpan> LooksAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
-        var (began, shown) = (clock.Now, UnderWay.Value);
+        var began = clock.Now;
+        var shown = UnderWay.Value;
         shown?.TryAdd(this, began);
         try
         {

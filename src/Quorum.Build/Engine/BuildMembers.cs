@@ -8,13 +8,13 @@ using Quorum.Settings;
 
 namespace Quorum.Build;
 
-/// <summary>Finds the targets and parameters of any build: in its class, its base classes and its components.</summary>
+/// <summary>Finds the targets and parameters of a build: in its class, its base classes and its components.</summary>
 internal static class BuildMembers
 {
-    private const BindingFlags Declared =
-        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
+    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic
+        | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    /// <summary>The engine asks for these by name.</summary>
+    /// <summary>No member declares these parameters. The engine asks for them by name.</summary>
     private static readonly BuildParameter[] Undeclared =
     [
         new("Strict", ParameterKind.Switch) { OfEngine = true },
@@ -24,44 +24,56 @@ internal static class BuildMembers
 
     public static BuildShape ShapeOf(Type build) => ShapeOf(build, _ => true);
 
-    /// <summary>Without what Quorum and the engine bring along.</summary>
-    public static BuildShape TeamsPartOf(Type build) =>
-        ShapeOf(build, type => type.Assembly.GetName().Name is not ("Quorum.Build" or "Quorum.Workshop" or "Nuke.Build"));
+    /// <summary>Returns what the team has added, without the members of Quorum and of the engine.</summary>
+    public static BuildShape TeamsPartOf(Type build) => ShapeOf(build, IsTeams);
+
+    private static bool IsTeams(Type type) =>
+        type.Assembly.GetName().Name is not ("Quorum.Build" or "Quorum.Workshop" or "Nuke.Build");
 
     private static BuildShape ShapeOf(Type build, Func<Type, bool> counts)
     {
-        var members = Classes(build).Concat(build.GetInterfaces()).Where(counts).SelectMany(type => type.GetMembers(Declared)).ToList();
+        var types = Classes(build).Concat(build.GetInterfaces()).Where(counts);
+        var members = types.SelectMany(type => type.GetMembers(Declared)).ToList();
+
         var targets = members.OfType<PropertyInfo>()
             .Where(property => property.PropertyType == typeof(Target))
             // An explicit implementation is named IPlan.Plan.
-            .Select(property => property.Name.Split('.')[^1]);
-        var parameters = members.Where(member => member is FieldInfo or PropertyInfo && member.IsDefined(typeof(ParameterAttribute)))
-            .Select(Describe);
-        return new([.. targets.Distinct()], [.. parameters.Concat(Undeclared).DistinctBy(parameter => parameter.Name)]);
+            .Select(property => property.Name.Split('.')[^1])
+            .Distinct();
+        var parameters = members.Where(IsParameter)
+            .Select(Describe)
+            .Concat(Undeclared)
+            .DistinctBy(parameter => parameter.Name);
+        return new([.. targets], [.. parameters]);
     }
 
     private static IEnumerable<Type> Classes(Type? type) => type is null ? [] : [type, .. Classes(type.BaseType)];
 
+    private static bool IsParameter(MemberInfo member) =>
+        member is FieldInfo or PropertyInfo && member.IsDefined(typeof(ParameterAttribute));
+
     private static BuildParameter Describe(MemberInfo member)
     {
         var attribute = member.GetCustomAttribute<ParameterAttribute>()!;
-        var name = member.DeclaringType!.GetCustomAttribute<ParameterPrefixAttribute>()?.Prefix + (attribute.Name ?? member.Name);
+        var prefix = member.DeclaringType!.GetCustomAttribute<ParameterPrefixAttribute>()?.Prefix;
+        var name = prefix + (attribute.Name ?? member.Name);
+
         var type = member is FieldInfo field ? field.FieldType : ((PropertyInfo)member).PropertyType;
         var item = type.GetElementType() ?? Nullable.GetUnderlyingType(type) ?? type;
-        var kind = member.GetCustomAttribute<ReadAsAttribute>()?.Kind ?? (
-            name is BuildShape.Target or BuildShape.Skip or BuildShape.Profile ? ParameterKind.Names
-            : type.IsArray ? ParameterKind.Array
-            : item == typeof(bool) ? ParameterKind.Switch
-            : ParameterKind.Text);
+        var kind = member.GetCustomAttribute<ReadAsAttribute>()?.Kind ?? KindOf(name, type, item);
+
         // An attribute such as [Solution] makes its value in a way of its own.
         var isConverted = item != typeof(string) && attribute.GetType() == typeof(ParameterAttribute);
+        var form = isConverted ? new ValueForm(item, Choices(item)) : new ValueForm(typeof(string));
+        char? separator = attribute.Separator is [var only] ? only : null;
+
         return new(name, kind)
         {
             Description = attribute.Description,
             IsListed = attribute.List,
-            Form = isConverted ? new(item, Choices(item)) : new(typeof(string)),
-            Flaw = text => isConverted ? Flaw(item, text) : null,
-            Separator = attribute.Separator is [var separator] ? separator : null,
+            Form = form,
+            Flaw = isConverted ? text => Flaw(item, text) : _ => null,
+            Separator = separator,
             IsSecret = member.IsDefined(typeof(SecretAttribute)),
             IsPath = item.IsAssignableTo(typeof(IAbsolutePathHolder)),
             Follows = member.GetCustomAttribute<FollowsAttribute>()?.Target,
@@ -69,35 +81,61 @@ internal static class BuildMembers
         };
     }
 
+    private static ParameterKind KindOf(string name, Type type, Type item)
+    {
+        if (name is BuildShape.Target or BuildShape.Skip or BuildShape.Profile) return ParameterKind.Names;
+        if (type.IsArray) return ParameterKind.Array;
+
+        return item == typeof(bool) ? ParameterKind.Switch : ParameterKind.Text;
+    }
+
     private static string? Flaw(Type type, string text)
     {
         if (Choices(type) is { } choices)
-            return choices.Contains(text, StringComparer.OrdinalIgnoreCase) ? null : $"expected one of {string.Join(", ", choices)}";
+        {
+            var isChoice = choices.Contains(text, StringComparer.OrdinalIgnoreCase);
+            return isChoice ? null : $"expected one of {string.Join(", ", choices)}";
+        }
+
+        if (CanConvert(type, text)) return null;
+
+        var isWholeNumber = type == typeof(int) || type == typeof(long);
+        return isWholeNumber ? "expected a whole number in digits" : $"expected a value of type {type.Name}";
+    }
+
+    private static bool CanConvert(Type type, string text)
+    {
         try
         {
-            if (TypeDescriptor.GetConverter(type).ConvertFromInvariantString(text) is not null) return null;
+            return TypeDescriptor.GetConverter(type).ConvertFromInvariantString(text) is not null;
         }
         catch (Exception)
         {
             // A converter may throw anything, and its message may quote a secret.
+            return false;
         }
-
-        return type == typeof(int) || type == typeof(long) ? "expected a whole number in digits" : $"expected a value of type {type.Name}";
     }
 
-    // By name, because the converters take any number for an enum, and make the engine's only host.
-    private static string[]? Choices(Type type) => type switch
+    /// <summary>
+    /// Lists the values of the types that are checked by name. Their converters cannot check them: an enum's takes any
+    /// number, and a host's creates the engine's only host.
+    /// </summary>
+    private static string[]? Choices(Type type)
     {
-        { IsEnum: true } when !type.IsDefined(typeof(FlagsAttribute)) => [.. Enum.GetNames(type).Select(name => name.ToLowerInvariant())],
-        _ when type.IsSubclassOf(typeof(Enumeration)) =>
-            [.. type.GetFields(BindingFlags.Public | BindingFlags.Static).Select(field => field.Name)],
-        _ when type == typeof(Host) =>
-        [
-            .. new[] { type, typeof(GitHubActions) }.SelectMany(known => known.Assembly.GetExportedTypes())
-                .Where(host => host.IsSubclassOf(type))
-                .Select(host => host.Name)
-                .Order(StringComparer.Ordinal),
-        ],
-        _ => null,
-    };
+        if (type.IsEnum && !type.IsDefined(typeof(FlagsAttribute)))
+            return [.. Enum.GetNames(type).Select(name => name.ToLowerInvariant())];
+
+        if (type.IsSubclassOf(typeof(Enumeration)))
+            return [.. type.GetFields(BindingFlags.Public | BindingFlags.Static).Select(field => field.Name)];
+
+        return type == typeof(Host) ? HostNames() : null;
+    }
+
+    private static string[] HostNames()
+    {
+        Assembly[] assemblies = [typeof(Host).Assembly, typeof(GitHubActions).Assembly];
+        var hosts = assemblies.SelectMany(assembly => assembly.GetExportedTypes())
+            .Where(type => type.IsSubclassOf(typeof(Host)));
+        return [.. hosts.Select(host => host.Name).Order(StringComparer.Ordinal)];
+    }
 }

@@ -3,8 +3,9 @@ using System.Runtime;
 namespace Quorum.Build;
 
 /// <summary>
-/// Most of a short run is spent compiling its own code. So the runtime notes what a target needed, and next time compiles that ahead on
-/// another core. It begins before the input is read, because that core is idle then.
+/// Speeds up short runs, which spend most of their time compiling their own code. The runtime records what a target
+/// needed, and next time compiles that ahead on another core. This begins before the input is read, because that core
+/// is idle then.
 /// </summary>
 internal static class JitProfile
 {
@@ -15,24 +16,35 @@ internal static class JitProfile
     {
         var words = Environment.GetCommandLineArgs();
         var target = words.Length > 1 ? words[1] : nameof(QuorumBuild.Deploy);
-        if (Environment.GetEnvironmentVariable("NUKE_ROOT") is not { Length: > 0 } root || !target.All(char.IsAsciiLetter)) return;
+        var root = Environment.GetEnvironmentVariable("NUKE_ROOT");
+        if (string.IsNullOrEmpty(root) || !target.All(char.IsAsciiLetter)) return;
+
         var folder = Path.GetFullPath(Path.Combine(root, ".nuke", "temp"));
-        var (notes, own) = (Path.Combine(folder, $"{target}.jit"), Path.Combine(folder, $"{target}.{Environment.ProcessId}.jit"));
-        IfPossible(() => { if (File.Exists(notes)) File.Copy(notes, own, overwrite: true); });
+        var shared = Path.Combine(folder, $"{target}.jit");
+        var own = Path.Combine(folder, $"{target}.{Environment.ProcessId}.jit");
+        if (File.Exists(shared)) IfPossible(() => File.Copy(shared, own, overwrite: true));
+
         ProfileOptimization.SetProfileRoot(folder);
         ProfileOptimization.StartProfile(Path.GetFileName(own));
-        // It has been read, and a killed run must leave nothing behind.
-        IfPossible(() => { if (File.Exists(own)) File.Delete(own); });
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => IfPossible(() =>
-        {
-            ProfileOptimization.StartProfile(null);
-            if (_isKept) File.Move(own, notes, overwrite: true);
-            else File.Delete(own);
-        });
+
+        // The runtime has read the copy, and a killed run must leave nothing behind.
+        if (File.Exists(own)) IfPossible(() => File.Delete(own));
+
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => IfPossible(() => Finish(own, shared));
     }
 
-    /// <summary>Call it once the input is accepted: a refused run or a dry run would replace the notes with its own short ones.</summary>
+    /// <summary>
+    /// Saves this run's profile for the next run. Call it once the input is accepted, because a refused run or a dry
+    /// run would replace the profile with its own short one.
+    /// </summary>
     public static void Keep() => _isKept = true;
+
+    private static void Finish(string own, string shared)
+    {
+        ProfileOptimization.StartProfile(null);
+        if (_isKept) File.Move(own, shared, overwrite: true);
+        else File.Delete(own);
+    }
 
     private static void IfPossible(Action work)
     {
@@ -42,7 +54,7 @@ internal static class JitProfile
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The run works without the notes, only slower.
+            // The run works without the profile, only slower.
         }
     }
 }

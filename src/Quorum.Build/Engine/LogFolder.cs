@@ -5,16 +5,20 @@ using Quorum.Settings;
 namespace Quorum.Build;
 
 /// <summary>
-/// The engine locks its log file. So that Status works during a Deploy, a run beside another one logs in a folder of its own.
+/// Gives a run beside another one a log folder of its own. The engine locks its log file, and Status must work during
+/// a Deploy.
 /// </summary>
 internal static class LogFolder
 {
     private const int MostRuns = 50;
 
-    // Open until the process ends: that is what claims the folder.
+    // The open file claims the folder, so it stays open until the process ends.
     private static FileStream? _claim;
 
-    /// <summary>The first folder that no other run has: the usual one, or one in it. Ends a run that may not write there.</summary>
+    /// <summary>
+    /// Claims the first folder that no other run has: the usual one, or one inside it. Ends a run that may not write
+    /// there.
+    /// </summary>
     public static AbsolutePath Claim(AbsolutePath usual, BuildInput input)
     {
         for (var run = 1; ; run++)
@@ -23,7 +27,8 @@ internal static class LogFolder
             try
             {
                 Directory.CreateDirectory(folder);
-                _claim = new FileStream(folder / "run.lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+                _claim = new FileStream(
+                    folder / "run.lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
                 return folder;
             }
             catch (IOException) when (run < MostRuns)

@@ -2,16 +2,19 @@ using Nuke.Common.Execution;
 
 namespace Quorum.Build;
 
-/// <summary><c>--plan</c> prints the order of the targets. The engine's own plan is a web page that it opens in a browser.</summary>
+/// <summary>
+/// Makes <c>--plan</c> print the order of the targets. The engine's own plan is a web page that it opens in a browser.
+/// </summary>
 internal sealed class PlanAsTextAttribute : BuildExtensionAttributeBase, IOnBuildInitialized
 {
-    /// <summary>The engine's own has 10; the highest runs first.</summary>
+    /// <summary>The highest priority runs first, and the engine's own plan has 10.</summary>
     public override float Priority { get; set; } = 20;
 
     public void OnBuildInitialized(
         IReadOnlyCollection<ExecutableTarget> executableTargets, IReadOnlyCollection<ExecutableTarget> executionPlan)
     {
         if (!Build.Plan) return;
+
         var width = executionPlan.Max(target => target.Name.Length);
         foreach (var (index, target) in executionPlan.Index())
             Console.WriteLine($"{index + 1,3}. {target.Name.PadRight(width)}  {target.Description}");

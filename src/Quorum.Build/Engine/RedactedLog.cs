@@ -6,13 +6,18 @@ using Serilog.Parsing;
 
 namespace Quorum.Build;
 
-/// <summary>Hides secrets in everything that the engine and the targets log, before it reaches the engine's console and file.</summary>
+/// <summary>
+/// Hides secrets in everything that the engine and the targets log, before it reaches the engine's console and file.
+/// </summary>
 internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEventSink
 {
     private const string Told = "quorum:told";
     private static readonly MessageTemplateParser Parser = new();
 
-    /// <summary>The summary at the end has this error in full. The engine would say it, too, with its stack trace.</summary>
+    /// <summary>
+    /// Keeps an error out of the log, because the summary at the end has it in full. The engine would repeat it with
+    /// its stack trace.
+    /// </summary>
     public static void LeaveOut(Exception error) => error.Data[Told] = true;
 
     public static void Install(Redaction redaction) => Log.Logger = new LoggerConfiguration()
@@ -22,22 +27,36 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
 
     public void Emit(LogEvent logEvent)
     {
-        for (var each = logEvent.Exception; each is not null; each = each.InnerException)
-            if (each.Data.Contains(Told)) return;
+        if (IsLeftOut(logEvent.Exception)) return;
+
         var text = logEvent.RenderMessage();
         var error = logEvent.Exception?.ToString();
-        var (said, thrown) = (redaction.Apply(text), error is null ? null : redaction.Apply(error));
-        if (said == text && thrown == error)
+        var redactedText = redaction.Apply(text);
+        var redactedError = error is null ? null : redaction.Apply(error);
+        if (redactedText == text && redactedError == error)
         {
-            // Nothing to hide: as it came, its properties keep their colours.
+            // An event without secrets is passed on as it came, so that its properties keep their colours.
             inner.Write(logEvent);
             return;
         }
 
-        var template = Parser.Parse(said.Replace("{", "{{", StringComparison.Ordinal).Replace("}", "}}", StringComparison.Ordinal));
-        var exception = thrown is null ? null : new RedactedException(thrown);
+        var template = Parser.Parse(EscapeBraces(redactedText));
+        var exception = redactedError is null ? null : new RedactedException(redactedError);
         inner.Write(new LogEvent(logEvent.Timestamp, logEvent.Level, exception, template, []));
     }
+
+    private static bool IsLeftOut(Exception? error)
+    {
+        for (var each = error; each is not null; each = each.InnerException)
+        {
+            if (each.Data.Contains(Told)) return true;
+        }
+
+        return false;
+    }
+
+    private static string EscapeBraces(string text) =>
+        text.Replace("{", "{{", StringComparison.Ordinal).Replace("}", "}}", StringComparison.Ordinal);
 
     private sealed class RedactedException(string text) : Exception(text)
     {

@@ -5,43 +5,45 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
-/// <summary>From what was given to the checked settings of a run.</summary>
+/// <summary>Turns what a run was given into checked settings.</summary>
 public static class GivenSettings
 {
-    /// <exception cref="StageException">Values are wrong, each named with its place; or a file that they refer to is.</exception>
+    /// <exception cref="StageException">
+    /// Values are wrong, or a file that they refer to is. The message says where each value was given.
+    /// </exception>
     public static QuorumSettings Read(BuildInput input)
     {
         try
         {
             var read = SettingsReader.Read(
-                input.Root, input.Profile, Text, settings => [.. UnknownNames(settings), .. WithoutEffect(settings, input)]);
-            return input.Items(BuildShape.Profile) is [_, _, ..] all ? read with { EarlierProfiles = [.. all.SkipLast(1)] } : read;
+                input.Root,
+                input.Profile,
+                name => TextOf(input, name),
+                settings => [.. UnknownNames(settings), .. WithoutEffect(settings, input)]);
+
+            var profiles = input.Items(BuildShape.Profile);
+            return profiles.Count > 1 ? read with { EarlierProfiles = [.. profiles.SkipLast(1)] } : read;
         }
         catch (InputException refusal)
         {
             throw input.Located(refusal);
         }
-
-        // A single option on the command line must not drop all others of the profile.
-        string? Text(string name) => name != InfraOptions.Parameter ? input.Text(name) : InfraOptions.Merge(
-        [
-            .. input.Of(name).Reverse().Select(value => value.Text),
-            input.Text("Allow") is { Length: > 0 } names ? $"allow={names}" : null,
-        ]);
     }
 
-    /// <summary>The JSON schema of the build's parameters files.</summary>
+    /// <summary>Returns the JSON schema of the build's parameters files.</summary>
     public static string Schema(BuildShape build) => ParameterSchema.Of(build, SkippableRules.Names);
 
-    /// <summary>Files of the repository that are valid, but not used.</summary>
-    /// <exception cref="StageException">One is damaged.</exception>
+    /// <summary>Warns of files of the repository that are valid, but not used.</summary>
+    /// <exception cref="StageException">A file is damaged.</exception>
     public static IEnumerable<string> Warnings(QuorumSettings settings)
     {
         if (AmiLock.WhyUnused(settings) is { } pin) yield return pin;
         if (KnownVersionsFile.WhyUnused(settings.Root) is { } list) yield return list;
     }
 
-    /// <summary>The reader's problems, and those of the values that it could read: people get them all at once.</summary>
+    /// <summary>
+    /// Returns the reader's problems and those of the values that it could read, so that people get them all at once.
+    /// </summary>
     public static IReadOnlyList<InputProblem> AllProblems(BuildInput input)
     {
         try
@@ -51,33 +53,60 @@ public static class GivenSettings
         }
         catch (StageException error)
         {
-            // A value that is missing may be one that could not be read.
-            var more = ((error as InputException)?.Problems ?? []).Where(problem => problem.Place is not null && problem.Value.Length > 0);
-            return [.. input.Problems, .. more.Where(problem => input.Problems.All(told => told.Parameter != problem.Parameter))];
+            var found = (error as InputException)?.Problems ?? [];
+
+            // Missing values are not reported, because the reader may have failed to read them.
+            var more = found
+                .Where(problem => problem.Place is not null && problem.Value.Length > 0)
+                .Where(problem => input.Problems.All(told => told.Parameter != problem.Parameter));
+            return [.. input.Problems, .. more];
         }
     }
 
-    /// <summary>The short form gives the defaults of the groups. Whoever types it expects a change, so one group must take it.</summary>
+    private static string? TextOf(BuildInput input, string name)
+    {
+        if (name != InfraOptions.Parameter) return input.Text(name);
+
+        // The sources are merged, because a single option on the command line must not drop the profile's others.
+        var generalFirst = input.Of(name).Reverse().Select(value => value.Text);
+        var allowed = input.Text("Allow");
+        var allowPair = string.IsNullOrEmpty(allowed) ? null : $"allow={allowed}";
+        return InfraOptions.Merge([.. generalFirst, allowPair]);
+    }
+
+    /// <summary>
+    /// Refuses a default for the node groups that no group takes. Whoever types it on the command line expects a
+    /// change.
+    /// </summary>
     private static IEnumerable<InputProblem> WithoutEffect(QuorumSettings settings, BuildInput input)
     {
         (string Parameter, string Key, Func<NodeGroup, bool> Takes)[] defaults =
         [
-            ("SlotsPerZone", nameof(NodeGroup.PerZone), each => each is { PerZone: null, Count: null, Name: not NodeGroup.Master }),
-            ("SlotInstanceType", nameof(NodeGroup.InstanceType), each => each.InstanceType is null),
-            ("VolumeSize", nameof(NodeGroup.VolumeSize), each => each is { VolumeSize: null, Name: not NodeGroup.Master }),
+            ("SlotsPerZone", nameof(NodeGroup.PerZone), TakesSlotsPerZone),
+            ("SlotInstanceType", nameof(NodeGroup.InstanceType), TakesInstanceType),
+            ("VolumeSize", nameof(NodeGroup.VolumeSize), TakesVolumeSize),
         ];
         var groups = settings.Infra.Groups;
         return from each in defaults
                from given in input.Of(each.Parameter)
                where given.Place == InputPlace.CommandLine && groups.Count > 0 && !groups.Any(each.Takes)
-               select new InputProblem(each.Parameter, given.Text, $"has no effect on any group; change {each.Key} in NodeGroups instead");
+               let right = $"has no effect on any group; change {each.Key} in NodeGroups instead"
+               select new InputProblem(each.Parameter, given.Text, right);
+
+        static bool TakesSlotsPerZone(NodeGroup group) =>
+            group is { PerZone: null, Count: null, Name: not NodeGroup.Master };
+
+        static bool TakesInstanceType(NodeGroup group) => group.InstanceType is null;
+
+        static bool TakesVolumeSize(NodeGroup group) => group is { VolumeSize: null, Name: not NodeGroup.Master };
     }
 
     private static IEnumerable<InputProblem> UnknownNames(QuorumSettings settings)
     {
         var known = settings.KnownVersions.Names;
-        var right = $"expected names of known problems: {string.Join(", ", known)}";
-        return SkippableRules.Problems(settings)
-            .Concat(settings.AllowVersions.Except(known).Select(name => new InputProblem("AllowVersions", name, right)));
+        var right = $"expected names of known problems: {Words.List(known)}";
+        var unknown = settings.AllowVersions.Except(known)
+            .Select(name => new InputProblem("AllowVersions", name, right));
+        return SkippableRules.Problems(settings).Concat(unknown);
     }
 }

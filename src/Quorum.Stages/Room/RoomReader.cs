@@ -8,53 +8,89 @@ using Quorum.Settings;
 
 namespace Quorum.Room;
 
-/// <summary>Puts the nodes' disks, their history in CloudWatch and the price together. What cannot be read becomes a sentence.</summary>
+/// <summary>
+/// Makes forecasts from the nodes' disks, their history in CloudWatch and the price. If something cannot be read, the
+/// forecast says so.
+/// </summary>
 internal sealed class RoomReader(QuorumSettings settings, IClock clock, InfraOutputs infra)
 {
     private const int SlotsNamed = 3;
 
-    /// <summary>By tier and hour. AWS bills each reading, and <c>Status --watch</c> asks every two seconds.</summary>
+    /// <summary>
+    /// Forecasts are cached by tier and hour, because AWS bills each reading and <c>Status --watch</c> asks every two
+    /// seconds.
+    /// </summary>
     private readonly Dictionary<(string Tier, DateTimeOffset Hour), TierForecast> _forecasts = [];
     private Prices? _prices;
 
     public async Task<IReadOnlyList<TierRoom>> ReadAsync(
         IReadOnlyList<NodeStats> nodes, ClusterSettings? inForce, CancellationToken cancellation)
     {
-        var hour = new DateTimeOffset(clock.Now.UtcTicks / TimeSpan.TicksPerHour * TimeSpan.TicksPerHour, TimeSpan.Zero);
+        var wholeHours = clock.Now.UtcTicks / TimeSpan.TicksPerHour;
+        var hour = new DateTimeOffset(wholeHours * TimeSpan.TicksPerHour, TimeSpan.Zero);
+
         List<TierRoom> room = [];
         foreach (var tier in Tier.Of(infra, nodes, DiskWatermark.Low(inForce)))
         {
-            if (!_forecasts.TryGetValue((tier.Name, hour), out var forecast))
-                _forecasts[(tier.Name, hour)] = forecast = await AwsFailures.OrElse(
-                    unread => new(tier, null, Unread(unread)), () => ForecastAsync(tier, hour, cancellation));
-            forecast = forecast with { Tier = tier };
-            if (forecast.AdvisedGiB is not null) _prices ??= await Prices.ForAsync(settings, clock, [Product.VolumeGiB], cancellation);
+            var forecast = await CachedForecastAsync(tier, hour, cancellation);
+            if (forecast.AdvisedGiB is not null)
+                _prices ??= await Prices.ForAsync(settings, clock, [Product.VolumeGiB], cancellation);
+
             room.Add(forecast.Tell(settings.Infra.NodeGroups.Length > 0, Price));
         }
+
         return room;
     }
 
-    /// <param name="hour">The one that has begun. Some slots have not reported in it yet, so it is left out of the sum.</param>
+    private async Task<TierForecast> CachedForecastAsync(Tier tier, DateTimeOffset hour, CancellationToken cancellation)
+    {
+        if (!_forecasts.TryGetValue((tier.Name, hour), out var forecast))
+        {
+            forecast = await AwsFailures.OrElse(
+                unread => new(tier, null, Unread(unread)), () => ForecastAsync(tier, hour, cancellation));
+            _forecasts[(tier.Name, hour)] = forecast;
+        }
+
+        // The growth is cached, but the disks are the present ones.
+        return forecast with { Tier = tier };
+    }
+
+    /// <param name="hour">The current hour. The sum leaves it out, because some slots have not reported yet.</param>
     private async Task<TierForecast> ForecastAsync(Tier tier, DateTimeOffset hour, CancellationToken cancellation)
     {
         var bytes = await HistoryAsync(Observability.DiskUsedBytes, [.. tier.Slots], Growth.HistoryHours);
-        string[] silent = [.. tier.Disks.Select(disk => disk.Slot.Name).Where(slot => !bytes[slot].Any(double.IsFinite))];
-        // A slot that has just joined reports neither.
+        var present = tier.Disks.Select(disk => disk.Slot.Name);
+        string[] silent = [.. present.Where(slot => !bytes[slot].Any(double.IsFinite))];
+
+        // A slot with an old start-up script reports only percent. A slot that has just joined reports nothing.
         var percent = await HistoryAsync(Observability.DiskUsedPercent, silent, hours: 1);
         string[] old = [.. silent.Where(slot => percent[slot].Any(double.IsFinite))];
-        if (old is []) return TierForecast.From(tier, Tier.Sum([.. bytes.Values.Select(hours => hours[..^1])]));
-        var slots = string.Join(", ", old.Take(SlotsNamed)) + (old.Length > SlotsNamed ? $" and {old.Length - SlotsNamed} more" : "");
-        return new(tier, null, $"the start-up script of {slots} is too old to report bytes; after a Deploy, run {Advice.RefreshInstances}");
+        if (old.Length > 0)
+        {
+            var why = $"the start-up script of {Words.List(old, SlotsNamed)} is too old to report bytes; "
+                + $"after a Deploy, run {Advice.RefreshInstances}";
+            return new(tier, null, why);
+        }
+
+        var finishedHours = bytes.Values.Select(hours => hours[..^1]);
+        return TierForecast.From(tier, Tier.Sum([.. finishedHours]));
 
         Task<Dictionary<string, double[]>> HistoryAsync(string metric, string[] slots, int hours) =>
             SlotMetrics.HourlyAsync(settings, metric, slots, hour.AddHours(-hours), hours + 1, cancellation);
     }
 
-    private static string Unread(Exception failure) => failure.Message.Contains("AccessDenied", StringComparison.Ordinal)
-        ? $"this role may not call {SlotMetrics.Right}; an administrator's Deploy gives Quorum's roles the right"
-        : failure.Message;
+    private static string Unread(Exception failure)
+    {
+        if (!failure.Message.Contains("AccessDenied", StringComparison.Ordinal)) return failure.Message;
 
-    private string Price(int gib) => _prices!.Of(Product.VolumeGiB) is { } each
-        ? Prices.SayChange(gib * each) + (_prices.Region == settings.Region ? "" : $" at the prices of {_prices.Region}")
-        : "the price is not known";
+        return $"this role may not call {SlotMetrics.Right}; an administrator's Deploy gives Quorum's roles the right";
+    }
+
+    private string Price(int gib)
+    {
+        if (_prices!.Of(Product.VolumeGiB) is not { } perGiB) return "the price is not known";
+
+        var otherRegion = _prices.Region == settings.Region ? "" : $" at the prices of {_prices.Region}";
+        return Prices.SayChange(gib * perGiB) + otherRegion;
+    }
 }

@@ -8,23 +8,30 @@ public sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<Bui
     /// <summary>Parameters of the engine that decide what is read and what runs.</summary>
     public const string Target = "Target", Skip = "Skip", Profile = "Profile", Root = "Root", Help = "Help";
 
-    /// <summary>Ignores case and dashes, as the engine does.</summary>
-    internal string? FindTarget(string word) => Targets.FirstOrDefault(target => TypedText.Plain(target) == TypedText.Plain(word));
+    /// <summary>Looks a name up as the engine does, ignoring case and dashes.</summary>
+    internal string? FindTarget(string word) =>
+        Targets.FirstOrDefault(target => TypedText.Plain(target) == TypedText.Plain(word));
 
     /// <inheritdoc cref="FindTarget"/>
     internal BuildParameter? FindParameter(string word) =>
         Parameters.FirstOrDefault(parameter => TypedText.Plain(parameter.Name) == TypedText.Plain(word));
 
-    internal string? NearestParameter(string word) => TypedText.Nearest(word, Parameters.Select(parameter => parameter.Name));
+    internal string? NearestParameter(string word) =>
+        TypedText.Nearest(word, Parameters.Select(parameter => parameter.Name));
 
-    /// <summary>What to say of a word that should be a target and is not.</summary>
-    internal string NoTarget(string word) => "no target of this build; " + (
-        FindParameter(word) is { } parameter ? $"did you mean {parameter.Option}?"
-        : TypedText.Nearest(word, Targets) is { } near ? $"did you mean {near}?"
-        : $"{Advice.Help} lists them");
+    /// <summary>Returns the message for a word that should be a target and is not.</summary>
+    internal string NoTarget(string word) => $"no target of this build; {TargetHint(word)}";
+
+    private string TargetHint(string word)
+    {
+        if (FindParameter(word) is { } parameter) return $"did you mean {parameter.Option}?";
+        if (TypedText.Nearest(word, Targets) is { } near) return $"did you mean {near}?";
+
+        return $"{Advice.Help} lists them";
+    }
 }
 
-/// <param name="Name">As in a parameters file, e.g. <c>DryRun</c>.</param>
+/// <param name="Name">The name as a parameters file has it, e.g. <c>DryRun</c>.</param>
 public sealed record BuildParameter(string Name, ParameterKind Kind)
 {
     public string? Description { get; init; }
@@ -32,16 +39,16 @@ public sealed record BuildParameter(string Name, ParameterKind Kind)
     /// <summary>Whether --help and completion offer it.</summary>
     public bool IsListed { get; init; }
 
-    /// <summary>Of the value, or of each item.</summary>
+    /// <summary>The form of the value, or of each item of a list.</summary>
     public ValueForm Form { get; init; } = new(typeof(string));
 
-    /// <summary>Says what would be right when a value cannot become the parameter's type; null when it can.</summary>
+    /// <summary>Says what is expected if a value does not convert to the parameter's type, else null.</summary>
     public Func<string, string?> Flaw { get; init; } = _ => null;
 
-    /// <summary>Where a word is split into the items of an <see cref="ParameterKind.Array"/>.</summary>
+    /// <summary>The character that splits a word into the items of an <see cref="ParameterKind.Array"/>.</summary>
     public char? Separator { get; init; }
 
-    /// <summary>Never shown and never trimmed. A parameters file has it encrypted.</summary>
+    /// <summary>A secret is never shown and never trimmed. A parameters file has it encrypted.</summary>
     public bool IsSecret { get; init; }
 
     /// <summary>In a parameters file, a relative path starts at the repository's root.</summary>
@@ -72,21 +79,25 @@ public enum ParameterKind
     /// <summary>Values of any type, a word each.</summary>
     Array,
 
-    /// <summary><c>key=value</c> pairs. Every source adds its own; a parameters file may have them as an object.</summary>
+    /// <summary>
+    /// <c>key=value</c> pairs. Every source adds its own, and a parameters file may have them as an object.
+    /// </summary>
     Pairs,
 
     /// <summary>One JSON object as text; a parameters file may have the object itself.</summary>
     Json,
 }
 
-/// <summary>How a parameter is read, where its type does not say so.</summary>
+/// <summary>Says how a parameter is read, where its type does not.</summary>
 [AttributeUsage(AttributeTargets.Field | AttributeTargets.Property)]
 public sealed class ReadAsAttribute(ParameterKind kind) : Attribute
 {
     public ParameterKind Kind { get; } = kind;
 }
 
-/// <summary>The target after which the value may stand without the parameter's name, as in <c>Curl /_cat/nodes</c>.</summary>
+/// <summary>
+/// Names the target after which the value may stand without the parameter's name, as in <c>Curl /_cat/nodes</c>.
+/// </summary>
 [AttributeUsage(AttributeTargets.Field | AttributeTargets.Property)]
 public sealed class FollowsAttribute(string target) : Attribute
 {

@@ -4,35 +4,50 @@ using Quorum.Infra;
 
 namespace Quorum.Settings;
 
-/// <summary>Reads the <c>key=value</c> pairs that set what has no parameter of its own, e.g. <c>natGateways=one</c>.</summary>
+/// <summary>
+/// Reads the <c>key=value</c> pairs that set what has no parameter of its own, e.g. <c>natGateways=one</c>.
+/// </summary>
 public static partial class InfraOptions
 {
     public const string Parameter = "InfraOptions";
 
-    private const string OfThePipeline = "keptSlots";
+    /// <summary>Only the pipeline sets this key.</summary>
+    private const string PipelineKey = "keptSlots";
 
     internal static IEnumerable<string> Keys =>
     [
-        .. InfraConfigKeys.All.Select(key => key.Name).Where(key => Setting.OfKey(key) is null && key != OfThePipeline), "allow", "refresh",
+        .. InfraConfigKeys.All.Select(key => key.Name).Where(key => Setting.OfKey(key) is null && key != PipelineKey),
+        "allow",
+        "refresh",
     ];
 
-    /// <summary>For settings that are made in code. It reads the pairs; only <see cref="SettingsReader"/> checks the rules.</summary>
+    /// <summary>
+    /// Applies the pairs to settings that are made in code. Only <see cref="SettingsReader"/> checks the rules.
+    /// </summary>
     /// <exception cref="InputException">A pair is malformed, unknown or given twice.</exception>
     public static QuorumSettings WithInfraOptions(this QuorumSettings settings, string? text)
     {
         var problems = new List<InputProblem>();
         var changed = Apply(settings, text, problems);
-        return problems.Count == 0 ? changed : throw new InputException(problems);
+        if (problems.Count > 0) throw new InputException(problems);
+
+        return changed;
     }
 
     /// <param name="text">
-    /// Pairs separated by semicolons, spaces or commas; null and empty mean none. The items of a list are joined by commas, spaces or +.
+    /// Pairs separated by semicolons, spaces or commas. Null and empty mean none. The items of a list are joined by
+    /// commas, spaces or +.
     /// </param>
     internal static QuorumSettings Apply(QuorumSettings settings, string? text, List<InputProblem> problems)
     {
-        // On the embedded AWS, each step of a roll would wait a minute for a load balancer.
-        var infra = settings.Infra with { MasterInstanceType = settings.InstanceType, LoadBalancer = settings.Cloud == CloudKind.Aws };
+        var infra = settings.Infra with
+        {
+            MasterInstanceType = settings.InstanceType,
+            // On the embedded AWS, each step of a roll would wait a minute for a load balancer.
+            LoadBalancer = settings.Cloud == CloudKind.Aws,
+        };
         var options = settings.Provision;
+
         var seen = new HashSet<string>();
         foreach (var pair in Pairs(text))
         {
@@ -40,16 +55,37 @@ public static partial class InfraOptions
                 Refuse(pair, "expected key=value, e.g. natGateways=one");
             else if (!seen.Add(key)) Refuse(pair, $"give {key} only once");
             else if (key == "allow") options = options with { Allow = TypedText.Items(value) };
-            else if (key == "refresh" && TypedText.Truth(value) is { } refresh) options = options with { Refresh = refresh };
-            else if (key == "refresh") Refuse(pair, "expected refresh=true or refresh=false");
-            else if (Setting.OfKey(key) is { } setting) Refuse(key, $"is given by the parameter {setting.Parameter}");
-            else if (key == OfThePipeline || InfraConfigKeys.Find(key) is not { } known)
-                Refuse(key, $"expected one of {string.Join(", ", Keys)}");
-            else if (known.Set(infra, Normalized(key, value)) is { } changed) infra = changed;
-            else Refuse(pair, $"expected {known.Right}");
+            else if (key == "refresh") SetRefresh(pair, value);
+            else SetInfraKey(pair, key, value);
         }
 
         return settings with { Infra = infra, Provision = options };
+
+        void SetRefresh(string pair, string value)
+        {
+            if (TypedText.Truth(value) is { } refresh) options = options with { Refresh = refresh };
+            else Refuse(pair, "expected refresh=true or refresh=false");
+        }
+
+        void SetInfraKey(string pair, string key, string value)
+        {
+            if (Setting.OfKey(key) is { } setting)
+            {
+                Refuse(key, $"is given by the parameter {setting.Parameter}");
+                return;
+            }
+
+            var known = key == PipelineKey ? null : InfraConfigKeys.Find(key);
+            if (known is null)
+            {
+                Refuse(key, $"expected one of {Words.List(Keys)}");
+                return;
+            }
+
+            var changed = known.Set(infra, Normalized(key, value));
+            if (changed is null) Refuse(pair, $"expected {known.Right}");
+            else infra = changed;
+        }
 
         void Refuse(string value, string right) => problems.Add(new(Parameter, value, right));
     }
@@ -63,9 +99,10 @@ public static partial class InfraOptions
     };
 
     /// <summary>
-    /// The options of a profile together with those of one command: a later source changes the keys that it names and keeps the others.
+    /// Merges the options of a profile with those of one command. A later source changes the keys that it names, and
+    /// keeps the others.
     /// </summary>
-    /// <param name="sources">The most general one first.</param>
+    /// <param name="sources">The most general source comes first.</param>
     public static string Merge(IEnumerable<string?> sources)
     {
         var merged = new List<string>();
@@ -82,28 +119,43 @@ public static partial class InfraOptions
 
     private static List<string> PairsOfPart(string part)
     {
+        var spaced = JoinedKey().Replace(part, SpaceBeforeKnownKey);
+        var words = spaced.Split().Select(TypedText.Trim).Where(word => word.Length > 0);
+
         var pairs = new List<string>();
-        var spaced = JoinedKey().Replace(part, joined => FormOf(joined.Groups["key"].Value) is null ? joined.Value : " ");
-        foreach (var word in spaced.Split().Select(TypedText.Trim).Where(word => word.Length > 0))
+        foreach (var word in words)
         {
-            if (pairs is [.., var last] && last.Contains('=') && IsList(KeyOf(last)) && !word.Contains('=')) pairs[^1] += $",{word}";
+            var continuesList = pairs.Count > 0 && IsListPair(pairs[^1]) && !word.Contains('=');
+            if (continuesList) pairs[^1] += $",{word}";
             else pairs.Add(word);
         }
 
         return pairs;
     }
 
-    /// <summary>As the infrastructure reads it.</summary>
+    private static string SpaceBeforeKnownKey(Match separator) =>
+        FormOf(separator.Groups["key"].Value) is null ? separator.Value : " ";
+
+    /// <summary>Returns the value in the form that the infrastructure reads.</summary>
     private static string Normalized(string key, string value)
     {
         if (FormOf(key)?.Type == typeof(bool) && TypedText.Truth(value) is { } truth) return truth ? "true" : "false";
         if (!IsList(key)) return value;
-        // The name of an IAM role may have a plus sign in it.
-        var items = value.Contains("arn:", StringComparison.Ordinal)
-            ? value.Replace("+arn:", ",arn:", StringComparison.Ordinal).Split(',', StringSplitOptions.RemoveEmptyEntries)
-            : TypedText.Items(value);
+
+        var items = ListItems(value);
         return items.Length == 0 ? value : string.Join(',', items);
     }
+
+    private static string[] ListItems(string value)
+    {
+        if (!value.Contains("arn:", StringComparison.Ordinal)) return TypedText.Items(value);
+
+        // The name of an IAM role may have a plus sign in it.
+        var withCommas = value.Replace("+arn:", ",arn:", StringComparison.Ordinal);
+        return withCommas.Split(',', StringSplitOptions.RemoveEmptyEntries);
+    }
+
+    private static bool IsListPair(string pair) => pair.Contains('=') && IsList(KeyOf(pair));
 
     private static bool IsList(string key) => FormOf(key) is { IsList: true };
 

@@ -3,7 +3,7 @@ using System.Collections;
 namespace Quorum.Settings;
 
 /// <summary>Everything that <see cref="InputReader"/> may look at.</summary>
-/// <param name="ReadFile">The text of a file by its full path; null when there is no such file.</param>
+/// <param name="ReadFile">Returns the text of a file by its full path, or null when there is no such file.</param>
 public sealed record InputSources(
     IReadOnlyList<string> Arguments,
     IReadOnlyDictionary<string, string> Variables,
@@ -13,15 +13,21 @@ public sealed record InputSources(
 {
     public static InputSources OfThisProcess() => new(
         Environment.GetCommandLineArgs()[1..],
-        Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().ToDictionary(each => $"{each.Key}", each => $"{each.Value}"),
+        Environment.GetEnvironmentVariables()
+            .Cast<DictionaryEntry>()
+            .ToDictionary(each => $"{each.Key}", each => $"{each.Value}"),
         Environment.CurrentDirectory,
         Directory.Exists,
         ReadFromDisk);
 
     internal bool IsRoot(string folder) => FolderExists(Path.Combine(WorkingFolder, folder, ".nuke"));
 
-    private static string? ReadFromDisk(string path) =>
-        !File.Exists(path) ? null
-        : new FileInfo(path).Length <= Limits.ParameterFileKiB * 1024 ? File.ReadAllText(path)
-        : throw new IOException($"it is larger than {Limits.ParameterFileKiB} KiB");
+    private static string? ReadFromDisk(string path)
+    {
+        if (!File.Exists(path)) return null;
+        if (new FileInfo(path).Length > Limits.ParameterFileKiB * 1024)
+            throw new IOException($"it is larger than {Limits.ParameterFileKiB} KiB");
+
+        return File.ReadAllText(path);
+    }
 }

@@ -6,12 +6,12 @@ using System.Text.RegularExpressions;
 namespace Quorum.Settings;
 
 /// <summary>
-/// JSON as people write it, and as Kibana's Console takes it: with comments, trailing commas, triple quotes and the request above the body.
-/// Knows the line of each part.
+/// Reads JSON as people write it and as Kibana's Console takes it: with comments, trailing commas, triple quotes and
+/// the request above the body. It knows the line of each part.
 /// </summary>
 internal sealed partial class JsonText
 {
-    /// <summary>The cluster's answer adds a few levels, and may have 64.</summary>
+    /// <summary>The cluster's answer adds a few levels to this, and may have at most 64.</summary>
     public const int MaxDepth = 48;
 
     public const string Empty = "the file is empty";
@@ -24,16 +24,20 @@ internal sealed partial class JsonText
         var plain = Token().Replace(text, Plain);
         _bytes = Encoding.UTF8.GetBytes(plain);
         for (var index = 0; index < _bytes.Length; index++)
+        {
             if (_bytes[index] == '\n') _lineEnds.Add(index);
+        }
+
         Problem = string.IsNullOrWhiteSpace(plain) ? (1, Empty) : FirstProblem();
+
         // The document keeps these very bytes, so the position of an element tells its line.
         if (Problem is null) Root = JsonDocument.Parse(_bytes, new() { AllowTrailingCommas = true }).RootElement;
     }
 
-    /// <summary>Undefined when there is a <see cref="Problem"/>. A name that is given twice is there twice.</summary>
+    /// <summary>The root is undefined when there is a <see cref="Problem"/>. It keeps duplicate names.</summary>
     public JsonElement Root { get; }
 
-    /// <summary>Never quotes the text, which may be a secret.</summary>
+    /// <summary>The reason never quotes the text, which may be a secret.</summary>
     public (int Line, string Why)? Problem { get; }
 
     public static string TooDeep => $"nested more than {MaxDepth} levels deep";
@@ -41,17 +45,27 @@ internal sealed partial class JsonText
     public int LineOf(JsonElement value) => LineOf(JsonMarshal.GetRawUtf8Value(value));
 
     // An empty name has no position of its own.
-    public int LineOf(JsonProperty pair) => pair.NameEquals("") ? LineOf(pair.Value) : LineOf(JsonMarshal.GetRawUtf8PropertyName(pair));
+    public int LineOf(JsonProperty pair) =>
+        pair.NameEquals("") ? LineOf(pair.Value) : LineOf(JsonMarshal.GetRawUtf8PropertyName(pair));
 
     private int LineOf(ReadOnlySpan<byte> part) => _bytes.AsSpan().Overlaps(part, out var offset) ? LineAt(offset) : 1;
 
-    private int LineAt(long offset) => _lineEnds.BinarySearch((int)offset) is var index && index < 0 ? ~index + 1 : index + 1;
+    private int LineAt(long offset)
+    {
+        var index = _lineEnds.BinarySearch((int)offset);
+        var linesBefore = index < 0 ? ~index : index;
+        return linesBefore + 1;
+    }
 
-    /// <summary>What stands for a token in plain JSON. No later line moves.</summary>
-    private static string Plain(Match token) => token.Groups["kept"].Success
-        ? token.Value
-        : (token.Groups["script"] is { Success: true } script ? JsonSerializer.Serialize(script.Value) : " ")
-            + new string('\n', token.ValueSpan.Count('\n'));
+    /// <summary>Returns what replaces a token in plain JSON. It keeps the line ends, so no later line moves.</summary>
+    private static string Plain(Match token)
+    {
+        if (token.Groups["kept"].Success) return token.Value;
+
+        var script = token.Groups["script"];
+        var replacement = script.Success ? JsonSerializer.Serialize(script.Value) : " ";
+        return replacement + new string('\n', token.ValueSpan.Count('\n'));
+    }
 
     private (int Line, string Why)? FirstProblem()
     {
@@ -60,10 +74,13 @@ internal sealed partial class JsonText
         {
             while (reader.Read())
             {
-                if (reader is { TokenType: JsonTokenType.StartObject or JsonTokenType.StartArray, CurrentDepth: MaxDepth })
-                    return (LineAt(reader.TokenStartIndex), TooDeep);
+                var opensLevel = reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray;
+                if (opensLevel && reader.CurrentDepth == MaxDepth) return (LineAt(reader.TokenStartIndex), TooDeep);
+
+                // The reader notices half a surrogate pair only when it decodes the text.
                 if (reader.ValueIsEscaped) reader.GetString();
             }
+
             return null;
         }
         catch (InvalidOperationException)
@@ -73,7 +90,8 @@ internal sealed partial class JsonText
         catch (JsonException error)
         {
             var line = (int)error.LineNumber.GetValueOrDefault();
-            var offset = (line == 0 ? 0 : _lineEnds[line - 1] + 1) + (int)error.BytePositionInLine.GetValueOrDefault();
+            var lineStart = line == 0 ? 0 : _lineEnds[line - 1] + 1;
+            var offset = lineStart + (int)error.BytePositionInLine.GetValueOrDefault();
             return (line + 1, $"not valid JSON: {Cause(offset)}");
         }
     }
@@ -86,7 +104,8 @@ internal sealed partial class JsonText
         _ => "a comma, quote or bracket is missing or too many, here or just before",
     };
 
-    // Text is matched so that nothing in it counts as a comment. A comment that is never closed is kept, and the parser refuses it.
+    // Strings are matched so that nothing in them counts as a comment.
+    // A comment that is never closed is kept, and the parser refuses it.
     [GeneratedRegex(
         """"
         """(?<script>[\s\S]*?)""" | (?<kept>"(?>[^"\\\n]|\\.)*"?)

@@ -1,19 +1,24 @@
 namespace Quorum.Settings;
 
-/// <summary>A proxy from the environment is for the internet. It cannot reach the embedded AWS, and must not see its secrets.</summary>
+/// <summary>
+/// Keeps calls to this machine away from the environment's proxy. The proxy cannot reach the embedded AWS, and must not
+/// see its secrets.
+/// </summary>
 public static class LoopbackBypass
 {
     private static readonly string[] Variables = ["no_proxy", "NO_PROXY"];
     private static readonly string[] Hosts = ["127.0.0.1", "localhost", "::1"];
 
     /// <summary>
-    /// Call it before the first request. It sets variables, because .NET, the AWS SDK and the programs that the build starts each read them
-    /// by themselves.
+    /// Call this before the first request. It sets variables, because .NET, the AWS SDK and the programs that the build
+    /// starts each read them on their own.
     /// </summary>
     public static void Install()
     {
-        var given = Variables.Select(Environment.GetEnvironmentVariable).OfType<string>()
-            .SelectMany(hosts => hosts.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
+        const StringSplitOptions tidy = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
+        var lists = Variables.Select(Environment.GetEnvironmentVariable).OfType<string>();
+        var given = lists.SelectMany(hosts => hosts.Split(',', tidy));
+
         var all = string.Join(',', given.Union(Hosts));
         foreach (var name in Variables) Environment.SetEnvironmentVariable(name, all);
     }

@@ -1,12 +1,13 @@
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Quorum.Foundation;
 using Quorum.Infra;
 
 namespace Quorum.Settings;
 
-/// <summary>The JSON schema of the parameters files. It keeps the layout of Nuke 8, in which shell completion looks for names.</summary>
+/// <summary>
+/// The JSON schema of the parameters files. It keeps the layout of Nuke 8, in which shell completion looks for names.
+/// </summary>
 public static partial class ParameterSchema
 {
     public const string FileName = ".nuke/build.schema.json";
@@ -17,7 +18,8 @@ public static partial class ParameterSchema
         var file = Path.Combine(root, FileName);
         try
         {
-            if (!File.Exists(file) || File.ReadAllText(file).ReplaceLineEndings("\n") != schema) File.WriteAllText(file, schema);
+            var isCurrent = File.Exists(file) && File.ReadAllText(file).ReplaceLineEndings("\n") == schema;
+            if (!isCurrent) File.WriteAllText(file, schema);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -28,7 +30,8 @@ public static partial class ParameterSchema
     /// <param name="rules">What <c>SkipRules</c> may name.</param>
     internal static string Of(BuildShape build, IReadOnlyList<string> rules)
     {
-        var (listed, unlisted) = (new JsonObject(), new JsonObject { [@"^\$schema$"] = true });
+        var listed = new JsonObject();
+        var unlisted = new JsonObject { [@"^\$schema$"] = true };
         foreach (var parameter in build.Parameters.OrderBy(parameter => parameter.Name, StringComparer.Ordinal))
         {
             if (parameter.IsListed) listed[parameter.Name] = Describe(parameter, build, rules);
@@ -51,15 +54,13 @@ public static partial class ParameterSchema
             ["allowTrailingCommas"] = true,
             ["definitions"] = new JsonObject { ["build"] = file },
         };
-        var format = new JsonSerializerOptions(JsonSerializerOptions.Default)
-        {
-            WriteIndented = true,
-            NewLine = "\n",
-            Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        };
-        return OneLineList().Replace(
-            schema.ToJsonString(format), list => string.Join(' ', list.Value.Split('\n', StringSplitOptions.TrimEntries))) + "\n";
+
+        var json = schema.ToJsonString(JsonFormats.Readable);
+        return OneLineList().Replace(json, OnOneLine) + "\n";
     }
+
+    private static string OnOneLine(Match list) =>
+        string.Join(' ', list.Value.Split('\n', StringSplitOptions.TrimEntries));
 
     private static JsonObject Describe(BuildParameter parameter, BuildShape build, IReadOnlyList<string> rules)
     {
@@ -67,16 +68,21 @@ public static partial class ParameterSchema
         var schema = parameter switch
         {
             // Nuke's own schema marks a secret with a default.
-            { IsSecret: true } => new() { ["type"] = Array("string", "array", "null"), ["default"] = "Enter it with nuke :secrets" },
+            { IsSecret: true } =>
+                new() { ["type"] = Array("string", "array", "null"), ["default"] = "Enter it with nuke :secrets" },
             { Name: BuildShape.Target or BuildShape.Skip } => Names([.. build.Targets.Order(StringComparer.Ordinal)]),
             { Name: nameof(QuorumSettings.SkipRules) } => Names(rules),
             { Name: InfraOptions.Parameter } => Options(),
             { Name: nameof(QuorumSettings.NodeGroups) } => Groups(),
             { Kind: ParameterKind.Names } => Names(form.Choices),
-            { Kind: ParameterKind.Array } =>
-                new() { ["items"] = Value(parameter.Name, form), ["type"] = Array("array", "string", "number", "null") },
+            { Kind: ParameterKind.Array } => new()
+            {
+                ["items"] = Value(parameter.Name, form),
+                ["type"] = Array("array", "string", "number", "null"),
+            },
             _ => Value(parameter.Name, form),
         };
+
         if (parameter.Description is { } description) schema["description"] = description;
         return schema;
     }
@@ -85,22 +91,30 @@ public static partial class ParameterSchema
     {
         var keys = new JsonObject();
         foreach (var key in InfraOptions.Keys) keys[key] = Value(key, InfraOptions.FormOf(key)!);
-        return new() { ["type"] = Array("object", "array", "string", "null"), ["additionalProperties"] = false, ["properties"] = keys };
+
+        return new()
+        {
+            ["type"] = Array("object", "array", "string", "null"),
+            ["additionalProperties"] = false,
+            ["properties"] = keys,
+        };
     }
 
     private static JsonObject Groups()
     {
         var keys = new JsonObject();
         foreach (var key in NodeGroup.Keys)
+        {
             keys[key.Name] = key.Name switch
             {
                 nameof(NodeGroup.Roles) => Names([.. NodeRole.All, SlotSpec.CoordinatingOnly]),
-                nameof(NodeGroup.Heap) => new() { ["type"] = Array("string", "null"), ["pattern"] = Whole(NodeGroup.HeapPattern) },
+                nameof(NodeGroup.Heap) => Matching(Whole(NodeGroup.HeapPattern), "string", "null"),
                 nameof(NodeGroup.Attributes) => new() { ["type"] = Array("object", "null") },
-                nameof(NodeGroup.LoadBalancer) =>
-                    new() { ["type"] = Array("boolean", "string", "null"), ["pattern"] = AnyCase("true|false") },
+                nameof(NodeGroup.LoadBalancer) => Matching(AnyCase("true|false"), "boolean", "string", "null"),
                 _ => Value(key.Name, ValueForm.Of(key)),
             };
+        }
+
         var group = new JsonObject { ["type"] = "object", ["additionalProperties"] = false, ["properties"] = keys };
         return new()
         {
@@ -111,44 +125,68 @@ public static partial class ParameterSchema
     }
 
     // Completion in bash takes the first list below "Skip" for the targets.
-    private static JsonObject Names(IReadOnlyList<string>? choices) => choices is null
-        ? new() { ["type"] = Array("array", "string", "null") }
-        : new()
+    private static JsonObject Names(IReadOnlyList<string>? choices)
+    {
+        if (choices is null) return new() { ["type"] = Array("array", "string", "null") };
+
+        return new()
         {
             ["items"] = new JsonObject { ["enum"] = Array(choices) },
             ["type"] = Array("array", "string", "null"),
             ["examples"] = Array(choices),
         };
+    }
 
-    private static JsonObject Value(string name, ValueForm form) => form switch
+    private static JsonObject Value(string name, ValueForm form)
     {
-        { IsList: true } => Names(form.Choices),
-        { Choices: { } choices } => Choice(choices, form.Type),
-        { Range: var (min, max) } =>
-            new() { ["type"] = Array("integer", "string", "null"), ["minimum"] = min, ["maximum"] = max, ["pattern"] = Whole("[0-9]+") },
-        _ when form.Type == typeof(int) || form.Type == typeof(long) =>
-            new() { ["type"] = Array("integer", "string", "null"), ["pattern"] = Whole("-?[0-9]+") },
-        _ when form.Type == typeof(bool) =>
-            new() { ["type"] = Array("boolean", "string", "integer", "null"), ["pattern"] = AnyCase("true|false|yes|no|on|off|1|0") },
-        _ when name.EndsWith(nameof(InfraConfig.InstanceType), StringComparison.Ordinal) =>
-            new() { ["type"] = Array("string", "null"), ["examples"] = Array(InstanceTypes.Names) },
-        _ => new() { ["type"] = Array("string", "number", "null") },
+        if (form.IsList) return Names(form.Choices);
+        if (form.Choices is { } choices) return Choice(choices, form.Type);
+        if (form.Range is { } range) return Between(range.Min, range.Max);
+
+        if (form.Type == typeof(int) || form.Type == typeof(long))
+            return Matching(Whole("-?[0-9]+"), "integer", "string", "null");
+
+        if (form.Type == typeof(bool))
+            return Matching(AnyCase("true|false|yes|no|on|off|1|0"), "boolean", "string", "integer", "null");
+
+        if (name.EndsWith(nameof(InfraConfig.InstanceType), StringComparison.Ordinal))
+            return new() { ["type"] = Array("string", "null"), ["examples"] = Array(InstanceTypes.Names) };
+
+        return new() { ["type"] = Array("string", "number", "null") };
+    }
+
+    private static JsonObject Between(int min, int max) => new()
+    {
+        ["type"] = Array("integer", "string", "null"),
+        ["minimum"] = min,
+        ["maximum"] = max,
+        ["pattern"] = Whole("[0-9]+"),
     };
 
-    /// <summary>An editor offers the list. The pattern lets pass what else is read: a number as text, an enum in any case.</summary>
+    /// <summary>
+    /// Describes a choice in two ways. An editor offers the list. The pattern accepts the other spellings that the
+    /// build reads: a number as text, and an enum in any case.
+    /// </summary>
     private static JsonObject Choice(IReadOnlyList<string> choices, Type type)
     {
-        var offered = new JsonArray([.. choices.Select(choice => type == typeof(int) ? JsonNode.Parse(choice) : (JsonNode)choice)]);
+        var values = choices.Select(choice => type == typeof(int) ? JsonNode.Parse(choice) : (JsonNode)choice);
+        var offered = new JsonObject { ["enum"] = new JsonArray([.. values]) };
+
         var any = string.Join('|', choices.Select(Regex.Escape));
-        var text = new JsonObject { ["type"] = Array("string", "null"), ["pattern"] = type == typeof(string) ? Whole(any) : AnyCase(any) };
-        return new() { ["anyOf"] = new JsonArray(new JsonObject { ["enum"] = offered }, text) };
+        var pattern = type == typeof(string) ? Whole(any) : AnyCase(any);
+        return new() { ["anyOf"] = new JsonArray(offered, Matching(pattern, "string", "null")) };
     }
+
+    private static JsonObject Matching(string pattern, params IEnumerable<string> types) =>
+        new() { ["type"] = Array(types), ["pattern"] = pattern };
 
     private static string Whole(string pattern) => $@"^\s*({pattern})\s*$";
 
-    // Patterns in a schema have no flags.
-    private static string AnyCase(string words) => Whole(
-        string.Concat(words.Select(ch => char.IsLetter(ch) ? $"[{char.ToUpperInvariant(ch)}{char.ToLowerInvariant(ch)}]" : $"{ch}")));
+    // A pattern in a schema has no flag that ignores case.
+    private static string AnyCase(string words) => Whole(string.Concat(words.Select(BothCases)));
+
+    private static string BothCases(char ch) =>
+        char.IsLetter(ch) ? $"[{char.ToUpperInvariant(ch)}{char.ToLowerInvariant(ch)}]" : $"{ch}";
 
     private static JsonArray Array(params IEnumerable<string> words) => new([.. words.Select(word => (JsonNode)word)]);
 

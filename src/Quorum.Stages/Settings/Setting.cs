@@ -6,7 +6,9 @@ using Quorum.Infra;
 
 namespace Quorum.Settings;
 
-/// <summary>Fills a property of <see cref="QuorumSettings"/> from the parameter of the same name, or of the given one.</summary>
+/// <summary>
+/// Fills a property of <see cref="QuorumSettings"/> from the parameter of the same name, or from the named one.
+/// </summary>
 /// <param name="carry">Whether the commands that a run suggests repeat the parameter.</param>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class SettingAttribute(Carry carry, string? parameter = null) : Attribute
@@ -26,24 +28,31 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, Carry Ca
            select new Setting(attribute.Parameter ?? property.Name, property, attribute.Carry),
     ];
 
-    /// <summary>All of them as they are typed. The options of the infrastructure name the state backend, and so the cluster.</summary>
+    /// <summary>
+    /// The options of all settings, as they are typed. <c>--infra-options</c> is part of the address, because it names
+    /// the state backend and so the cluster.
+    /// </summary>
     public static IReadOnlyList<(string Name, Carry Carry)> Options { get; } =
     [
         .. All.Select(setting => ($"--{InputProblem.Kebab(setting.Parameter)}", setting.Carry)),
         ($"--{InputProblem.Kebab(InfraOptions.Parameter)}", Carry.Address),
     ];
 
-    /// <summary>A run that was started with these words.</summary>
-    public static Invocation Run(string profile, IReadOnlyList<string> typed) => new(profile, typed, Options)
+    /// <summary>Describes a run that was started with these words.</summary>
+    public static Invocation Run(string profile, IReadOnlyList<string> typed)
     {
-        Switches = [.. All.Zip(Options).Where(each => each.First.Form.Type == typeof(bool)).Select(each => each.Second.Name)],
-    };
+        var switches = All.Zip(Options)
+            .Where(each => each.First.Form.Type == typeof(bool))
+            .Select(each => each.Second.Name);
+        return new(profile, typed, Options) { Switches = [.. switches] };
+    }
 
-    /// <summary>Set where the infrastructure holds and checks the value.</summary>
+    /// <summary>The infrastructure's key for this setting. It is null unless that key holds and checks it.</summary>
     public InfraConfigKey? Key { get; } =
         InfraConfigKeys.All.FirstOrDefault(key => key.Property.Name == Property.Name || key.Property.Name == Parameter);
 
-    public bool IsRequired => Property.IsDefined(typeof(RequiredMemberAttribute)) || Property.IsDefined(typeof(RequiredAttribute));
+    public bool IsRequired =>
+        Property.IsDefined(typeof(RequiredMemberAttribute)) || Property.IsDefined(typeof(RequiredAttribute));
 
     public ValueForm Form => ValueForm.Of(Key?.Property ?? Property);
 

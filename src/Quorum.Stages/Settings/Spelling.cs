@@ -2,7 +2,7 @@ namespace Quorum.Settings;
 
 internal static class Spelling
 {
-    /// <summary>The number of letters to add, remove or change to get from one text to the other.</summary>
+    /// <summary>Returns how many letters must be added, removed or changed to turn one text into the other.</summary>
     public static int Distance(string a, string b)
     {
         var row = Enumerable.Range(0, b.Length + 1).ToArray();
@@ -11,7 +11,12 @@ internal static class Spelling
             var diagonal = row[0];
             row[0] = i;
             for (var j = 1; j <= b.Length; j++)
-                (diagonal, row[j]) = (row[j], Math.Min(Math.Min(row[j], row[j - 1]) + 1, diagonal + (a[i - 1] == b[j - 1] ? 0 : 1)));
+            {
+                var afterAddOrRemove = Math.Min(row[j], row[j - 1]) + 1;
+                var afterChange = diagonal + (a[i - 1] == b[j - 1] ? 0 : 1);
+                diagonal = row[j];
+                row[j] = Math.Min(afterAddOrRemove, afterChange);
+            }
         }
 
         return row[^1];

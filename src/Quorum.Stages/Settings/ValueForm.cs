@@ -9,13 +9,32 @@ public sealed record ValueForm(Type Type, IReadOnlyList<string>? Choices = null,
 {
     internal bool IsList => Type == typeof(IReadOnlyList<string>);
 
-    internal static ValueForm Of(PropertyInfo property) => new(
-        Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType,
-        property.PropertyType.IsEnum
-            ? [.. Enum.GetNames(property.PropertyType).Select(name => name.ToLowerInvariant())]
-            : property.GetCustomAttribute<AllowedValuesAttribute>()?.Values.Select(value => $"{value}").ToList(),
-        property.GetCustomAttribute<RangeAttribute>() is { Minimum: int min, Maximum: int max } ? (min, max) : null);
+    internal static ValueForm Of(PropertyInfo property)
+    {
+        var type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
+        return new(type, ChoicesOf(property), RangeOf(property));
+    }
 
-    /// <summary>The nearest number in the range; null when there is no range.</summary>
-    internal string? Clamped(object? value) => Range is var (min, max) && value is int number ? $"{Math.Clamp(number, min, max)}" : null;
+    /// <summary>Returns the nearest number in the range, or null when there is no range.</summary>
+    internal string? Clamped(object? value)
+    {
+        if (Range is not { } range || value is not int number) return null;
+
+        return $"{Math.Clamp(number, range.Min, range.Max)}";
+    }
+
+    private static List<string>? ChoicesOf(PropertyInfo property)
+    {
+        var type = property.PropertyType;
+        if (type.IsEnum) return [.. Enum.GetNames(type).Select(name => name.ToLowerInvariant())];
+
+        var allowed = property.GetCustomAttribute<AllowedValuesAttribute>();
+        return allowed?.Values.Select(value => $"{value}").ToList();
+    }
+
+    private static (int Min, int Max)? RangeOf(PropertyInfo property)
+    {
+        var range = property.GetCustomAttribute<RangeAttribute>();
+        return range is { Minimum: int min, Maximum: int max } ? (min, max) : null;
+    }
 }

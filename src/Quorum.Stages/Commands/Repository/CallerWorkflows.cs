@@ -7,8 +7,8 @@ using YamlDotNet.RepresentationModel;
 namespace Quorum.Updating;
 
 /// <summary>
-/// A team's workflows that call Quorum's reusable ones. GitHub reads them only at the top of a repository, also where the cluster is in a
-/// subfolder. They are edited as text, so the team's comments and layout stay.
+/// A team's workflows that call Quorum's reusable ones. GitHub reads them only at the top of a repository, even where
+/// the cluster is in a subfolder. They are edited as text, so the team's comments and layout stay.
 /// </summary>
 internal sealed partial class CallerWorkflows
 {
@@ -20,11 +20,7 @@ internal sealed partial class CallerWorkflows
     public CallerWorkflows(string root)
     {
         _root = Path.TrimEndingDirectorySeparator(root);
-        var top = _root;
-        while (top is not null && !Path.Exists(Path.Combine(top, ".git"))) top = Path.GetDirectoryName(top);
-        // A repository that ignores the folder, as one of a home folder does, is not the cluster's.
-        var isPart = top is not null && top != _root && Git.Run(_root, "check-ignore", "--quiet", "build.sh") != 0;
-        _top = isPart ? top! : _root;
+        _top = TopOf(_root);
         _folder = Path.GetRelativePath(_top, _root).Replace('\\', '/');
     }
 
@@ -37,7 +33,7 @@ internal sealed partial class CallerWorkflows
 
     private IEnumerable<string> Misplaced => _top == _root ? [] : CallersIn(_root);
 
-    /// <param name="source">Has the commit that the workflows shall call; null leaves the commits as they are.</param>
+    /// <param name="source">Has the commit that the workflows shall call. Null leaves the commits as they are.</param>
     public List<FileEdit> Edits(TemplateLock? source)
     {
         var edits = new List<FileEdit>();
@@ -45,28 +41,16 @@ internal sealed partial class CallerWorkflows
         foreach (var file in CallersIn(_top))
         {
             var text = File.ReadAllText(file);
-            var calls = Calls(file, text);
-            if (calls.Any(call => call.Folder is null) && _top != _root && !Directory.Exists(Path.Combine(_top, "images", "elasticsearch")))
-                Warnings.Add($"{file} names no folder. If it is for this cluster, add 'folder: {_folder}' under 'with:' and run Update.");
-            calls.RemoveAll(call => Path.GetRelativePath(_root, Path.Combine(_top, call.Folder ?? ".")) != ".");
+            var calls = CallsForThisCluster(file, text);
             called.UnionWith(calls.Select(call => call.Workflow));
-            var edited = calls.Aggregate(text, (each, call) => WithCommit(each, call, source));
+
+            var edited = WithCommits(text, calls, source);
             if (edited != text) edits.Add(new("updated", file, edited));
         }
 
         foreach (var file in Misplaced)
         {
-            var text = File.ReadAllText(file).ReplaceLineEndings("\n");
-            var calls = Calls(file, text);
-            var to = Path.Combine(WhereGitHubLooks, $"{Prefix}{Path.GetFileName(file)}");
-            if (File.Exists(to) || calls.Any(call => called.Contains(call.Workflow)))
-                Warnings.Add($"GitHub does not run {file}, and {WhereGitHubLooks} already has one like it. Delete or move it.");
-            else if (calls.Count > 0)
-            {
-                var withFolder = calls.Aggregate(text, WithFolder);
-                var edited = Calls(file, withFolder).Aggregate(withFolder, (each, call) => WithCommit(each, call, source));
-                edits.Add(new("moved the workflows to", to, ForTheTop(edited), file));
-            }
+            if (MoveToTheTop(file, called, source) is { } move) edits.Add(move);
         }
 
         return edits;
@@ -75,15 +59,71 @@ internal sealed partial class CallerWorkflows
     /// <summary>Tells this cluster's files, runs and concurrency groups from the others of the repository.</summary>
     private string Prefix => $"{NoName().Replace(_folder, "-").Trim('-')}-";
 
+    /// <summary>Returns the top of the cluster's git repository, or the root when there is none.</summary>
+    private static string TopOf(string root)
+    {
+        var top = root;
+        while (top is not null && !Path.Exists(Path.Combine(top, ".git"))) top = Path.GetDirectoryName(top);
+        if (top is null || top == root) return root;
+
+        // A repository that ignores the folder, as one of a home folder does, is not the cluster's.
+        var isIgnored = Git.Run(root, "check-ignore", "--quiet", "build.sh") == 0;
+        return isIgnored ? root : top;
+    }
+
     private static string WorkflowsOf(string folder) => Path.Combine(folder, ".github", "workflows");
 
-    private static IEnumerable<string> CallersIn(string folder) => !Directory.Exists(WorkflowsOf(folder)) ? []
-        : Directory.GetFiles(WorkflowsOf(folder), "*.y*ml").Where(file => Reusable().IsMatch(File.ReadAllText(file))).Order();
+    private static IEnumerable<string> CallersIn(string folder)
+    {
+        var workflows = WorkflowsOf(folder);
+        if (!Directory.Exists(workflows)) return [];
 
-    /// <returns>The last one first, so that an edit does not move those that are still to come.</returns>
+        var files = Directory.GetFiles(workflows, "*.y*ml");
+        return files.Where(file => Reusable().IsMatch(File.ReadAllText(file))).Order();
+    }
+
+    private List<Call> CallsForThisCluster(string file, string text)
+    {
+        var calls = Calls(file, text);
+
+        // A call without a folder means the cluster at the top of the repository, and there may be none.
+        var lacksFolder = _top != _root && calls.Any(call => call.Folder is null);
+        if (lacksFolder && !Directory.Exists(Path.Combine(_top, "images", "elasticsearch")))
+        {
+            Warnings.Add($"{file} names no folder. "
+                + $"If it is for this cluster, add 'folder: {_folder}' under 'with:' and run Update.");
+        }
+
+        return calls.FindAll(call => Path.GetRelativePath(_root, Path.Combine(_top, call.Folder ?? ".")) == ".");
+    }
+
+    /// <param name="called">The reusable workflows that the files at the top already call for this cluster.</param>
+    /// <returns>Null when the file stays where it is.</returns>
+    private FileEdit? MoveToTheTop(string file, HashSet<string> called, TemplateLock? source)
+    {
+        var text = File.ReadAllText(file).ReplaceLineEndings("\n");
+        var calls = Calls(file, text);
+        var to = Path.Combine(WhereGitHubLooks, $"{Prefix}{Path.GetFileName(file)}");
+        if (File.Exists(to) || calls.Any(call => called.Contains(call.Workflow)))
+        {
+            Warnings.Add(
+                $"GitHub does not run {file}, and {WhereGitHubLooks} already has one like it. Delete or move it.");
+            return null;
+        }
+
+        if (calls.Count == 0) return null;
+
+        // The added lines move the calls in the text, so they are looked up again.
+        var withFolder = calls.Aggregate(text, WithFolder);
+        var edited = WithCommits(withFolder, Calls(file, withFolder), source);
+        return new("moved the workflows to", to, ForTheTop(edited), file);
+    }
+
+    /// <returns>The last call comes first, so that an edit does not move those that are still to come.</returns>
     private List<Call> Calls(string file, string text)
     {
-        if (YamlSyntax.FirstError(text) is var (line, _)) return Unread(line);
+        if (YamlSyntax.FirstError(text) is (var line, _)) return Unread(line);
+
         var yaml = new YamlStream();
         try
         {
@@ -95,12 +135,15 @@ internal sealed partial class CallerWorkflows
         }
 
         var jobs = Child(yaml.Documents.FirstOrDefault()?.RootNode, "jobs") as YamlMappingNode ?? [];
-        var calls = from job in jobs.Children.Values.OfType<YamlMappingNode>()
-                    let uses = Child(job, "uses") as YamlScalarNode
-                    where uses is not null
-                    let target = Reusable().Match(text, (int)uses.Start.Index, (int)(uses.End.Index - uses.Start.Index))
-                    where target.Success
-                    select new Call(job, target);
+        var calls = new List<Call>();
+        foreach (var job in jobs.Children.Values.OfType<YamlMappingNode>())
+        {
+            if (Child(job, "uses") is not YamlScalarNode uses) continue;
+
+            var target = Reusable().Match(text, (int)uses.Start.Index, (int)(uses.End.Index - uses.Start.Index));
+            if (target.Success) calls.Add(new(job, target));
+        }
+
         return [.. calls.OrderByDescending(call => call.Target.Index)];
 
         List<Call> Unread(long number)
@@ -110,42 +153,62 @@ internal sealed partial class CallerWorkflows
         }
     }
 
+    private string WithCommits(string text, List<Call> calls, TemplateLock? source) =>
+        calls.Aggregate(text, (edited, call) => WithCommit(edited, call, source));
+
     private string WithCommit(string text, Call call, TemplateLock? source)
     {
-        var (repository, commit) = (call.Target.Groups["repository"].Value, call.Target.Groups["commit"]);
-        if (source is null || source.Commit == TemplateLock.NoCommit || source.Commit == commit.Value) return text;
+        var repository = call.Target.Groups["repository"].Value;
+        var commit = call.Target.Groups["commit"].Value;
+        if (source is null || source.Commit == TemplateLock.NoCommit || source.Commit == commit) return text;
+
         var named = repository == TemplateLock.NoRepository ? source.Repository : repository;
-        var isTheSame = source.Repository == TemplateLock.NoRepository
+        var isSameRepository = source.Repository == TemplateLock.NoRepository
             || source.Repository.Equals(named, StringComparison.OrdinalIgnoreCase);
+        var namesCommit = commit == TemplateLock.NoCommit || FullHash().IsMatch(commit);
+
         // A branch, a tag or another repository is the team's choice.
-        if (isTheSame && (commit.Value == TemplateLock.NoCommit || FullHash().IsMatch(commit.Value)))
-            return text.Remove(call.Target.Index, call.Target.Length)
-                .Insert(call.Target.Index, $"{named}/.github/workflows/{call.Workflow}.yml@{source.Commit}");
-        Warnings.Add($"the workflows still call {repository} at {commit}. The packages go with {source.Repository} at {source.Commit}.");
-        return text;
+        if (!isSameRepository || !namesCommit)
+        {
+            Warnings.Add($"the workflows still call {repository} at {commit}. "
+                + $"The packages go with {source.Repository} at {source.Commit}.");
+            return text;
+        }
+
+        var uses = $"{named}/.github/workflows/{call.Workflow}.yml@{source.Commit}";
+        return text.Remove(call.Target.Index, call.Target.Length).Insert(call.Target.Index, uses);
     }
 
     private string WithFolder(string text, Call call)
     {
         if (call.Folder is not null) return text;
+
         var input = $"folder: {JsonSerializer.Serialize(_folder)}";
-        if (Child(call.Job, "with") is YamlMappingNode { Children.Count: > 0 } with) return WithFirst(with, input);
+        if (Child(call.Job, "with") is YamlMappingNode { Children.Count: > 0 } with)
+            return WithFirstEntry(text, with, input);
+
         var lineEnd = $"{text}\n".IndexOf('\n', call.Target.Index);
-        return text.Insert(lineEnd, $"\n{Indent(call.Job)}with:\n{Indent(call.Job)}  {input}");
-
-        string WithFirst(YamlMappingNode map, string entry) => text.Insert(
-            (int)map.Children[0].Key.Start.Index,
-            map.Style == YamlDotNet.Core.Events.MappingStyle.Flow ? $"{entry}, " : $"{entry}\n{Indent(map)}");
-
-        static string Indent(YamlMappingNode map) => new(' ', (int)map.Children[0].Key.Start.Column - 1);
+        var indent = Indent(call.Job);
+        return text.Insert(lineEnd, $"\n{indent}with:\n{indent}  {input}");
     }
+
+    private static string WithFirstEntry(string text, YamlMappingNode map, string entry)
+    {
+        var isFlow = map.Style == YamlDotNet.Core.Events.MappingStyle.Flow;
+        var separator = isFlow ? ", " : $"\n{Indent(map)}";
+        return text.Insert((int)map.Children[0].Key.Start.Index, entry + separator);
+    }
+
+    private static string Indent(YamlMappingNode map) => new(' ', (int)map.Children[0].Key.Start.Column - 1);
 
     /// <summary>A change elsewhere in the repository shall neither start this workflow nor cancel it.</summary>
     private string ForTheTop(string text)
     {
         text = NameOrGroup().Replace(text, name => $"{name.Value}{Prefix}");
         if (text.Contains("paths", StringComparison.Ordinal)) return text;
-        return ChangeTrigger().Replace(text, trigger => $"{trigger.Value}    paths: [{JsonSerializer.Serialize($"{_folder}/**")}]\n");
+
+        var pattern = JsonSerializer.Serialize($"{_folder}/**");
+        return ChangeTrigger().Replace(text, trigger => $"{trigger.Value}    paths: [{pattern}]\n");
     }
 
     private static YamlNode? Child(YamlNode? node, string key) =>
@@ -168,7 +231,7 @@ internal sealed partial class CallerWorkflows
     private static partial Regex ChangeTrigger();
 
     /// <summary>A job that calls one of Quorum's workflows.</summary>
-    /// <param name="Target">Its <c>uses</c> in the file's text.</param>
+    /// <param name="Target">The job's <c>uses</c> in the file's text.</param>
     private sealed record Call(YamlMappingNode Job, Match Target)
     {
         public string Workflow => Target.Groups["workflow"].Value;

@@ -5,7 +5,7 @@ namespace Quorum.Updating;
 
 internal static class Git
 {
-    /// <returns>Git's exit code; null where git is not installed.</returns>
+    /// <returns>Git's exit code, or null where git is not installed.</returns>
     public static int? Run(string folder, params string[] arguments)
     {
         var start = new ProcessStartInfo("git", arguments) { WorkingDirectory = folder, RedirectStandardError = true };

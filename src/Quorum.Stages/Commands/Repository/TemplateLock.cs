@@ -4,17 +4,17 @@ using Quorum.Foundation;
 namespace Quorum.Updating;
 
 /// <summary>
-/// What one version of Quorum writes into a repository. The packages carry theirs, and a repository keeps the one that its files came from.
-/// So <see cref="Update"/> can tell the team's edits from Quorum's.
+/// What one version of Quorum writes into a repository. The packages carry their lock, and a repository keeps the lock
+/// that its files came from. With both, <see cref="Update"/> can tell the team's edits from Quorum's.
 /// </summary>
 /// <param name="Repository">Where the reusable workflows are on GitHub, as owner/name.</param>
 /// <param name="Commit">The commit of these workflows.</param>
-/// <param name="Files">Texts by path, with LF.</param>
+/// <param name="Files">The text of each file by its path, with LF line ends.</param>
 internal sealed record TemplateLock(string Repository, string Commit, Dictionary<string, string> Files)
 {
     public const string InRepository = ".nuke/template.lock.json";
 
-    /// <summary>These stand in the workflows where Quorum was not packed from a clone of GitHub.</summary>
+    /// <summary>These placeholders are in the workflows where Quorum was not packed from a clone of GitHub.</summary>
     public const string NoRepository = "OWNER/REPOSITORY", NoCommit = "COMMIT";
 
     private static readonly JsonSerializerOptions Strict =
@@ -25,7 +25,8 @@ internal sealed record TemplateLock(string Repository, string Commit, Dictionary
     {
         try
         {
-            return JsonSerializer.Deserialize<TemplateLock>(File.ReadAllText(file), Strict) ?? throw new JsonException("It is empty.");
+            var text = File.ReadAllText(file);
+            return JsonSerializer.Deserialize<TemplateLock>(text, Strict) ?? throw new JsonException("It is empty.");
         }
         catch (JsonException error)
         {

@@ -3,8 +3,10 @@ using Quorum.Foundation;
 
 namespace Quorum.Updating;
 
-/// <summary>Brings the files that the template wrote to the packages' version, and keeps what the team has edited.</summary>
-/// <param name="packaged">The folder with the packages' lock files; null for the one beside the build.</param>
+/// <summary>
+/// Brings the files that the template wrote to the packages' version, and keeps what the team has edited.
+/// </summary>
+/// <param name="packaged">The folder with the packages' lock files. Null means the one beside the build.</param>
 internal sealed partial class Update(string root, string? packaged = null)
 {
     private const string ConflictSuffix = ".merge";
@@ -20,71 +22,107 @@ internal sealed partial class Update(string root, string? packaged = null)
 
     private bool IsBehind => !File.Exists(OwnLock) || Read(OwnLock) != Read(PackagesLock);
 
-    /// <summary>For the start of each other command: says when this one has work to do.</summary>
+    /// <summary>Warns when Update has work to do. Every other command calls this at its start.</summary>
     public void Remind(TextWriter errors)
     {
         if (!File.Exists(PackagesLock)) return;
+
+        var update = Advice.To("Update");
         if (IsBehind)
-            errors.WriteLine($"Warning: build.sh and the workflows are from another version of Quorum. Run {Advice.To("Update")} now.");
+        {
+            errors.WriteLine(
+                $"Warning: build.sh and the workflows are from another version of Quorum. Run {update} now.");
+        }
         else if (new CallerWorkflows(root).AreMisplaced)
-            errors.WriteLine($"Warning: GitHub does not run the workflows of a subfolder. Run {Advice.To("Update")} to move them.");
+        {
+            errors.WriteLine($"Warning: GitHub does not run the workflows of a subfolder. Run {update} to move them.");
+        }
     }
 
     public StageOutcome Run(bool dryRun)
     {
         if (!File.Exists(PackagesLock))
-            throw new StageException("This build runs on Quorum's sources, not on its packages.", "git pull updates a clone");
+        {
+            throw new StageException(
+                "This build runs on Quorum's sources, not on its packages.", "git pull updates a clone");
+        }
+
         var next = TemplateLock.Read(PackagesLock);
         var last = TemplateLock.Read(File.Exists(OwnLock) ? OwnLock : FirstLock);
         var workflows = new CallerWorkflows(root);
-        List<FileEdit> edits =
-        [
-            .. next.Files.Select(file => Edit(file.Key, last.Files.GetValueOrDefault(file.Key), file.Value)).OfType<FileEdit>(),
-            .. workflows.Edits(next),
-        ];
-        // The lock file is last: a run that ends early can be repeated.
+        List<FileEdit> edits = [.. TemplateEdits(last, next), .. workflows.Edits(next)];
+
+        // The lock file is written last, so that a run that ends early can be repeated.
         if (IsBehind) edits.Add(new(File.Exists(OwnLock) ? "updated" : "added", OwnLock, Read(PackagesLock)));
         if (!dryRun) edits.ForEach(edit => edit.Apply());
 
-        var conflicts = next.Files.Keys.Where(path => IsInConflict(At(path) + ConflictSuffix)).Select(path =>
-            $"{path} is as you left it, because Quorum changed the same lines. "
-            + $"Resolve the marked lines in {path}{ConflictSuffix}, copy the result into {path}, and delete {path}{ConflictSuffix}.");
-        var warnings = conflicts.Concat(workflows.Warnings).Select(warning => KeyValuePair.Create(StageOutcome.Warning, warning));
+        var warnings = next.Files.Keys
+            .Where(path => IsInConflict(path, edits))
+            .Select(ConflictWarning)
+            .Concat(workflows.Warnings)
+            .Select(warning => KeyValuePair.Create(StageOutcome.Warning, warning));
         return Outcome(edits, dryRun).With([.. warnings]);
+    }
 
-        bool IsInConflict(string merged) => File.Exists(merged) || edits.Any(edit => edit.File == merged);
+    private IEnumerable<FileEdit> TemplateEdits(TemplateLock last, TemplateLock next) =>
+        next.Files.Select(file => Edit(file.Key, last.Files.GetValueOrDefault(file.Key), file.Value))
+            .OfType<FileEdit>();
+
+    private bool IsInConflict(string path, List<FileEdit> edits)
+    {
+        var merged = At(path) + ConflictSuffix;
+        return File.Exists(merged) || edits.Any(edit => edit.File == merged);
+    }
+
+    private static string ConflictWarning(string path)
+    {
+        var merged = path + ConflictSuffix;
+        return $"{path} is as you left it, because Quorum changed the same lines. "
+            + $"Resolve the marked lines in {merged}, copy the result into {path}, and delete {merged}.";
     }
 
     private StageOutcome Outcome(List<FileEdit> edits, bool dryRun)
     {
         if (edits.Count == 0) return StageOutcome.Unchanged(nameof(Update), "there is nothing to update");
-        var lists = edits.GroupBy(edit => edit.Verb, edit => Path.GetRelativePath(root, edit.File).Replace('\\', '/'));
-        var summary = string.Join("; ", lists.Select(files => $"{files.Key} {string.Join(", ", files)}"));
-        return dryRun
-            ? StageOutcome.Planned(nameof(Update), $"would have {summary}")
-            : StageOutcome.Changed(nameof(Update), summary) with { Next = [$"git diff shows each change; then {Advice.Plan}"] };
+
+        var byVerb = edits.GroupBy(edit => edit.Verb, edit => Path.GetRelativePath(root, edit.File).Replace('\\', '/'));
+        var summary = string.Join("; ", byVerb.Select(files => $"{files.Key} {Words.List(files)}"));
+        if (dryRun) return StageOutcome.Planned(nameof(Update), $"would have {summary}");
+
+        return StageOutcome.Changed(nameof(Update), summary)
+            .Advising($"git diff shows each change; then {Advice.Plan}");
     }
 
-    /// <param name="last">The text that the team's file came from; null for a file that is new in this version.</param>
+    /// <param name="last">The text that the team's file came from, or null if the file is new in this version.</param>
     private FileEdit? Edit(string path, string? last, string next)
     {
         var file = At(path);
+
         // A file that the team has deleted stays deleted.
         if (!File.Exists(file)) return last is null ? Written("added", file, next) : null;
 
-        var teams = Read(file);
         // The version is always the team's choice, and must not count as an edit.
-        if (VersionElement().Match(teams) is { Success: true } version)
-            (last, next) = (VersionElement().Replace(last ?? "", _ => version.Value), VersionElement().Replace(next, _ => version.Value));
+        var teams = Read(file);
+        var version = VersionElement().Match(teams);
+        if (version.Success)
+        {
+            last = VersionElement().Replace(last ?? "", _ => version.Value);
+            next = VersionElement().Replace(next, _ => version.Value);
+        }
+
         if (teams == next || last == next) return null;
         if (teams == last) return Written("updated", file, next);
 
         var (merged, isClean) = Merge(path, last ?? "", next, teams);
         if (!isClean) return Written("wrote", file + ConflictSuffix, merged);
+
         return merged == teams ? null : Written("kept your edits in the new", file, merged);
 
-        FileEdit Written(string verb, string to, string text) =>
-            new(verb, to, path.EndsWith(".ps1", StringComparison.Ordinal) ? text.ReplaceLineEndings("\r\n") : text);
+        FileEdit Written(string verb, string to, string text)
+        {
+            var isPowerShell = path.EndsWith(".ps1", StringComparison.Ordinal);
+            return new(verb, to, isPowerShell ? text.ReplaceLineEndings("\r\n") : text);
+        }
     }
 
     private static (string Text, bool IsClean) Merge(string path, string last, string next, string teams)
@@ -95,14 +133,19 @@ internal sealed partial class Update(string root, string? packaged = null)
             File.WriteAllText(Path.Combine(folder, "quorum"), next);
             File.WriteAllText(Path.Combine(folder, "before"), last);
             File.WriteAllText(Path.Combine(folder, "yours"), teams);
-            // Git's own files are lists, so they can take the lines of both sides. The team's come last, and so they win.
+
+            // Git's own files are lists, so they can take the lines of both sides. The team's come last, and so win.
             string[] both = path.StartsWith(".git", StringComparison.Ordinal) ? ["--union"] : [];
             var conflicts = Git.Run(folder, ["merge-file", .. both, "quorum", "before", "yours"]);
+
             // Git's exit code counts the conflicts up to 127. Anything else is a failure.
-            if (conflicts is not (>= 0 and <= 127))
+            if (conflicts is null or < 0 or > 127)
+            {
                 throw new StageException(
                     $"git could not merge your edits of {path} with Quorum's, so nothing was changed.",
                     $"check that git --version works, then {Advice.Again}");
+            }
+
             return (File.ReadAllText(Path.Combine(folder, "quorum")), conflicts == 0);
         }
         finally
