@@ -6,11 +6,11 @@ using Quorum.Elasticsearch;
 namespace Quorum.Access;
 
 /// <summary>One request on its way through the bastion.</summary>
-/// <param name="Type">Empty when there is no body.</param>
-/// <param name="Body">Packed.</param>
+/// <param name="Type">The content type, which is empty when there is no body.</param>
+/// <param name="Body">The body, packed by <see cref="CurlScript"/>.</param>
 internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, string Body)
 {
-    /// <summary>Null for a request of a person.</summary>
+    /// <summary>The call that Quorum itself makes. It is null for a person's request.</summary>
     public ElasticsearchCall? Call { get; private init; }
 
     /// <summary>The parameter whose value the bastion puts into the body.</summary>
@@ -19,7 +19,7 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
     /// <summary>The bastion must ask for the API of version 8, as <see cref="AcceptHeader"/> explains.</summary>
     public bool AsksForVersion8 { get; private init; }
 
-    /// <summary>It kept others waiting. Now it shares a command only with slow reads of the same node.</summary>
+    /// <summary>The request kept others waiting, so it shares a command only with slow reads of its node.</summary>
     public bool WasLate { get; init; }
 
     public BastionJob? Job => Call?.Job;
@@ -32,31 +32,56 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
 
     public bool IsRead => Method == HttpMethod.Get || Method == HttpMethod.Head;
 
-    /// <summary>Its answer would hold the key's secret.</summary>
-    public bool MakesAnApiKey => (Method == HttpMethod.Post || Method == HttpMethod.Put)
-        && Uri.UnescapeDataString(Url.AbsolutePath).Split('/', StringSplitOptions.RemoveEmptyEntries)
-            is ["_security", "api_key"] or ["_security", "api_key", "grant"] or ["_security", "cross_cluster", "api_key"];
+    private bool NeedsOwnCommand => Job is not null || Secret is not null;
+
+    /// <summary>Tells whether the request creates an API key. The answer would hold the key's secret.</summary>
+    public bool MakesAnApiKey
+    {
+        get
+        {
+            if (Method != HttpMethod.Post && Method != HttpMethod.Put) return false;
+
+            var segments = Uri.UnescapeDataString(Url.AbsolutePath).Split('/', StringSplitOptions.RemoveEmptyEntries);
+            return segments is ["_security", "api_key"]
+                or ["_security", "api_key", "grant"]
+                or ["_security", "cross_cluster", "api_key"];
+        }
+    }
 
     /// <exception cref="HttpRequestException">The body is too large.</exception>
     public static async Task<BastionRequest> OfAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
-        var body = request.Content is null ? "" : CurlScript.Pack(await request.Content.ReadAsByteArrayAsync(cancellation));
+        var body = "";
+        var type = "";
+        if (request.Content is not null)
+        {
+            body = CurlScript.Pack(await request.Content.ReadAsByteArrayAsync(cancellation));
+            type = request.Content.Headers.ContentType?.ToString() ?? "application/json";
+        }
+
         if (body.Length > CurlScript.MaxBodyCharacters)
             throw new HttpRequestException(
                 HttpRequestError.ConfigurationLimitExceeded,
-                $"the request's body is {body.Length} characters when packed; SSM takes {CurlScript.MaxBodyCharacters}: send fewer "
-                    + "documents at a time");
-        var type = request.Content is null ? "" : request.Content.Headers.ContentType?.ToString() ?? "application/json";
+                $"the request's body is {body.Length} characters when packed; "
+                    + $"SSM takes {CurlScript.MaxBodyCharacters}: send fewer documents at a time");
+
+        var call = request.Options.TryGetValue(CommandWay.Call, out var ownCall) ? ownCall : null;
+        var secret = request.Options.TryGetValue(SecretInBody.Key, out var inBody) ? inBody.Parameter : null;
         return new(request.Method, request.RequestUri!, type, body)
         {
-            Call = request.Options.TryGetValue(CommandWay.Call, out var call) ? call : null,
-            Secret = request.Options.TryGetValue(SecretInBody.Key, out var secret) ? secret.Parameter : null,
+            Call = call,
+            Secret = secret,
             AsksForVersion8 = AcceptHeader.AsksForVersion8(request),
         };
     }
 
-    public bool MayShareWith(BastionRequest other) =>
-        (Job, Secret, other.Job, other.Secret) is (null, null, null, null) && WasLate == other.WasLate && (!WasLate || Node == other.Node);
+    public bool MayShareWith(BastionRequest other)
+    {
+        if (NeedsOwnCommand || other.NeedsOwnCommand) return false;
+        if (WasLate != other.WasLate) return false;
+
+        return !WasLate || Node == other.Node;
+    }
 
     public JsonObject ToJson() => new()
     {
@@ -72,11 +97,14 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
 }
 
 /// <summary>What the script says about one request.</summary>
-/// <param name="Length">Bytes of the body, which follows the list of all answers.</param>
-/// <param name="Failure">Null when the node has answered.</param>
-internal sealed record BastionAnswer(int Length, int Status = 0, string Type = "", string? Failure = null, string? Why = null)
+/// <param name="Length">The size of the body in bytes. The body follows the list of all answers.</param>
+/// <param name="Failure">The kind of failure, or null when the node has answered.</param>
+internal sealed record BastionAnswer(
+    int Length, int Status = 0, string Type = "", string? Failure = null, string? Why = null)
 {
-    /// <summary>Stands for the answer to a request that is not sent. It has the shape of an error, so that every client shows it.</summary>
+    /// <summary>
+    /// Stands for the answer to a request that is not sent. It has the shape of an error, so every client shows it.
+    /// </summary>
     public static BastionAnswer KeyRefused { get; } = new(Length: 0, (int)HttpStatusCode.BadRequest, "application/json")
     {
         Body = """
@@ -97,11 +125,20 @@ internal sealed record BastionAnswer(int Length, int Status = 0, string Type = "
     {
         if (IsUnresolved) throw UnresolvedNames.Failure(request.RequestUri!, "on the bastion");
         if (Failure is not null)
-            throw new HttpRequestException(
-                Failure == ElasticsearchException.TypeUnreachable ? HttpRequestError.ConnectionError : HttpRequestError.ResponseEnded,
-                $"from the bastion: {Why}");
+        {
+            var isUnreachable = Failure == ElasticsearchException.TypeUnreachable;
+            var error = isUnreachable ? HttpRequestError.ConnectionError : HttpRequestError.ResponseEnded;
+            throw new HttpRequestException(error, $"from the bastion: {Why}");
+        }
+
         var content = new ReadOnlyMemoryContent(Body);
         if (MediaTypeHeaderValue.TryParse(Type, out var type)) content.Headers.ContentType = type;
-        return new((HttpStatusCode)Status) { RequestMessage = request, Content = content, Headers = { { CommandWay.Header, "true" } } };
+
+        return new((HttpStatusCode)Status)
+        {
+            RequestMessage = request,
+            Content = content,
+            Headers = { { CommandWay.Header, "true" } },
+        };
     }
 }

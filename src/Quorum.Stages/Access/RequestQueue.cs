@@ -5,12 +5,14 @@ namespace Quorum.Access;
 /// <summary>Gathers the requests that wait at the same time, so that they share a command.</summary>
 /// <param name="send">Returns an answer for each request, in their order.</param>
 internal sealed class RequestQueue(
-    Func<IReadOnlyList<BastionRequest>, CancellationToken, Task<IReadOnlyList<BastionAnswer>>> send, int concurrency, IClock clock)
+    Func<IReadOnlyList<BastionRequest>, CancellationToken, Task<IReadOnlyList<BastionAnswer>>> send,
+    int concurrency,
+    IClock clock)
 {
-    /// <summary>A command goes when no request has come for this long.</summary>
+    /// <summary>A command is sent when no request has come for this long.</summary>
     internal static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(11);
 
-    /// <summary>Each has a thread and a connection on a small machine.</summary>
+    /// <summary>Each request of a command takes a thread and a connection on the bastion, which is small.</summary>
     private const int MostRequests = 48;
 
     private const int MostPauses = 10;
@@ -19,7 +21,7 @@ internal sealed class RequestQueue(
     private readonly List<Waiting> _waiting = [];
     private bool _isGathering;
 
-    /// <summary>For a bastion that takes one request at a time.</summary>
+    /// <summary>Gives each request its own command, for a bastion that takes one request at a time.</summary>
     public bool SendsSingly { get; set; }
 
     /// <summary>A request that is cancelled before its command goes is never sent.</summary>
@@ -27,22 +29,21 @@ internal sealed class RequestQueue(
     {
         var waiting = new Waiting(request, new(TaskCreationOptions.RunContinuationsAsynchronously));
         await using var cancelled = cancellation.Register(() => waiting.Answer.TrySetCanceled(cancellation));
+
         lock (_waiting)
         {
             _waiting.Add(waiting);
             if (!_isGathering) _ = Task.Run(GatherAsync, CancellationToken.None);
             _isGathering = true;
         }
+
         return await waiting.Answer.Task;
     }
 
     private async Task GatherAsync()
     {
-        for (var (pauses, seen) = (0, -1); pauses < MostPauses && seen != _waiting.Count; pauses++)
-        {
-            seen = _waiting.Count;
-            await clock.Delay(Quiet, CancellationToken.None);
-        }
+        await WaitForQuietAsync();
+
         while (true)
         {
             await _places.WaitAsync();
@@ -52,44 +53,68 @@ internal sealed class RequestQueue(
         }
     }
 
+    private async Task WaitForQuietAsync()
+    {
+        var seen = -1;
+        for (var pauses = 0; pauses < MostPauses && seen != _waiting.Count; pauses++)
+        {
+            seen = _waiting.Count;
+            await clock.Delay(Quiet, CancellationToken.None);
+        }
+    }
+
     private (List<Waiting> Batch, bool IsLast) Take()
     {
         lock (_waiting)
         {
             _waiting.RemoveAll(each => each.Answer.Task.IsCompleted);
+
             var batch = _waiting.Take(1).ToList();
             foreach (var next in _waiting.Skip(1))
             {
-                var fits = batch.Count < MostRequests
-                    && batch.Append(next).Sum(each => each.Request.Characters) <= CurlScript.MaxBodyCharacters;
-                if (fits && !SendsSingly && next.Request.MayShareWith(batch[0].Request)) batch.Add(next);
+                if (MayJoin(batch, next)) batch.Add(next);
             }
+
             _waiting.RemoveAll(batch.Contains);
             _isGathering = _waiting.Count > 0;
             return (batch, !_isGathering);
         }
     }
 
+    private bool MayJoin(List<Waiting> batch, Waiting next)
+    {
+        if (batch.Count >= MostRequests) return false;
+
+        var characters = batch.Append(next).Sum(each => each.Request.Characters);
+        if (characters > CurlScript.MaxBodyCharacters) return false;
+
+        return !SendsSingly && next.Request.MayShareWith(batch[0].Request);
+    }
+
     private async Task SendAsync(List<Waiting> batch)
     {
         using var nobodyWaits = new CancellationTokenSource();
-        var sending = batch.Count == 0 ? Task.CompletedTask : AnswerAsync();
-        await Task.WhenAny(Task.WhenAll(batch.Select(each => each.Answer.Task)));
+        var sending = batch.Count == 0 ? Task.CompletedTask : AnswerAsync(batch, nobodyWaits.Token);
+
+        // WhenAny does not throw when a request has failed or was cancelled.
+        var allAnswered = Task.WhenAll(batch.Select(each => each.Answer.Task));
+        await Task.WhenAny(allAnswered);
+
         await nobodyWaits.CancelAsync();
         await sending;
         _places.Release();
+    }
 
-        async Task AnswerAsync()
+    private async Task AnswerAsync(List<Waiting> batch, CancellationToken nobodyWaits)
+    {
+        try
         {
-            try
-            {
-                var answers = await send([.. batch.Select(each => each.Request)], nobodyWaits.Token);
-                foreach (var (waiting, answer) in batch.Zip(answers)) waiting.Answer.TrySetResult(answer);
-            }
-            catch (Exception failure)
-            {
-                foreach (var waiting in batch) waiting.Answer.TrySetException(failure);
-            }
+            var answers = await send([.. batch.Select(each => each.Request)], nobodyWaits);
+            foreach (var (waiting, answer) in batch.Zip(answers)) waiting.Answer.TrySetResult(answer);
+        }
+        catch (Exception failure)
+        {
+            foreach (var waiting in batch) waiting.Answer.TrySetException(failure);
         }
     }
 

@@ -7,31 +7,44 @@ using Quorum.Infra.Components;
 namespace Quorum.Access;
 
 /// <summary>
-/// Connects to the cluster's hosts through the bastion, with one Session Manager tunnel for each host. A tunnel is opened when it is first
-/// needed, and again when it has broken. This class only makes connections, so it cannot send a request twice.
+/// Connects to the cluster's hosts through the bastion, with one Session Manager tunnel for each host. A tunnel is
+/// opened when it is first needed, and again when it has broken. This class only makes connections, so it cannot send a
+/// request twice.
 /// </summary>
-/// <param name="plugin">Null when this machine has none.</param>
+/// <param name="plugin">The Session Manager plugin, or null when this machine has none.</param>
 internal sealed class SessionTunnels(
-    IAmazonSimpleSystemsManagement ssm, BastionLookup bastion, SessionPlugin? plugin, string clusterName, IClock clock) : IDisposable
+    IAmazonSimpleSystemsManagement ssm,
+    BastionLookup bastion,
+    SessionPlugin? plugin,
+    string clusterName,
+    IClock clock) : IDisposable
 {
-    /// <summary>A node that is down must not cost a session for each try.</summary>
+    /// <summary>
+    /// A doubted tunnel is kept until it is this old, so that a node that is down does not cost a session for each try.
+    /// </summary>
     internal static readonly TimeSpan DoubtedIsKept = TimeSpan.FromSeconds(10);
 
-    /// <summary>AWS's quota for an account.</summary>
+    /// <summary>AWS lets an account start this many sessions in a second.</summary>
     private const int StartsPerSecond = 3;
 
-    /// <summary>How long a start counts against the quota. A timer can fire a few milliseconds early, so this is over a second.</summary>
+    /// <summary>
+    /// A start counts against the quota for this long. It is over a second, because a timer can fire a little early.
+    /// </summary>
     private static readonly TimeSpan StartCountsFor = TimeSpan.FromSeconds(1.1);
 
     private const int InstancesTried = 3;
     private static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(10);
 
-    /// <summary>A tunnel also fails for a proxy or a missing right, and RunCommand must not avoid a healthy bastion for that.</summary>
+    /// <summary>
+    /// Tunnels have their own lookup. A tunnel also fails because of a proxy or a missing right, and RunCommand must
+    /// not avoid a healthy bastion for that.
+    /// </summary>
     private readonly BastionLookup _ways = bastion.Separate();
 
     private readonly Dictionary<string, (Task<SessionTunnel> Tunnel, DateTimeOffset Since)> _hosts = [];
     private readonly List<SessionTunnel> _started = [];
-    private readonly SemaphoreSlim _starts = new(StartsPerSecond), _choosing = new(1);
+    private readonly SemaphoreSlim _starts = new(StartsPerSecond);
+    private readonly SemaphoreSlim _choosing = new(1);
     private readonly CancellationTokenSource _end = new();
     private bool _isChosen;
     private string? _whyNone;
@@ -41,19 +54,24 @@ internal sealed class SessionTunnels(
     /// <summary>True once a tunnel was open.</summary>
     public bool Work { get; private set; }
 
-    /// <summary>Of the plugins that run.</summary>
-    internal IReadOnlyList<int> ProcessIds => [.. Started().Where(tunnel => !tunnel.HasExited).Select(tunnel => tunnel.ProcessId)];
+    /// <summary>Lists the process ids of the plugins that are running.</summary>
+    internal IReadOnlyList<int> ProcessIds =>
+        [.. Started().Where(tunnel => !tunnel.HasExited).Select(tunnel => tunnel.ProcessId)];
 
-    /// <summary>Finds out whether tunnels work, by opening the first one. While no instance answers, the question stays open.</summary>
-    /// <param name="tell">Told once why they do not.</param>
+    /// <summary>
+    /// Finds out whether tunnels work, by opening the first one. While no instance answers, the question stays open.
+    /// </summary>
+    /// <param name="tell">Is called once with the reason, if tunnels do not work.</param>
     public async Task ChooseAsync(string host, Action<string> tell, CancellationToken cancellation)
     {
         await _choosing.WaitAsync(cancellation);
         try
         {
             if (_isChosen) return;
+
             await RequireAsync(host, cancellation);
-            _isChosen = Work = true;
+            Work = true;
+            _isChosen = true;
         }
         catch (NoTunnelException why)
         {
@@ -71,9 +89,13 @@ internal sealed class SessionTunnels(
         }
     }
 
-    /// <summary>Opens none: it goes by this machine's plugin, and by what <see cref="ChooseAsync"/> has found.</summary>
+    /// <summary>
+    /// Tells why there can be no tunnel, without opening one. It judges by this machine's plugin, and by what
+    /// <see cref="ChooseAsync"/> has found.
+    /// </summary>
     /// <returns>Null when nothing is known against a tunnel.</returns>
-    public async Task<string?> WhyNoneAsync(CancellationToken cancellation) => _whyNone ?? await RefusalAsync(cancellation);
+    public async Task<string?> WhyNoneAsync(CancellationToken cancellation) =>
+        _whyNone ?? await RefusalAsync(cancellation);
 
     /// <summary>Opens the tunnel to a host ahead of its first connection.</summary>
     /// <inheritdoc cref="ConnectAsync"/>
@@ -81,6 +103,7 @@ internal sealed class SessionTunnels(
     {
         var refusal = await RefusalAsync(cancellation);
         if (refusal is not null) throw new NoTunnelException(refusal);
+
         await TunnelAsync(host, broken: null).WaitAsync(cancellation);
     }
 
@@ -90,25 +113,35 @@ internal sealed class SessionTunnels(
     public async ValueTask<Stream> ConnectAsync(string host, CancellationToken cancellation)
     {
         var tunnel = await TunnelAsync(host, broken: null).WaitAsync(cancellation);
-        if (await tunnel.ConnectAsync(cancellation) is { } connection) return connection;
-        tunnel = await TunnelAsync(host, broken: tunnel).WaitAsync(cancellation);
-        return await tunnel.ConnectAsync(cancellation) ?? throw new NoTunnelException($"{SessionPlugin.Name} closed its port");
+        var connection = await tunnel.ConnectAsync(cancellation);
+        if (connection is not null) return connection;
+
+        var reopened = await TunnelAsync(host, broken: tunnel).WaitAsync(cancellation);
+        connection = await reopened.ConnectAsync(cancellation);
+        return connection ?? throw new NoTunnelException($"{SessionPlugin.Name} closed its port");
     }
 
     /// <summary>Ends all sessions and plugins, and waits for that.</summary>
-    public void Dispose() => Task.Run(async () =>
+    public void Dispose() => Task.Run(EndAllAsync).GetAwaiter().GetResult();
+
+    private async Task EndAllAsync()
     {
         AppDomain.CurrentDomain.ProcessExit -= OnExit;
         await _end.CancelAsync();
+
         Task opening;
         lock (_hosts) opening = Task.WhenAll(_hosts.Values.Select(host => host.Tunnel));
         await opening.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await Task.WhenAll(Started().Select(tunnel => tunnel.EndAsync()));
-    }).GetAwaiter().GetResult();
 
-    private async Task<string?> RefusalAsync(CancellationToken cancellation) => plugin is null
-        ? $"{SessionPlugin.Name} ({SessionPlugin.Supported} or newer) is not installed"
-        : await plugin.RefusalAsync(cancellation);
+        await Task.WhenAll(Started().Select(tunnel => tunnel.EndAsync()));
+    }
+
+    private async Task<string?> RefusalAsync(CancellationToken cancellation)
+    {
+        if (plugin is null) return $"{SessionPlugin.Name} ({SessionPlugin.Supported} or newer) is not installed";
+
+        return await plugin.RefusalAsync(cancellation);
+    }
 
     // A second Ctrl+C or SIGTERM ends the process without unwinding.
     private void OnExit(object? sender, EventArgs e) => Dispose();
@@ -125,22 +158,37 @@ internal sealed class SessionTunnels(
         {
             if (_end.IsCancellationRequested) throw new NoTunnelException("the command has ended");
             if (_hosts.Count == 0) AppDomain.CurrentDomain.ProcessExit += OnExit;
+
             var (known, since) = _hosts.GetValueOrDefault(host);
             if (known is { IsCompleted: false }) return known;
-            if (known is { IsCompletedSuccessfully: true, Result: var tunnel })
+            if (known is { IsCompletedSuccessfully: true })
             {
-                if (tunnel != broken && !tunnel.HasExited && !(tunnel.IsDoubted && clock.Now - since >= DoubtedIsKept)) return known;
+                var tunnel = known.Result;
+                if (tunnel != broken && IsUsable(tunnel, since)) return known;
+
                 tunnel.Retire();
             }
-            return (_hosts[host] = (Task.Run(() => OpenAsync(host)), clock.Now)).Tunnel;
+
+            var opening = Task.Run(() => OpenAsync(host));
+            _hosts[host] = (opening, clock.Now);
+            return opening;
         }
+    }
+
+    private bool IsUsable(SessionTunnel tunnel, DateTimeOffset since)
+    {
+        if (tunnel.HasExited) return false;
+
+        return !tunnel.IsDoubted || clock.Now - since < DoubtedIsKept;
     }
 
     private async Task<SessionTunnel> OpenAsync(string host)
     {
         for (var tried = 1; ; tried++)
         {
-            var instance = await (TunnelDocument.IsBalancer(host) ? _ways.FindBastionAsync(_end.Token) : _ways.FindAsync(_end.Token));
+            var instance = TunnelDocument.IsBalancer(host)
+                ? await _ways.FindBastionAsync(_end.Token)
+                : await _ways.FindAsync(_end.Token);
             try
             {
                 return await OpenAsync(instance, host);
@@ -152,7 +200,8 @@ internal sealed class SessionTunnels(
             catch (TimeoutException)
             {
                 _ways.IsSilent(instance);
-                throw await NotOpenedAsync($"the session with {instance} did not open within {Durations.Text(OpensWithin)}");
+                var limit = Durations.Text(OpensWithin);
+                throw await NotOpenedAsync($"the session with {instance} did not open within {limit}");
             }
             catch (NoTunnelException ended)
             {
@@ -165,7 +214,11 @@ internal sealed class SessionTunnels(
         }
     }
 
-    private async Task<NoTunnelException> NotOpenedAsync(string what) => new($"{what}; {await plugin!.NeedsAsync(_end.Token)}");
+    private async Task<NoTunnelException> NotOpenedAsync(string what)
+    {
+        var needs = await plugin!.NeedsAsync(_end.Token);
+        return new($"{what}; {needs}");
+    }
 
     private static string Explain(Exception failure, string document) => failure switch
     {
@@ -186,6 +239,7 @@ internal sealed class SessionTunnels(
             Reason = "quorum",
             Parameters = new() { [TunnelDocument.Host] = [host] },
         });
+
         SessionTunnel? tunnel = null;
         try
         {
@@ -195,12 +249,15 @@ internal sealed class SessionTunnels(
                 _started.RemoveAll(each => each.HasEnded);
                 _started.Add(tunnel);
             }
+
             await tunnel.Opened.WaitAsync(OpensWithin, _end.Token);
             return tunnel;
         }
         catch
         {
-            await (tunnel?.EndAsync() ?? TerminateAsync(session.SessionId));
+            if (tunnel is null) await TerminateAsync(session.SessionId);
+            else await tunnel.EndAsync();
+
             throw;
         }
     }
@@ -216,7 +273,8 @@ internal sealed class SessionTunnels(
         }
         finally
         {
-            _ = clock.Delay(StartCountsFor, CancellationToken.None).ContinueWith(_ => _starts.Release(), TaskScheduler.Default);
+            var counted = clock.Delay(StartCountsFor, CancellationToken.None);
+            _ = counted.ContinueWith(_ => _starts.Release(), TaskScheduler.Default);
         }
     }
 
@@ -227,8 +285,8 @@ internal sealed class SessionTunnels(
         {
             await ssm.TerminateSessionAsync(new TerminateSessionRequest { SessionId = sessionId }, limit.Token);
         }
-        catch (Exception e) when (e is AmazonServiceException or AmazonClientException or HttpRequestException or IOException
-            or OperationCanceledException)
+        catch (Exception e) when (e is AmazonServiceException or AmazonClientException or HttpRequestException
+            or IOException or OperationCanceledException)
         {
             // The tunnel ends with the plugin, and the session after its idle time.
         }

@@ -5,14 +5,20 @@ using Quorum.Settings;
 
 namespace Quorum.Aws;
 
-/// <summary>One request to CloudWatch. Our two calls do without the SDK's package, which a feed may lack.</summary>
+/// <summary>Sends a request to CloudWatch without the SDK's package, which a NuGet feed may lack.</summary>
 internal static class CloudWatchCall
 {
-    private const string Service = "monitoring", Target = "GraniteServiceVersion20100801";
+    private const string Service = "monitoring";
+    private const string Target = "GraniteServiceVersion20100801";
 
-    /// <summary>Fails as <see cref="AwsFailures.Classify"/> does.</summary>
-    public static Task<JsonNode> SendAsync(QuorumSettings settings, string operation, JsonObject asked, CancellationToken cancellation) =>
-        AwsFailures.Classify($"cloudwatch:{operation}", async () =>
+    /// <summary>Sends one request. It fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    public static Task<JsonNode> SendAsync(
+        QuorumSettings settings, string operation, JsonObject asked, CancellationToken cancellation) =>
+        AwsFailures.Classify(
+            $"cloudwatch:{operation}", () => PostAsync(settings, operation, asked, cancellation), cancellation);
+
+    private static async Task<JsonNode> PostAsync(
+        QuorumSettings settings, string operation, JsonObject asked, CancellationToken cancellation)
     {
         using var aws = new AwsClients(settings);
         using var http = aws.Signed(Service);
@@ -21,17 +27,21 @@ internal static class CloudWatchCall
             Content = new StringContent(asked.ToJsonString(), new MediaTypeHeaderValue("application/x-amz-json-1.0")),
         };
         request.Headers.Add("X-Amz-Target", $"{Target}.{operation}");
+
         using var answer = await http.SendAsync(request, cancellation);
         var text = await answer.Content.ReadAsStringAsync(cancellation);
-        // From a proxy, say.
-        if (!text.StartsWith('{')) throw new AmazonClientException($"HTTP {(int)answer.StatusCode} without an answer of CloudWatch's");
+
+        // A proxy, for example, answers with a page of its own.
+        if (!text.StartsWith('{'))
+            throw new AmazonClientException($"HTTP {(int)answer.StatusCode} without an answer of CloudWatch's");
+
         var json = JsonNode.Parse(text)!;
-        return answer.IsSuccessStatusCode
-            ? json
-            : throw new AmazonServiceException($"{json["message"] ?? json["Message"]}")
-            {
-                ErrorCode = $"{json["__type"]}".Split('#')[^1],
-                StatusCode = answer.StatusCode,
-            };
-    }, cancellation);
+        if (answer.IsSuccessStatusCode) return json;
+
+        throw new AmazonServiceException($"{json["message"] ?? json["Message"]}")
+        {
+            ErrorCode = $"{json["__type"]}".Split('#')[^1],
+            StatusCode = answer.StatusCode,
+        };
+    }
 }

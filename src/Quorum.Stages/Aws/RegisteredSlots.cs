@@ -4,22 +4,26 @@ using Quorum.Rollout;
 namespace Quorum.Aws;
 
 /// <summary>
-/// Knows which slots have a name in the private zone. The VPC's resolver remembers for a while that a name is missing, so nobody may ask
-/// for one too early. A slot writes its name before it starts its ECS agent, and the name outlives the instance.
+/// Knows which slots have a name in the private zone. The VPC's resolver remembers for a while that a name is missing,
+/// so nobody may ask for one too early. A slot writes its name before it starts its ECS agent, and the name outlives
+/// the instance.
 /// </summary>
 internal sealed class RegisteredSlots(EcsClusterReader cluster)
 {
     private readonly ConcurrentDictionary<string, bool> _seen = new(StringComparer.Ordinal);
     private bool _mayNotAsk;
 
-    /// <returns>Those that have registered with ECS, in the given order. All of them when ECS does not tell.</returns>
+    /// <returns>The slots that have registered with ECS, in the given order, or all when ECS does not tell.</returns>
     public async Task<IReadOnlyList<string>> AmongAsync(IReadOnlyList<string> slots, CancellationToken cancellation)
     {
         if (_mayNotAsk || slots.All(_seen.ContainsKey)) return slots;
+
         return await AwsFailures.OrElse(Unread, async () =>
         {
             var instances = await cluster.InstancesAsync(cancellation);
-            foreach (var slot in instances.Select(EcsClusterReader.SlotOf).OfType<string>()) _seen[slot] = true;
+            var registered = instances.Select(EcsClusterReader.SlotOf).OfType<string>();
+            foreach (var slot in registered) _seen[slot] = true;
+
             return (IReadOnlyList<string>)[.. slots.Where(_seen.ContainsKey)];
         });
 

@@ -8,8 +8,8 @@ using Amazon.SimpleSystemsManagement.Model;
 namespace Quorum.Aws;
 
 /// <summary>
-/// Keeps the SDK from repeating a call that must not run twice. The SDK's own settings hold for a whole client, and would also end the
-/// retries after throttling, which are safe. A call that is not listed here is sent once.
+/// Keeps the SDK from repeating a call that must not run twice. The SDK's own settings hold for a whole client, and
+/// would also end the retries after throttling, which are safe. A call that is not listed here is sent once.
 /// </summary>
 internal sealed class SafeRetries : PipelineHandler
 {
@@ -17,7 +17,8 @@ internal sealed class SafeRetries : PipelineHandler
 
     public static void AddTo(RuntimePipeline pipeline)
     {
-        pipeline.Handlers.OfType<RetryHandler>().Single().RetryPolicy.ThrottlingErrorCodes.Add(AwsFailures.WriteConflict);
+        var retries = pipeline.Handlers.OfType<RetryHandler>().Single();
+        retries.RetryPolicy.ThrottlingErrorCodes.Add(AwsFailures.WriteConflict);
         pipeline.AddHandlerAfter<RetryHandler>(new SafeRetries());
     }
 
@@ -28,22 +29,26 @@ internal sealed class SafeRetries : PipelineHandler
         {
             return await base.InvokeAsync<T>(executionContext);
         }
-        catch (Exception e) when (!IsIdempotent(call.OriginalRequest) && MayHaveRun(e) && !call.CancellationToken.IsCancellationRequested)
+        catch (Exception e) when (MustNotRepeat(call, e))
         {
-            // Without a status and an inner exception: those are what the SDK retries by.
-            throw new AmazonServiceException($"{call.RequestName[..^"Request".Length]} may or may not have been carried out: {e.Message}")
+            // The exception has no status and no inner exception, because the SDK decides on a retry by those.
+            var operation = call.RequestName[..^"Request".Length];
+            throw new AmazonServiceException($"{operation} may or may not have been carried out: {e.Message}")
             {
                 ErrorCode = "OutcomeUnknown",
             };
         }
     }
 
+    private static bool MustNotRepeat(IRequestContext call, Exception failure) =>
+        !IsIdempotent(call.OriginalRequest) && MayHaveRun(failure) && !call.CancellationToken.IsCancellationRequested;
+
     private static bool IsIdempotent(AmazonWebServiceRequest request) => request switch
     {
         UpdateServiceRequest update => update.ForceNewDeployment != true,
-        PutLifecyclePolicyRequest or PutImageTagMutabilityRequest or PutImageScanningConfigurationRequest or BatchDeleteImageRequest
-            or DeleteServiceRequest or TerminateSessionRequest => true,
-        // A repetition is told that its work is done, and the callers expect that.
+        PutLifecyclePolicyRequest or PutImageTagMutabilityRequest or PutImageScanningConfigurationRequest
+            or BatchDeleteImageRequest or DeleteServiceRequest or TerminateSessionRequest => true,
+        // AWS answers a repeated call with "already done", and the callers expect that.
         PutParameterRequest or DeleteParameterRequest or CreateServiceRequest or PutImageRequest
             or Amazon.CloudWatchLogs.Model.CreateLogStreamRequest => true,
         _ => Reading.Any(verb => request.GetType().Name.StartsWith(verb, StringComparison.Ordinal)),
@@ -53,8 +58,9 @@ internal sealed class SafeRetries : PipelineHandler
     {
         AmazonServiceException answer => answer.StatusCode
             is < HttpStatusCode.BadRequest or HttpStatusCode.RequestTimeout or >= HttpStatusCode.InternalServerError,
-        HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError } => false,
-        // Missing credentials, for example.
+        HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError } => false,
+        HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError } => false,
+        // The SDK failed before it sent the call, for example because it has no credentials.
         AmazonClientException => false,
         _ => true,
     };

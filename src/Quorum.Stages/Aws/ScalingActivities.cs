@@ -5,7 +5,7 @@ using Amazon.Runtime;
 namespace Quorum.Aws;
 
 /// <summary>What an Auto Scaling group did, or tried to do.</summary>
-/// <param name="Status">As AWS names it, e.g. <c>Successful</c>, <c>InProgress</c> or <c>Failed</c>.</param>
+/// <param name="Status">AWS's name for the status, such as <c>Successful</c> or <c>Failed</c>.</param>
 /// <param name="Text">AWS's reason for a failure, and otherwise its description of the activity.</param>
 internal sealed record ScalingActivity(string Status, string Text)
 {
@@ -14,15 +14,16 @@ internal sealed record ScalingActivity(string Status, string Text)
     public override string ToString() => $"{Status}: {Text.TrimEnd('.')}";
 }
 
-/// <summary>Our one call to Auto Scaling. It does without the SDK's package, which a feed may lack.</summary>
-/// <param name="http">Signs for <see cref="Service"/>, and has its address.</param>
+/// <summary>Makes Quorum's one call to Auto Scaling, without the SDK's package, which a NuGet feed may lack.</summary>
+/// <param name="http">A client that signs for <see cref="Service"/>, and has its address.</param>
 internal sealed class ScalingActivities(HttpClient http)
 {
     public const string Service = "autoscaling";
 
-    private const string Operation = "DescribeScalingActivities", ApiVersion = "2011-01-01";
+    private const string Operation = "DescribeScalingActivities";
+    private const string ApiVersion = "2011-01-01";
 
-    /// <summary>Fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    /// <summary>Reads the group's last activity. It fails as <see cref="AwsFailures.Classify"/> does.</summary>
     /// <returns>Null when the group has done nothing in the six weeks that AWS remembers.</returns>
     public Task<ScalingActivity?> LastAsync(string group, CancellationToken cancellation) =>
         AwsFailures.Classify($"{Service}:{Operation}", () => AskAsync(group, cancellation), cancellation);
@@ -30,7 +31,12 @@ internal sealed class ScalingActivities(HttpClient http)
     private async Task<ScalingActivity?> AskAsync(string group, CancellationToken cancellation)
     {
         using var form = new FormUrlEncodedContent(
-            [new("Action", Operation), new("Version", ApiVersion), new("AutoScalingGroupName", group), new("MaxRecords", "1")]);
+        [
+            new("Action", Operation),
+            new("Version", ApiVersion),
+            new("AutoScalingGroupName", group),
+            new("MaxRecords", "1"),
+        ]);
         using var response = await http.PostAsync("", form, cancellation);
         var answer = Parse(await response.Content.ReadAsStringAsync(cancellation));
 
@@ -48,8 +54,9 @@ internal sealed class ScalingActivities(HttpClient http)
         var last = activities.Elements().FirstOrDefault();
         if (last is null) return null;
 
+        var status = Find(last, "StatusCode")?.Value ?? "";
         var text = Find(last, "StatusMessage") ?? Find(last, "Description");
-        return new(Find(last, "StatusCode")?.Value ?? "", text?.Value.ReplaceLineEndings(" ") ?? "");
+        return new(status, text?.Value.ReplaceLineEndings(" ") ?? "");
     }
 
     private static XElement? Parse(string text)

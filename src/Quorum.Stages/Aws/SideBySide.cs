@@ -2,11 +2,12 @@ namespace Quorum.Aws;
 
 internal static class SideBySide
 {
-    /// <summary>Far below the rate that ECS allows an account.</summary>
+    /// <summary>This many reads stay far below the rate that ECS allows an account.</summary>
     private const int ReadsAtOnce = 8;
 
     /// <returns>The answers, in the order of the items.</returns>
-    public static async Task<TRead[]> ReadAsync<T, TRead>(IEnumerable<T> items, Func<T, Task<TRead>> read, CancellationToken cancellation)
+    public static async Task<TRead[]> ReadAsync<T, TRead>(
+        IEnumerable<T> items, Func<T, Task<TRead>> read, CancellationToken cancellation)
     {
         var all = items.ToList();
         var results = new TRead[all.Count];

@@ -4,8 +4,8 @@ using Amazon.Runtime.Credentials;
 namespace Quorum.Aws;
 
 /// <summary>
-/// The SDK's default credentials. Each provider fails with an exception of its own, which looks like a lost connection or a missing right.
-/// Here they all become a <see cref="NoCredentialsException"/>.
+/// Wraps the SDK's default credentials. Each provider fails with an exception of its own, which looks like a lost
+/// connection or a missing right. Here they all become a <see cref="NoCredentialsException"/>.
 /// </summary>
 internal sealed class UserCredentials : AWSCredentials
 {
@@ -15,7 +15,8 @@ internal sealed class UserCredentials : AWSCredentials
     {
         try
         {
-            return await (await DefaultAWSCredentialsIdentityResolver.GetCredentialsAsync()).GetCredentialsAsync();
+            var credentials = await DefaultAWSCredentialsIdentityResolver.GetCredentialsAsync();
+            return await credentials.GetCredentialsAsync();
         }
         // A network that failed while credentials were renewed is no reason to log in again.
         catch (Exception failure) when (failure is not (OperationCanceledException or HttpRequestException))

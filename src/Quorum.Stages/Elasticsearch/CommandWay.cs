@@ -3,11 +3,11 @@ using System.Text.Json.Nodes;
 namespace Quorum.Elasticsearch;
 
 /// <summary>Work that the bastion does in the place of a request.</summary>
-/// <param name="Name">Of its script.</param>
+/// <param name="Name">The name of the job's script.</param>
 /// <param name="Limit">How long it may take.</param>
 internal sealed record BastionJob(string Name, JsonObject Order, TimeSpan Limit);
 
-/// <summary>What a client and the access by RunCommand tell each other. The other ways of access ignore it.</summary>
+/// <summary>Passes facts between a client and the access by RunCommand. The other ways of access ignore it.</summary>
 internal sealed class CommandWay
 {
     /// <summary>Marks each answer that came by RunCommand.</summary>
@@ -16,6 +16,6 @@ internal sealed class CommandWay
     /// <summary>Marks a request of Quorum's own: no person has asked for what its answer may quote.</summary>
     public static readonly HttpRequestOptionsKey<ElasticsearchCall> Call = new("quorum.call");
 
-    /// <summary>Known after the first answer.</summary>
+    /// <summary>Tells whether requests go by RunCommand. That is known only after the first answer.</summary>
     public bool IsUsed { get; set; }
 }

@@ -4,12 +4,19 @@ using System.Text.Json.Nodes;
 namespace Quorum.Elasticsearch;
 
 /// <summary>An API key as the cluster lists it: without its secret.</summary>
-/// <param name="Username">Its owner, who may be long gone.</param>
-/// <param name="Creation">Milliseconds since 1970, like the expiration.</param>
+/// <param name="Username">The key's owner, who may have been deleted long ago.</param>
+/// <param name="Creation">The time in milliseconds since 1970. The expiration has the same unit.</param>
 internal sealed record ApiKeyInfo(
-    string Id, string Username, long Creation, bool Invalidated, string? Name = null, long? Expiration = null, JsonObject? Metadata = null)
+    string Id,
+    string Username,
+    long Creation,
+    bool Invalidated,
+    string? Name = null,
+    long? Expiration = null,
+    JsonObject? Metadata = null)
 {
-    public DateTimeOffset? Expires => Expiration is { } millis ? DateTimeOffset.FromUnixTimeMilliseconds(millis) : null;
+    public DateTimeOffset? Expires =>
+        Expiration is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(Expiration.Value);
 
     public bool WorksAt(DateTimeOffset time) => !Invalidated && (Expires is null || Expires > time);
 }
@@ -17,16 +24,16 @@ internal sealed record ApiKeyInfo(
 /// <summary>An API key with its secret, which Elasticsearch tells only once.</summary>
 internal sealed record NewApiKey(string Id, string ApiKey)
 {
-    /// <summary>Without the secret, so that no log can show it.</summary>
+    /// <summary>Leaves out the secret, so that no log can show it.</summary>
     public override string ToString() => Id;
 }
 
-// API keys.
+// This part lists, creates, updates and invalidates API keys.
 public sealed partial class ElasticsearchClient
 {
     private const string ApiKeyPath = "/_security/api_key";
 
-    /// <summary>Everybody's keys. Invalidated and expired ones are listed for another week.</summary>
+    /// <summary>Lists the keys of all users. Invalidated and expired ones are listed for another week.</summary>
     internal async Task<IReadOnlyList<ApiKeyInfo>> ApiKeysAsync(CancellationToken cancellation)
     {
         string[] fields = ["id", "name", "username", "creation", "expiration", "invalidated", "metadata"];
@@ -37,8 +44,8 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>Makes a key that this client's user owns. The call is never repeated.</summary>
-    /// <param name="roles">Role name → rights. The key has no others.</param>
-    /// <param name="days">Null: it does not expire.</param>
+    /// <param name="roles">The rights of each role, by its name. The key has no other rights.</param>
+    /// <param name="days">The key's lifetime, or null for a key that does not expire.</param>
     internal Task<NewApiKey> CreateApiKeyAsync(
         string name, JsonObject roles, JsonObject metadata, int? days, CancellationToken cancellation)
     {
@@ -46,17 +53,23 @@ public sealed partial class ElasticsearchClient
         body["name"] = name;
         if (days is not null) body["expiration"] = $"{days}d";
 
-        return SendAsync<NewApiKey>(new(HttpMethod.Post, ApiKeyPath, MayRepeat: false) { Body = Json(body) }, cancellation);
+        var call = new ElasticsearchCall(HttpMethod.Post, ApiKeyPath, MayRepeat: false) { Body = Json(body) };
+        return SendAsync<NewApiKey>(call, cancellation);
     }
 
-    /// <summary>Replaces the rights of a key that this client's user owns. Its secret stays. Needs Elasticsearch 8.4.</summary>
+    /// <summary>
+    /// Replaces the rights of a key that this client's user owns. Its secret stays. This needs Elasticsearch 8.4.
+    /// </summary>
     internal Task UpdateApiKeyAsync(string id, JsonObject roles, JsonObject metadata, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Put, $"{ApiKeyPath}/{Escape(id)}", ApiKeyBody(roles, metadata), cancellation);
 
     /// <summary>Ends these keys on all nodes. One that is unknown or has ended is no error.</summary>
-    internal Task InvalidateApiKeysAsync(IReadOnlyCollection<string> ids, CancellationToken cancellation) => ids.Count == 0
-        ? Task.CompletedTask
-        : InvalidateAsync(new() { ["ids"] = JsonSerializer.SerializeToNode(ids) }, cancellation);
+    internal Task InvalidateApiKeysAsync(IReadOnlyCollection<string> ids, CancellationToken cancellation)
+    {
+        if (ids.Count == 0) return Task.CompletedTask;
+
+        return InvalidateAsync(new() { ["ids"] = JsonSerializer.SerializeToNode(ids) }, cancellation);
+    }
 
     /// <summary>Ends every key that this user owns. Disabling or deleting the user does not.</summary>
     internal Task InvalidateApiKeysOfAsync(string user, CancellationToken cancellation) =>
@@ -64,13 +77,19 @@ public sealed partial class ElasticsearchClient
 
     private async Task InvalidateAsync(JsonObject choice, CancellationToken cancellation)
     {
-        var call = new ElasticsearchCall(HttpMethod.Delete, ApiKeyPath) { Body = Json(choice), ReadsItself = [PartialAnswer.ErrorCount] };
+        var call = new ElasticsearchCall(HttpMethod.Delete, ApiKeyPath)
+        {
+            Body = Json(choice),
+            ReadsItself = [PartialAnswer.ErrorCount],
+        };
         var answer = await _transport.SendAsync(call, cancellation);
 
         // The keys that Elasticsearch could not end are counted inside a 200.
         var failed = Parse<WireInvalidation>(answer).ErrorCount;
         if (failed == 0) return;
-        throw new ElasticsearchException(answer.Call, answer.Node, null, "not_invalidated", $"{failed} of the API keys still work");
+
+        throw new ElasticsearchException(
+            answer.Call, answer.Node, null, "not_invalidated", $"{failed} of the API keys still work");
     }
 
     private static JsonObject ApiKeyBody(JsonObject roles, JsonObject metadata)

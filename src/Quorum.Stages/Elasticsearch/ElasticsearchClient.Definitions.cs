@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Elasticsearch;
 
-// Templates, policies, pipelines and the like, in Elasticsearch's own JSON.
+// This part reads and writes templates, policies, pipelines and the like, in Elasticsearch's own JSON.
 public sealed partial class ElasticsearchClient
 {
     /// <returns>Empty when there are none; null when this Elasticsearch has no such API.</returns>
@@ -17,23 +17,31 @@ public sealed partial class ElasticsearchClient
         {
             return [];
         }
-        // 7.x answers 500 while security is off.
-        catch (ElasticsearchException e) when ((int?)e.Status is 400 or 405 || e.Reason.Contains("xpack.security.enabled"))
+        catch (ElasticsearchException e) when (MeansNoSuchApi(e))
         {
             return null;
         }
     }
 
-    internal async Task<JsonObject> PersistentSettingsAsync(CancellationToken cancellation) =>
-        (await GetAsync<JsonObject>("/_cluster/settings?flat_settings=true", cancellation))["persistent"]?.AsObject() ?? [];
+    // Elasticsearch 7 answers 500 while security is off.
+    private static bool MeansNoSuchApi(ElasticsearchException failure) =>
+        failure.Status is HttpStatusCode.BadRequest or HttpStatusCode.MethodNotAllowed
+        || failure.Reason.Contains("xpack.security.enabled");
+
+    internal async Task<JsonObject> PersistentSettingsAsync(CancellationToken cancellation)
+    {
+        var settings = await GetAsync<JsonObject>("/_cluster/settings?flat_settings=true", cancellation);
+        return settings["persistent"]?.AsObject() ?? [];
+    }
 
     /// <summary>Has a template or a pipeline checked as if it were put. Nothing is stored.</summary>
     internal Task SimulateAsync(string api, JsonObject body, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, $"{api}/_simulate", body, cancellation);
 
-    /// <param name="body">Null deletes it.</param>
-    /// <returns>What a simulated node says that it only stores.</returns>
-    internal async Task<IReadOnlyList<string>> DefineAsync(string path, JsonObject? body, CancellationToken cancellation)
+    /// <param name="body">The definition, or null to delete it.</param>
+    /// <returns>A simulated node's warnings about what it only stores and does not act on.</returns>
+    internal async Task<IReadOnlyList<string>> DefineAsync(
+        string path, JsonObject? body, CancellationToken cancellation)
     {
         const string simulated = "299 Quorum ";
         if (body is null)
@@ -41,6 +49,7 @@ public sealed partial class ElasticsearchClient
             await DeleteAsync(path, cancellation);
             return [];
         }
+
         var answer = await _transport.SendAsync(new(HttpMethod.Put, path) { Body = Json(body) }, cancellation);
         var said = answer.Warnings.Where(header => header.StartsWith(simulated, StringComparison.Ordinal));
         return [.. said.Select(header => header[simulated.Length..].Trim('"'))];

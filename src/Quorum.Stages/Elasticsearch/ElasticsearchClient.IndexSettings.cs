@@ -2,13 +2,15 @@ using System.Text.Json;
 
 namespace Quorum.Elasticsearch;
 
-// The settings of all indices. Elasticsearch has deprecated reading a system index through _settings, but not through the cluster state.
-// That costs the node more, because it also renders the mappings. So it is used only for names that begin with a dot.
+// This part reads the settings of all indices. Elasticsearch has deprecated reading a system index through _settings,
+// but not through the cluster state. The state costs the node more, because it also renders the mappings. So it is used
+// only for names that begin with a dot.
 public sealed partial class ElasticsearchClient
 {
     private const string AllFlat = "flat_settings=true&expand_wildcards=all";
     private const string PlainIndicesPath = $"/*,-.*/_settings?{AllFlat}";
-    private const string DottedIndicesPath = $"/_cluster/state/metadata/.*?{AllFlat}&filter_path=metadata.indices.*.settings";
+    private const string DottedIndicesPath =
+        $"/_cluster/state/metadata/.*?{AllFlat}&filter_path=metadata.indices.*.settings";
 
     public async Task<IReadOnlyList<IndexSettings>> IndexSettingsAsync(CancellationToken cancellation)
     {

@@ -1,10 +1,11 @@
 namespace Quorum.Elasticsearch;
 
-// The master's queue, as far as Quorum's own users may see it.
+// This part reads the master's queue, as far as Quorum's own users may see it.
 public sealed partial class ElasticsearchClient
 {
     /// <summary>
-    /// Reads the cluster's health, not the queue itself. The right to the queue includes the running tasks, which show documents.
+    /// Reads the cluster's health, not the queue itself. The right to the queue includes the running tasks, which show
+    /// documents.
     /// </summary>
     /// <returns>The task that has waited longest; nothing when the queue is empty.</returns>
     internal async Task<IReadOnlyList<PendingTask>> OldestPendingTaskAsync(CancellationToken cancellation)

@@ -4,8 +4,11 @@ using System.Text.Json.Nodes;
 namespace Quorum.Elasticsearch;
 
 /// <summary>What a snapshot holds. Elasticsearch does not tell the settings of its indices.</summary>
-/// <param name="Version">From 8.11 on the releases that share its format, e.g. <c>8.16.0-8.16.6</c>, or that format's number.</param>
-/// <param name="Indices">Also those of data streams and features.</param>
+/// <param name="Version">
+/// The version that wrote it. From 8.11 on, this names the releases that share its format, such as
+/// <c>8.16.0-8.16.6</c>, or that format's number.
+/// </param>
+/// <param name="Indices">All its indices, including those of data streams and features.</param>
 public sealed record SnapshotContent(string Snapshot, string State, IReadOnlyList<string> Indices, string Version = "")
 {
     public long StartTimeInMillis { get; init; }
@@ -31,12 +34,14 @@ public sealed record FeatureState(string FeatureName, IReadOnlyList<string> Indi
 
 public sealed record SnapshotFailure(string Index);
 
-/// <param name="SizeInBytes">Of the primaries.</param>
+/// <param name="SizeInBytes">The size of the primaries.</param>
 public sealed record IndexDetail(int ShardCount, long SizeInBytes);
 
 /// <summary>What one call restores.</summary>
 /// <param name="Names">Indices and data streams.</param>
-/// <param name="As">The new name, with <c>$1</c> for the old one. Such a copy has no aliases and no lifecycle policy.</param>
+/// <param name="As">
+/// The new name, with <c>$1</c> for the old one. A renamed copy has no aliases and no lifecycle policy.
+/// </param>
 public sealed record RestoreOrder(IReadOnlyList<string> Names, string? As = null)
 {
     public IReadOnlyList<string> Features { get; init; } = [];
@@ -47,15 +52,17 @@ public sealed record RestoreOrder(IReadOnlyList<string> Names, string? As = null
     internal IReadOnlyList<string> Ignored { get; init; } = [];
 }
 
-// Restoring from a snapshot.
+// This part restores from a snapshot.
 public sealed partial class ElasticsearchClient
 {
-    /// <param name="snapshot">Null: all, without the sizes of their indices.</param>
+    /// <param name="snapshot">A snapshot's name. Null lists all snapshots, without the sizes of their indices.</param>
     public async Task<IReadOnlyList<SnapshotContent>> SnapshotContentsAsync(
         string repository, string? snapshot, CancellationToken cancellation)
     {
         var which = snapshot is null ? "_all?ignore_unavailable=true" : $"{Escape(snapshot)}?index_details=true";
-        return (await GetAsync<WireContents>($"/_snapshot/{Escape(repository)}/{which}", cancellation, RepositoryTime)).Snapshots;
+        var path = $"/_snapshot/{Escape(repository)}/{which}";
+        var contents = await GetAsync<WireContents>(path, cancellation, RepositoryTime);
+        return contents.Snapshots;
     }
 
     /// <summary>Starts a restore. Elasticsearch accepts all of it or nothing.</summary>
@@ -74,8 +81,10 @@ public sealed partial class ElasticsearchClient
             body["rename_pattern"] = "^(.+)$";
             body["rename_replacement"] = order.As;
         }
+
         string[] ignored = order.As is null ? [.. order.Ignored] : ["index.lifecycle.name", .. order.Ignored];
         if (ignored.Length > 0) body["ignore_index_settings"] = JsonSerializer.SerializeToNode(ignored);
+
         return StartAsync(HttpMethod.Post, repository, snapshot, "/_restore", body, cancellation);
     }
 
@@ -83,17 +92,23 @@ public sealed partial class ElasticsearchClient
     public Task DeleteRepositoryAsync(string name, CancellationToken cancellation) =>
         DeleteAsync($"/_snapshot/{Escape(name)}", cancellation);
 
-    /// <summary>Of all indices, aliases and data streams, also closed and hidden ones.</summary>
-    public async Task<IReadOnlySet<string>> NamesInUseAsync(CancellationToken cancellation) =>
-        (await GetAsync<Dictionary<string, List<WireName>>>("/_resolve/index/*?expand_wildcards=all", cancellation))
-            .SelectMany(kind => kind.Value).Select(each => each.Name).ToHashSet();
+    /// <summary>Returns the names of all indices, aliases and data streams, including closed and hidden ones.</summary>
+    public async Task<IReadOnlySet<string>> NamesInUseAsync(CancellationToken cancellation)
+    {
+        const string path = "/_resolve/index/*?expand_wildcards=all";
+        var byKind = await GetAsync<Dictionary<string, List<WireName>>>(path, cancellation);
+        return byKind.SelectMany(kind => kind.Value).Select(each => each.Name).ToHashSet();
+    }
 
-    /// <summary>Bytes that the recoveries under way have copied, by index.</summary>
-    public async Task<ILookup<string, long>> RecoveredBytesAsync(CancellationToken cancellation) =>
-        (await GetAsync<List<WireRecovery>>("/_cat/recovery?format=json&active_only=true&bytes=b&h=index,bytes_recovered", cancellation))
-            .ToLookup(each => each.Index, each => each.BytesRecovered);
+    /// <summary>Returns the bytes that the running recoveries have copied, by index.</summary>
+    public async Task<ILookup<string, long>> RecoveredBytesAsync(CancellationToken cancellation)
+    {
+        const string path = "/_cat/recovery?format=json&active_only=true&bytes=b&h=index,bytes_recovered";
+        var recoveries = await GetAsync<List<WireRecovery>>(path, cancellation);
+        return recoveries.ToLookup(each => each.Index, each => each.BytesRecovered);
+    }
 
-    /// <summary>Why no node has this copy, in Elasticsearch's words.</summary>
+    /// <summary>Tells why no node has this copy, in Elasticsearch's words.</summary>
     public async Task<string> WhyUnassignedAsync(ShardCopy copy, CancellationToken cancellation)
     {
         var said = await ExplainAsync(copy.Index, copy.Shard, copy.Primary, cancellation);
@@ -101,13 +116,15 @@ public sealed partial class ElasticsearchClient
                        from decider in node["deciders"] as JsonArray ?? []
                        where $"{decider["decision"]}" == "NO" && $"{decider["decider"]}" != "restore_in_progress"
                        select decider["explanation"];
-        return $"{refusals.FirstOrDefault() ?? said["unassigned_info"]?["details"] ?? said["allocate_explanation"]}".Split('\n')[0];
+        var reason = refusals.FirstOrDefault() ?? said["unassigned_info"]?["details"] ?? said["allocate_explanation"];
+        return $"{reason}".Split('\n')[0];
     }
 
     private Task<JsonObject> ExplainAsync(string index, int shard, bool primary, CancellationToken cancellation)
     {
         var body = new JsonObject { ["index"] = index, ["shard"] = shard, ["primary"] = primary };
-        return SendAsync<JsonObject>(new(HttpMethod.Post, "/_cluster/allocation/explain") { Body = Json(body) }, cancellation);
+        var call = new ElasticsearchCall(HttpMethod.Post, "/_cluster/allocation/explain") { Body = Json(body) };
+        return SendAsync<JsonObject>(call, cancellation);
     }
 
     private sealed record WireContents(List<SnapshotContent> Snapshots);

@@ -6,12 +6,13 @@ using Quorum.Rollout;
 namespace Quorum.Elasticsearch;
 
 /// <summary>
-/// Finds a node that may speak for the cluster. A node that has not joined answers many calls too: with itself as the only node, or
-/// with 401.
+/// Finds a node that may speak for the cluster. A node that has not joined answers many calls too: with itself as the
+/// only node, or with 401.
 /// </summary>
 internal sealed class MemberFinder(ElasticsearchTransport transport, IClock clock)
 {
-    private const string OwnView = "/_cluster/state/master_node,nodes?local=true&filter_path=cluster_uuid,master_node,nodes.*.name";
+    private const string OwnView =
+        "/_cluster/state/master_node,nodes?local=true&filter_path=cluster_uuid,master_node,nodes.*.name";
 
     private readonly Lock _lock = new();
     private Task<NodeSurvey>? _survey;
@@ -22,33 +23,46 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
 
     private int Count => transport.Nodes.Count;
 
-    /// <summary>Calls share a survey. One that found a member is kept for a while, or until that member is doubted.</summary>
+    /// <summary>
+    /// Returns a survey that calls share. One that found a member is kept for a while, or until that member is doubted.
+    /// </summary>
     /// <param name="doubted">A node whose answer was of no use.</param>
     public Task<NodeSurvey> FindAsync(int? doubted, CancellationToken cancellation)
     {
         lock (_lock)
         {
             var member = _survey is { IsCompletedSuccessfully: true } ? _survey.Result.Member : null;
-            var holds = member is not null && member.Node != doubted && clock.Now - _surveyedAt < transport.AttemptTimeout;
-            if (holds || _survey is { IsCompleted: false }) return _survey!.WaitAsync(cancellation);
+            var isStillGood = member is not null
+                && member.Node != doubted
+                && clock.Now - _surveyedAt < transport.AttemptTimeout;
+            if (isStillGood || _survey is { IsCompleted: false }) return _survey!.WaitAsync(cancellation);
+
             _surveyedAt = clock.Now;
-            // In a healthy cluster the first answer settles it.
+
+            // The first node gets a head start, because in a healthy cluster its answer settles the survey.
             _survey = SurveyAsync(doubted, transport.ShortTime / 4, CancellationToken.None);
             return _survey.WaitAsync(cancellation);
         }
     }
 
     /// <summary>Asks the nodes anew, and waits for none of them for long.</summary>
-    /// <param name="doubted">It comes last.</param>
+    /// <param name="doubted">A node whose answer was of no use. It is asked last.</param>
     /// <param name="headStart">How long the first node is the only one that is asked.</param>
     public async Task<NodeSurvey> SurveyAsync(int? doubted, TimeSpan headStart, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(transport.ShortTime);
-        var first = doubted + 1 ?? Last?.Node ?? 0;
+
+        var first = doubted is null ? Last?.Node ?? 0 : doubted.Value + 1;
         List<Task<NodeAnswer>> asked = [AskAsync(first % Count, limit.Token)];
         await Task.WhenAny(asked[0], Task.Delay(headStart, limit.Token));
-        if (!IsSettled()) asked.AddRange(Enumerable.Range(first + 1, Count - 1).Select(node => AskAsync(node % Count, limit.Token)));
+
+        if (!IsSettled())
+        {
+            var others = Enumerable.Range(first + 1, Count - 1);
+            asked.AddRange(others.Select(node => AskAsync(node % Count, limit.Token)));
+        }
+
         try
         {
             await foreach (var answer in Task.WhenEach(asked))
@@ -57,14 +71,10 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
                 if (IsSettled()) break;
             }
             cancellation.ThrowIfCancellationRequested();
+
             var survey = Answered();
             Last = survey.Member ?? Last;
-            lock (_lock)
-            {
-                // By RunCommand another survey would cost the next call a second or two.
-                if (transport.Way.IsUsed && _survey is not { IsCompleted: false })
-                    (_survey, _surveyedAt) = (Task.FromResult(survey), clock.Now);
-            }
+            KeepForRunCommand(survey);
             return survey;
         }
         finally
@@ -72,12 +82,20 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
             await limit.CancelAsync();
         }
 
-        bool IsSettled() => Answered() is { IsSettled: true, Member: { } member } && member.Node != doubted;
+        bool IsSettled()
+        {
+            var survey = Answered();
+            return survey.IsSettled && survey.Member is not null && survey.Member.Node != doubted;
+        }
 
-        NodeSurvey Answered() => new(Count, [.. asked.Where(each => each.IsCompletedSuccessfully).Select(each => each.Result)]);
+        NodeSurvey Answered()
+        {
+            var answers = asked.Where(each => each.IsCompletedSuccessfully).Select(each => each.Result);
+            return new(Count, [.. answers]);
+        }
     }
 
-    /// <summary>For a survey that says <see cref="NodeSurvey.RefusesLogin"/>.</summary>
+    /// <summary>Makes the exception for a survey that says <see cref="NodeSurvey.RefusesLogin"/>.</summary>
     public ElasticsearchException Refusal(string call, NodeSurvey survey)
     {
         var refusing = survey.Answers.Where(answer => answer.RefusesLogin).ToList();
@@ -86,14 +104,29 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
             $"unable to authenticate on {refusing.Count} of {Count} nodes");
     }
 
+    /// <summary>Keeps the survey, because by RunCommand another one would cost the next call a second or two.</summary>
+    private void KeepForRunCommand(NodeSurvey survey)
+    {
+        lock (_lock)
+        {
+            if (!transport.Way.IsUsed || _survey is { IsCompleted: false }) return;
+
+            _survey = Task.FromResult(survey);
+            _surveyedAt = clock.Now;
+        }
+    }
+
     private async Task<NodeAnswer> AskAsync(int node, CancellationToken limit)
     {
         var address = transport.Nodes[node];
         try
         {
-            var answer = await transport.Only(address).SendAsync(new(HttpMethod.Get, OwnView, MayRepeat: Count == 1), limit);
+            var call = new ElasticsearchCall(HttpMethod.Get, OwnView, MayRepeat: Count == 1);
+            var answer = await transport.Only(address).SendAsync(call, limit);
+
             var view = JsonSerializer.Deserialize<WireView>(answer.Bytes, ElasticsearchClient.Format);
-            return new(node, view?.ClusterUuid, view?.MasterNode is { Length: > 0 }, view?.Nodes?.Count ?? 0);
+            var hasMaster = !string.IsNullOrEmpty(view?.MasterNode);
+            return new(node, view?.ClusterUuid, hasMaster, view?.Nodes?.Count ?? 0);
         }
         catch (ElasticsearchException e)
         {
@@ -109,5 +142,6 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         }
     }
 
-    private sealed record WireView(string? ClusterUuid = null, string? MasterNode = null, Dictionary<string, JsonElement>? Nodes = null);
+    private sealed record WireView(
+        string? ClusterUuid = null, string? MasterNode = null, Dictionary<string, JsonElement>? Nodes = null);
 }

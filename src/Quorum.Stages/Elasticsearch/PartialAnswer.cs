@@ -8,22 +8,25 @@ namespace Quorum.Elasticsearch;
 /// </summary>
 internal static class PartialAnswer
 {
-    public const string Shards = "_shards", TimedOut = "timed_out", Errors = "errors", ErrorCount = "error_count";
+    public const string Shards = "_shards";
+    public const string TimedOut = "timed_out";
+    public const string Errors = "errors";
+    public const string ErrorCount = "error_count";
 
-    /// <summary>Each field at the top of an answer, and what its value says is missing; null when nothing is.</summary>
+    /// <summary>Maps a top-level field to a function that tells from its value what is missing, if anything.</summary>
     private static readonly Dictionary<string, Func<JsonElement, string?>> Fields = new(StringComparer.Ordinal)
     {
         ["_nodes"] = FailedNodes,
         ["nodes_credentials"] = value => FailedNodes(Child(value, "_nodes")),
         [Shards] = FailedShards,
-        [TimedOut] = value => value.ValueKind == JsonValueKind.True ? "its time ran out" : null,
-        ["terminated_early"] = value => value.ValueKind == JsonValueKind.True ? "it was ended early" : null,
-        ["acknowledged"] = value => value.ValueKind == JsonValueKind.False ? "not every node confirmed the change in time" : null,
-        [Errors] = value => value.ValueKind == JsonValueKind.True ? "some of its items failed" : null,
+        [TimedOut] = When(JsonValueKind.True, "its time ran out"),
+        ["terminated_early"] = When(JsonValueKind.True, "it was ended early"),
+        ["acknowledged"] = When(JsonValueKind.False, "not every node confirmed the change in time"),
+        [Errors] = When(JsonValueKind.True, "some of its items failed"),
         [ErrorCount] = value => Number(value) > 0 ? $"{Number(value)} of its items failed" : null,
-        ["failures"] = value => Listed(value, "items"),
-        ["node_failures"] = value => Listed(value, "nodes"),
-        ["task_failures"] = value => Listed(value, "tasks"),
+        ["failures"] = value => CountFailures(value, "items"),
+        ["node_failures"] = value => CountFailures(value, "nodes"),
+        ["task_failures"] = value => CountFailures(value, "tasks"),
     };
 
     /// <param name="readByCaller">Fields that the caller judges by itself.</param>
@@ -63,6 +66,9 @@ internal static class PartialAnswer
         return null;
     }
 
+    private static Func<JsonElement, string?> When(JsonValueKind kind, string missing) =>
+        value => value.ValueKind == kind ? missing : null;
+
     private static string? FailedNodes(JsonElement header)
     {
         var failed = Number(Child(header, "failed"));
@@ -90,7 +96,7 @@ internal static class PartialAnswer
         return failed > 0 ? $"{failed} of {total} shards failed" : null;
     }
 
-    private static string? Listed(JsonElement failures, string what) =>
+    private static string? CountFailures(JsonElement failures, string what) =>
         Length(failures) > 0 ? $"{Length(failures)} of its {what} failed" : null;
 
     private static JsonElement Child(JsonElement parent, string name) =>

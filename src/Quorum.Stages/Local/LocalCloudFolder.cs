@@ -8,8 +8,11 @@ namespace Quorum.Local;
 internal sealed class LocalCloudFolder(QuorumSettings settings)
 {
     private const string Processes = "/proc";
+    private const string Mounts = "/proc/self/mounts";
 
-    /// <summary>Whether an embedded AWS holds the folder's lock. The lock follows a folder that is moved, but not a copy.</summary>
+    /// <summary>
+    /// Tells whether an embedded AWS holds the folder's lock. The lock follows a folder that is moved, but not a copy.
+    /// </summary>
     public bool IsLocked()
     {
         try
@@ -23,7 +26,7 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
         }
     }
 
-    /// <summary>The runtime that wrote the volumes, by the same signs as the embedded AWS goes by.</summary>
+    /// <summary>Returns the runtime that wrote the volumes. It reads the same signs as the embedded AWS does.</summary>
     /// <returns>Null when no node has written anything yet.</returns>
     public string? KeptRuntime()
     {
@@ -31,16 +34,21 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
         if (!Directory.Exists(volumes)) return null;
 
         var slots = Directory.GetDirectories(volumes);
-        if (slots.Any(slot => File.Exists($"{slot}.img") || File.Exists(Path.Combine(slot, ".quorum-slot")))) return "containers";
-        return slots.Any(slot => Directory.EnumerateFileSystemEntries(slot).Any()) ? "simulated" : null;
+        if (slots.Any(IsContainerVolume)) return "containers";
+
+        var hasData = slots.Any(slot => Directory.EnumerateFileSystemEntries(slot).Any());
+        return hasData ? "simulated" : null;
     }
 
     public bool IsAt(string path) => Path.GetFullPath(settings.LocalFolder) == path;
 
-    /// <summary>A copy has the key of the original's process, which must be left alone.</summary>
+    /// <summary>
+    /// Tells whether this folder is a copy. A copy has the key of the original's process, which must be left alone.
+    /// </summary>
     public bool IsCopyOf(string original)
     {
         if (IsAt(original) || IsLocked()) return false;
+
         try
         {
             var theirs = Path.Combine(original, Path.GetFileName(settings.LocalKeyFile));
@@ -53,19 +61,18 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     }
 
     /// <summary>
-    /// Processes that served an earlier folder at this path, and still hold its nodes' addresses. Their key went with that folder, so
-    /// they cannot be asked. Linux only.
+    /// Finds the processes that served an earlier folder at this path, and still hold its nodes' addresses. Their key
+    /// was deleted with that folder, so they cannot be asked. This works only on Linux.
     /// </summary>
     public IReadOnlyList<int> Orphans()
     {
         if (!OperatingSystem.IsLinux() || IsLocked()) return [];
+
         using var marker = Marker();
-        return [.. Directory.EnumerateDirectories(Processes)
+        var ids = Directory.EnumerateDirectories(Processes)
             .Select(entry => int.TryParse(Path.GetFileName(entry), out var pid) ? pid : 0)
-            .Where(pid => pid > 0 && WasStartedForThisPath(pid)
-                // In a container, the same path may be another folder.
-                && File.Exists($"{Processes}/{pid}/root{marker.Name}")
-                && !File.Exists($"{Processes}/{pid}/cwd/{Path.GetFileName(marker.Name)}"))];
+            .Where(pid => pid > 0);
+        return [.. ids.Where(pid => IsOrphan(pid, marker.Name))];
     }
 
     /// <exception cref="StageException">The folder cannot be created or written.</exception>
@@ -75,28 +82,49 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     public async Task DeleteAsync(CancellationToken cancellation)
     {
         if (!Directory.Exists(settings.LocalFolder)) return;
-        if (File.Exists("/proc/self/mounts"))
+
+        foreach (var point in MountPoints())
         {
-            var below = Path.GetFullPath(settings.LocalFolder).TrimEnd('/') + "/";
-            foreach (var point in File.ReadLines("/proc/self/mounts")
-                    .Select(line => line.Split(' ')[1].Replace("\\040", " ", StringComparison.Ordinal))
-                    .Where(point => point.StartsWith(below, StringComparison.Ordinal))
-                    .ToList())
-            {
-                using var umount = Process.Start("umount", [point]);
-                await umount.WaitForExitAsync(cancellation);
-            }
+            using var umount = Process.Start("umount", [point]);
+            await umount.WaitForExitAsync(cancellation);
         }
 
         Directory.Delete(settings.LocalFolder, recursive: true);
+    }
+
+    private static bool IsContainerVolume(string slot) =>
+        File.Exists($"{slot}.img") || File.Exists(Path.Combine(slot, ".quorum-slot"));
+
+    private List<string> MountPoints()
+    {
+        if (!File.Exists(Mounts)) return [];
+
+        var below = Path.GetFullPath(settings.LocalFolder).TrimEnd('/') + "/";
+        var points = File.ReadLines(Mounts)
+            .Select(line => line.Split(' ')[1].Replace("\\040", " ", StringComparison.Ordinal));
+        return [.. points.Where(point => point.StartsWith(below, StringComparison.Ordinal))];
+    }
+
+    private bool IsOrphan(int pid, string marker)
+    {
+        if (!WasStartedForThisPath(pid)) return false;
+
+        // In a container, the same path may be another folder.
+        var seesThisFolder = File.Exists($"{Processes}/{pid}/root{marker}");
+        if (!seesThisFolder) return false;
+
+        var worksInThisFolder = File.Exists($"{Processes}/{pid}/cwd/{Path.GetFileName(marker)}");
+        return !worksInThisFolder;
     }
 
     private bool WasStartedForThisPath(int pid)
     {
         try
         {
-            return File.ReadAllText($"{Processes}/{pid}/cmdline").Split('\0') is [_, var program, "serve", "--folder", var folder, ..]
-                && Path.GetFileName(program) == LocalCloudProgram.FileName && folder == settings.LocalFolder;
+            var arguments = File.ReadAllText($"{Processes}/{pid}/cmdline").Split('\0');
+            if (arguments is not [_, var program, "serve", "--folder", var folder, ..]) return false;
+
+            return Path.GetFileName(program) == LocalCloudProgram.FileName && folder == settings.LocalFolder;
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
         {
@@ -104,13 +132,14 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
         }
     }
 
-    /// <summary>A file that only this folder has, until it is closed.</summary>
+    /// <summary>Creates a file that only this folder has. The file is deleted when it is closed.</summary>
     private FileStream Marker()
     {
         try
         {
             Directory.CreateDirectory(settings.LocalFolder);
-            return File.Create(Path.Combine(settings.LocalFolder, $".{Guid.NewGuid():n}"), bufferSize: 1, FileOptions.DeleteOnClose);
+            var path = Path.Combine(settings.LocalFolder, $".{Guid.NewGuid():n}");
+            return File.Create(path, bufferSize: 1, FileOptions.DeleteOnClose);
         }
         catch (Exception denied) when (denied is UnauthorizedAccessException or IOException)
         {

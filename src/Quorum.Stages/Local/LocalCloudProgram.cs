@@ -12,16 +12,22 @@ internal static class LocalCloudProgram
     public static string Location { get; } = Path.Combine(AppContext.BaseDirectory, "localcloud", FileName);
 
     /// <summary>
-    /// Whether a process runs other code than this file. The version number cannot tell, but the compiler derives each module's id from its
-    /// content.
+    /// Tells whether a process runs other code than this file. The version number cannot tell, but the compiler derives
+    /// each module's id from its content.
     /// </summary>
-    public static bool Differs(string programFile, LocalCloudHealth running) => File.Exists(programFile)
-        && (running.Modules is null
-            || running.Modules.Any(module => IdOf(Path.Combine(Path.GetDirectoryName(programFile)!, module.Name)) != module.Id));
+    public static bool Differs(string programFile, LocalCloudHealth running)
+    {
+        if (!File.Exists(programFile)) return false;
+        if (running.Modules is null) return true;
+
+        var folder = Path.GetDirectoryName(programFile)!;
+        return running.Modules.Any(module => IdOf(Path.Combine(folder, module.Name)) != module.Id);
+    }
 
     private static Guid? IdOf(string file)
     {
         if (!File.Exists(file)) return null;
+
         using var image = new PEReader(File.OpenRead(file));
         var metadata = image.GetMetadataReader();
         return metadata.GetGuid(metadata.GetModuleDefinition().Mvid);

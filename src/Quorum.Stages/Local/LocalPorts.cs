@@ -11,26 +11,27 @@ internal sealed class LocalPorts(QuorumSettings settings)
 {
     private const int PortsTried = 20;
 
-    // Two lines: the configured port, and the one that was taken in its place.
+    // The file has two lines: the configured port, and the port that was taken in its place.
     private string Note => Path.Combine(settings.LocalFolder, "port");
 
     /// <summary>The port of the last start, unless <c>LocalPort</c> has changed since.</summary>
-    public int Remembered =>
-        File.Exists(Note) && File.ReadAllLines(Note) is [var configured, var taken] && configured == $"{settings.LocalPort}"
-        && ushort.TryParse(taken, out var port) && port > 0
-            ? port
-            : settings.LocalPort;
+    public int Remembered => ReadNote() ?? settings.LocalPort;
 
-    /// <summary>The remembered port if it is free, or else the first free one from the configured one on.</summary>
+    /// <summary>Returns the remembered port if it is free, or else the first free one from <c>LocalPort</c>.</summary>
     /// <exception cref="StageException">None of them is free.</exception>
     public int FirstFree()
     {
         var last = Math.Min(settings.LocalPort + PortsTried - 1, Limits.MaxPort);
-        foreach (var port in Enumerable.Range(settings.LocalPort, last - settings.LocalPort + 1).Prepend(Remembered))
+        var range = Enumerable.Range(settings.LocalPort, last - settings.LocalPort + 1);
+        foreach (var port in range.Prepend(Remembered))
+        {
             if (IsFree(port)) return port;
+        }
+
+        var suggested = last < Limits.MaxPort ? last + 1 : settings.LocalPort - PortsTried;
         throw new StageException(
             $"LocalPort = {settings.LocalPort}: no port from {settings.LocalPort} to {last} is free on 127.0.0.1.",
-            Advice.Again.With("--local-port", (last < Limits.MaxPort ? last + 1 : settings.LocalPort - PortsTried)));
+            Advice.Again.With("--local-port", suggested));
     }
 
     public void Remember(int port)
@@ -50,8 +51,22 @@ internal sealed class LocalPorts(QuorumSettings settings)
             return false;
         }
 
-        // macOS and Windows let us bind 127.0.0.1 beside a program that listens on all addresses. We would get its local traffic.
-        return OperatingSystem.IsLinux()
-            || IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().All(listener => listener.Port != port);
+        if (OperatingSystem.IsLinux()) return true;
+
+        // macOS and Windows let us bind 127.0.0.1 beside a program that listens on all addresses. We would get its
+        // local traffic.
+        var listeners = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
+        return listeners.All(listener => listener.Port != port);
+    }
+
+    private int? ReadNote()
+    {
+        if (!File.Exists(Note)) return null;
+
+        var lines = File.ReadAllLines(Note);
+        if (lines is not [var configured, var taken]) return null;
+        if (configured != $"{settings.LocalPort}") return null;
+
+        return ushort.TryParse(taken, out var port) && port > 0 ? port : null;
     }
 }

@@ -3,23 +3,22 @@ using System.Diagnostics;
 
 namespace Quorum.Local;
 
-/// <summary>Tells whether a process has ended. Its id says that only where the process ran.</summary>
+/// <summary>Tells whether a process has ended. A process id has a meaning only in the place where it ran.</summary>
 internal static class Processes
 {
-    private const string BootId = "/proc/sys/kernel/random/boot_id", Namespace = "/proc/self/ns/pid";
+    private const string BootId = "/proc/sys/kernel/random/boot_id";
+    private const string Namespace = "/proc/self/ns/pid";
 
     /// <summary>
-    /// Where this process runs: the machine, its boot and the process namespace. Machines share names, so a name alone proves nothing.
-    /// A system that does not tell the other two gets a place that no other process has.
+    /// Names where this process runs: the machine, its boot and the process namespace. Machines share names, so a name
+    /// alone proves nothing. A system that does not tell the other two gets a place that no other process has.
     /// </summary>
-    public static string Place { get; } = File.Exists(BootId) && new FileInfo(Namespace).LinkTarget is { } space
-        ? $"{Environment.MachineName} {File.ReadAllText(BootId).Trim()} {space}"
-        : $"{Environment.MachineName} {Guid.NewGuid()}";
+    public static string Place { get; } = FindPlace();
 
-    /// <summary>True only when it is certain.</summary>
+    /// <summary>Returns true only when it is certain that the process has ended.</summary>
     public static bool HasEnded(string place, int id) => place == Place && !IsAlive(id);
 
-    /// <param name="id">Of a process of this place.</param>
+    /// <param name="id">The id of a process that ran in this <see cref="Place"/>.</param>
     public static bool IsAlive(int id)
     {
         try
@@ -32,5 +31,14 @@ internal static class Processes
         {
             return false;
         }
+    }
+
+    private static string FindPlace()
+    {
+        var space = File.Exists(BootId) ? new FileInfo(Namespace).LinkTarget : null;
+        if (space is null) return $"{Environment.MachineName} {Guid.NewGuid()}";
+
+        var boot = File.ReadAllText(BootId).Trim();
+        return $"{Environment.MachineName} {boot} {space}";
     }
 }

@@ -3,14 +3,14 @@ using Quorum.Settings;
 namespace Quorum.Local;
 
 /// <summary>
-/// Fills in the settings that only the running embedded AWS knows. Every command gets them from here, so that no two commands make
-/// different task definitions for one cluster.
+/// Fills in the settings that only the running embedded AWS knows. Every command gets them from here, so that no two
+/// commands make different task definitions for one cluster.
 /// </summary>
 internal static class ResolvedSettings
 {
-    public static QuorumSettings Of(QuorumSettings given, LocalCloudHealth health) => given.OnEngineOf(health.Platform) with
+    public static QuorumSettings Of(QuorumSettings given, LocalCloudHealth health)
     {
-        LocalRuntime = health.Runtime,
-        BaseImage = health.BaseImage is { Length: > 0 } image ? image : given.BaseImage,
-    };
+        var baseImage = string.IsNullOrEmpty(health.BaseImage) ? given.BaseImage : health.BaseImage;
+        return given.OnEngineOf(health.Platform) with { LocalRuntime = health.Runtime, BaseImage = baseImage };
+    }
 }

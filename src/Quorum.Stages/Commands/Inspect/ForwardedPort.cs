@@ -3,18 +3,23 @@ using System.Net.Sockets;
 
 namespace Quorum.Access;
 
-/// <summary>A port on 127.0.0.1 that stays open while the tunnels behind it come and go. The client's TLS passes through it.</summary>
+/// <summary>
+/// A port on 127.0.0.1 that stays open while the tunnels behind it come and go. The client's TLS passes through it.
+/// </summary>
 internal sealed class ForwardedPort : IDisposable
 {
     private readonly TcpListener _listener;
     private readonly Func<CancellationToken, ValueTask<Stream>> _connect;
     private readonly Action<string> _say;
 
-    /// <param name="say">Told why a connection failed: its client only sees it end.</param>
+    /// <param name="say">Is told why a connection failed, because its client only sees it end.</param>
     /// <exception cref="Foundation.StageException">The port is taken.</exception>
     public ForwardedPort(int port, Func<CancellationToken, ValueTask<Stream>> connect, Action<string> say)
     {
-        (_listener, _connect, _say) = (new(IPAddress.Loopback, port), connect, say);
+        _listener = new(IPAddress.Loopback, port);
+        _connect = connect;
+        _say = say;
+
         try
         {
             _listener.Start();
@@ -29,11 +34,15 @@ internal sealed class ForwardedPort : IDisposable
     {
         try
         {
-            while (true) _ = PassAsync(await _listener.AcceptTcpClientAsync(cancellation), cancellation);
+            while (true)
+            {
+                var client = await _listener.AcceptTcpClientAsync(cancellation);
+                _ = PassAsync(client, cancellation);
+            }
         }
         catch (OperationCanceledException)
         {
-            // That is how it ends.
+            // Cancellation is the normal way to stop listening.
         }
     }
 
@@ -47,7 +56,11 @@ internal sealed class ForwardedPort : IDisposable
             client.NoDelay = true;
             var near = client.GetStream();
             await using var far = await _connect(cancellation);
-            await await Task.WhenAny(near.CopyToAsync(far, cancellation), far.CopyToAsync(near, cancellation));
+
+            var sending = near.CopyToAsync(far, cancellation);
+            var receiving = far.CopyToAsync(near, cancellation);
+            var firstToEnd = await Task.WhenAny(sending, receiving);
+            await firstToEnd;
         }
         catch (Exception e) when (e is IOException or HttpRequestException)
         {

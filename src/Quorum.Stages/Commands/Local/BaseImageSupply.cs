@@ -4,15 +4,19 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Which base images the local cluster needs, and where each may be pulled from.</summary>
+/// <summary>Knows which base images the local cluster needs, and where each may be pulled from.</summary>
 internal sealed class BaseImageSupply(QuorumSettings settings, LocalEngine engine)
 {
     private const string TestRegistry = "quorum.test/";
 
-    /// <summary>How Elastic names its two images. A copy of its registry keeps these names.</summary>
-    private const string ElasticsearchPath = "/elasticsearch/elasticsearch:", KibanaPath = "/kibana/kibana:";
+    // Elastic names its two images like this. A copy of its registry keeps these names.
+    private const string ElasticsearchPath = "/elasticsearch/elasticsearch:";
+    private const string KibanaPath = "/kibana/kibana:";
 
-    /// <summary>Kibana's image beside <c>BaseImage</c> if that is in a copy of Elastic's registry, and else the official one.</summary>
+    /// <summary>
+    /// Names Kibana's image beside <c>BaseImage</c> if that is in a copy of Elastic's registry, and otherwise the
+    /// official image.
+    /// </summary>
     public string KibanaToPull => settings.BaseImage.Contains(ElasticsearchPath, StringComparison.Ordinal)
         ? settings.BaseImage.Replace(ElasticsearchPath, KibanaPath, StringComparison.Ordinal)
         : settings.OfKibana.BaseImage;
@@ -33,7 +37,9 @@ internal sealed class BaseImageSupply(QuorumSettings settings, LocalEngine engin
         if (IsOnLoopback(settings.BaseImage)) return "BaseImage is on this machine, so no other registry is asked";
 
         var isForTests = await engine.HasAnyBelowAsync(TestRegistry, cancellation);
-        return isForTests ? $"an engine with images of {TestRegistry} is for tests, and pulls from this machine only" : null;
+        if (!isForTests) return null;
+
+        return $"an engine with images of {TestRegistry} is for tests, and pulls from this machine only";
     }
 
     public async Task<Pull> PullAsync(string image, IProgress<StageProgress> progress, CancellationToken cancellation)

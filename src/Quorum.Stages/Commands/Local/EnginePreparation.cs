@@ -3,7 +3,7 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
-/// <summary>What came of preparing the Docker engine for real nodes.</summary>
+/// <summary>The result of preparing the Docker engine for real nodes.</summary>
 internal sealed record PreparedEngine
 {
     /// <summary>Why a new cluster must begin with simulated nodes; null when nothing was found.</summary>
@@ -14,26 +14,31 @@ internal sealed record PreparedEngine
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>To be shown if the nodes turn out to be simulated.</summary>
-    public IReadOnlyList<string> WaysToRealNodes { get; init; } = [];
+    /// <summary>These steps are shown if the nodes turn out to be simulated.</summary>
+    public Remedy WaysToRealNodes { get; init; } = Remedy.None;
 
     /// <summary>Kibana's base image in the engine; null when it has none.</summary>
     public string? KibanaImage { get; init; }
 }
 
-/// <summary>Checks that the engine has the memory for the cluster, and then pulls the base images that it lacks.</summary>
-/// <param name="isDryRun">Pulls nothing.</param>
-internal sealed class EnginePreparation(QuorumSettings settings, LocalEngine engine, IProgress<StageProgress> progress, bool isDryRun)
+/// <summary>Checks that the engine has the memory for the cluster, and then pulls the missing base images.</summary>
+/// <param name="isDryRun">A dry run pulls nothing.</param>
+internal sealed class EnginePreparation(
+    QuorumSettings settings, LocalEngine engine, IProgress<StageProgress> progress, bool isDryRun)
 {
     private readonly BaseImageSupply _images = new(settings, engine);
 
-    /// <param name="runtime">The one that the cluster has or must get; <c>auto</c> while that is open.</param>
+    /// <param name="runtime">The runtime that the cluster has or must get, or <c>auto</c> if it is undecided.</param>
     /// <exception cref="StageException">The nodes must be real, and their image cannot be pulled.</exception>
     public async Task<PreparedEngine> RunAsync(string runtime, CancellationToken cancellation)
     {
-        var need = new MemoryNeed(settings.Infra.Slots.Count, await GetsRealKibanaAsync(cancellation));
+        var hasKibana = await GetsRealKibanaAsync(cancellation);
+        var need = new MemoryNeed(settings.Infra.Slots.Count, hasKibana);
         var isTooSmall = engine.MemoryMiB > 0 && engine.MemoryMiB < need.MiB;
-        var prepared = new PreparedEngine { WaysToRealNodes = isTooSmall ? WaysWithLittleMemory(need) : [Anew(Advice.Again)] };
+        var prepared = new PreparedEngine
+        {
+            WaysToRealNodes = isTooSmall ? WaysWithLittleMemory(need) : Anew(Advice.Again),
+        };
 
         if (runtime == "simulated") return prepared;
         if (isTooSmall && runtime == "auto") return prepared with { Obstacle = need.Against(engine.MemoryMiB) };
@@ -49,7 +54,8 @@ internal sealed class EnginePreparation(QuorumSettings settings, LocalEngine eng
         return settings.Kibana ? await WithKibanaAsync(prepared, cancellation) : prepared;
     }
 
-    private static string Anew(Advice command) => $"for real nodes, delete this cluster with its data ({Advice.Forget}), then {command}";
+    private static Remedy Anew(Advice command) =>
+        $"for real nodes, delete this cluster with its data ({Advice.Forget}), then {command}";
 
     private async Task<bool> GetsRealKibanaAsync(CancellationToken cancellation)
     {
@@ -65,7 +71,11 @@ internal sealed class EnginePreparation(QuorumSettings settings, LocalEngine eng
     private PreparedEngine WithoutImage(Pull failed, string runtime)
     {
         var byHand = $"docker pull {settings.BaseImage}";
-        if (runtime == "auto") return new() { Obstacle = failed.Words, WaysToRealNodes = [$"get the image: {byHand}", Anew(Advice.Again)] };
+        if (runtime == "auto")
+        {
+            Remedy remedy = $"get the image: {byHand}";
+            return new() { Obstacle = failed.Words, WaysToRealNodes = remedy.Then(Anew(Advice.Again)) };
+        }
 
         throw new StageException(
             $"This cluster needs real nodes, but {failed.Words}",
@@ -85,16 +95,17 @@ internal sealed class EnginePreparation(QuorumSettings settings, LocalEngine eng
         var pull = await PullAsync(image, cancellation);
         if (pull.Succeeded) return prepared with { KibanaImage = image, Pulls = [.. prepared.Pulls, pull.Words] };
 
-        var warning = $"Kibana is simulated, because {pull.Words}. The next run takes the real one after: docker pull {image}";
+        var warning = $"Kibana is simulated, because {pull.Words}. "
+            + $"The next run takes the real one after: docker pull {image}";
         return prepared with { Warnings = [.. prepared.Warnings, warning] };
     }
 
-    private string[] WaysWithLittleMemory(MemoryNeed need)
+    private Remedy WaysWithLittleMemory(MemoryNeed need)
     {
         var smaller = SmallerCluster.Find(settings, need.HasKibana, engine.MemoryMiB);
-        return smaller is null
-            ? [MoreMemory(need), Anew(Advice.Again)]
-            : [Anew(smaller.CommandFor(settings)), $"or, to keep the cluster's shape, {MoreMemory(need)}"];
+        if (smaller is null) return Remedy.Join([MoreMemory(need), Anew(Advice.Again)]);
+
+        return Anew(smaller.CommandFor(settings)).Then($"or, to keep the cluster's shape, {MoreMemory(need)}");
     }
 
     private string MemoryWarning(MemoryNeed need)
@@ -108,6 +119,7 @@ internal sealed class EnginePreparation(QuorumSettings settings, LocalEngine eng
     {
         var more = $"give the engine's virtual machine more than {need.Rounded}";
         var fitting = MemoryNeed.NodesIn(engine.MemoryMiB);
-        return settings.NodeGroups.Length > 0 && fitting >= settings.ZoneCount ? $"{more} (or NodeGroups at most {fitting} nodes)" : more;
+        var canShrinkGroups = settings.NodeGroups.Length > 0 && fitting >= settings.ZoneCount;
+        return canShrinkGroups ? $"{more} (or NodeGroups at most {fitting} nodes)" : more;
     }
 }

@@ -12,7 +12,8 @@ namespace Quorum.Pipeline;
 /// <param name="Words">What was pulled with its size, or why not. One line.</param>
 internal sealed record Pull(bool Succeeded, string Words)
 {
-    public static Pull Failed(string image, string why) => new(false, $"{image} could not be pulled: {LiveProgress.Flat(why)}");
+    public static Pull Failed(string image, string why) =>
+        new(false, $"{image} could not be pulled: {LiveProgress.Flat(why)}");
 }
 
 /// <summary>The Docker engine that would run the local cluster: its memory and its images.</summary>
@@ -24,10 +25,10 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
     /// <summary>A pull that works reports many times a second.</summary>
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(3);
 
-    /// <summary>0 when the engine does not tell.</summary>
+    /// <summary>The engine's memory, or 0 when the engine does not tell.</summary>
     public int MemoryMiB => memoryMiB;
 
-    /// <returns>Null when none answers. The embedded AWS finds that out too, and says it.</returns>
+    /// <returns>Null when no engine answers. The embedded AWS finds that out too, and reports it.</returns>
     public static async Task<LocalEngine?> FindAsync(CancellationToken cancellation)
     {
         DockerEngine? engine = null;
@@ -56,13 +57,17 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
     public async Task<bool> HasAnyBelowAsync(string prefix, CancellationToken cancellation)
     {
         var images = await AskAsync(limit => engine.Client.Images.ListImagesAsync(new(), limit), cancellation);
-        return images.SelectMany(image => image.RepoTags ?? []).Any(name => name.StartsWith(prefix, StringComparison.Ordinal));
+        var names = images.SelectMany(image => image.RepoTags ?? []);
+        return names.Any(name => name.StartsWith(prefix, StringComparison.Ordinal));
     }
 
     /// <summary>Pulls for the engine's own processor.</summary>
     /// <param name="image">Repository and tag.</param>
-    /// <param name="digest">What the tag is pinned to. The build asks for this, so the tag's present content would be of no use.</param>
-    public async Task<Pull> PullAsync(string image, string? digest, IProgress<StageProgress> progress, CancellationToken cancellation)
+    /// <param name="digest">
+    /// The digest that the tag is pinned to. The build asks for it, so the tag's present content would be of no use.
+    /// </param>
+    public async Task<Pull> PullAsync(
+        string image, string? digest, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var colon = image.LastIndexOf(':');
         var repository = image[..colon];
@@ -75,17 +80,21 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         if (failure is not null) return Pull.Failed(image, WordsOf(failure));
 
         var pulled = await InspectAsync(image, cancellation);
-        if (pulled is null) return Pull.Failed(image, "the engine's answer ended without the image and without an error");
+        if (pulled is null)
+            return Pull.Failed(image, "the engine's answer ended without the image and without an error");
 
-        // An engine that had all layers, or Podman, tells no download.
+        // Podman reports no download, and neither does an engine that already had all layers.
         var bytes = messages.Bytes > 0 ? messages.Bytes : pulled.Size;
         return new(true, $"pulled {image} ({PullMessages.Megabytes(bytes)} MB)");
 
         async Task PullAndNameAsync(IProgress<JSONMessage> sink, CancellationToken limit)
         {
-            await engine.Client.Images.CreateImageAsync(new() { FromImage = repository, Tag = digest ?? tag }, null, sink, limit);
-            if (digest is not null && messages.Error is null)
-                await engine.Client.Images.TagImageAsync($"{repository}@{digest}", new() { RepositoryName = repository, Tag = tag }, limit);
+            var source = new ImagesCreateParameters { FromImage = repository, Tag = digest ?? tag };
+            await engine.Client.Images.CreateImageAsync(source, null, sink, limit);
+            if (digest is null || messages.Error is not null) return;
+
+            var name = new ImageTagParameters { RepositoryName = repository, Tag = tag };
+            await engine.Client.Images.TagImageAsync($"{repository}@{digest}", name, limit);
         }
     }
 
@@ -117,21 +126,28 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         {
             return await question(limit.Token);
         }
-        catch (Exception error) when (error is DockerApiException or HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception error)
+            when (error is DockerApiException or HttpRequestException or IOException or OperationCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
-            var why = error is OperationCanceledException ? $"it was silent for {AnswerLimit.TotalSeconds:0} s" : WordsOf(error);
-            throw new StageException($"The Docker engine does not answer properly: {why}", $"restart it, then {Advice.Again}", error);
+
+            var why = error is OperationCanceledException
+                ? $"it was silent for {AnswerLimit.TotalSeconds:0} s"
+                : WordsOf(error);
+            throw new StageException(
+                $"The Docker engine does not answer properly: {why}", $"restart it, then {Advice.Again}", error);
         }
     }
 
     private static string WordsOf(Exception failure)
     {
-        if (failure is not DockerApiException { ResponseBody: { Length: > 0 } body }) return failure.Message;
+        var body = (failure as DockerApiException)?.ResponseBody;
+        if (string.IsNullOrEmpty(body)) return failure.Message;
 
         try
         {
-            return (JsonNode.Parse(body) as JsonObject)?["message"]?.ToString() ?? body;
+            var answer = JsonNode.Parse(body) as JsonObject;
+            return answer?["message"]?.ToString() ?? body;
         }
         catch (JsonException)
         {

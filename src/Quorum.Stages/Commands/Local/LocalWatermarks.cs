@@ -6,8 +6,9 @@ using Quorum.Settings;
 namespace Quorum.Pipeline;
 
 /// <summary>
-/// Tells the embedded AWS whether nodes on a folder may get absolute disk watermarks. Elasticsearch refuses a mix of shares and sizes,
-/// and a cluster whose state has a share does not start with them. So this is decided before the first node starts, and never again.
+/// Tells the embedded AWS whether nodes on a folder may get absolute disk watermarks. Elasticsearch refuses a mix of
+/// percentages and sizes, and a cluster whose state has a percentage does not start with sizes. So this is decided
+/// before the first node starts, and never again.
 /// </summary>
 internal static class LocalWatermarks
 {
@@ -29,7 +30,8 @@ internal static class LocalWatermarks
         {
             var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
             var declared = ClusterFolder.Read(settings.Root, version, ProfileNames.Of(settings));
-            return declared.Any(each => each.Id.Kind == Kind.Setting && each.Id.Name.StartsWith(Settings, StringComparison.Ordinal));
+            return declared.Any(each =>
+                each.Id.Kind == Kind.Setting && each.Id.Name.StartsWith(Settings, StringComparison.Ordinal));
         }
         catch (StageException)
         {

@@ -28,8 +28,11 @@ internal sealed record MemoryNeed(int Nodes, bool HasKibana)
         return $"the Docker engine has {GiB(engineMiB, Math.Floor)} of memory, and {what} need {Rounded}";
     }
 
-    private static string GiB(int mebibytes, Func<double, double> round) =>
-        string.Create(CultureInfo.InvariantCulture, $"{round(mebibytes * 10 / 1024.0) / 10:0.0} GiB");
+    private static string GiB(int mebibytes, Func<double, double> round)
+    {
+        var tenths = round(mebibytes * 10 / 1024.0);
+        return string.Create(CultureInfo.InvariantCulture, $"{tenths / 10:0.0} GiB");
+    }
 }
 
 /// <summary>A cluster that a small engine can run in the place of the one that was asked for.</summary>
@@ -39,21 +42,22 @@ internal sealed record SmallerCluster(int SlotsPerZone, bool DropsKibana)
     /// <returns>Null when nothing fits. Node groups have their own numbers, so with them only Kibana can go.</returns>
     public static SmallerCluster? Find(QuorumSettings settings, bool hasKibana, int engineMiB)
     {
-        bool[] kibanas = hasKibana ? [true, false] : [false];
-        foreach (var keepsKibana in kibanas)
+        bool[] kibanaChoices = hasKibana ? [true, false] : [false];
+        foreach (var keepsKibana in kibanaChoices)
         {
             var fewest = settings.NodeGroups.Length > 0 ? settings.SlotsPerZone : 1;
             for (var slots = settings.SlotsPerZone; slots >= fewest; slots--)
             {
                 var nodes = (settings with { SlotsPerZone = slots }).Infra.Slots.Count;
-                if (new MemoryNeed(nodes, keepsKibana).MiB <= engineMiB) return new(slots, hasKibana && !keepsKibana);
+                var need = new MemoryNeed(nodes, keepsKibana);
+                if (need.MiB <= engineMiB) return new(slots, DropsKibana: hasKibana && !keepsKibana);
             }
         }
 
         return null;
     }
 
-    /// <summary>The command of this run, with the options that make its cluster this one.</summary>
+    /// <summary>Returns the command of this run, with the options that ask for this smaller cluster.</summary>
     public Advice CommandFor(QuorumSettings settings)
     {
         var command = Advice.Again;

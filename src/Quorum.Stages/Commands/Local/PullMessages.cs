@@ -11,7 +11,7 @@ internal sealed class PullMessages(string image, IProgress<StageProgress> progre
 
     private readonly Dictionary<string, (long Done, long Size)> _downloads = [];
 
-    /// <summary>Of the layers whose download has begun: the engine tells a layer's size no earlier.</summary>
+    /// <summary>Adds up the layers whose download has begun. The engine does not tell a layer's size earlier.</summary>
     public long Bytes => _downloads.Values.Sum(download => download.Size);
 
     public static long Megabytes(long bytes) => (long)Math.Ceiling(bytes / BytesPerMegabyte);
@@ -19,9 +19,12 @@ internal sealed class PullMessages(string image, IProgress<StageProgress> progre
     public override void Report(JSONMessage value)
     {
         base.Report(value);
-        if (value.ID is not { } layer) return;
+        var layer = value.ID;
+        if (layer is null) return;
 
-        if (value is { Status: "Downloading", Progress: { Current: >= 0 and { } current, Total: > 0 and { } size } })
+        var current = value.Progress?.Current ?? -1;
+        var size = value.Progress?.Total ?? 0;
+        if (value.Status == "Downloading" && current >= 0 && size > 0)
         {
             _downloads[layer] = (Math.Min(current, size), size);
             ReportDownload();
