@@ -5,7 +5,7 @@ using Quorum.Provisioning;
 
 namespace Quorum.Pipeline;
 
-/// <summary>What the slots' containers wrote.</summary>
+/// <summary>Reads the logs of the slots' containers.</summary>
 internal sealed class ClusterLogs(StageContext context, InfraOutputs infra)
 {
     private const int Lines = 200;
@@ -14,9 +14,12 @@ internal sealed class ClusterLogs(StageContext context, InfraOutputs infra)
     /// <exception cref="InputException">The cluster has no such slot.</exception>
     public Task<IReadOnlyList<LogLine>> LastAsync(string? slot, CancellationToken cancellation)
     {
-        var names = infra.Slots.Select(each => each.Name).Concat(infra.Kibana is null ? [] : [Kibana.Name]).ToList();
-        return slot is null || names.Contains(slot)
-            ? new SlotLogs(context.Aws.Logs, infra.LogGroup, context.Clock).LastAsync(slot, Lines, cancellation)
-            : throw new InputException([new("LogsOf", slot, $"one of {string.Join(", ", names)}")]);
+        var names = infra.Slots.Select(each => each.Name).ToList();
+        if (infra.Kibana is not null) names.Add(Kibana.Name);
+
+        if (slot is not null && !names.Contains(slot))
+            throw new InputException([new("LogsOf", slot, $"one of {Words.List(names)}")]);
+
+        return new SlotLogs(context.Aws.Logs, infra.LogGroup, context.Clock).LastAsync(slot, Lines, cancellation);
     }
 }

@@ -11,77 +11,87 @@ using Quorum.Smoke;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Reads how the cluster is, what it should be, and which alarms fire. It asks as the user that may only look.</summary>
+/// <summary>
+/// Reads the cluster's state, the state it should have, and the alarms that fire. It asks as the read-only user.
+/// </summary>
 internal sealed class ClusterStatusReader(StageContext context, ProvisionedCluster cluster)
 {
     /// <summary>A slot's first metrics take this long to reach its alarms.</summary>
     private static readonly TimeSpan FirstMetrics = TimeSpan.FromMinutes(15);
 
-    /// <summary>Zones × slots as they are now; changes nothing.</summary>
-    /// <param name="holdsLock">The change that is under way is the caller's own.</param>
-    /// <param name="room">Null for no forecast.</param>
-    public async Task<ClusterStatus> ReadAsync(CancellationToken cancellation, bool holdsLock = false, RoomReader? room = null)
+    /// <summary>Reads the present state of every zone and slot. It changes nothing.</summary>
+    /// <param name="holdsLock">True when the change that is under way is the caller's own.</param>
+    /// <param name="room">Reads the disk forecast. Pass null for no forecast.</param>
+    public async Task<ClusterStatus> ReadAsync(
+        CancellationToken cancellation, bool holdsLock = false, RoomReader? room = null)
     {
         var alarms = AlarmsAsync(cancellation);
         var (client, expected) = await ExpectationAsync(digest: null, cancellation);
         var seen = await ObserveAsync(client, expected, cancellation);
         var (lastRoll, isUnderWay) = await cluster.Site.LastRollAsync(cancellation);
-        var changing = from node in seen.Nodes.Value ?? []
-                       join slot in cluster.Infra.Slots on node.Name equals slot.Name
-                       where !slot.Leaving && RoleChanges.Differ(Roles.Reported(node.Roles), Roles.Parse(slot.Roles))
-                       select (slot.Name, (SlotRoles?)Roles.Reported(node.Roles));
+
+        var unfinished = new ShapeChange(context, cluster).Unfinished(ChangingRoles(seen));
         var status = ClusterStatus.From(seen, expected, lastRoll) with
         {
-            Alarms = [.. (await alarms).Where(alarm => !IsOfAFreshNode(alarm))],
+            Alarms = [.. (await alarms).Where(alarm => !IsAboutFreshNode(alarm, seen))],
             IsBeingChanged = isUnderWay,
-            Reshaping = new ShapeChange(context, cluster).Unfinished(changing) is { } what ? [what] : [],
+            Reshaping = unfinished is null ? [] : [unfinished],
             KeptVolumes = await KeptVolumesAsync(cancellation),
             Kibana = cluster.Kibana is { } kibana ? await kibana.StatusAsync(cancellation) : null,
         };
-        var symptoms = await new SymptomReader(context, cluster, client).ReadAsync(seen, expected, cancellation);
-        status = status with
-        {
-            Problem = Diagnosis.Of(symptoms with
-            {
-                IsBeingChanged = isUnderWay && !holdsLock,
-                Unfinished = [.. symptoms.Unfinished, .. status.Reshaping],
-            }),
-        };
-        var instances = new SlotsWithoutInstance(context, cluster.Infra);
-        status = status with { Problem = await instances.ExplainAsync(status.Problem, cancellation) };
-        // A problem has one way out, and a forecast's advice would stand beside it.
-        return room is null || status.Problem is not null
-            ? status
-            : status with { Room = await room.ReadAsync(seen.Stats.Value ?? [], seen.Settings.Value, cancellation) };
 
-        bool IsOfAFreshNode(string alarm) => (seen.Stats.Value ?? [])
-            .Any(node => node.Uptime < FirstMetrics && alarm.StartsWith($"{node.Name} is silent", StringComparison.Ordinal));
+        var symptoms = await new SymptomReader(context, cluster, client).ReadAsync(seen, expected, cancellation);
+        var problem = Diagnosis.Of(symptoms with
+        {
+            IsBeingChanged = isUnderWay && !holdsLock,
+            Unfinished = [.. symptoms.Unfinished, .. status.Reshaping],
+        });
+        var instances = new SlotsWithoutInstance(context, cluster.Infra);
+        status = status with { Problem = await instances.ExplainAsync(problem, cancellation) };
+
+        // A problem has one remedy, and a forecast's advice would compete with it.
+        if (room is null || status.Problem is not null) return status;
+
+        return status with { Room = await room.ReadAsync(seen.Stats.Value ?? [], seen.Settings.Value, cancellation) };
     }
 
-    /// <summary>For a run that has failed: what neither waiting nor running it again cures. Null when nothing is known of that.</summary>
+    /// <summary>
+    /// After a failed run, returns a problem that neither waiting nor another run cures. Returns null when none is
+    /// known.
+    /// </summary>
     public async Task<DiagnosedProblem?> LastingProblemAsync(CancellationToken cancellation)
     {
         try
         {
-            return (await ReadAsync(cancellation, holdsLock: true)).Problem is { IsLasting: true } problem ? problem : null;
+            var status = await ReadAsync(cancellation, holdsLock: true);
+            return status.Problem is { IsLasting: true } ? status.Problem : null;
         }
         catch (Exception) when (!cancellation.IsCancellationRequested)
         {
-            // The run's own failure is told instead.
+            // The run reports its own failure instead.
             return null;
         }
     }
 
-    /// <summary>A roll would restart such slots and wait for them in vain. A healthy cluster is not asked: the logs tell.</summary>
+    /// <summary>
+    /// Refuses slots that a roll would restart and then wait for in vain. The logs are read first, so a healthy cluster
+    /// gets no request.
+    /// </summary>
     /// <exception cref="StageException">A node is on another cluster's data, or the quorum is lost.</exception>
     public async Task RequireOwnDataAsync(CancellationToken cancellation)
     {
-        if (!await AwsFailures.OrElse(_ => false, () => AnyFindsNoMasterAsync(cancellation))) return;
-        if (await LastingProblemAsync(cancellation) is { Name: "other-cluster" or "earlier-cluster" or "quorum-lost" } problem)
+        var anyFindsNoMaster = await AwsFailures.OrElse(_ => false, () => AnyFindsNoMasterAsync(cancellation));
+        if (!anyFindsNoMaster) return;
+
+        var problem = await LastingProblemAsync(cancellation);
+        if (problem is { Name: "other-cluster" or "earlier-cluster" or "quorum-lost" })
             throw new StageException($"No slot was touched, because {problem}.", problem.Remedy);
     }
 
-    /// <summary>No user can be checked or made without it, and a roll would wait in vain for a green cluster.</summary>
+    /// <summary>
+    /// Requires the security index. Without it no user can be checked or created, and a roll would wait in vain for a
+    /// green cluster.
+    /// </summary>
     /// <exception cref="StageException">The security index is lost.</exception>
     public async Task RequireSecurityIndexAsync(CancellationToken cancellation)
     {
@@ -92,18 +102,25 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
             throw new StageException($"No slot was touched, because {problem}.", problem.Remedy);
     }
 
-    /// <summary>The alarms that fire now. Best effort: when they cannot be read, one line says why.</summary>
-    public Task<IReadOnlyList<string>> AlarmsAsync(CancellationToken cancellation) => AwsFailures.OrElse<IReadOnlyList<string>>(
-        unread => [$"not known: {unread.Message}"], () => FiringAlarms.ReadAsync(context.Settings, cancellation));
+    /// <summary>Returns the alarms that fire. When they cannot be read, it returns one line that says why.</summary>
+    public Task<IReadOnlyList<string>> AlarmsAsync(CancellationToken cancellation) =>
+        AwsFailures.OrElse<IReadOnlyList<string>>(
+            unread => [$"not known: {unread.Message}"],
+            () => FiringAlarms.ReadAsync(context.Settings, cancellation));
 
-    /// <summary>How long the disks of each tier last; empty when the nodes do not answer.</summary>
+    /// <summary>
+    /// Forecasts how long the disks of each tier last. The list is empty when the nodes do not answer.
+    /// </summary>
     public async Task<IReadOnlyList<TierRoom>> RoomAsync(CancellationToken cancellation)
     {
         try
         {
             var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
-            var (nodes, inForce) = (client.StatsAsync(cancellation), client.SettingsAsync(cancellation));
-            return await new RoomReader(context.Settings, context.Clock, cluster.Infra).ReadAsync(await nodes, await inForce, cancellation);
+            var stats = client.StatsAsync(cancellation);
+            var settings = client.SettingsAsync(cancellation);
+
+            var reader = new RoomReader(context.Settings, context.Clock, cluster.Infra);
+            return await reader.ReadAsync(await stats, await settings, cancellation);
         }
         catch (ElasticsearchException)
         {
@@ -111,7 +128,9 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         }
     }
 
-    /// <summary>For a report's picture: null where the cluster has not formed yet or cannot be read.</summary>
+    /// <summary>
+    /// Reads the status for a report's picture. Returns null when the cluster has not formed yet or cannot be read.
+    /// </summary>
     public async Task<ClusterStatus?> ReadOrNullAsync(CancellationToken cancellation)
     {
         try
@@ -120,13 +139,13 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         }
         catch (Exception) when (!cancellation.IsCancellationRequested)
         {
-            // Whatever it was: nothing depends on a picture.
+            // Any failure is ignored, because nothing depends on the picture.
             return null;
         }
     }
 
-    /// <param name="digest">Of the image that must run; null when any may.</param>
-    /// <returns>What the cluster should look like, and a client that may only look.</returns>
+    /// <param name="digest">The digest of the image that must run, or null when any image may run.</param>
+    /// <returns>A read-only client, and what the cluster should look like.</returns>
     public async Task<(ElasticsearchClient Client, SmokeExpectation Expected)> ExpectationAsync(
         string? digest,
         CancellationToken cancellation)
@@ -136,6 +155,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         var slots = cluster.Infra.Slots.Select(slot => slot.Name);
         var tasks = RunningTasks.ReadAsync(context.Aws.Ecs, context.Settings.EcsClusterName, slots, cancellation);
         var formedAt = await cluster.Site.Store.BootstrappedAtAsync(cancellation);
+
         var expected = new SmokeExpectation(
             cluster.Infra.ClusterName,
             context.Settings.ElasticsearchVersion,
@@ -147,26 +167,54 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         return (cluster.Connect(login, await nodes), expected);
     }
 
-    /// <summary>Without a master each call would wait for one, so then only the nodes themselves are asked.</summary>
-    private async Task<SmokeObservation> ObserveAsync(ElasticsearchClient client, SmokeExpectation expected, CancellationToken cancellation)
+    /// <summary>Returns the slots that still report other roles than the stack gives them, with those roles.</summary>
+    private IEnumerable<(string Name, SlotRoles? Roles)> ChangingRoles(SmokeObservation seen) =>
+        from node in seen.Nodes.Value ?? []
+        join slot in cluster.Infra.Slots on node.Name equals slot.Name
+        where !slot.Leaving && RoleChanges.Differ(Roles.Reported(node.Roles), Roles.Parse(slot.Roles))
+        select (slot.Name, (SlotRoles?)Roles.Reported(node.Roles));
+
+    private static bool IsAboutFreshNode(string alarm, SmokeObservation seen)
+    {
+        var freshNodes = (seen.Stats.Value ?? []).Where(node => node.Uptime < FirstMetrics);
+        return freshNodes.Any(node => alarm.StartsWith($"{node.Name} is silent", StringComparison.Ordinal));
+    }
+
+    /// <summary>
+    /// Observes the cluster. Without a master it asks only the nodes themselves, because any other call would wait for
+    /// a master.
+    /// </summary>
+    private async Task<SmokeObservation> ObserveAsync(
+        ElasticsearchClient client, SmokeExpectation expected, CancellationToken cancellation)
     {
         string? away;
         try
         {
-            // One slow answer is not enough to call a cluster away.
-            away = await client.WhyAwayAsync(cancellation) is null ? null : await client.WhyAwayAsync(cancellation);
+            away = await client.WhyAwayAsync(cancellation);
+
+            // One slow answer is not enough to call a cluster unavailable.
+            if (away is not null) away = await client.WhyAwayAsync(cancellation);
         }
         catch (ElasticsearchException refusal) when (refusal.Status == HttpStatusCode.Unauthorized)
         {
-            var running = (expected.Tasks ?? []).Where(task => task.Status == "RUNNING").Select(task => task.Slot).ToHashSet();
-            var masters = expected.Slots.Where(slot => slot.MasterEligible).ToList();
-            var canElect = masters.Count(slot => running.Contains(slot.Name)) * 2 > masters.Count;
-            if (canElect && !await AnyFindsNoMasterAsync(cancellation)) throw;
+            if (MostMastersRun(expected) && !await AnyFindsNoMasterAsync(cancellation)) throw;
+
             away = "there is no elected master, and a node without one accepts no login";
         }
+
         return away is null
             ? await SmokeObservation.ReadAsync(client, expected.Tls, context.Clock.Now, cancellation)
             : await SmokeObservation.WithoutMasterAsync(client, away, context.Clock.Now, cancellation);
+    }
+
+    private static bool MostMastersRun(SmokeExpectation expected)
+    {
+        var running = (expected.Tasks ?? [])
+            .Where(task => task.Status == "RUNNING")
+            .Select(task => task.Slot)
+            .ToHashSet();
+        var masters = expected.Slots.Where(slot => slot.MasterEligible).ToList();
+        return masters.Count(slot => running.Contains(slot.Name)) * 2 > masters.Count;
     }
 
     private async Task<bool> IsRedAsync(CancellationToken cancellation)
@@ -187,12 +235,15 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     {
         var goal = cluster.PresentGoal;
         var services = (await cluster.Site.Ecs.ReadAsync(goal, cancellation)).Slots;
-        var troubles = await Task.WhenAll(goal.Slots.Select(
-            (slot, index) => SymptomReader.TroubleAsync(context, cluster.Infra, slot.Name, services[index], cancellation)));
+        var troubles = await Task.WhenAll(goal.Slots.Select((slot, index) =>
+            SymptomReader.TroubleAsync(context, cluster.Infra, slot.Name, services[index], cancellation)));
         return troubles.Any(trouble => trouble.FindsNoMaster);
     }
 
-    /// <summary>EC2 also knows those that the stack has forgotten since a Destroy.</summary>
+    /// <summary>
+    /// Returns the kept volumes of removed slots. It also asks EC2, which knows the volumes that the stack has
+    /// forgotten since a Destroy.
+    /// </summary>
     private async Task<IReadOnlyList<string>> KeptVolumesAsync(CancellationToken cancellation)
     {
         var request = new Amazon.EC2.Model.DescribeVolumesRequest
@@ -201,8 +252,14 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         };
         var found = await AwsFailures.OrElse(_ => new(), () => AwsFailures.Classify(
             "ec2:DescribeVolumes", () => context.Aws.Ec2.DescribeVolumesAsync(request, cancellation), cancellation));
-        var tagged = (found.Volumes ?? []).Select(volume => volume.Tags.Value(TaggedInstances.SlotTag)).OfType<string>();
-        var slots = cluster.Infra.KeptVolumes.Select(slot => slot.Name).Union(tagged).Except(cluster.Infra.Slots.Select(slot => slot.Name));
+
+        var tagged = (found.Volumes ?? [])
+            .Select(volume => volume.Tags.Value(TaggedInstances.SlotTag))
+            .OfType<string>();
+        var slots = cluster.Infra.KeptVolumes
+            .Select(slot => slot.Name)
+            .Union(tagged)
+            .Except(cluster.Infra.Slots.Select(slot => slot.Name));
         return [.. slots.Select(DriftGuard.VolumeOf)];
     }
 }

@@ -3,19 +3,28 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Tells a goal which <c>node.attr</c> settings its slots will have, so that a change can be refused before it begins.</summary>
+/// <summary>
+/// Adds to a goal the <c>node.attr</c> settings that its slots will have, so that a change can be refused before it
+/// begins.
+/// </summary>
 internal static class DeclaredAttributes
 {
     public static Goal Add(Goal goal, QuorumSettings settings)
     {
         var image = new Lazy<PlannedAttributes>(() => BuildImage.ReadSource(settings).Attributes);
         var groups = settings.Infra.Slots.ToDictionary(slot => slot.Name, slot => slot.Attributes);
-        return new(goal.ClusterName, goal.Slots.Select(slot =>
-            groups.TryGetValue(slot.Name, out var own) ? slot with { Attributes = new(() => Over(image.Value, own)) } : slot));
+        return new(goal.ClusterName, goal.Slots.Select(WithAttributes));
+
+        RollSlot WithAttributes(RollSlot slot)
+        {
+            if (!groups.TryGetValue(slot.Name, out var own)) return slot;
+
+            return slot with { Attributes = new(() => Merge(image.Value, own)) };
+        }
     }
 
     /// <summary>The task definition wins over <c>elasticsearch.yml</c>.</summary>
-    private static PlannedAttributes Over(PlannedAttributes image, IReadOnlyDictionary<string, string> group)
+    private static PlannedAttributes Merge(PlannedAttributes image, IReadOnlyDictionary<string, string> group)
     {
         var values = image.Values.ToDictionary();
         foreach (var (name, value) in group) values[name] = value;

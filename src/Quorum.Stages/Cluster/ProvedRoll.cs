@@ -10,17 +10,17 @@ using Quorum.Smoke;
 
 namespace Quorum.Pipeline;
 
-/// <param name="Before">The cluster before the roll; null when nothing rolled, or when it could not be read.</param>
+/// <param name="Before">The cluster before the roll. It is null when nothing rolled or it could not be read.</param>
 /// <param name="Proof">Null when no write proof was made.</param>
 public sealed record RolledCluster(RollReport? Report, ClusterStatus? Before, ProofResult? Proof)
 {
-    /// <summary>The cluster without the slots that have left; null after a stage that removes none.</summary>
+    /// <summary>The cluster without the slots that have left. It is null after a stage that removes none.</summary>
     public ProvisionedCluster? After { get; init; }
 }
 
 /// <summary>
-/// Brings the slots to a goal while writers and readers work on the cluster. Whatever was acknowledged to them must be there afterwards. A
-/// second run changes nothing, and a run after a killed one continues it.
+/// Brings the slots to a goal while writers and readers work on the cluster. Whatever was acknowledged to them must be
+/// there afterwards. A second run changes nothing, and a run after a killed one continues it.
 /// </summary>
 internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluster)
 {
@@ -32,9 +32,11 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     private string? _whyUnproven;
     private string _withoutBalancer = "";
 
-    /// <param name="stage">Name for the outcome.</param>
-    /// <exception cref="RollEndedException">Rolled back, halted or superseded.</exception>
-    /// <exception cref="StageException">The proof does not hold. <see cref="StageException.Evidence"/> has what is known.</exception>
+    /// <param name="stage">The name that the outcome gets.</param>
+    /// <exception cref="RollEndedException">The roll was rolled back, halted or superseded.</exception>
+    /// <exception cref="StageException">
+    /// The proof does not hold. <see cref="StageException.Evidence"/> has what is known.
+    /// </exception>
     public async Task<StageRun<RolledCluster>> RunAsync(
         string stage, Goal goal, Policy policy, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -42,18 +44,29 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         var world = World(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation), history, progress);
         return await ProveAsync(stage, goal, history, RollAsync, progress, cancellation);
 
-        async Task RollAsync() =>
-            history.Rolls.Add(await new RollDriver(world, RollPolicies.Behind(cluster.Infra, policy)).RunAsync(goal, cancellation));
+        async Task RollAsync()
+        {
+            var driver = new RollDriver(world, RollPolicies.Behind(cluster.Infra, policy));
+            history.Rolls.Add(await driver.RunAsync(goal, cancellation));
+        }
     }
 
-    /// <summary>Like <see cref="RunAsync"/>, but slots may also leave or change their roles.</summary>
-    /// <param name="afterwards">More rolls under the same proof. Each goal is asked for when the one before is reached.</param>
+    /// <summary>Works like <see cref="RunAsync"/>, but slots may also leave or change their roles.</summary>
+    /// <param name="afterwards">
+    /// More rolls under the same proof. Each goal is asked for when the one before is reached.
+    /// </param>
     public async Task<StageRun<RolledCluster>> ReshapeAsync(
-        string stage, Shape shape, IAsyncEnumerable<Goal> afterwards, IProgress<StageProgress> progress, CancellationToken cancellation)
+        string stage,
+        Shape shape,
+        IAsyncEnumerable<Goal> afterwards,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation)
     {
-        var (site, policy) = (cluster.Site, RollPolicies.Behind(cluster.Infra, RollPolicies.For(context.Settings)));
+        var site = cluster.Site;
+        var policy = RollPolicies.Behind(cluster.Infra, RollPolicies.For(context.Settings));
         var history = new RollHistory(context.Clock, _steps.Watch(progress));
         var connect = await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation);
+
         var elasticsearch = site.Elasticsearch(connect, shape);
         var whole = World(connect, history, progress) with { Elasticsearch = elasticsearch };
         var world = new ReshapeWorld(WorldFor, new ReshapeAdapter(elasticsearch, site.Ecs))
@@ -72,6 +85,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             history.Add(result);
             if (result.Pace.IsKnown) await site.Store.NoteDrainPaceAsync(result.Pace, cancellation);
             if (result.End != RollEnd.Completed) return;
+
             await foreach (var goal in afterwards)
             {
                 history.Rolls.Add(await new RollDriver(WorldFor(goal), policy).RunAsync(goal, cancellation));
@@ -80,44 +94,62 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         }
     }
 
-    private RollWorld World(Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, RollHistory history, IProgress<StageProgress> progress)
+    private RollWorld World(
+        Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, RollHistory history, IProgress<StageProgress> progress)
     {
-        var (site, owner) = (cluster.Site, context.Lock.Lent);
-        return new(site.Ecs, site.Elasticsearch(connect), site.Store, context.Clock, Random.Shared.NextDouble, history.Journal, owner)
+        var site = cluster.Site;
+        var owner = context.Lock.Lent;
+        var elasticsearch = site.Elasticsearch(connect);
+        return new(site.Ecs, elasticsearch, site.Store, context.Clock, Random.Shared.NextDouble, history.Journal, owner)
         {
-            BeforeFirstSet = (next, cancelled) => Task.WhenAll(
-                new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock).RunAsync(next, progress, cancelled),
-                StartProofAsync(progress, cancelled)),
+            BeforeFirstSet = (next, cancelled) =>
+            {
+                var pull = new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
+                return Task.WhenAll(pull.RunAsync(next, progress, cancelled), StartProofAsync(progress, cancelled));
+            },
             Instances = site.Instances,
         };
     }
 
     private async Task<StageRun<RolledCluster>> ProveAsync(
-        string stage, Goal goal, RollHistory history, Func<Task> drive, IProgress<StageProgress> progress, CancellationToken cancellation)
+        string stage,
+        Goal goal,
+        RollHistory history,
+        Func<Task> drive,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation)
     {
         RollReport? report = null;
         ProofResult? proved = null;
         try
         {
             await drive();
+
             var instances = new SlotsWithoutInstance(context, cluster.Infra);
-            report = history.Report() ?? throw await instances.ExplainAsync(history.Halt!, cancellation);
+            report = history.Report();
+            if (report is null) throw await instances.ExplainAsync(history.Halt!, cancellation);
+
             context.Artifacts.WriteText("roll.json", report.ToJson() + "\n");
             if (history.Halt is { } halt) throw await instances.ExplainAsync(halt, cancellation);
-            if (history.Rolls[^1].End == RollEnd.Halted && await cluster.Status.LastingProblemAsync(cancellation) is { } problem)
-                report = report with { Reason = $"{report.Reason}. The cause: {problem}", WayOut = $"{problem.Remedy}" };
-            if (history.Rolls[^1].End == RollEnd.Halted) report = await instances.ExplainAsync(report, cancellation);
-            if (history.Rolls[^1].End != RollEnd.Completed) throw new RollEndedException(report);
+
+            var end = history.Rolls[^1].End;
+            if (end == RollEnd.Halted)
+            {
+                report = await WithLastingProblemAsync(report, cancellation);
+                report = await instances.ExplainAsync(report, cancellation);
+            }
+
+            if (end != RollEnd.Completed) throw new RollEndedException(report);
+
             if (_proof is not null)
             {
                 progress.Report(new("write proof", "reading every acknowledged document from every copy"));
                 proved = await _proof.FinishAsync(cancellation);
-                if (!proved.Proved)
-                    throw new StageException(
-                        $"The roll ended, but its write proof does not hold: {proved}",
-                        $"the proof's indices are kept: compare their copies before you do anything else, then {Advice.Status}");
+                RequireHolds(proved);
             }
-            return new(Tell(history.Outcome(stage, goal, report), proved), new(report, _before, proved));
+
+            var outcome = WithProof(history.Outcome(stage, goal, report), proved);
+            return new(outcome, new(report, _before, proved));
         }
         catch (StageException ended)
         {
@@ -126,6 +158,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                 proved = await _proof.StopAsync();
                 progress.Report(new("write proof", $"seen until the roll ended: {proved.Seen}"));
             }
+
             ended.Evidence = new RolledCluster(report, _before, proved);
             throw;
         }
@@ -135,7 +168,24 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         }
     }
 
-    private StageOutcome Tell(StageOutcome outcome, ProofResult? proved)
+    private async Task<RollReport> WithLastingProblemAsync(RollReport halted, CancellationToken cancellation)
+    {
+        var problem = await cluster.Status.LastingProblemAsync(cancellation);
+        if (problem is null) return halted;
+
+        return halted with { Reason = $"{halted.Reason}. The cause: {problem}", WayOut = $"{problem.Remedy}" };
+    }
+
+    private static void RequireHolds(ProofResult proved)
+    {
+        if (proved.Proved) return;
+
+        throw new StageException(
+            $"The roll ended, but its write proof does not hold: {proved}",
+            $"the proof's indices are kept: compare their copies before you do anything else, then {Advice.Status}");
+    }
+
+    private StageOutcome WithProof(StageOutcome outcome, ProofResult? proved)
     {
         if (proved is not null)
         {
@@ -143,33 +193,31 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                 + $"{proved.Acknowledged} acknowledged writes meanwhile, none lost";
             return outcome.With("Write proof", $"{proved}") with { Summary = summary };
         }
+
         if (_whyUnproven is null) return outcome;
+
         var unproven = $"{outcome.Summary}; WITHOUT A WRITE PROOF: {_whyUnproven}";
         return outcome.With("Write proof", $"none: {_whyUnproven}") with { Summary = unproven };
     }
 
-    /// <summary>Starts the proof. A roll goes on without one only for a reason that its result tells.</summary>
+    /// <summary>Starts the proof. If it cannot run, the roll goes on without it, and the outcome says why.</summary>
     /// <exception cref="TransientPortException">Trying again may help.</exception>
     private async Task StartProofAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         if (_proof is not null) return;
+
         _before = await cluster.StatusOrNullAsync(cancellation);
         if (!(context.Settings.WriteProof ?? context.Settings.WriteProbe))
         {
-            _whyUnproven = context.Settings.WriteProof is false
-                ? "WriteProof is false"
-                : $"WriteProbe is false; to get the proof, add \"WriteProof\": \"true\" to {ParameterFile.For(context.Settings.Profile)}";
+            _whyUnproven = WhyTurnedOff();
             return;
         }
+
         var options = Proof with { Leaving = LeavingSlots.Names(cluster.Infra) };
         try
         {
             _proof = await AwsFailures.Classify(
-                "write proof",
-                async () => await WriterProof.StartAsync(
-                    await ProofClientAsync(cancellation), options, context.Clock, cancellation, _steps,
-                    await EndpointAsync(cancellation)),
-                cancellation);
+                "write proof", () => StartWritersAsync(options, cancellation), cancellation);
             _whyUnproven = null;
         }
         catch (ElasticsearchException passing) when (passing.IsTemporary)
@@ -183,14 +231,34 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         }
     }
 
-    // The proof must not keep the roll's questions waiting.
-    private async Task<ElasticsearchClient> ProofClientAsync(CancellationToken cancellation) => cluster.Connections.Client(
-        await cluster.LoginAsync(ClusterUse.Deploy, cancellation), await cluster.NodesAsync(cancellation), ClusterConnections.Route.Own);
+    private string WhyTurnedOff()
+    {
+        if (context.Settings.WriteProof is false) return "WriteProof is false";
 
-    /// <summary>For the proof's clients behind the load balancer; null without one, and when it does not answer already now.</summary>
+        var file = ParameterFile.For(context.Settings.Profile);
+        return $"WriteProbe is false; to get the proof, add \"WriteProof\": \"true\" to {file}";
+    }
+
+    private async Task<WriterProof> StartWritersAsync(ProofOptions options, CancellationToken cancellation)
+    {
+        var login = await cluster.LoginAsync(ClusterUse.Deploy, cancellation);
+        var nodes = await cluster.NodesAsync(cancellation);
+
+        // The proof gets its own route, so that it does not keep the roll's requests waiting.
+        var client = cluster.Connections.Client(login, nodes, ClusterConnections.Route.Own);
+        var endpoint = await EndpointAsync(cancellation);
+        return await WriterProof.StartAsync(client, options, context.Clock, cancellation, _steps, endpoint);
+    }
+
+    /// <summary>
+    /// Returns the proof's client of the load balancer. Returns null when there is no load balancer, or when it does
+    /// not answer even before the roll.
+    /// </summary>
     private async Task<ElasticsearchClient?> EndpointAsync(CancellationToken cancellation)
     {
-        if (await cluster.EndpointClientAsync(cancellation) is not { } endpoint) return null;
+        var endpoint = await cluster.EndpointClientAsync(cancellation);
+        if (endpoint is null) return null;
+
         var why = await endpoint.WhyAwayAsync(cancellation);
         _withoutBalancer = why is null ? "" : $", nothing sent through the load balancer: {why}";
         return why is null ? endpoint : null;

@@ -10,7 +10,7 @@ using Quorum.Snapshots;
 
 namespace Quorum.Pipeline;
 
-/// <summary>A cluster whose infrastructure stands. It puts together the classes that each do one job for it.</summary>
+/// <summary>A cluster whose infrastructure exists. It puts together the classes that each do one job for it.</summary>
 public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
 {
     private readonly ConcurrentDictionary<(ClusterLogin?, string), ElasticsearchClient> _clients = [];
@@ -35,70 +35,98 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
     /// <summary>Null when the cluster has none.</summary>
     internal ClusterKibana? Kibana => Infra.Kibana is null ? null : new(context, this);
 
-    /// <summary>Base addresses of the slots that have an instance.</summary>
+    /// <summary>Returns the base addresses of the slots that have an instance.</summary>
     public ValueTask<IReadOnlyList<Uri>> NodesAsync(CancellationToken cancellation) => Site.NodesAsync(cancellation);
 
     /// <summary>True once the cluster has elected its first master.</summary>
-    public async Task<bool> HasFormedAsync(CancellationToken cancellation) =>
-        _hasFormed = _hasFormed || await Site.Store.ReadBootstrappedAsync(cancellation) is not null;
+    public async Task<bool> HasFormedAsync(CancellationToken cancellation)
+    {
+        if (_hasFormed) return true;
 
-    /// <summary>Who we are to the cluster for this use; null when it has no security.</summary>
-    public Task<ClusterLogin?> LoginAsync(ClusterUse use, CancellationToken cancellation) => Connections.LoginAsync(use, cancellation);
+        _hasFormed = await Site.Store.ReadBootstrappedAsync(cancellation) is not null;
+        return _hasFormed;
+    }
 
-    /// <summary>The next client reads CA, user and password anew.</summary>
+    /// <summary>Returns the login for this use, or null when the cluster has no security.</summary>
+    public Task<ClusterLogin?> LoginAsync(ClusterUse use, CancellationToken cancellation) =>
+        Connections.LoginAsync(use, cancellation);
+
+    /// <summary>Makes the next client read the CA, user and password again.</summary>
     public void ForgetLogins() => Connections.Forget();
 
     public ElasticsearchClient Connect(ClusterLogin? login, IReadOnlyList<Uri> nodes)
     {
         // A new client first looks for a member of the cluster. By RunCommand that takes a second or two.
         var key = (login, string.Join(' ', nodes));
-        return _clients.GetValueOrDefault(key) is { ByCommands: true } known ? known : _clients[key] = Connections.Client(login, nodes);
+        if (_clients.GetValueOrDefault(key) is { ByCommands: true } known) return known;
+
+        var client = Connections.Client(login, nodes);
+        _clients[key] = client;
+        return client;
     }
 
     public async Task<ElasticsearchClient> ClientAsync(ClusterUse use, CancellationToken cancellation) =>
         Connect(await LoginAsync(use, cancellation), await NodesAsync(cancellation));
 
-    /// <summary>For code that learns the nodes' addresses only later.</summary>
-    public async Task<Func<IReadOnlyList<Uri>, ElasticsearchClient>> ConnectorAsync(ClusterUse use, CancellationToken cancellation)
+    /// <summary>Returns a function that makes clients, for code that learns the nodes' addresses only later.</summary>
+    public async Task<Func<IReadOnlyList<Uri>, ElasticsearchClient>> ConnectorAsync(
+        ClusterUse use, CancellationToken cancellation)
     {
         var login = await LoginAsync(use, cancellation);
         return nodes => Connect(login, nodes);
     }
 
-    /// <summary>A client of the cluster's endpoint, which connects anew for each request; null without a load balancer.</summary>
-    public async Task<ElasticsearchClient?> EndpointClientAsync(CancellationToken cancellation) =>
-        await Site.EndpointAsync(cancellation) is { } endpoint
-            ? Connections.Client(await LoginAsync(ClusterUse.Deploy, cancellation), [endpoint], ClusterConnections.Route.Balancer)
-            : null;
+    /// <summary>
+    /// Returns a client of the cluster's endpoint, which connects again for each request. Returns null without a load
+    /// balancer.
+    /// </summary>
+    public async Task<ElasticsearchClient?> EndpointClientAsync(CancellationToken cancellation)
+    {
+        var endpoint = await Site.EndpointAsync(cancellation);
+        if (endpoint is null) return null;
 
-    /// <summary>The cluster's snapshots, as this user may see them.</summary>
+        var login = await LoginAsync(ClusterUse.Deploy, cancellation);
+        return Connections.Client(login, [endpoint], ClusterConnections.Route.Balancer);
+    }
+
+    /// <summary>Returns the cluster's snapshots, as this user may see them.</summary>
     internal async Task<ClusterSnapshots> SnapshotsAsync(ClusterUse use, CancellationToken cancellation) =>
         new(await ClientAsync(use, cancellation), RepositoryGoal.For(context.Settings, Infra), context.Clock);
 
-    /// <summary>The cluster as a roll sees it; changes nothing.</summary>
-    public Task<Observation> ObserveAsync(CancellationToken cancellation) => ObserveAsync(PresentGoal, ClusterUse.Deploy, cancellation);
+    /// <summary>Reads the cluster as a roll sees it. It changes nothing.</summary>
+    public Task<Observation> ObserveAsync(CancellationToken cancellation) =>
+        ObserveAsync(PresentGoal, ClusterUse.Deploy, cancellation);
 
     internal async Task<Observation> ObserveAsync(Goal goal, ClusterUse use, CancellationToken cancellation) =>
         await Site.ObserveAsync(goal, await ConnectorAsync(use, cancellation), cancellation);
 
-    /// <summary>What a roll to this goal would do now; changes nothing.</summary>
+    /// <summary>Plans a roll to this goal. It changes nothing.</summary>
     internal async Task<RollPlan> PlanAsync(Goal goal, ClusterUse use, CancellationToken cancellation) =>
         Planner.PlanRoll(await ObserveAsync(goal, use, cancellation), goal, RollPolicies.For(context.Settings));
 
-    /// <summary>Zones × slots as they are now; changes nothing.</summary>
+    /// <summary>Reads the present state of every zone and slot. It changes nothing.</summary>
     public Task<ClusterStatus> StatusAsync(CancellationToken cancellation) => Status.ReadAsync(cancellation);
 
-    /// <summary>For a report's picture: null where the cluster has not formed yet or cannot be read.</summary>
-    public Task<ClusterStatus?> StatusOrNullAsync(CancellationToken cancellation) => Status.ReadOrNullAsync(cancellation);
+    /// <summary>
+    /// Reads the status for a report's picture. Returns null when the cluster has not formed yet or cannot be read.
+    /// </summary>
+    public Task<ClusterStatus?> StatusOrNullAsync(CancellationToken cancellation) =>
+        Status.ReadOrNullAsync(cancellation);
 
     /// <summary>Tells within seconds what is wrong with a cluster that does not answer.</summary>
     /// <returns>Null when it answers, and when it has not formed yet.</returns>
-    public async Task<string?> WhyAwayAsync(CancellationToken cancellation) =>
-        !await HasFormedAsync(cancellation) ? null
-        : await NodesAsync(cancellation) is [] ? "no slot has an instance"
-        : await (await ClientAsync(ClusterUse.Deploy, cancellation)).WhyAwayAsync(cancellation);
+    public async Task<string?> WhyAwayAsync(CancellationToken cancellation)
+    {
+        if (!await HasFormedAsync(cancellation)) return null;
 
-    /// <summary>The last lines that the slots' containers wrote within the hour; changes nothing.</summary>
+        var nodes = await NodesAsync(cancellation);
+        if (nodes is []) return "no slot has an instance";
+
+        var client = await ClientAsync(ClusterUse.Deploy, cancellation);
+        return await client.WhyAwayAsync(cancellation);
+    }
+
+    /// <summary>Reads the last lines that the slots' containers wrote within the hour. It changes nothing.</summary>
     /// <param name="slot">Null for all slots.</param>
     public Task<IReadOnlyList<LogLine>> LogsAsync(string? slot, CancellationToken cancellation) =>
         new ClusterLogs(context, Infra).LastAsync(slot, cancellation);

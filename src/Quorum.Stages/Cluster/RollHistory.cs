@@ -4,7 +4,9 @@ using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Pipeline;
 
-/// <summary>The rolls of one stage and the reshaping steps between them, told as one.</summary>
+/// <summary>
+/// Collects the rolls of one stage and the reshaping steps between them, and reports them as one roll.
+/// </summary>
 internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progress)
 {
     private readonly DateTimeOffset _started = clock.Now;
@@ -15,7 +17,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
 
     public List<RollResult> Rolls { get; } = [];
 
-    /// <summary>Why the reshaping ended between two rolls; null when it did not.</summary>
+    /// <summary>Says why the reshaping ended between two rolls. It is null when the reshaping did not.</summary>
     public StageException? Halt => _reshaped is { Why: [_, ..] why } ? ShapeChange.Refusal(ReshapingEnd, why) : null;
 
     private string ReshapingEnd => $"{_reshaped?.End}".ToLowerInvariant();
@@ -39,25 +41,65 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
     {
         if (Rolls.Count == 0) return null;
         if (Rolls.Count == 1 && _steps.Count == 0 && Halt is null) return RollReport.Of(Rolls[0], Journal, _started);
-        var each = Rolls.ConvertAll(roll => RollReport.Of(roll with { Took = clock.Now - _started }, Journal, _started));
-        var (last, sets) = (each[^1], each.SelectMany(report => report.Sets).ToList());
-        var outcome = Halt is not null ? ReshapingEnd : Rolls[^1].End == RollEnd.Completed ? "completed" : last.Outcome;
+
+        var reports = Rolls.ConvertAll(
+            roll => RollReport.Of(roll with { Took = clock.Now - _started }, Journal, _started));
+        var last = reports[^1];
+        var sets = reports.SelectMany(report => report.Sets).ToList();
+        var outcome = OverallOutcome(last);
         return last with
         {
             Outcome = outcome,
             Reason = Halt?.Message ?? last.Reason,
             WayOut = Halt?.WayOut ?? last.WayOut,
             Sets = sets,
-            Touched = [.. each.SelectMany(report => report.Touched).Distinct()],
-            Created = [.. each.SelectMany(report => report.Created)],
+            Touched = [.. reports.SelectMany(report => report.Touched).Distinct()],
+            Created = [.. reports.SelectMany(report => report.Created)],
             Slots = [.. last.Slots.ExceptBy(Removed, slot => slot.Name)],
             Steps = [.. _steps.Concat(last.Steps).OrderBy(step => step.At)],
-            Timeline = last.Timeline with { Outcome = outcome, Reason = Halt?.Message ?? last.Timeline.Reason, Sets = sets.Count },
+            Timeline = last.Timeline with
+            {
+                Outcome = outcome,
+                Reason = Halt?.Message ?? last.Timeline.Reason,
+                Sets = sets.Count,
+            },
         };
     }
 
-    /// <summary>Of a stage that has completed.</summary>
+    /// <summary>Returns the outcome of a stage that has completed.</summary>
     public StageOutcome Outcome(string stage, Goal goal, RollReport report)
+    {
+        var facts = Facts(goal, report);
+        var changes = DescribeChanges(report);
+        if (changes.Length > 0)
+        {
+            var prefix = Rolls.Exists(roll => roll.Goal.Refreshes) ? "instances replaced: " : "";
+            return StageOutcome.Changed(stage, prefix + changes, facts);
+        }
+
+        if (_steps.Exists(ClearsReshaping))
+            return StageOutcome.Changed(stage, "cleared what an interrupted reshaping had left", facts);
+
+        if (Journal.Entries.Any(entry => entry.Kind == nameof(DecisionKind.Unsuppress)))
+            return StageOutcome.Changed(stage, "cleared what an interrupted roll had left", facts);
+
+        var summary = goal.Refreshes
+            ? "every instance already has its launch template's newest version"
+            : "every slot already runs its revision";
+        return StageOutcome.Unchanged(stage, summary, facts);
+    }
+
+    private static bool ClearsReshaping(JournalEntry step) =>
+        step.Kind is nameof(ReshapeKind.EndDrain) or nameof(ReshapeKind.ClearVotingExclusions);
+
+    private string OverallOutcome(RollReport last)
+    {
+        if (Halt is not null) return ReshapingEnd;
+
+        return Rolls[^1].End == RollEnd.Completed ? "completed" : last.Outcome;
+    }
+
+    private (string Name, string Value)[] Facts(Goal goal, RollReport report)
     {
         (string Name, string Value)[] facts =
         [
@@ -68,24 +110,21 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
             ("Removed", string.Join(", ", Removed)),
             ("Rules off", string.Join(", ", report.Overrides)),
         ];
-        facts = Array.FindAll(facts, fact => fact.Value.Length > 0);
+        return Array.FindAll(facts, fact => fact.Value.Length > 0);
+    }
+
+    private string DescribeChanges(RollReport report)
+    {
+        var onlyStarted = report.Touched.Count + Removed.Count == 0;
         (int Slots, string What)[] changes =
         [
-            (report.Created.Count, report.Touched.Count + Removed.Count == 0 ? "started, the cluster is green" : "started"),
+            (report.Created.Count, onlyStarted ? "started, the cluster is green" : "started"),
             (report.Touched.Count, $"rolled in {Words.Count(report.Sets.Count, "set")}"),
             (Removed.Count, "drained and removed"),
         ];
-        var summary = string.Join(
-            ", ", changes.Where(each => each.Slots > 0).Select(each => $"{Words.Count(each.Slots, "slot")} {each.What}"));
-        if (summary.Length > 0)
-            return StageOutcome.Changed(stage, (Rolls.Exists(roll => roll.Goal.Refreshes) ? "instances replaced: " : "") + summary, facts);
-        if (_steps.Exists(step => step.Kind is nameof(ReshapeKind.EndDrain) or nameof(ReshapeKind.ClearVotingExclusions)))
-            return StageOutcome.Changed(stage, "cleared what an interrupted reshaping had left", facts);
-        if (Journal.Entries.Any(entry => entry.Kind == nameof(DecisionKind.Unsuppress)))
-            return StageOutcome.Changed(stage, "cleared what an interrupted roll had left", facts);
-        return StageOutcome.Unchanged(
-            stage,
-            goal.Refreshes ? "every instance already has its launch template's newest version" : "every slot already runs its revision",
-            facts);
+        var phrases = changes
+            .Where(change => change.Slots > 0)
+            .Select(change => $"{Words.Count(change.Slots, "slot")} {change.What}");
+        return Words.List(phrases);
     }
 }

@@ -7,74 +7,127 @@ using Quorum.Secrets;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Compares a cluster with the slots that the settings declare, before or after ProvisionInfra. Reads only.</summary>
+/// <summary>
+/// Compares a cluster with the slots that the settings declare, before or after ProvisionInfra. It only reads.
+/// </summary>
 internal sealed class ShapeChange(StageContext context, ProvisionedCluster cluster)
 {
-    public static string FinishIt => $"{Advice.Deploy} finishes the change; to undo it, first declare the slots as they were";
+    public static Remedy FinishIt =>
+        $"{Advice.Deploy} finishes the change; to undo it, first declare the slots as they were";
 
-    private const string Unread = "The cluster's state could not be read", Rights = "ecs:Describe*, ecs:List*, ssm:GetParameter";
+    private const string Unread = "The cluster's state could not be read";
+    private const string Rights = "ecs:Describe*, ecs:List*, ssm:GetParameter";
     private const long GiB = 1L << 30;
 
-    /// <summary>The slots of a zone that is given up are not drained: <see cref="SlotGuard"/> decides about them.</summary>
-    public Shape To(Goal declared) => new(
-        DeclaredAttributes.Add(declared, context.Settings),
-        cluster.PresentGoal.Slots.Where(slot => declared.IndexOf(slot.Name) < 0 && declared.Zones.Contains(slot.Zone)),
-        context.Settings.Infra.Slots.Select(slot => (slot.Name, Bytes: slot.VolumeSize * GiB))
-            .UnionBy(cluster.Infra.Slots.Select(slot => (slot.Name, Bytes: slot.VolumeSize * GiB)), slot => slot.Name)
-            .ToDictionary());
-
-    /// <returns>The steps, and why they cannot be taken. A cluster that does not answer is no reason: a deployment waits for it.</returns>
-    public Task<(IReadOnlyList<ReshapeStep> Steps, StageException? Refusal)> PlanAsync(CancellationToken cancellation) =>
-        AwsFailures.Explain<(IReadOnlyList<ReshapeStep>, StageException?)>(Unread, Rights, async () =>
+    /// <summary>
+    /// Returns the shape that leads to the declared slots. The slots of a zone that is given up are not drained:
+    /// <see cref="SlotGuard"/> decides about them.
+    /// </summary>
+    public Shape To(Goal declared)
     {
-        var (settings, site) = (context.Settings, cluster.Site);
-        var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
-        var shape = To(new Goal(
-            settings.ClusterName,
-            settings.Infra.Slots.Select(slot => new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), null, "", version))));
-        var ecs = await site.Ecs.ReadAsync(shape.Goal, cancellation);
-        // Also with nothing to reshape: an interrupted drain may still go on.
-        var seen = !await cluster.HasFormedAsync(cancellation)
-            ? ClusterSnapshot.Unreachable(ecs.At, "not asked", shape.Goal.Slots.Length)
-            : await site.Elasticsearch(await cluster.ConnectorAsync(ClusterUse.Smoke, cancellation), shape)
-                .ReadAsync(shape.Goal, ecs, cancellation);
-        var plan = ReshapePlan.Of(shape, ecs, seen, RollPolicies.For(settings), await site.Store.ReadDrainPaceAsync(cancellation));
-        var isRefused = seen.Unread is null && !plan.Refusals.IsEmpty;
-        return (plan.Steps, isRefused ? Refusal("Nothing was changed, because the cluster cannot take this shape", plan.Refusals) : null);
-    });
+        var goal = DeclaredAttributes.Add(declared, context.Settings);
+        var leaving = cluster.PresentGoal.Slots
+            .Where(slot => declared.IndexOf(slot.Name) < 0 && declared.Zones.Contains(slot.Zone));
 
-    /// <summary>For commands that take the slots and their roles as given.</summary>
-    /// <exception cref="StageException">Slots are still to leave or to change their roles.</exception>
-    public async Task RequireFinishedAsync(CancellationToken cancellation, string? wayOut = null)
-    {
-        var goal = cluster.PresentGoal;
-        var ecs = await AwsFailures.Explain(Unread, Rights, async () => await cluster.Site.Ecs.ReadAsync(goal, cancellation));
-        var changing = RoleChanges.Pending(goal, ecs).AsEnumerable().Select(slot => (goal.Slots[slot].Name, ecs.Slots[slot].Roles));
-        if (Unfinished(changing) is { } what)
-            throw new StageException($"Nothing was changed, because the cluster is being reshaped: {what}.", wayOut ?? FinishIt);
+        var declaredSizes = context.Settings.Infra.Slots.Select(slot => (slot.Name, Bytes: slot.VolumeSize * GiB));
+        var presentSizes = cluster.Infra.Slots.Select(slot => (slot.Name, Bytes: slot.VolumeSize * GiB));
+        var sizes = declaredSizes.UnionBy(presentSizes, slot => slot.Name).ToDictionary();
+        return new(goal, leaving, sizes);
     }
 
-    /// <summary>What the next deployment does with a reshaping that was begun. The slots may be declared as they were by now.</summary>
-    /// <param name="changing">Slots that do not have the stack's roles yet, with those that they have.</param>
+    /// <returns>
+    /// The steps, and why they cannot be taken. A cluster that does not answer is not refused, because a deployment
+    /// waits for it.
+    /// </returns>
+    public Task<(IReadOnlyList<ReshapeStep> Steps, StageException? Refusal)> PlanAsync(
+        CancellationToken cancellation) =>
+        AwsFailures.Explain(Unread, Rights, () => ReadPlanAsync(cancellation));
+
+    /// <summary>Refuses an unfinished reshaping, for commands that take the slots and their roles as given.</summary>
+    /// <exception cref="StageException">Slots are still to leave or to change their roles.</exception>
+    public async Task RequireFinishedAsync(CancellationToken cancellation, Remedy? remedy = null)
+    {
+        var goal = cluster.PresentGoal;
+        var ecs = await AwsFailures.Explain(
+            Unread, Rights, async () => await cluster.Site.Ecs.ReadAsync(goal, cancellation));
+        var changing = RoleChanges.Pending(goal, ecs)
+            .AsEnumerable()
+            .Select(slot => (goal.Slots[slot].Name, ecs.Slots[slot].Roles));
+
+        var what = Unfinished(changing);
+        if (what is null) return;
+
+        throw new StageException(
+            $"Nothing was changed, because the cluster is being reshaped: {what}.", remedy ?? FinishIt);
+    }
+
+        /// <summary>
+        /// Says what the next deployment does with an unfinished reshaping. The settings may meanwhile declare the
+        /// slots as they were before it.
+        /// </summary>
+    /// <param name="changing">The slots that do not have the stack's roles yet, each with its present roles.</param>
     /// <returns>Null when nothing is left to do.</returns>
     public string? Unfinished(IEnumerable<(string Name, SlotRoles? Roles)> changing)
     {
         var declared = context.Settings.Infra.Slots.ToDictionary(slot => slot.Name, slot => Roles.Parse(slot.Roles));
-        var stays = LeavingSlots.Names(cluster.Infra).ToLookup(declared.ContainsKey);
-        var keeps = changing.ToLookup(
-            slot => declared.TryGetValue(slot.Name, out var roles) && !RoleChanges.Differ(slot.Roles, roles), slot => slot.Name);
+        var leaving = LeavingSlots.Names(cluster.Infra).ToLookup(declared.ContainsKey);
+        var changingRoles = changing.ToLookup(
+            slot => declared.TryGetValue(slot.Name, out var roles) && !RoleChanges.Differ(slot.Roles, roles),
+            slot => slot.Name);
+
+        // In both lookups, the key says whether the slot is declared as it was before the reshaping.
         (string Slots, string What)[] parts =
         [
-            (string.Join(", ", stays[false]), "leave"),
-            (string.Join(", ", stays[true]), "stay, as declared again"),
-            (string.Join(", ", keeps[false]), "get other roles"),
-            (string.Join(", ", keeps[true]), "keep the present roles, as declared again"),
+            (Words.List(leaving[false]), "leave"),
+            (Words.List(leaving[true]), "stay, as declared again"),
+            (Words.List(changingRoles[false]), "get other roles"),
+            (Words.List(changingRoles[true]), "keep the present roles, as declared again"),
         ];
-        var text = string.Join("; ", parts.Where(part => part.Slots.Length > 0).Select(part => $"{part.Slots} will {part.What}"));
+        var phrases = parts.Where(part => part.Slots.Length > 0).Select(part => $"{part.Slots} will {part.What}");
+        var text = string.Join("; ", phrases);
         return text.Length > 0 ? text : null;
     }
 
-    public static StageException Refusal(string what, IReadOnlyList<Finding> findings) => new(
-        $"{what}:{string.Concat(findings.Select(finding => $"{Environment.NewLine}  {finding.Name}: {finding.Text}"))}",
-        string.Join('\n', findings.Select(finding => finding.WayOut).Distinct()));
+    public static StageException Refusal(string what, IReadOnlyList<Finding> findings)
+    {
+        var reasons = findings.Select(finding => $"{Environment.NewLine}  {finding.Name}: {finding.Text}");
+        var steps = findings.Select(finding => finding.WayOut).Distinct();
+        return new($"{what}:{string.Concat(reasons)}", string.Join('\n', steps));
+    }
+
+    private async Task<(IReadOnlyList<ReshapeStep> Steps, StageException? Refusal)> ReadPlanAsync(
+        CancellationToken cancellation)
+    {
+        var site = cluster.Site;
+        var shape = To(DeclaredGoal());
+        var ecs = await site.Ecs.ReadAsync(shape.Goal, cancellation);
+
+        // The cluster is read even with nothing to reshape, because an interrupted drain may still go on.
+        var seen = await ObserveAsync(shape, ecs, cancellation);
+        var policy = RollPolicies.For(context.Settings);
+        var pace = await site.Store.ReadDrainPaceAsync(cancellation);
+        var plan = ReshapePlan.Of(shape, ecs, seen, policy, pace);
+
+        var isRefused = seen.Unread is null && !plan.Refusals.IsEmpty;
+        if (!isRefused) return (plan.Steps, null);
+
+        return (plan.Steps, Refusal("Nothing was changed, because the cluster cannot take this shape", plan.Refusals));
+    }
+
+    private Goal DeclaredGoal()
+    {
+        var version = ElasticsearchVersion.Parse(context.Settings.ElasticsearchVersion);
+        var slots = context.Settings.Infra.Slots
+            .Select(slot => new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), null, "", version));
+        return new(context.Settings.ClusterName, slots);
+    }
+
+    private async Task<ClusterSnapshot> ObserveAsync(Shape shape, EcsSnapshot ecs, CancellationToken cancellation)
+    {
+        if (!await cluster.HasFormedAsync(cancellation))
+            return ClusterSnapshot.Unreachable(ecs.At, "not asked", shape.Goal.Slots.Length);
+
+        var connect = await cluster.ConnectorAsync(ClusterUse.Smoke, cancellation);
+        return await cluster.Site.Elasticsearch(connect, shape).ReadAsync(shape.Goal, ecs, cancellation);
+    }
 }

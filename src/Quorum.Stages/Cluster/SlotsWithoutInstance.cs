@@ -6,15 +6,21 @@ using Quorum.Smoke;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Adds AWS's own reason to what a run says about slots that have no instance. What cannot be read is left out.</summary>
+/// <summary>
+/// Adds AWS's own reason to what a run says about slots that have no instance. What cannot be read is left out.
+/// </summary>
 internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs infra)
 {
-    /// <summary>Only a failed launch is a warning: right after a group was made, its instance is usually just on its way.</summary>
+    /// <summary>
+    /// Warns about failed launches only. Right after a group was created, its instance is usually still on its way.
+    /// </summary>
     public async Task<StageOutcome> WarnAsync(StageOutcome outcome, CancellationToken cancellation)
     {
         var missing = await FindAsync(cancellation);
         var refused = missing.Where(slot => slot.Activity is { HasFailed: true });
-        return outcome.With([.. MissingInstance.Describe(refused).Select(line => KeyValuePair.Create(StageOutcome.Warning, line))]);
+        var warnings = MissingInstance.Describe(refused)
+            .Select(line => KeyValuePair.Create(StageOutcome.Warning, line));
+        return outcome.With([.. warnings]);
     }
 
     public async Task<RollReport> ExplainAsync(RollReport halted, CancellationToken cancellation)
@@ -36,17 +42,18 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
         return new(message, MissingInstance.WayOutOf(missing, halt.WayOut), halt);
     }
 
-    /// <param name="problem">Any but <c>no-instance</c> stays as it is.</param>
+    /// <param name="problem">Only <c>no-instance</c> is explained. Any other problem is returned unchanged.</param>
     public async Task<DiagnosedProblem?> ExplainAsync(DiagnosedProblem? problem, CancellationToken cancellation)
     {
         if (problem?.Name != "no-instance") return problem;
+
         var missing = await FindAsync(cancellation);
         if (missing.Count == 0) return problem;
 
         var cure = missing.Select(slot => slot.WayOut).FirstOrDefault(way => way is not null);
         var why = string.Join("; ", missing.Select(slot => slot.Why).Distinct());
-        var next = cure is null ? problem.Next : $"{cure}; then {Advice.Deploy}";
-        return new(problem.Name, problem.What, why, next, problem.Runbook) { IsLasting = problem.IsLasting };
+        Remedy remedy = cure is null ? problem.Next : $"{cure}; then {Advice.Deploy}";
+        return new(problem.Name, problem.What, why, remedy, problem.Runbook) { IsLasting = problem.IsLasting };
     }
 
     private async Task<IReadOnlyList<MissingInstance>> FindAsync(CancellationToken cancellation)
@@ -56,14 +63,17 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
 
         using var autoScaling = context.Aws.Signed(ScalingActivities.Service);
         return await SideBySide.ReadAsync(
-            slots, slot => MissingInstance.ReadAsync(autoScaling, slot.Name, slot.AutoScalingGroup, cancellation), cancellation);
+            slots,
+            slot => MissingInstance.ReadAsync(autoScaling, slot.Name, slot.AutoScalingGroup, cancellation),
+            cancellation);
     }
 
     private async Task<List<SlotOutputs>> WithoutAsync(CancellationToken cancellation)
     {
         var instances = await AwsFailures.Classify(
             "ec2:DescribeInstances",
-            () => context.Aws.Ec2.TaggedAsync(infra.ClusterName, TaggedInstances.SlotTag, [], ["pending", "running"], cancellation),
+            () => context.Aws.Ec2.TaggedAsync(
+                infra.ClusterName, TaggedInstances.SlotTag, [], ["pending", "running"], cancellation),
             cancellation);
         var served = instances.Select(instance => instance.Tags.Value(TaggedInstances.SlotTag));
         return [.. infra.Slots.ExceptBy(served, slot => slot.Name)];

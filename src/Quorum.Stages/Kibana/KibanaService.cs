@@ -11,61 +11,91 @@ namespace Quorum.Roll;
 /// <summary>Starts and stops Kibana's ECS service, and waits for it. Each step can be repeated.</summary>
 internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock)
 {
-    /// <summary>As many as ECS's circuit breaker counts. It counts only during a deployment.</summary>
+    /// <summary>
+    /// ECS's circuit breaker gives up after this many failed tasks, but it counts only during a deployment.
+    /// </summary>
     private const int FailedTasks = 3;
 
     /// <summary>A migration of many saved objects takes long, and ECS must not end it for its health.</summary>
-    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(30), StopLimit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(30);
 
-    private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
+    private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(10);
+
+    private static readonly Func<int, TimeSpan> Pauses =
+        Wait.Growing(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
 
     private readonly EcsClusterReader _reader = new(ecs, cluster);
 
     public static Advice Logs => Advice.Logs.With("--logs-of", Kibana.Name);
 
     public Task<KibanaState> ReadAsync(CancellationToken cancellation) => AwsFailures.Explain(
-        "Kibana's service could not be read", "ecs:Describe*, ecs:List*", () => KibanaState.ReadAsync(_reader, cancellation));
+        "Kibana's service could not be read", "ecs:Describe*, ecs:List*",
+        () => KibanaState.ReadAsync(_reader, cancellation));
 
-    /// <summary>Ends when the revision is healthy and every other task has stopped. Until then a former task goes on serving.</summary>
+    /// <summary>
+    /// Starts the revision, and waits until it is healthy and every other task has stopped. A former task keeps serving
+    /// until then.
+    /// </summary>
     /// <exception cref="StageException">It does not become healthy.</exception>
     public async Task RunAsync(string revision, KibanaOutputs place, CancellationToken cancellation)
     {
         var now = await ReadAsync(cancellation);
-        var earlier = now.Tasks.Except(now.Left).Select(task => task.TaskArn).ToHashSet();
-        if (now.Service is null) await ChangeAsync(() => ecs.CreateServiceAsync(Creation(revision, place), cancellation), cancellation);
-        else await SwitchAsync(revision, now, cancellation);
+        var stoppedBefore = now.Tasks.Except(now.Left).Select(task => task.TaskArn).ToHashSet();
+        if (now.Service is null)
+            await ChangeAsync(() => ecs.CreateServiceAsync(Creation(revision, place), cancellation), cancellation);
+        else
+            await SwitchAsync(revision, now, cancellation);
+
         await foreach (var _ in new Wait("Kibana to be healthy", StartLimit, Pauses, clock).LooksAsync(cancellation))
         {
             now = await ReadAsync(cancellation);
             if (now.Healthy is not null && now.Left.All(task => task.TaskDefinitionArn == revision)) return;
-            var failed = now.Tasks.Except(now.Left).Count(task => task.TaskDefinitionArn == revision && !earlier.Contains(task.TaskArn));
+
+            var stopped = now.Tasks.Except(now.Left);
+            var failed = stopped.Count(
+                task => task.TaskDefinitionArn == revision && !stoppedBefore.Contains(task.TaskArn));
             if (failed >= FailedTasks || (failed > 0 && now.HasGivenUp)) break;
         }
+
         throw new StageException(
             $"Kibana does not start: {now}. Elasticsearch stays as it is.", $"{Logs} tells why; then {Advice.Again}");
     }
 
-    /// <summary>Ends when every task has stopped.</summary>
-    /// <exception cref="StageException">One does not.</exception>
+        /// <summary>Stops the service, and waits until every task has stopped.</summary>
+    /// <exception cref="StageException">A task does not stop.</exception>
     public async Task StopAsync(CancellationToken cancellation)
     {
-        if ((await ReadAsync(cancellation)).Service is not null) await UpdateAsync(new() { DesiredCount = 0 }, cancellation);
+        var before = await ReadAsync(cancellation);
+        if (before.Service is not null) await UpdateAsync(new() { DesiredCount = 0 }, cancellation);
+
         var wait = new Wait("Kibana's tasks to stop", StopLimit, Pauses, clock);
-        if (await wait.UntilAsync(async () => !(await ReadAsync(cancellation)).Left.Any(), cancellation)) return;
-        throw new StageException($"Kibana's tasks did not stop within {Durations.Text(StopLimit)}.", Advice.Again);
+        if (!await wait.UntilAsync(HaveStoppedAsync, cancellation))
+            throw new StageException($"Kibana's tasks did not stop within {Durations.Text(StopLimit)}.", Advice.Again);
+
+        async Task<bool> HaveStoppedAsync()
+        {
+            var now = await ReadAsync(cancellation);
+            return !now.Left.Any();
+        }
     }
 
-    /// <summary>AWS deletes no security group that a task uses.</summary>
+        /// <summary>
+        /// Stops the tasks first and then deletes the service, because AWS deletes no security group that a task uses.
+        /// </summary>
     public async Task DeleteAsync(CancellationToken cancellation)
     {
         await StopAsync(cancellation);
-        if ((await ReadAsync(cancellation)).Service is null) return;
-        await ChangeAsync(() => ecs.DeleteServiceAsync(new() { Cluster = cluster, Service = Kibana.Name }, cancellation), cancellation);
+
+        var stopped = await ReadAsync(cancellation);
+        if (stopped.Service is null) return;
+
+        var request = new DeleteServiceRequest { Cluster = cluster, Service = Kibana.Name };
+        await ChangeAsync(() => ecs.DeleteServiceAsync(request, cancellation), cancellation);
     }
 
     /// <summary>
-    /// ECS may give a higher count to the former deployment, and an older Kibana must not start after the nodes were upgraded. So a stopped
-    /// service gets its revision first, and its count only when no other revision is left.
+    /// ECS may give a higher count to the former deployment, and an older Kibana must not start after the nodes were
+    /// upgraded. So a stopped service gets its revision first, and its count only when no other revision is left.
     /// </summary>
     private async Task SwitchAsync(string revision, KibanaState before, CancellationToken cancellation)
     {
@@ -74,12 +104,15 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
 
         var wait = new Wait("ECS to drop Kibana's former revision", StopLimit, Pauses, clock);
         if (!await wait.UntilAsync(IsAloneAsync, cancellation))
-            throw new StageException($"ECS has not dropped Kibana's former revision within {Durations.Text(StopLimit)}.", Advice.Again);
+            throw new StageException(
+                $"ECS has not dropped Kibana's former revision within {Durations.Text(StopLimit)}.", Advice.Again);
+
         await UpdateAsync(new() { DesiredCount = 1 }, cancellation);
 
         async Task<bool> IsAloneAsync()
         {
-            var deployments = (await ReadAsync(cancellation)).Service?.Deployments ?? [];
+            var now = await ReadAsync(cancellation);
+            var deployments = now.Service?.Deployments ?? [];
             return deployments.Count > 0 && deployments.TrueForAll(deployment => deployment.TaskDefinition == revision);
         }
     }
@@ -113,10 +146,12 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
 
     private Task UpdateAsync(UpdateServiceRequest request, CancellationToken cancellation)
     {
-        (request.Cluster, request.Service) = (cluster, Kibana.Name);
+        request.Cluster = cluster;
+        request.Service = Kibana.Name;
         return ChangeAsync(() => ecs.UpdateServiceAsync(request, cancellation), cancellation);
     }
 
     private static Task<T> ChangeAsync<T>(Func<Task<T>> call, CancellationToken cancellation) => AwsFailures.Explain(
-        "Kibana's service could not be changed", KibanaState.Rights, () => AwsFailures.Classify("ECS", call, cancellation));
+        "Kibana's service could not be changed", KibanaState.Rights,
+        () => AwsFailures.Classify("ECS", call, cancellation));
 }

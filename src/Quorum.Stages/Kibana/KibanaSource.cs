@@ -7,7 +7,9 @@ using YamlDotNet.RepresentationModel;
 
 namespace Quorum.Images;
 
-/// <summary>What goes into Kibana's image: Quorum's Dockerfile and entry point, and the team's checked <c>kibana.yml</c>.</summary>
+/// <summary>
+/// What goes into Kibana's image: Quorum's Dockerfile and entry point, and the team's checked <c>kibana.yml</c>.
+/// </summary>
 internal static partial class KibanaSource
 {
     public const string File = "kibana.yml", Script = "quorum-kibana.sh";
@@ -15,20 +17,23 @@ internal static partial class KibanaSource
     /// <summary>The entry point sets these, or the tunnel and the health check depend on them.</summary>
     private static readonly string[] Ours =
     [
-        "server.host", "server.port", "server.basePath", "server.rewriteBasePath", "server.ssl.enabled", "elasticsearch.hosts",
-        "elasticsearch.username", "elasticsearch.password", "elasticsearch.serviceAccountToken",
+        "server.host", "server.port", "server.basePath", "server.rewriteBasePath", "server.ssl.enabled",
+        "elasticsearch.hosts", "elasticsearch.username", "elasticsearch.password", "elasticsearch.serviceAccountToken",
         "elasticsearch.ssl.certificateAuthorities", "xpack.security.encryptionKey", "xpack.reporting.encryptionKey",
         "xpack.encryptedSavedObjects.encryptionKey",
     ];
 
-    /// <param name="settings">Of Kibana.</param>
-    /// <exception cref="Foundation.StageException">Kibana would not start with the file, or it holds a secret.</exception>
+    /// <param name="settings">The settings for Kibana's image.</param>
+    /// <exception cref="Foundation.StageException">
+    /// Kibana would not start with the file, or it holds a secret.
+    /// </exception>
     public static ImageSource Read(QuorumSettings settings)
     {
         var findings = new Findings("images/kibana");
         var file = TextFile.Read(File, Bytes(Path.Combine(settings.ImageFolder, File)), findings);
         if (file is not null) Check(file, findings);
         findings.Require();
+
         var dockerfile = EntryPointFiles.Read($"Kibana.{BuildContext.DockerfileName}");
         ContextEntry[] entries =
         [
@@ -50,6 +55,7 @@ internal static partial class KibanaSource
     private static void Check(TextFile file, Findings findings)
     {
         if (YamlSyntax.Open(file, findings) is not { } parser) return;
+
         var documents = new YamlStream();
         try
         {
@@ -58,7 +64,8 @@ internal static partial class KibanaSource
         catch (Exception error) when (error is YamlException or InvalidOperationException or ArgumentException)
         {
             var line = (error as YamlException)?.Start.Line ?? parser.Current?.Start.Line ?? 1;
-            findings.Refuse(File, (int)line, $"not valid YAML ({error.Message.TrimEnd('.')})", "write each setting once, as name: value");
+            var problem = $"not valid YAML ({error.Message.TrimEnd('.')})";
+            findings.Refuse(File, (int)line, problem, "write each setting once, as name: value");
             return;
         }
 
@@ -73,19 +80,44 @@ internal static partial class KibanaSource
 
         void Walk(string name, YamlNode node)
         {
-            if (Ours.Contains(name)) Refuse(node, $"Quorum sets or needs {name}", "delete it");
-            else if (!seen.Add(node)) return;
-            else if (node is YamlMappingNode map)
-                foreach (var (key, value) in map) Walk($"{name}.{(key as YamlScalarNode)?.Value}".TrimStart('.'), value);
-            else if (node is YamlSequenceNode list)
-                foreach (var item in list) Walk(name, item);
-            else if (Variable.Match($"{node}") is { Success: true, Value: var variable })
-                Refuse(node, $"Kibana's task has no variable {variable}", "write the value itself");
-            else if (SecretName.IsMatch(name) && $"{node}" is not ("" or "true" or "false"))
-                Refuse(node, $"{name} is a secret and {SecretSettings.InClear}", "delete it; Kibana keeps connectors' secrets itself");
+            if (Ours.Contains(name))
+            {
+                Refuse(node, $"Quorum sets or needs {name}", "delete it");
+                return;
+            }
+
+            if (!seen.Add(node)) return;
+
+            switch (node)
+            {
+                case YamlMappingNode map:
+                    foreach (var (key, value) in map)
+                        Walk($"{name}.{(key as YamlScalarNode)?.Value}".TrimStart('.'), value);
+                    break;
+                case YamlSequenceNode list:
+                    foreach (var item in list) Walk(name, item);
+                    break;
+                default:
+                    CheckValue(name, node);
+                    break;
+            }
         }
 
-        void Refuse(YamlNode node, string problem, string remedy) => findings.Refuse(File, (int)node.Start.Line, problem, remedy);
+        void CheckValue(string name, YamlNode node)
+        {
+            var text = $"{node}";
+            var variable = Variable.Match(text);
+            if (variable.Success)
+                Refuse(node, $"Kibana's task has no variable {variable.Value}", "write the value itself");
+            else if (SecretName.IsMatch(name) && text is not ("" or "true" or "false"))
+                Refuse(
+                    node,
+                    $"{name} is a secret and {SecretSettings.InClear}",
+                    "delete it; Kibana keeps connectors' secrets itself");
+        }
+
+        void Refuse(YamlNode node, string problem, string remedy) =>
+            findings.Refuse(File, (int)node.Start.Line, problem, remedy);
     }
 
     [GeneratedRegex(@"\$\{\w+\}")]

@@ -4,9 +4,9 @@ using System.Globalization;
 namespace Quorum.Provisioning;
 
 /// <summary>
-/// Interrupts a child process unless it has been interrupted already. Ctrl+C in a terminal reaches the whole process group, but a cancelled
-/// job signals only this process, and a handler cannot tell which it was. So a waiting shell of the same group sends the interrupt: after a
-/// signal to the group, that shell is gone.
+/// Interrupts a child process unless it has been interrupted already. Ctrl+C in a terminal reaches the whole process
+/// group, but a cancelled job signals only this process, and a handler cannot tell which it was. So a waiting shell of
+/// the same group sends the interrupt: after a signal to the group, that shell is gone.
 /// </summary>
 internal sealed class InterruptRelay : IDisposable
 {
@@ -20,12 +20,16 @@ internal sealed class InterruptRelay : IDisposable
 
     internal int? ShellId => _shell?.Id;
 
-    /// <param name="arguments">Parts of the command line that tell the child from this process's other children.</param>
+    /// <param name="arguments">
+    /// Parts of the command line that tell the child from this process's other children.
+    /// </param>
     public async Task InterruptAsync(params string[] arguments)
     {
         if (_shell is null) return;
+
         var child = Children().FirstOrDefault(each => arguments.All($"{each.Command} ".Contains));
         if (child.Id is null) return;
+
         try
         {
             await _shell.StandardInput.WriteLineAsync(child.Id);
@@ -47,13 +51,20 @@ internal sealed class InterruptRelay : IDisposable
     private static IEnumerable<(string Id, string Command)> Children()
     {
         var self = Environment.ProcessId.ToString(CultureInfo.InvariantCulture);
-        if (OperatingSystem.IsLinux())
+        return OperatingSystem.IsLinux() ? ChildrenFromProc(self) : ChildrenFromPs(self);
+    }
+
+    private static IEnumerable<(string Id, string Command)> ChildrenFromProc(string self) =>
+        from folder in Directory.EnumerateDirectories("/proc")
+        where char.IsAsciiDigit(folder[^1]) && ReadOrEmpty($"{folder}/status").Contains($"\nPPid:\t{self}\n")
+        select (Path.GetFileName(folder), ReadOrEmpty($"{folder}/cmdline").Replace('\0', ' '));
+
+    private static IEnumerable<(string Id, string Command)> ChildrenFromPs(string self)
+    {
+        var start = new ProcessStartInfo("/bin/ps", "-A -ww -o pid= -o ppid= -o args=")
         {
-            return from folder in Directory.EnumerateDirectories("/proc")
-                   where char.IsAsciiDigit(folder[^1]) && ReadOrEmpty($"{folder}/status").Contains($"\nPPid:\t{self}\n")
-                   select (Path.GetFileName(folder), ReadOrEmpty($"{folder}/cmdline").Replace('\0', ' '));
-        }
-        var start = new ProcessStartInfo("/bin/ps", "-A -ww -o pid= -o ppid= -o args=") { RedirectStandardOutput = true };
+            RedirectStandardOutput = true,
+        };
         using var ps = Process.Start(start)!;
         return from line in ps.StandardOutput.ReadToEnd().Split('\n')
                let columns = line.Split(' ', 3, StringSplitOptions.RemoveEmptyEntries)

@@ -5,11 +5,14 @@ using Quorum.Infra;
 namespace Quorum.Provisioning;
 
 /// <summary>What a plan does to the slots' volumes, and the rules that no flag overrides.</summary>
-/// <param name="Present">Slot → size of its volume in GiB, before the change.</param>
+/// <param name="Present">The size of each slot's volume in GiB, before the change.</param>
 /// <param name="Leaving">Slots whose volume is deleted or replaced.</param>
-public sealed record SlotChange(InfraConfig Wanted, IReadOnlyDictionary<string, int> Present, IReadOnlyList<string> Leaving)
+public sealed record SlotChange(
+    InfraConfig Wanted, IReadOnlyDictionary<string, int> Present, IReadOnlyList<string> Leaving)
 {
-    private const string KeepThem = "keep the volumes: do not name them, and undo any change of zones or of the encryption key";
+    private const string KeepThem =
+        "keep the volumes: do not name them, and undo any change of zones or of the encryption key";
+
     private const string Stopped = "The plan was stopped before anything changed.";
     private const int ShardsNamed = 20;
 
@@ -18,24 +21,30 @@ public sealed record SlotChange(InfraConfig Wanted, IReadOnlyDictionary<string, 
     /// <exception cref="StageException">A volume would get smaller.</exception>
     public void RequireNoSmallerVolume()
     {
-        var smaller = Wanted.Slots.Where(slot => !Leaving.Contains(slot.Name) && slot.VolumeSize < Present.GetValueOrDefault(slot.Name))
+        var smaller = Wanted.Slots
+            .Where(slot => !Leaving.Contains(slot.Name) && slot.VolumeSize < Present.GetValueOrDefault(slot.Name))
             .ToList();
         if (smaller.Count == 0) return;
-        var ways = smaller.GroupBy(slot => slot.Group, slot => Present[slot.Name]).Select(sizes => KeepSize(sizes.Key, sizes.Max()));
-        throw new StageException(
-            $"{Stopped} A volume cannot shrink:"
-                + Lines(smaller.Select(slot => $"{slot.Name} has {Present[slot.Name]} GiB, the settings ask for {slot.VolumeSize}")),
-            string.Join('\n', ways));
+
+        var reasons = smaller.Select(
+            slot => $"{slot.Name} has {Present[slot.Name]} GiB, the settings ask for {slot.VolumeSize}");
+        var remedies = smaller
+            .GroupBy(slot => slot.Group, slot => Present[slot.Name])
+            .Select(sizes => KeepSize(sizes.Key, sizes.Max()));
+        throw new StageException($"{Stopped} A volume cannot shrink:{Lines(reasons)}", Remedy.Join(remedies));
     }
 
     /// <exception cref="StageException">Half of the voting configuration or more would be gone.</exception>
     public void RequireQuorum(IReadOnlyList<NodeInfo> nodes, Coordination voting)
     {
         var voters = nodes.Where(node => voting.LastCommitted.Contains(node.Id)).Select(node => node.Name).ToList();
-        var (staying, all) = (voters.Except(Leaving).Count(), voting.LastCommitted.Count);
+        var staying = voters.Except(Leaving).Count();
+        var all = voting.LastCommitted.Count;
         if (staying > all / 2) return;
+
+        var leavingVoters = Words.List(voters.Intersect(Leaving));
         throw new StageException(
-            $"{Stopped} The masters would lose their quorum: {string.Join(", ", voters.Intersect(Leaving))} would no longer vote. "
+            $"{Stopped} The masters would lose their quorum: {leavingVoters} would no longer vote. "
                 + $"That leaves {staying} of {all} votes, and an election needs {all / 2 + 1}.",
             KeepThem);
     }
@@ -44,45 +53,85 @@ public sealed record SlotChange(InfraConfig Wanted, IReadOnlyDictionary<string, 
     public void RequireCopies(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<ShardCopy> copies)
     {
         var running = Leaving.Intersect(nodes.Select(node => node.Name)).ToList();
-        var absent = string.Join(", ", Leaving.Except(running));
-        List<string> lost =
-        [
-            .. from shard in copies.GroupBy(copy => copy.ShardName)
-               // A relocating copy does not count while it may be on its way to a slot that leaves.
-               where !shard.Any(copy =>
-                   (running.Count == 0 ? copy.Serves : copy.State == ShardState.Started) && !Leaving.Contains(copy.NodeName))
-               let held = shard.Where(copy => copy.NodeName is not null).Select(Place).ToList()
-               where held.Count > 0 || absent.Length > 0
-               select held.Count > 0
-                   ? $"{shard.Key} on {string.Join(", ", held)}"
-                   : $"{shard.Key} is unassigned and may be on {absent} (not in the cluster)",
-        ];
+        var lost = LostShards(copies, running);
         if (lost.Count == 0) return;
-        var exclusion = $$$"""{"persistent":{"{{{ElasticsearchClient.ExcludedNames}}}":"{{{string.Join(',', Leaving)}}}"}}""";
+
         var more = lost.Count > ShardsNamed ? Lines([$"and {lost.Count - ShardsNamed} more"]) : "";
-        throw new StageException(
-            $"{Stopped} It would delete the volumes of {Names}, and with them the only copies of {Words.Count(lost.Count, "shard")}:"
-                + Lines(lost.Take(ShardsNamed)) + more,
-            $"{KeepThem}\n" + (running.Count == 0
-                ? "to get the copies back, declare these slots again and deploy"
-                : "or move the shards away: " + Advice.To("Curl", "/_cluster/settings")
-                    .With("--curl-method", "PUT").With("--curl-body", exclusion).With("--curl-as", "elastic")
-                    + $"\nthen run again when they have moved: {Advice.To("Curl", "/_cat/shards")}"));
+        var message = $"{Stopped} It would delete the volumes of {Names}, "
+            + $"and with them the only copies of {Words.Count(lost.Count, "shard")}:"
+            + Lines(lost.Take(ShardsNamed))
+            + more;
+        Remedy remedy = running.Count == 0
+            ? "to get the copies back, declare these slots again and deploy"
+            : MoveShardsAway();
+        throw new StageException(message, $"{KeepThem}\n{remedy}");
     }
 
     /// <summary>Without an answer from the cluster, the change counts as unsafe.</summary>
     public StageException Unanswered(Exception why) => new(
-        $"{Stopped} It would delete the volumes of {Names}, and the cluster cannot say whether that is safe: {why.Message}",
+        $"{Stopped} It would delete the volumes of {Names}, "
+            + $"and the cluster cannot say whether that is safe: {why.Message}",
         $"{KeepThem}\nmake the change when the cluster answers again",
         why);
 
-    private string KeepSize(string group, int size) =>
-        Wanted.NodeGroups.Length > 0 ? $"set NodeGroups.{group}.VolumeSize to {size}, or rename the group: its data then moves to new slots"
-        : group == NodeGroup.Master ? $"set masterVolumeSize={size} in InfraOptions and run again"
-        : $"set VolumeSize to {size} in the profile, or for this run: {Advice.Again.With("--volume-size", size)}";
+        /// <summary>Describes each shard that would lose its last copy.</summary>
+    /// <param name="running">The leaving slots that are in the cluster.</param>
+    private List<string> LostShards(IReadOnlyList<ShardCopy> copies, List<string> running)
+    {
+        var absent = Words.List(Leaving.Except(running));
+        List<string> lost = [];
+        foreach (var shard in copies.GroupBy(copy => copy.ShardName))
+        {
+            if (shard.Any(Survives)) continue;
 
-    private static string Place(ShardCopy copy) =>
-        copy.State == ShardState.Started ? copy.NodeName! : $"{copy.NodeName} ({$"{copy.State}".ToLowerInvariant()})";
+            var places = shard.Where(copy => copy.NodeName is not null).Select(Place).ToList();
+            if (places.Count > 0)
+                lost.Add($"{shard.Key} on {Words.List(places)}");
+            else if (absent.Length > 0)
+                lost.Add($"{shard.Key} is unassigned and may be on {absent} (not in the cluster)");
+        }
 
-    private static string Lines(IEnumerable<string> lines) => string.Concat(lines.Select(line => $"{Environment.NewLine}  {line}"));
+        return lost;
+
+        bool Survives(ShardCopy copy)
+        {
+            // A relocating copy does not count while it may be on its way to a slot that leaves.
+            var counts = running.Count == 0 ? copy.Serves : copy.State == ShardState.Started;
+            return counts && !Leaving.Contains(copy.NodeName);
+        }
+    }
+
+    private Remedy MoveShardsAway()
+    {
+        var names = string.Join(',', Leaving);
+        var exclusion = $$$"""{"persistent":{"{{{ElasticsearchClient.ExcludedNames}}}":"{{{names}}}"}}""";
+        var exclude = Advice.To("Curl", "/_cluster/settings")
+            .With("--curl-method", "PUT")
+            .With("--curl-body", exclusion)
+            .With("--curl-as", "elastic");
+        return $"or move the shards away: {exclude}\n"
+            + $"then run again when they have moved: {Advice.To("Curl", "/_cat/shards")}";
+    }
+
+    private Remedy KeepSize(string group, int size)
+    {
+        if (Wanted.NodeGroups.Length > 0)
+            return $"set NodeGroups.{group}.VolumeSize to {size}, "
+                + $"or rename the group: its data then moves to new slots";
+
+        if (group == NodeGroup.Master) return $"set masterVolumeSize={size} in InfraOptions and run again";
+
+        return $"set VolumeSize to {size} in the profile, or for this run: {Advice.Again.With("--volume-size", size)}";
+    }
+
+    private static string Place(ShardCopy copy)
+    {
+        if (copy.State == ShardState.Started) return copy.NodeName!;
+
+        var state = $"{copy.State}".ToLowerInvariant();
+        return $"{copy.NodeName} ({state})";
+    }
+
+    private static string Lines(IEnumerable<string> lines) =>
+        string.Concat(lines.Select(line => $"{Environment.NewLine}  {line}"));
 }

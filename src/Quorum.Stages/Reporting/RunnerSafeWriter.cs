@@ -3,15 +3,18 @@ using System.Text;
 namespace Quorum.Reporting;
 
 /// <summary>
-/// Keeps text from becoming a command of GitHub's runner, which obeys <c>::</c> at the start of a line and <c>##[</c> anywhere. The last
-/// character of either is written as JSON escapes it, so that JSON keeps its meaning.
+/// Keeps text from becoming a command of GitHub's runner, which obeys <c>::</c> at the start of a line and <c>##[</c>
+/// anywhere. The last character of either is written as JSON escapes it, so that JSON keeps its meaning.
 /// </summary>
-/// <remarks>A command that is meant passes: one call of <see cref="WriteLine(string)"/> with just that line.</remarks>
+/// <remarks>
+/// An intended command passes, if it is one call of <see cref="WriteLine(string)"/> with just that line.
+/// </remarks>
 internal sealed class RunnerSafeWriter(TextWriter inner) : TextWriter
 {
-    // Of the present line: the characters since its indentation, and the last two of them.
+    /// <summary>Counts the characters of the present line after its indentation.</summary>
     private long _length;
-    private (char, char) _last;
+    private char _last;
+    private char _beforeLast;
 
     public override Encoding Encoding => inner.Encoding;
 
@@ -27,20 +30,37 @@ internal sealed class RunnerSafeWriter(TextWriter inner) : TextWriter
         var safe = new StringBuilder();
         foreach (var character in value ?? "")
         {
-            if ((_length, _last, character) is (1, (_, ':'), ':') or (_, ('#', '#'), '[')) safe.Append($"\\u{(int)character:x4}");
+            if (CompletesCommandMarker(character)) safe.Append($"\\u{(int)character:x4}");
             else safe.Append(character);
-            _length = character is '\n' or '\r' || (_length == 0 && char.IsWhiteSpace(character)) ? 0 : _length + 1;
-            _last = (_last.Item2, character);
+
+            Remember(character);
         }
         inner.Write(safe.ToString());
     }
 
     public override void WriteLine(string? value)
     {
-        var isCommand = value is [':', ':', ..] or ['#', '#', '[', ..] && !value.AsSpan().ContainsAny('\n', '\r');
+        var startsWithMarker = value is [':', ':', ..] or ['#', '#', '[', ..];
+        var isCommand = startsWithMarker && !value.AsSpan().ContainsAny('\n', '\r');
         if (isCommand && _length == 0) inner.WriteLine(value);
         else Write(value + NewLine);
     }
 
     public override void Flush() => inner.Flush();
+
+    private bool CompletesCommandMarker(char character) => character switch
+    {
+        ':' => _length == 1 && _last == ':',
+        '[' => _beforeLast == '#' && _last == '#',
+        _ => false,
+    };
+
+    private void Remember(char character)
+    {
+        var endsLine = character is '\n' or '\r';
+        var isIndentation = _length == 0 && char.IsWhiteSpace(character);
+        _length = endsLine || isIndentation ? 0 : _length + 1;
+        _beforeLast = _last;
+        _last = character;
+    }
 }

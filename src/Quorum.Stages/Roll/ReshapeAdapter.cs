@@ -3,7 +3,7 @@ using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Roll;
 
-/// <summary>Elasticsearch and ECS behind <see cref="IReshapePort"/>.</summary>
+/// <summary>Implements <see cref="IReshapePort"/> with Elasticsearch and ECS.</summary>
 internal sealed class ReshapeAdapter(ElasticsearchAdapter elasticsearch, EcsAdapter ecs) : IReshapePort
 {
     public ValueTask PutRemoveRecordAsync(string nodeId, string reason, CancellationToken cancellation) =>
@@ -18,9 +18,11 @@ internal sealed class ReshapeAdapter(ElasticsearchAdapter elasticsearch, EcsAdap
     public ValueTask ClearVotingExclusionsAsync(CancellationToken cancellation) =>
         elasticsearch.Sorted(client => client.ClearVotingExclusionsAsync(cancellation));
 
-    public ValueTask DeleteServiceAsync(string slot, CancellationToken cancellation) => ecs.DeleteAsync(slot, cancellation);
+    public ValueTask DeleteServiceAsync(string slot, CancellationToken cancellation) =>
+        ecs.DeleteAsync(slot, cancellation);
 
-    public async ValueTask<string> ExplainAsync(ShardView shard, bool primary, string node, CancellationToken cancellation)
+    public async ValueTask<string> ExplainAsync(
+        ShardView shard, bool primary, string node, CancellationToken cancellation)
     {
         var why = "";
         await elasticsearch.Sorted(

@@ -3,17 +3,25 @@ using Quorum.Rollout;
 
 namespace Quorum.Roll;
 
-/// <summary>Finds changes of master and data roles. A plain roll must never make one: it moves neither copies nor votes first.</summary>
+/// <summary>
+/// Finds changes of master and data roles. A plain roll must never make one: it moves neither copies nor votes first.
+/// </summary>
 internal static class RoleChanges
 {
     /// <returns>Null when the revision does not exist.</returns>
-    public static SlotRoles? RolesOf(TaskDefinition? revision) => TaskDefinitionSpec.ContainerOf(revision) is { } container
-        ? Roles.Parse(container.Environment?.Find(variable => variable.Name == "node.roles")?.Value.Split(',') ?? [])
-        : null;
+    public static SlotRoles? RolesOf(TaskDefinition? revision)
+    {
+        var container = TaskDefinitionSpec.ContainerOf(revision);
+        if (container is null) return null;
 
-    public static bool Differ(SlotRoles? one, SlotRoles? other) => one is { } a && other is { } b && a.Duties() != b.Duties();
+        var roles = container.Environment?.Find(variable => variable.Name == "node.roles");
+        return Roles.Parse(roles?.Value.Split(',') ?? []);
+    }
 
-    /// <summary>Slots whose service does not have the goal's roles yet.</summary>
-    public static SlotSet Pending(Goal goal, EcsSnapshot ecs) =>
-        goal.All.Where(slot => ecs.Slots[slot] is { Exists: true } service && Differ(service.Roles, goal.Slots[slot].Roles));
+    public static bool Differ(SlotRoles? one, SlotRoles? other) =>
+        one.HasValue && other.HasValue && one.Value.Duties() != other.Value.Duties();
+
+    /// <summary>Returns the slots whose service does not have the goal's roles yet.</summary>
+    public static SlotSet Pending(Goal goal, EcsSnapshot ecs) => goal.All.Where(slot =>
+        ecs.Slots[slot] is { Exists: true } service && Differ(service.Roles, goal.Slots[slot].Roles));
 }

@@ -6,7 +6,8 @@ using Quorum.Rollout.Reshaping;
 namespace Quorum.Roll;
 
 /// <summary>
-/// Adds each shard's size and tiers to a snapshot. Sizes cost a call to every data node, so they are read only for a reshaping.
+/// Adds each shard's size and tiers to a snapshot. Sizes cost a call to every data node, so they are read only for a
+/// reshaping.
 /// </summary>
 internal sealed class ShardNeeds(Shape shape)
 {
@@ -19,11 +20,17 @@ internal sealed class ShardNeeds(Shape shape)
     public async Task<ClusterSnapshot> AddAsync(
         ClusterSnapshot cluster, EcsSnapshot ecs, ElasticsearchClient client, CancellationToken cancellation)
     {
-        if (cluster.Unread is not null || (shape.Leaving | RoleChanges.Pending(shape.Goal, ecs)).IsEmpty) return cluster;
-        if (cluster.At - _readAt > Life || cluster.Shards.Any(shard => !_indices.ContainsKey(shard.Index)))
+        if (cluster.Unread is not null) return cluster;
+
+        var reshaped = shape.Leaving | RoleChanges.Pending(shape.Goal, ecs);
+        if (reshaped.IsEmpty) return cluster;
+
+        var isStale = cluster.At - _readAt > Life;
+        if (isStale || cluster.Shards.Any(shard => !_indices.ContainsKey(shard.Index)))
         {
             _sizes = await client.ShardSizesAsync(cancellation);
-            _indices = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
+            var indices = await client.IndexSettingsAsync(cancellation);
+            _indices = indices.ToDictionary(index => index.Name);
             _readAt = cluster.At;
         }
         return cluster with { Shards = [.. cluster.Shards.Select(WithNeeds)] };
@@ -35,11 +42,12 @@ internal sealed class ShardNeeds(Shape shape)
         var tiers = (index?["index.routing.allocation.include._tier_preference"] ?? "")
             .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var fewestReplicas = index?["index.auto_expand_replicas"]?.Split('-')[0];
+        var autoExpands = int.TryParse(fewestReplicas, CultureInfo.InvariantCulture, out var replicas);
         return shard with
         {
             Bytes = _sizes.GetValueOrDefault((shard.Index, shard.Number)),
             Tiers = [.. tiers.Select(tier => Roles.Reported([tier]))],
-            LeastCopies = int.TryParse(fewestReplicas, CultureInfo.InvariantCulture, out var replicas) ? replicas + 1 : null,
+            LeastCopies = autoExpands ? replicas + 1 : null,
         };
     }
 }

@@ -10,18 +10,22 @@ namespace Quorum.Roll;
 
 /// <summary>
 /// The cluster's lock in one parameter. It is never deleted, because SSM wants 30 seconds before a name is used again.
-/// SSM has no compare-and-set, but it numbers a parameter's versions. So each write names the version that it has read, and counts only if
-/// it became the next one. Readers skip the others.
+/// SSM has no compare-and-set, but it numbers a parameter's versions. So each write names the version that it has read,
+/// and counts only if it became the next one. Readers skip the others.
 /// </summary>
 internal sealed class SsmLock(IAmazonSimpleSystemsManagement ssm, string name)
 {
     private const int Tries = 3;
 
-    /// <summary>Expired long ago, which is what earlier releases understand as free.</summary>
+    /// <summary>
+    /// A free lock is one that expired long ago, because earlier releases understand only that as free.
+    /// </summary>
     private static readonly LockText Free = new("somebody who removed it", "", DateTimeOffset.UnixEpoch, "", 0);
 
-    public Task<LockAnswer> AcquireAsync(LockOwner owner, DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation) =>
-        WriteIfAsync(held => held.Token == owner.Token || !IsAlive(held, now, expiry), HeldBy(owner, now), cancellation);
+    public Task<LockAnswer> AcquireAsync(
+        LockOwner owner, DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation) =>
+        WriteIfAsync(
+            held => held.Token == owner.Token || !IsAlive(held, now, expiry), HeldBy(owner, now), cancellation);
 
     public Task<LockAnswer> HeartbeatAsync(LockOwner owner, DateTimeOffset now, CancellationToken cancellation) =>
         WriteIfAsync(held => held.Token == owner.Token, HeldBy(owner, now), cancellation);
@@ -29,21 +33,27 @@ internal sealed class SsmLock(IAmazonSimpleSystemsManagement ssm, string name)
     public Task ReleaseAsync(LockOwner owner, CancellationToken cancellation) =>
         WriteIfAsync(held => held.Token == owner.Token, Free, cancellation);
 
-    /// <summary>Releases it, whoever holds it.</summary>
-    public Task BreakAsync(CancellationToken cancellation) => WriteIfAsync(held => held.Token != Free.Token, Free, cancellation);
+    /// <summary>Releases the lock, whoever holds it.</summary>
+    public Task BreakAsync(CancellationToken cancellation) =>
+        WriteIfAsync(held => held.Token != Free.Token, Free, cancellation);
 
-    public async Task<string?> HolderAsync(DateTimeOffset now, CancellationToken cancellation) =>
-        await ReadAsync(cancellation) is var (held, _) && IsAlive(held, now, Policy.Default.Lock.Expiry) ? held.Name : null;
+    public async Task<string?> HolderAsync(DateTimeOffset now, CancellationToken cancellation)
+    {
+        var (held, _) = await ReadAsync(cancellation);
+        return IsAlive(held, now, Policy.Default.Lock.Expiry) ? held.Name : null;
+    }
 
-    private async Task<LockAnswer> WriteIfAsync(Func<LockText, bool> allowed, LockText next, CancellationToken cancellation)
+    private async Task<LockAnswer> WriteIfAsync(
+        Func<LockText, bool> allowed, LockText next, CancellationToken cancellation)
     {
         for (var tries = 0; tries < Tries; tries++)
         {
             var (held, version) = await ReadAsync(cancellation);
             if (!allowed(held)) return new(false, held.Name, held.Heartbeat);
+
             var text = JsonSerializer.Serialize(next with { Follows = version }, RollJson.Default.LockText);
-            if (await ssm.WriteAsync(name, text, overwrite: version > 0, cancellation) == version + 1)
-                return new(true, next.Name, next.Heartbeat);
+            var written = await ssm.WriteAsync(name, text, overwrite: version > 0, cancellation);
+            if (written == version + 1) return new(true, next.Name, next.Heartbeat);
         }
         throw new TransientPortException($"ssm:PutParameter {name}: others keep writing it");
     }
@@ -52,11 +62,16 @@ internal sealed class SsmLock(IAmazonSimpleSystemsManagement ssm, string name)
     private async Task<(LockText Held, long Version)> ReadAsync(CancellationToken cancellation)
     {
         var newest = await ssm.FindAsync(name, cancellation);
-        var (held, version) = (Parse(newest), newest?.Version ?? 0);
-        // When the versions before it are gone, a late write stands until it expires.
+        var held = Parse(newest);
+        var version = newest?.Version ?? 0;
+
+        // A write that did not follow the version it had read is skipped. If the versions before it are gone, it stands
+        // until it expires.
         for (var before = version - 1; before > 0 && held.Follows != 0 && held.Follows != before; before--)
         {
-            if (await ssm.FindAsync($"{name}:{before}", cancellation) is not { } earlier) break;
+            var earlier = await ssm.FindAsync($"{name}:{before}", cancellation);
+            if (earlier is null) break;
+
             held = Parse(earlier);
         }
         return (held, version);
@@ -64,9 +79,11 @@ internal sealed class SsmLock(IAmazonSimpleSystemsManagement ssm, string name)
 
     private static LockText Parse(Parameter? parameter)
     {
+        if (parameter is null) return Free;
+
         try
         {
-            return parameter is null ? Free : JsonSerializer.Deserialize(parameter.Value, RollJson.Default.LockText) ?? Free;
+            return JsonSerializer.Deserialize(parameter.Value, RollJson.Default.LockText) ?? Free;
         }
         catch (JsonException)
         {

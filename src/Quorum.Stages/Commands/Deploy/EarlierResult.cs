@@ -22,15 +22,19 @@ public static class EarlierResult
         path,
         SmokeJson.Default.SmokeResult,
         "Smoke",
-        smoke => smoke is { ClusterName: not null, Checks: not null } && smoke.Checks.All(check => check?.Name is not null));
+        smoke => smoke is { ClusterName: not null, Checks: not null }
+            && smoke.Checks.All(check => check?.Name is not null));
 
-    private static T? Read<T>(string root, string? path, JsonTypeInfo<T> type, string target, Func<T, bool> isWhole) where T : class
+    private static T? Read<T>(string root, string? path, JsonTypeInfo<T> type, string target, Func<T, bool> isWhole)
+        where T : class
     {
         if (path is null) return null;
         try
         {
             var result = JsonSerializer.Deserialize(File.ReadAllText(Path.Combine(root, path)), type);
-            return result is not null && isWhole(result) ? result : throw new JsonException();
+            if (result is null || !isWhole(result)) throw new JsonException();
+
+            return result;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
         {
@@ -40,7 +44,8 @@ public static class EarlierResult
                 FileNotFoundException or DirectoryNotFoundException => "there is no such file",
                 _ => error.Message.TrimEnd('.'),
             };
-            throw new InputException([new(Parameter, path, $"{why}; {target} writes artifacts/{target.ToLowerInvariant()}.json")]);
+            var rightFile = $"artifacts/{target.ToLowerInvariant()}.json";
+            throw new InputException([new(Parameter, path, $"{why}; {target} writes {rightFile}")]);
         }
     }
 }

@@ -4,25 +4,33 @@ using Quorum.Rollout;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Finds node groups that are not on their declared instance type. The short form leaves that to RefreshInstances.</summary>
+/// <summary>
+/// Finds node groups that do not run on their declared instance type. A profile without <c>NodeGroups</c> leaves that
+/// to RefreshInstances.
+/// </summary>
 internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster cluster)
 {
-    /// <returns>The slots to move, by group; masters last.</returns>
+    /// <returns>The slots to move, by group, with the masters last.</returns>
     public async Task<IReadOnlyList<IGrouping<string, SlotSpec>>> FindAsync(CancellationToken cancellation)
     {
         var declared = context.Settings.Infra;
         if (declared.NodeGroups.Length == 0) return [];
+
         var types = await AwsFailures.Explain(
-            "The slots' instances could not be read", "ecs:Describe*, ecs:List*", () => cluster.Site.TypesAsync(cancellation));
-        return
-        [
-            .. declared.Slots.Where(slot => types.Contains(slot.Name) && !types[slot.Name].Contains(slot.InstanceType))
-                .OrderBy(slot => Roles.Parse(slot.Roles).Phase()).GroupBy(slot => slot.Group),
-        ];
+            "The slots' instances could not be read", "ecs:Describe*, ecs:List*",
+            () => cluster.Site.TypesAsync(cancellation));
+        var groups = declared.Slots
+            .Where(slot => types.Contains(slot.Name) && !types[slot.Name].Contains(slot.InstanceType))
+            .OrderBy(slot => Roles.Parse(slot.Roles).Phase())
+            .GroupBy(slot => slot.Group);
+        return [.. groups];
     }
 
-    public static string Describe(IGrouping<string, SlotSpec> group) =>
-        $"move {string.Join(", ", group.Select(slot => slot.Name))} to {group.First().InstanceType} instances, with their volumes";
+    public static string Describe(IGrouping<string, SlotSpec> group)
+    {
+        var names = string.Join(", ", group.Select(slot => slot.Name));
+        return $"move {names} to {group.First().InstanceType} instances, with their volumes";
+    }
 
     public async Task<Goal> GoalAsync(IEnumerable<SlotSpec> slots, CancellationToken cancellation)
     {

@@ -6,8 +6,8 @@ using Task = System.Threading.Tasks.Task;
 namespace Quorum.Pipeline;
 
 /// <summary>
-/// Container instances whose agent is not connected. When such an instance ends, ECS keeps it registered for ever, and then refuses to
-/// delete the cluster.
+/// Deregisters container instances whose agent is not connected. When such an instance ends, ECS keeps it registered
+/// for ever, and then refuses to delete the cluster.
 /// </summary>
 internal sealed class SilentInstances(StageContext context)
 {
@@ -15,19 +15,27 @@ internal sealed class SilentInstances(StageContext context)
     /// <returns>Their names, for people.</returns>
     public async Task<IReadOnlyList<string>> DeregisterDeadAsync(CancellationToken cancellation)
     {
-        var silent = (await FindAsync(cancellation)).FindAll(instance => EcsClusterReader.SlotOf(instance) is not null);
-        if (silent.Count == 0) return [];
+        var silent = await FindAsync(cancellation);
+        var ofSlots = silent.FindAll(instance => EcsClusterReader.SlotOf(instance) is not null);
+        if (ofSlots.Count == 0) return [];
+
         var alive = await AwsFailures.Classify(
             "ec2:DescribeInstances",
             () => context.Aws.Ec2.TaggedAsync(
-                context.Settings.ClusterName, TaggedInstances.SlotTag, [], ["pending", "running", "stopping", "stopped"], cancellation),
+                context.Settings.ClusterName, TaggedInstances.SlotTag, [],
+                ["pending", "running", "stopping", "stopped"], cancellation),
             cancellation);
-        var dead = silent.ExceptBy(alive.Select(instance => instance.InstanceId), instance => instance.Ec2InstanceId).ToList();
+        var aliveIds = alive.Select(instance => instance.InstanceId);
+        var dead = ofSlots.ExceptBy(aliveIds, instance => instance.Ec2InstanceId).ToList();
+
         foreach (var instance in dead) await DeregisterAsync(instance, cancellation);
-        return [.. dead.Select(instance => $"the dead instance {instance.Ec2InstanceId} of {EcsClusterReader.SlotOf(instance)}")];
+        return dead.ConvertAll(
+            instance => $"the dead instance {instance.Ec2InstanceId} of {EcsClusterReader.SlotOf(instance)}");
     }
 
-    /// <summary>Before the cluster's end, when those that still run are about to die too.</summary>
+    /// <summary>
+    /// Deregisters every silent instance before the cluster is destroyed. Those that still run are about to end too.
+    /// </summary>
     public async Task DeregisterAllAsync(CancellationToken cancellation)
     {
         foreach (var instance in await FindAsync(cancellation)) await DeregisterAsync(instance, cancellation);
@@ -37,7 +45,8 @@ internal sealed class SilentInstances(StageContext context)
     {
         try
         {
-            return [.. (await context.EcsCluster.InstancesAsync(cancellation)).Where(instance => instance.AgentConnected != true)];
+            var instances = await context.EcsCluster.InstancesAsync(cancellation);
+            return [.. instances.Where(instance => instance.AgentConnected != true)];
         }
         catch (RefusedPortException e) when (e.InnerException is ClusterNotFoundException)
         {
@@ -47,7 +56,7 @@ internal sealed class SilentInstances(StageContext context)
 
     private async Task DeregisterAsync(ContainerInstance instance, CancellationToken cancellation)
     {
-        // By force, because ECS still believes in the tasks that ran there.
+        // Force is needed, because ECS still counts the tasks that ran there as running.
         var request = new DeregisterContainerInstanceRequest
         {
             Cluster = context.Settings.EcsClusterName,

@@ -7,7 +7,9 @@ using Quorum.Secrets;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Checks a plan against the volumes and the cluster as they are now, by the rules of <see cref="SlotChange"/>.</summary>
+/// <summary>
+/// Checks a plan against the volumes and the cluster as they are now, by the rules of <see cref="SlotChange"/>.
+/// </summary>
 public sealed class SlotGuard(StageContext context)
 {
     /// <summary>Slots that the checked plan removes and does not replace.</summary>
@@ -16,14 +18,18 @@ public sealed class SlotGuard(StageContext context)
     /// <summary>Slots of a running cluster whose volumes the checked plan takes away.</summary>
     public IReadOnlyList<string> Gone { get; private set; } = [];
 
-    /// <summary>Only reads, and not even that when the plan leaves the volumes alone.</summary>
-    /// <exception cref="StageException">The plan would shrink a volume, lose a shard or cost the masters their quorum.</exception>
+    /// <summary>Checks the plan. It only reads, and it reads nothing when the plan leaves the volumes alone.</summary>
+    /// <exception cref="StageException">
+    /// The plan would shrink a volume, lose a shard or cost the masters their quorum.
+    /// </exception>
     public async Task RequireAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
     {
         if (!DriftGuard.ChangesVolumes(plan)) return;
+
         var (sizes, formed) = await AwsFailures.Explain(
             "The slots' volumes could not be checked", "ec2:DescribeVolumes, ssm:GetParameter",
             async () => (await SizesAsync(cancellation), await HasFormedAsync(cancellation)));
+
         var change = new SlotChange(context.Settings.Infra, sizes, DriftGuard.SlotsLosingData(plan));
         change.RequireNoSmallerVolume();
         _removed = [.. change.Leaving.Except(change.Wanted.Slots.Select(slot => slot.Name))];
@@ -35,7 +41,10 @@ public sealed class SlotGuard(StageContext context)
         Gone = change.Leaving;
     }
 
-    /// <summary>After the plan was applied: a service left behind would count as a slot that still runs its old image.</summary>
+    /// <summary>
+    /// Deletes the services of removed slots after the plan was applied. A service left behind would count as a slot
+    /// that still runs its old image.
+    /// </summary>
     public async Task DeleteServicesAsync(CancellationToken cancellation)
     {
         if (_removed.Count == 0) return;
@@ -54,15 +63,21 @@ public sealed class SlotGuard(StageContext context)
         }
     }
 
-    internal static Task DeleteServiceAsync(StageContext context, string slot, CancellationToken cancellation) => AwsFailures.Classify(
-        $"ecs:DeleteService {slot}",
-        () => context.Aws.Ecs.DeleteServiceAsync(
-            new Amazon.ECS.Model.DeleteServiceRequest { Cluster = context.Settings.EcsClusterName, Service = slot, Force = true },
-            cancellation),
-        cancellation);
+    internal static Task DeleteServiceAsync(StageContext context, string slot, CancellationToken cancellation)
+    {
+        var request = new Amazon.ECS.Model.DeleteServiceRequest
+        {
+            Cluster = context.Settings.EcsClusterName,
+            Service = slot,
+            Force = true,
+        };
+        return AwsFailures.Classify(
+            $"ecs:DeleteService {slot}", () => context.Aws.Ecs.DeleteServiceAsync(request, cancellation), cancellation);
+    }
 
     /// <summary>Lifts a person's exclusion of slots that are gone, which would halt the next roll.</summary>
-    public static async Task LiftExclusionAsync(ProvisionedCluster cluster, IReadOnlyList<string> gone, CancellationToken cancellation)
+    public static async Task LiftExclusionAsync(
+        ProvisionedCluster cluster, IReadOnlyList<string> gone, CancellationToken cancellation)
     {
         if (gone.Count == 0) return;
         var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
@@ -75,12 +90,16 @@ public sealed class SlotGuard(StageContext context)
         try
         {
             var cluster = await context.ReadClusterAsync(cancellation);
-            if ((await cluster.NodesAsync(cancellation)).Count == 0) throw new StageException("no slot has an instance", "");
+            var addresses = await cluster.NodesAsync(cancellation);
+            if (addresses.Count == 0) throw new StageException("no slot has an instance", "");
+
             var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
             var voting = await client.CoordinationAsync(cancellation);
-            // The nodes come last: one that left after the shards were read still counts as absent.
             var copies = await client.ShardsAsync(cancellation);
-            return (await client.NodesAsync(cancellation), voting, copies);
+
+            // The nodes are read last, so that one that left after the shards were read counts as absent.
+            var nodes = await client.NodesAsync(cancellation);
+            return (nodes, voting, copies);
         }
         catch (Exception silent) when (silent is ElasticsearchException or StageException)
         {
@@ -95,11 +114,16 @@ public sealed class SlotGuard(StageContext context)
     {
         var request = new DescribeVolumesRequest
         {
-            Filters = [new($"tag:{TaggedInstances.ClusterTag}", [context.Settings.ClusterName]), new("tag-key", [TaggedInstances.SlotTag])],
+            Filters =
+            [
+                new($"tag:{TaggedInstances.ClusterTag}", [context.Settings.ClusterName]),
+                new("tag-key", [TaggedInstances.SlotTag]),
+            ],
         };
         var answer = await AwsFailures.Classify(
             "ec2:DescribeVolumes", () => context.Aws.Ec2.DescribeVolumesAsync(request, cancellation), cancellation);
-        return (answer.Volumes ?? []).GroupBy(volume => volume.Tags.Value(TaggedInstances.SlotTag)!)
+        return (answer.Volumes ?? [])
+            .GroupBy(volume => volume.Tags.Value(TaggedInstances.SlotTag)!)
             .ToDictionary(slot => slot.Key, slot => slot.Max(volume => (int?)volume.Size) ?? 0);
     }
 }

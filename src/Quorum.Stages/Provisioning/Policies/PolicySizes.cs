@@ -14,7 +14,8 @@ internal static partial class PolicySizes
     [
         new("aws:iam/policy:Policy", "policy", 6144, "a managed policy"),
         new(InlinePolicy, "policy", 10_240, "the inline policies of one role"),
-        new("aws:iam/role:Role", "assumeRolePolicy", 2048, "a trust policy, unless the account's quota was raised"),
+        new(
+            "aws:iam/role:Role", "assumeRolePolicy", 2048, "a trust policy, unless the account's quota was raised"),
         new("aws:kms/key:Key", "policy", 32_768, "a key's policy"),
         new("aws:s3/bucketPolicy:BucketPolicy", "policy", 20_480, "a bucket's policy"),
     ];
@@ -37,8 +38,10 @@ internal static partial class PolicySizes
             foreach (var together in graph.OfType(kind.Type).GroupBy(SharesItsLimitWith))
             {
                 var length = together.Sum(resource => Length(resource.Text(kind.Input) ?? "", realLengths));
-                if (length > kind.Limit)
-                    yield return (together.First(), $"has {length} characters on AWS, which takes {kind.Limit} for {kind.Name}");
+                if (length <= kind.Limit) continue;
+
+                var problem = $"has {length} characters on AWS, which takes {kind.Limit} for {kind.Name}";
+                yield return (together.First(), problem);
             }
     }
 
@@ -49,7 +52,8 @@ internal static partial class PolicySizes
     private static int Length(string policy, Dictionary<string, int> realLengths)
     {
         var written = policy.Count(character => !char.IsWhiteSpace(character));
-        var longerOnAws = Word.Matches(policy).Sum(word => realLengths.GetValueOrDefault(word.Value, word.Length) - word.Length);
+        var longerOnAws = Word.Matches(policy)
+            .Sum(word => realLengths.GetValueOrDefault(word.Value, word.Length) - word.Length);
         return written + longerOnAws;
     }
 
@@ -57,6 +61,6 @@ internal static partial class PolicySizes
     private static partial Regex Word { get; }
 
     /// <param name="Input">The input that holds the document.</param>
-    /// <param name="Limit">In characters.</param>
+    /// <param name="Limit">The most characters that AWS accepts.</param>
     private sealed record Kind(string Type, string Input, int Limit, string Name);
 }
