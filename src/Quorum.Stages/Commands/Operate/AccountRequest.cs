@@ -5,7 +5,7 @@ using Quorum.Settings;
 
 namespace Quorum.Applications;
 
-/// <summary>Named as its target.</summary>
+/// <summary>The kind of an account. Each value has the name of the target that manages it.</summary>
 public enum AccountKind { Application, Reader, Shipper }
 
 public enum LoginAction { Create, Rotate, Retire, Remove }
@@ -29,38 +29,74 @@ public sealed partial record AccountRequest(AccountKind Kind, string? Name, Logi
     internal static AccountRequest Read(AccountKind kind, string? name, string? action, string? indices, string? rights, string? key = null)
     {
         var problems = new List<InputProblem>();
-        var right = kind == AccountKind.Application ? Account.ApplicationNameProblem(name ?? "") : Account.NameProblem(name ?? "");
-        if ((name ?? action ?? indices ?? rights ?? key) is not null && right is not null)
-            problems.Add(new($"{kind}Name", name ?? "", $"expected {right}"));
 
-        var chosen = LoginAction.Create;
-        if (action is not null && !(action.All(char.IsAsciiLetter) && Enum.TryParse(action, ignoreCase: true, out chosen)))
-            problems.Add(new(nameof(LoginAction), action, "expected create, rotate, retire or remove"));
+        var onlyLists = (name ?? action ?? indices ?? rights ?? key) is null;
+        if (!onlyLists) CheckName(kind, name ?? "", problems);
 
-        string[] patterns = indices is null ? [] : [.. TypedText.Items(indices)];
-        problems.AddRange(patterns.Where(pattern => !IndexPattern().IsMatch(pattern))
-            .Select(pattern => new InputProblem(
-                $"{kind}Indices", pattern, "expected an index's name or a pattern in lower case, e.g. shop-*")));
-        if (indices is not null && chosen != LoginAction.Create)
-            problems.Add(new($"{kind}Indices", indices, $"leave it out with --login-action {action}"));
+        var chosenAction = ReadAction(action, problems);
 
-        var chosenRights = ApplicationRole.Parse(rights);
-        if (rights is not null && chosenRights is null)
-            problems.Add(new(nameof(ApplicationRights), rights, $"expected {ApplicationRole.Choices}"));
-        else if (rights is not null && chosen != LoginAction.Create)
-            problems.Add(new(nameof(ApplicationRights), rights, $"leave it out with --login-action {action}"));
-
-        // A wrong value is not repeated: somebody may have pasted a key.
-        var chosenKey = KeyChoice.Parse(key);
-        if (key is not null && chosenKey is null) problems.Add(new("LoginKey", InputProblem.Secret, $"expected {KeyChoice.Choices}"));
-        else if (key is not null && chosen != LoginAction.Create)
-            problems.Add(new("LoginKey", key, $"leave it out with --login-action {action}"));
+        // Indices, rights and a key can be chosen only together with the action Create.
+        var conflict = chosenAction == LoginAction.Create ? null : $"leave it out with --login-action {action}";
+        var patterns = ReadIndices(kind, indices, conflict, problems);
+        var chosenRights = ReadRights(rights, conflict, problems);
+        var chosenKey = ReadKey(key, conflict, problems);
 
         if (problems.Count > 0) throw new InputException(problems);
-        return new(kind, name, chosen, patterns) { Rights = chosenRights, Key = chosenKey };
+        return new(kind, name, chosenAction, patterns) { Rights = chosenRights, Key = chosenKey };
     }
 
-    /// <summary>The command that does something else with the same account.</summary>
+    private static void CheckName(AccountKind kind, string name, List<InputProblem> problems)
+    {
+        var isApplication = kind == AccountKind.Application;
+        var expected = isApplication ? Account.ApplicationNameProblem(name) : Account.NameProblem(name);
+        if (expected is not null) problems.Add(new($"{kind}Name", name, $"expected {expected}"));
+    }
+
+    private static LoginAction ReadAction(string? action, List<InputProblem> problems)
+    {
+        var chosen = LoginAction.Create;
+        if (action is null) return chosen;
+
+        var isKnown = action.All(char.IsAsciiLetter) && Enum.TryParse(action, ignoreCase: true, out chosen);
+        if (!isKnown) problems.Add(new(nameof(LoginAction), action, "expected create, rotate, retire or remove"));
+        return chosen;
+    }
+
+    private static string[] ReadIndices(AccountKind kind, string? indices, string? conflict, List<InputProblem> problems)
+    {
+        if (indices is null) return [];
+
+        var parameter = $"{kind}Indices";
+        string[] patterns = [.. TypedText.Items(indices)];
+        foreach (var pattern in patterns.Where(pattern => !IndexPattern().IsMatch(pattern)))
+            problems.Add(new(parameter, pattern, "expected an index's name or a pattern in lower case, e.g. shop-*"));
+
+        if (conflict is not null) problems.Add(new(parameter, indices, conflict));
+        return patterns;
+    }
+
+    private static ApplicationRights? ReadRights(string? rights, string? conflict, List<InputProblem> problems)
+    {
+        if (rights is null) return null;
+
+        var chosen = ApplicationRole.Parse(rights);
+        if (chosen is null) problems.Add(new(nameof(ApplicationRights), rights, $"expected {ApplicationRole.Choices}"));
+        else if (conflict is not null) problems.Add(new(nameof(ApplicationRights), rights, conflict));
+        return chosen;
+    }
+
+    private static KeyChoice? ReadKey(string? key, string? conflict, List<InputProblem> problems)
+    {
+        if (key is null) return null;
+
+        // The message does not repeat a wrong value, because somebody may have pasted a key.
+        var chosen = KeyChoice.Parse(key);
+        if (chosen is null) problems.Add(new("LoginKey", InputProblem.Secret, $"expected {KeyChoice.Choices}"));
+        else if (conflict is not null) problems.Add(new("LoginKey", key, conflict));
+        return chosen;
+    }
+
+    /// <summary>Returns the command that runs another action on the same account.</summary>
     public string Command(LoginAction action) => AdviceTo(action).ToString();
 
     /// <inheritdoc cref="Command"/>

@@ -19,9 +19,14 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
     public static async Task<DestroyPlan> PlanAsync(QuorumSettings settings, IReadOnlyCollection<string> named)
     {
         var config = AmiLock.Pinned(settings);
-        // What was applied counts where it is known: today's settings may have fewer slots or smaller volumes.
-        var applied = settings.Cloud == CloudKind.Local ? await AppliedGraph.ReadAsync(settings, CancellationToken.None) : null;
-        return DestroyPlan.Of(ResourceGraph.Parse(applied?.Json ?? await GraphExport.ExportAsync(config, settings.Profile)), named);
+
+        // The applied graph is preferred, because the present settings may have fewer slots or smaller volumes.
+        var applied = settings.Cloud == CloudKind.Local
+            ? await AppliedGraph.ReadAsync(settings, CancellationToken.None)
+            : null;
+        var json = applied?.Json ?? await GraphExport.ExportAsync(config, settings.Profile);
+
+        return DestroyPlan.Of(ResourceGraph.Parse(json), named);
     }
 
     /// <summary>Checks that Pulumi can carry the plan out, before the caller stops the cluster for it. Deletes nothing.</summary>
@@ -43,10 +48,13 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
         var plan = await PlanAsync(settings, named);
         if (settings.Cloud == CloudKind.Aws) await OnAwsAsync(settings, plan, progress, cancellation);
         else await LocallyAsync(settings, plan, cancellation);
+
         var kept = plan.KeptNames;
         return StageOutcome.Changed(
-            Name, $"{plan.Deleted.Count} resources deleted, {kept.Count} kept", ("deleted", $"{plan.Deleted.Count}"),
-            ("kept", string.Join(", ", kept)));
+            Name,
+            $"{plan.Deleted.Count} resources deleted, {kept.Count} kept",
+            ("deleted", $"{plan.Deleted.Count}"),
+            ("kept", Words.List(kept)));
     }
 
     private static async Task PrepareAsync(WorkspaceStack stack, QuorumSettings settings, DestroyPlan plan, CancellationToken cancellation)
@@ -65,13 +73,17 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
 
     private async Task LocallyAsync(QuorumSettings settings, DestroyPlan plan, CancellationToken cancellation)
     {
-        if (await AppliedGraph.ReadAsync(settings, cancellation) is not { } applied) return;
+        var applied = await AppliedGraph.ReadAsync(settings, cancellation);
+        if (applied is null) return;
+
         var graph = JsonNode.Parse(applied.Json)!;
         var resources = graph["resources"]!.AsArray();
-        foreach (var resource in resources.Where(resource => !plan.Kept.Contains(resource!["urn"]!.GetValue<string>())).ToArray())
-            resources.Remove(resource);
-        // The plan keeps every volume that nobody named.
+        var deleted = resources.Where(resource => !plan.Kept.Contains(resource!["urn"]!.GetValue<string>())).ToArray();
+        foreach (var resource in deleted) resources.Remove(resource);
+
+        // Volumes may be deleted, because the plan keeps every volume that nobody named.
         graph["deletesVolumes"] = true;
+
         using var http = handler is null
             ? new LocalAccessKey(settings.LocalKeyFile).Client()
             : new HttpClient(handler, disposeHandler: false);
@@ -85,6 +97,7 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
         var session = new PulumiSession(settings);
         using var stack = await session.OpenAsync(create: false, cancellation);
         await PrepareAsync(stack, settings, plan, cancellation);
+
         var updates = new PulumiUpdates(stack, settings.Root, progress, clock ?? SystemClock.Instance);
         try
         {
@@ -95,7 +108,8 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
             }
 
             await updates.RunAsync(
-                events => stack.DestroyAsync(new() { Color = "never", Exclude = [.. plan.Kept], Message = Name, OnEvent = events }),
+                events => stack.DestroyAsync(
+                    new() { Color = "never", Exclude = [.. plan.Kept], Message = Name, OnEvent = events }),
                 cancellation);
         }
         catch (CommandException failed)

@@ -12,14 +12,19 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
     private static readonly (string File, string Resource, string Program)[] AllSamples =
-        [("hello.cs", "hello.cs.txt", "dotnet run"), ("hello.py", "hello.py", "python3"), ("hello.mjs", "hello.mjs", "node")];
+    [
+        ("hello.cs", "hello.cs.txt", "dotnet run"),
+        ("hello.py", "hello.py", "python3"),
+        ("hello.mjs", "hello.mjs", "node"),
+    ];
 
     private readonly SecretNames _names = new(infra.ParameterPath, infra.ClusterName);
-    private readonly string _url = address.GetLeftPart(UriPartial.Authority), _folder = $"artifacts/applications/{name}";
+    private readonly string _url = address.GetLeftPart(UriPartial.Authority);
+    private readonly string _folder = $"artifacts/applications/{name}";
 
     public bool HasKey { get; init; }
 
-    /// <summary>A shipper gets no samples: they search.</summary>
+    /// <summary>A shipper gets no samples, because they search and it may not read.</summary>
     public bool IsShipper { get; init; }
 
     public (string Name, string Value)[] Facts =>
@@ -44,7 +49,9 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
     {
         foreach (var (file, resource, program) in Samples) yield return $"--- {program} {_folder}/{file}\n{Sample(resource)}";
         foreach (var (fact, value) in Facts) yield return $"{fact,-16}{value}";
-        yield return $"{"For ECS",-16}{_folder}/container.json{(caPem is null ? "" : ", and policy.json for the task's execution role")}";
+
+        var policy = caPem is null ? "" : ", and policy.json for the task's execution role";
+        yield return $"{"For ECS",-16}{_folder}/container.json{policy}";
         yield return $"{"For bash",-16}source {_folder}/env.sh\n";
     }
 
@@ -65,16 +72,18 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
         foreach (var (file, resource, _) in Samples) yield return (file, Sample(resource));
         if (!IsShipper)
         {
-            // Keeps the repository's build settings away from hello.cs.
+            // These empty files keep the repository's build settings away from hello.cs.
             yield return ("Directory.Build.props", "<Project />\n");
             yield return ("Directory.Build.targets", "<Project />\n");
         }
+
         yield return ("env.sh", Shell());
         yield return ("container.json", Json(new
         {
             environment = new[] { new { name = "ELASTICSEARCH_URL", value = _url } },
             secrets = Secrets.Select(secret => new { name = Variable(secret.Name), valueFrom = secret.Arn }),
         }));
+
         if (caPem is null) yield break;
         yield return ("ca.crt", caPem);
         yield return ("policy.json", Json(new { Version = "2012-10-17", Statement = Rights() }));
@@ -82,24 +91,31 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
 
     private IEnumerable<object> Rights()
     {
-        yield return new { Effect = "Allow", Action = "ssm:GetParameters", Resource = Secrets.Select(secret => secret.Arn) };
-        if (infra.KmsKeyArn is not { } key) yield break;
-        // The same key encrypts the volumes and the snapshots.
-        var only = new Dictionary<string, string> { ["kms:ViaService"] = $"ssm.{infra.Region}.amazonaws.com" };
-        yield return new { Effect = "Allow", Action = "kms:Decrypt", Resource = key, Condition = new { StringEquals = only } };
+        var parameters = Secrets.Select(secret => secret.Arn);
+        yield return new { Effect = "Allow", Action = "ssm:GetParameters", Resource = parameters };
+
+        var key = infra.KmsKeyArn;
+        if (key is null) yield break;
+
+        // The key may be used only through SSM, because it also encrypts the volumes and the snapshots.
+        var viaSsm = new Dictionary<string, string> { ["kms:ViaService"] = $"ssm.{infra.Region}.amazonaws.com" };
+        var condition = new { StringEquals = viaSsm };
+        yield return new { Effect = "Allow", Action = "kms:Decrypt", Resource = key, Condition = condition };
     }
 
     private string Shell()
     {
         var aws = settings.AwsCli;
         var url = $"export ELASTICSEARCH_URL={_url}\n";
-        // The samples prefer a key, and the shell may still have that of another login.
+
+        // The samples prefer a key, and the shell may still have the key of another login.
         var noKey = HasKey ? "" : "unset ELASTICSEARCH_API_KEY ELASTICSEARCH_API_KEY_PAIR\n";
-        return url + noKey + string.Concat(Parameters().Select(each => Export(Variable(each.Name), each.Parameter)));
+        var exports = Parameters().Select(each => Export(Variable(each.Name), each.Parameter));
+        return url + noKey + string.Concat(exports);
 
         string Export(string variable, string parameter) =>
-            $"export {variable}=\"$({aws} --region {infra.Region} ssm get-parameter --with-decryption --name {parameter} "
-            + "--query Parameter.Value --output text)\"\n";
+            $"export {variable}=\"$({aws} --region {infra.Region} ssm get-parameter --with-decryption "
+            + $"--name {parameter} --query Parameter.Value --output text)\"\n";
     }
 
     private string Sample(string resource)

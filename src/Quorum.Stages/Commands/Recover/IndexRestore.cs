@@ -9,19 +9,8 @@ internal sealed class IndexRestore(ElasticsearchClient client, string repository
     /// <exception cref="StageException">A shard cannot be restored.</exception>
     public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
     {
-        // The settings that a call leaves out are left out of all its indices.
-        var byFilters = plan.Pending.GroupBy(RestoreSelection.NameOf).GroupBy(each => string.Join(' ', plan.DeadFilters(each)));
-        foreach (var same in byFilters)
-            await StartAsync(plan, [.. same.Select(each => each.Key)], plan.DeadFilters(same.First()), cancellation);
-
-        // Only now are the snapshot's own settings known. Elasticsearch has given such a restore up, whatever is changed afterwards.
-        var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
-        foreach (var index in await NeverStartedAsync(plan, cancellation))
-        {
-            if (plan.Site.DeadFilters(settings.GetValueOrDefault(index.As)) is not [_, ..] dead) continue;
-            await client.DeleteIndexAsync(index.As, cancellation);
-            await StartAsync(plan, [index.Name], [.. dead.Union(plan.DeadFilters([index]))], cancellation);
-        }
+        await StartPendingAsync(plan, cancellation);
+        await RestartUnplaceableAsync(plan, cancellation);
 
         try
         {
@@ -29,27 +18,57 @@ internal sealed class IndexRestore(ElasticsearchClient client, string repository
         }
         catch (StageException)
         {
-            // It would keep the cluster red, and Deploy from adding nodes.
-            foreach (var index in await NeverStartedAsync(plan, cancellation)) await client.DeleteIndexAsync(index.As, cancellation);
+            // An index that never started would keep the cluster red, and so keep Deploy from adding nodes.
+            foreach (var index in await NeverStartedAsync(plan, cancellation))
+                await client.DeleteIndexAsync(index.As, cancellation);
             throw;
+        }
+    }
+
+    /// <summary>Makes one call for each set of dead filters, because a call ignores a setting in all its indices.</summary>
+    private async Task StartPendingAsync(RestorePlan plan, CancellationToken cancellation)
+    {
+        var byName = plan.Pending.GroupBy(RestoreSelection.NameOf);
+        var byFilters = byName.GroupBy(indices => string.Join(' ', plan.DeadFilters(indices)));
+        foreach (var group in byFilters)
+        {
+            var names = group.Select(indices => indices.Key).ToArray();
+            await StartAsync(plan, names, plan.DeadFilters(group.First()), cancellation);
+        }
+    }
+
+    /// <summary>Deletes and restores again each index whose filters match no node. The snapshot's settings show only after a restore has begun, and by then Elasticsearch has given it up, whatever is changed afterwards.</summary>
+    private async Task RestartUnplaceableAsync(RestorePlan plan, CancellationToken cancellation)
+    {
+        var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
+        foreach (var index in await NeverStartedAsync(plan, cancellation))
+        {
+            var dead = plan.Site.DeadFilters(settings.GetValueOrDefault(index.As));
+            if (dead.Length == 0) continue;
+
+            await client.DeleteIndexAsync(index.As, cancellation);
+            await StartAsync(plan, [index.Name], [.. dead.Union(plan.DeadFilters([index]))], cancellation);
         }
     }
 
     private async Task StartAsync(RestorePlan plan, string[] names, string[] dead, CancellationToken cancellation)
     {
-        await client.RestoreAsync(repository, plan.Snapshot.Snapshot, plan.Order with { Names = names, Ignored = dead }, cancellation);
-        if (dead.Length > 0)
-            warn($"{RestoreSelection.Listed(names)} came back without {RestoreSelection.Listed(dead)}, which no node matches");
+        var order = plan.Order with { Names = names, Ignored = dead };
+        await client.RestoreAsync(repository, plan.Snapshot.Snapshot, order, cancellation);
+        if (dead.Length == 0) return;
+
+        var filters = RestoreSelection.Listed(dead);
+        warn($"{RestoreSelection.Listed(names)} came back without {filters}, which no node matches");
     }
 
-    /// <summary>An index of which no shard ever started holds nothing.</summary>
+    /// <summary>Returns the indices of which no shard ever started. They hold nothing, so they are safe to delete.</summary>
     private async Task<List<RestoredIndex>> NeverStartedAsync(RestorePlan plan, CancellationToken cancellation)
     {
-        var primaries = (await client.ShardsAsync(cancellation)).Where(copy => copy.Primary).ToLookup(copy => copy.Index);
-        return
-        [
-            .. plan.Indices.Where(index => index.Stream is null
-                && primaries[index.As].All(copy => copy is { State: ShardState.Unassigned, UnassignedReason: "NEW_INDEX_RESTORED" })),
-        ];
+        var shards = await client.ShardsAsync(cancellation);
+        var primaries = shards.Where(copy => copy.Primary).ToLookup(copy => copy.Index);
+        return [.. plan.Indices.Where(index => index.Stream is null && primaries[index.As].All(HasNeverStarted))];
+
+        static bool HasNeverStarted(ShardCopy copy) =>
+            copy is { State: ShardState.Unassigned, UnassignedReason: "NEW_INDEX_RESTORED" };
     }
 }

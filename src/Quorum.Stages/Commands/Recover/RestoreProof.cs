@@ -7,52 +7,95 @@ namespace Quorum.Snapshots;
 /// <param name="Against">Null when there was nothing to compare with.</param>
 public sealed record RestoreProof(string Index, IndexDigest Digest, string? Against, bool Same)
 {
-    /// <summary>Read for checksums in one restore. Further indices are only counted, unless the snapshot has their checksum.</summary>
+    /// <summary>One restore reads at most this many documents for checksums. Further indices are only counted, unless the snapshot has their checksum.</summary>
     private const long MostDocuments = 1_000_000;
 
-    /// <summary>It is known to differ from what the snapshot should hold.</summary>
+    /// <summary>True when the index is known to differ from what the snapshot should hold.</summary>
     public bool Fails { get; init; }
 
     public static async Task<IReadOnlyList<RestoreProof>> ReadAsync(
         ElasticsearchClient client, RestorePlan plan, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var closed = (await client.IndexSettingsAsync(cancellation)).Where(index => index.IsClosed).Select(index => index.Name);
-        var readable = (await client.ShardsAsync(cancellation)).Where(copy => copy.Primary).GroupBy(copy => copy.Index)
-            .Where(index => index.All(copy => copy.Serves)).Select(index => index.Key).Except(closed).ToHashSet();
-        var (proofs, left) = (new List<RestoreProof>(), MostDocuments);
+        var readable = await ReadableIndicesAsync(client, cancellation);
+        var proofs = new List<RestoreProof>();
+        var left = MostDocuments;
         foreach (var index in plan.Indices)
         {
             progress.Report(new("proof", "reading", (double)proofs.Count / plan.Indices.Count, index.As));
+
             var noted = SnapshotChecksums.Noted(plan.Snapshot, index.Name);
             var most = noted is null ? Math.Min(left, IndexDigest.MostDocuments) : IndexDigest.MostDocuments;
             var digest = await IndexDigest.ReadUpToAsync(client, index.As, most, cancellation);
             if (digest.Count <= most) left -= digest.Count;
+
             if (noted is not null)
             {
-                var same = noted == SnapshotChecksums.Text(digest);
-                proofs.Add(new(index.As, digest, $"the original at the snapshot{(same ? "" : $" ({noted})")}", same) { Fails = !same });
+                proofs.Add(AgainstNoted(index, digest, noted));
             }
             else if (plan.Request is { From: null, Prefix: not "" } && readable.Contains(index.Name))
             {
                 var live = await IndexDigest.ReadUpToAsync(client, index.Name, most, cancellation);
-                var since = live == digest ? "" : $" ({live.Count} documents), which may have been written to since";
-                proofs.Add(new(index.As, digest, $"{index.Name} now{since}", live == digest));
+                proofs.Add(AgainstLive(index, digest, live));
             }
-            else proofs.Add(new(index.As, digest, null, Same: false));
+            else
+            {
+                proofs.Add(new(index.As, digest, Against: null, Same: false));
+            }
         }
+
         return proofs;
     }
 
-    public static string Summary(IReadOnlyList<RestoreProof> proofs) => $"{proofs.Sum(proof => proof.Digest.Count)} documents; indices: "
-        + string.Join(", ", proofs.CountBy(proof => proof switch
-        {
-            { Against: null } => "with no original to compare with",
-            { Same: false } => "unlike the original",
-            { Digest.Sha256: "" } => "with the original's count",
-            _ => "with the original's checksum",
-        }).Select(kind => $"{kind.Value} {kind.Key}"));
+    public static string Summary(IReadOnlyList<RestoreProof> proofs)
+    {
+        var documents = proofs.Sum(proof => proof.Digest.Count);
+        var verdicts = proofs.CountBy(VerdictOf).Select(verdict => $"{verdict.Value} {verdict.Key}");
+        return $"{documents} documents; indices: {Words.List(verdicts)}";
+    }
 
-    public override string ToString() =>
-        $"{Digest.Count} documents, {(Digest.Sha256 == "" ? "too many for a checksum" : $"checksum {Digest.ShortSha256}")}; "
-        + (Against is null ? "no original to compare with" : $"{(Same ? "the same as" : "differs from")} {Against}");
+    public override string ToString()
+    {
+        var checksum = Digest.Sha256 == "" ? "too many for a checksum" : $"checksum {Digest.ShortSha256}";
+        var relation = Same ? "the same as" : "differs from";
+        var comparison = Against is null ? "no original to compare with" : $"{relation} {Against}";
+        return $"{Digest.Count} documents, {checksum}; {comparison}";
+    }
+
+    /// <summary>Returns the open indices whose primaries all serve.</summary>
+    private static async Task<HashSet<string>> ReadableIndicesAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        var settings = await client.IndexSettingsAsync(cancellation);
+        var closed = settings.Where(index => index.IsClosed).Select(index => index.Name);
+
+        var shards = await client.ShardsAsync(cancellation);
+        return shards
+            .Where(copy => copy.Primary)
+            .GroupBy(copy => copy.Index)
+            .Where(primaries => primaries.All(copy => copy.Serves))
+            .Select(primaries => primaries.Key)
+            .Except(closed)
+            .ToHashSet();
+    }
+
+    private static RestoreProof AgainstNoted(RestoredIndex index, IndexDigest digest, string noted)
+    {
+        var same = noted == SnapshotChecksums.Text(digest);
+        var difference = same ? "" : $" ({noted})";
+        return new(index.As, digest, $"the original at the snapshot{difference}", same) { Fails = !same };
+    }
+
+    private static RestoreProof AgainstLive(RestoredIndex index, IndexDigest digest, IndexDigest live)
+    {
+        var same = live == digest;
+        var difference = same ? "" : $" ({live.Count} documents), which may have been written to since";
+        return new(index.As, digest, $"{index.Name} now{difference}", same);
+    }
+
+    private static string VerdictOf(RestoreProof proof) => proof switch
+    {
+        { Against: null } => "with no original to compare with",
+        { Same: false } => "unlike the original",
+        { Digest.Sha256: "" } => "with the original's count",
+        _ => "with the original's checksum",
+    };
 }

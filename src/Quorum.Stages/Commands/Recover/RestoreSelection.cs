@@ -6,83 +6,114 @@ using Quorum.Rollout;
 
 namespace Quorum.Snapshots;
 
-/// <param name="Name">In the snapshot.</param>
-/// <param name="As">In the cluster.</param>
+/// <param name="Name">The index's name in the snapshot.</param>
+/// <param name="As">The name that it gets in the cluster.</param>
 /// <param name="Stream">The data stream that it comes with; null when it comes alone.</param>
 public sealed record RestoredIndex(string Name, string As, string? Stream = null);
 
-/// <summary>Which snapshot a request means, and which part of it.</summary>
+/// <summary>Decides which snapshot a request means, and which part of it.</summary>
 public static partial class RestoreSelection
 {
-    /// <summary>In the name of the snapshot that keeps what a restore replaces.</summary>
+    /// <summary>This word is in the name of the snapshot that keeps what a restore replaces.</summary>
     public const string Undo = "before-restore";
 
     private const int MostListed = 8;
 
     /// <param name="oldest">Version of the cluster's oldest node.</param>
-    /// <exception cref="StageException">There is none.</exception>
+    /// <exception cref="StageException">No complete snapshot matches the request.</exception>
     public static SnapshotContent Choose(IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
     {
         var newestFirst = all.OrderByDescending(each => each.StartTimeInMillis).ToList();
-        if (newestFirst.Find(each => each.Snapshot == request.Snapshot) is { } named) return named;
-        // While one index is red, only partial snapshots have the others.
-        var usable = newestFirst.Where(each => each.State == "SUCCESS" || (each.State == "PARTIAL" && request.Indices.Length > 0));
-        var meant = usable.Where(each => request.Snapshot is { } start
-            ? Matches($"{start.TrimEnd('-')}-*", each.Snapshot) || Matches(start, each.Snapshot)
-            : !Matches("quorum-drill-*", each.Snapshot) && !Matches($"quorum-{Undo}-*", each.Snapshot));
-        // When none fits, the plan says what is wrong with the closest. Only a name lets an older one stand in for one that is too new.
-        return meant.OrderBy(each => Absent(each, request).Any())
-            .ThenBy(each => request.Snapshot is not null && ElasticsearchVersion.Parse(each.Version) > oldest).FirstOrDefault()
-            ?? throw new StageException(
-                $"The repository has no complete snapshot{(request.Snapshot is null ? "" : $" named {request.Snapshot}")}. "
-                    + $"Newest first, it has: {Listed(newestFirst.Select(each => each.Snapshot))}.",
-                $"name one with --restore-snapshot, or another repository with --restore-from: {Advice.Docs("restore")}");
+        var named = newestFirst.Find(each => each.Snapshot == request.Snapshot);
+        if (named is not null) return named;
+
+        // When no snapshot fits, the closest is chosen, and the plan says what is wrong with it. An older snapshot
+        // stands in for one that is too new only when the request gives a name.
+        var closest = newestFirst
+            .Where(each => IsUsable(each, request) && IsMeant(each.Snapshot, request))
+            .OrderBy(each => Absent(each, request).Any())
+            .ThenBy(each => request.Snapshot is not null && ElasticsearchVersion.Parse(each.Version) > oldest)
+            .FirstOrDefault();
+        if (closest is not null) return closest;
+
+        var withName = request.Snapshot is null ? "" : $" named {request.Snapshot}";
+        var present = Listed(newestFirst.Select(each => each.Snapshot));
+        throw new StageException(
+            $"The repository has no complete snapshot{withName}. Newest first, it has: {present}.",
+            $"name one with --restore-snapshot, or another repository with --restore-from: {Advice.Docs("restore")}");
     }
 
-    /// <summary>What is asked for and not in the snapshot, a sentence each.</summary>
+    /// <summary>Returns a sentence for each thing that the request asks for and the snapshot lacks.</summary>
     public static IEnumerable<string> Absent(SnapshotContent snapshot, RestoreRequest request)
     {
         foreach (var pattern in Patterns(request).Where(pattern => !Select(snapshot, [pattern], "").Any()))
-            yield return $"it has no index or data stream {pattern}; it has: {Listed(Select(snapshot, ["*"], "").Select(NameOf))}";
+        {
+            var present = Select(snapshot, ["*"], "").Select(NameOf);
+            yield return $"it has no index or data stream {pattern}; it has: {Listed(present)}";
+        }
+
         foreach (var feature in request.Features.Except(Features(snapshot)))
             yield return $"it has no feature state {feature}; it has: {Listed(Features(snapshot))}";
+
         // An index of which no shard was saved is not among the snapshot's indices.
         var failed = snapshot with { Indices = [.. snapshot.Failures.Select(failure => failure.Index).Distinct()] };
-        if (Indices(failed, request).Select(index => index.Name).ToList() is [_, ..] partial)
-            yield return $"it lacks shards of {Listed(partial)}";
+        var partial = Indices(failed, request).Select(index => index.Name).ToList();
+        if (partial.Count > 0) yield return $"it lacks shards of {Listed(partial)}";
     }
 
-    public static IEnumerable<RestoredIndex> Indices(SnapshotContent snapshot, RestoreRequest request) => request.IsWholeCluster
-        ? Select(snapshot, ["*", ".*"], "").Where(index => index.Stream is not ['.', ..])
-        : Select(snapshot, Patterns(request), request.Prefix);
+    public static IEnumerable<RestoredIndex> Indices(SnapshotContent snapshot, RestoreRequest request) =>
+        request.IsWholeCluster
+            ? Select(snapshot, ["*", ".*"], "").Where(index => index.Stream is not ['.', ..])
+            : Select(snapshot, Patterns(request), request.Prefix);
 
-    public static IEnumerable<string> Features(SnapshotContent snapshot) =>
-        snapshot.FeatureStates.Select(each => each.FeatureName).Concat(snapshot.IncludeGlobalState ? [RestoreRequest.GlobalState] : []);
+    public static IEnumerable<string> Features(SnapshotContent snapshot)
+    {
+        var features = snapshot.FeatureStates.Select(each => each.FeatureName);
+        return snapshot.IncludeGlobalState ? features.Append(RestoreRequest.GlobalState) : features;
+    }
 
-    /// <summary>The name by which it is asked for.</summary>
+    /// <summary>Returns the name by which a person asks for the index: its data stream's, if it has one.</summary>
     public static string NameOf(RestoredIndex index) => index.Stream ?? index.Name;
 
-    /// <summary>False for what Elasticsearch, Kibana and Quorum keep for themselves.</summary>
+    /// <summary>Returns false for an index that Elasticsearch, Kibana or Quorum keeps for itself.</summary>
     public static bool IsUserData(string name) => name[0] != '.' && !Scratch().IsMatch(name);
 
-    public static string Listed(IEnumerable<string> names) => names.Distinct().ToList() switch
+    public static string Listed(IEnumerable<string> names) => Words.List(names.Distinct(), MostListed, none: "none");
+
+    /// <summary>A partial snapshot serves for named indices, because all snapshots are partial while one index is red.</summary>
+    private static bool IsUsable(SnapshotContent snapshot, RestoreRequest request) =>
+        snapshot.State == "SUCCESS" || (snapshot.State == "PARTIAL" && request.Indices.Length > 0);
+
+    private static bool IsMeant(string snapshot, RestoreRequest request)
     {
-        [] => "none",
-        { Count: > MostListed } many => $"{string.Join(", ", many.Take(MostListed))} and {many.Count - MostListed} more",
-        var few => string.Join(", ", few),
-    };
+        var start = request.Snapshot;
+        if (start is null) return !Matches("quorum-drill-*", snapshot) && !Matches($"quorum-{Undo}-*", snapshot);
+
+        return Matches($"{start.TrimEnd('-')}-*", snapshot) || Matches(start, snapshot);
+    }
 
     private static string[] Patterns(RestoreRequest request) => request is { Indices: [], Features: [] } ? ["*"] : request.Indices;
 
     private static IEnumerable<RestoredIndex> Select(SnapshotContent snapshot, string[] patterns, string prefix)
     {
-        foreach (var index in snapshot.Indices.Except(snapshot.FeatureStates.SelectMany(of => of.Indices)).Order(StringComparer.Ordinal))
+        var systemIndices = snapshot.FeatureStates.SelectMany(feature => feature.Indices);
+        foreach (var index in snapshot.Indices.Except(systemIndices).Order(StringComparer.Ordinal))
         {
             var backing = Backing().Match(index);
-            var stream = backing.Groups["stream"].Value is var of && snapshot.DataStreams.Contains(of) ? of : null;
-            // Elasticsearch keeps ".ds-" in front when it renames a data stream.
-            if (stream is not null && IsAsked(stream)) yield return new(index, index.Insert(backing.Groups["kept"].Length, prefix), stream);
-            else if (stream is null ? IsAsked(index) : patterns.Contains(index)) yield return new(index, prefix + index);
+            var stream = backing.Groups["stream"].Value;
+            if (!snapshot.DataStreams.Contains(stream))
+            {
+                if (IsAsked(index)) yield return new(index, prefix + index);
+            }
+            else if (IsAsked(stream))
+            {
+                // Elasticsearch keeps ".ds-" in front when it renames a data stream.
+                yield return new(index, index.Insert(backing.Groups["kept"].Length, prefix), stream);
+            }
+            else if (patterns.Contains(index))
+            {
+                yield return new(index, prefix + index);
+            }
         }
 
         bool IsAsked(string name) => patterns.Any(pattern =>

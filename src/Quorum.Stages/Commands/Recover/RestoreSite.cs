@@ -6,8 +6,8 @@ using Quorum.Rollout;
 namespace Quorum.Snapshots;
 
 /// <summary>The cluster that a snapshot is restored into.</summary>
-/// <param name="Names">Of its indices, aliases and data streams.</param>
-/// <param name="Room">Node name → bytes that it takes until the low watermark.</param>
+/// <param name="Names">The names of its indices, aliases and data streams.</param>
+/// <param name="Room">The bytes that each node can take before it reaches the low watermark, by node name.</param>
 public sealed record RestoreSite(
     IReadOnlyList<NodeInfo> Nodes, IReadOnlyDictionary<string, IndexSettings> Indices, IReadOnlySet<string> Names,
     IReadOnlyDictionary<string, long> Room)
@@ -18,74 +18,122 @@ public sealed record RestoreSite(
 
     public ElasticsearchVersion Oldest => Nodes.Min(node => ElasticsearchVersion.Parse(node.Version));
 
-    /// <summary>Index → its shards that had a primary once, and have none now.</summary>
+    /// <summary>The shards that had a primary once and have lost it, by index.</summary>
     internal IReadOnlyDictionary<string, int[]> Lost { get; init; } = new Dictionary<string, int[]>();
 
     public static async Task<RestoreSite> ReadAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
         var low = DiskWatermark.Low(await client.SettingsAsync(cancellation));
-        return new(
-            await client.NodesAsync(cancellation),
-            (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name),
-            await client.NamesInUseAsync(cancellation),
-            (await client.StatsAsync(cancellation)).ToDictionary(node => node.Name, node =>
-                Math.Max(0, (long)(node.DiskAvailableBytes - (node.DiskTotalBytes * (1 - low.ShareOn(node))) ?? 0))))
+        var nodes = await client.NodesAsync(cancellation);
+        var indices = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
+        var names = await client.NamesInUseAsync(cancellation);
+
+        var room = new Dictionary<string, long>();
+        foreach (var node in await client.StatsAsync(cancellation))
         {
-            Lost = (await client.ShardsAsync(cancellation))
-                .Where(copy => copy is { Primary: true, State: ShardState.Unassigned })
-                .Where(copy => copy.UnassignedReason is not ("NEW_INDEX_RESTORED" or "INDEX_CREATED"))
-                .GroupBy(copy => copy.Index, copy => copy.Shard).ToDictionary(index => index.Key, index => index.ToArray()),
-        };
+            var reserved = node.DiskTotalBytes * (1 - low.ShareOn(node));
+            var usable = (long)(node.DiskAvailableBytes - reserved ?? 0);
+            room.Add(node.Name, Math.Max(0, usable));
+        }
+
+        var shards = await client.ShardsAsync(cancellation);
+        var lost = shards
+            .Where(copy => copy is { Primary: true, State: ShardState.Unassigned })
+            .Where(copy => copy.UnassignedReason is not ("NEW_INDEX_RESTORED" or "INDEX_CREATED"))
+            .GroupBy(copy => copy.Index, copy => copy.Shard)
+            .ToDictionary(index => index.Key, index => index.ToArray());
+
+        return new(nodes, indices, names, room) { Lost = lost };
     }
 
-    /// <summary>Names of the allocation filters that leave the index no node: those that do so alone, or else all.</summary>
+    /// <summary>Returns the names of the allocation filters that leave the index no node. These are the filters that match no node by themselves, or all filters if dropping those is not enough.</summary>
     internal string[] DeadFilters(IndexSettings? index)
     {
-        var filters = (index?.All ?? new Dictionary<string, string>())
-            .Select(setting => (Name: setting.Key, Parts: setting.Key.Split('.', 5), Values: setting.Value.Split(',', Items)))
-            .Where(each => each.Parts is ["index", "routing", "allocation", "require" or "include" or "exclude", not "_tier_preference"])
-            .Where(each => each.Values.Length > 0)
-            .Select(each => new Filter(each.Name, each.Parts[3], each.Parts[4], each.Values)).ToList();
+        var filters = FiltersOf(index).ToList();
         if (HasNode(filters)) return [];
-        var alone = filters.FindAll(filter => !HasNode([filter]));
-        return [.. (HasNode([.. filters.Except(alone)]) ? alone : filters).Select(filter => filter.Name)];
 
-        // One of the includes is enough.
-        bool HasNode(List<Filter> all) => NodesOf(null).Any(node => all.TrueForAll(filter =>
-            filter.Kind == "include" ? all.Exists(other => other.Kind == "include" && other.Admits(node)) : filter.Admits(node)));
+        var deadAlone = filters.FindAll(filter => !HasNode([filter]));
+        var dead = HasNode([.. filters.Except(deadAlone)]) ? deadAlone : filters;
+        return [.. dead.Select(filter => filter.Name)];
     }
 
-    /// <summary>Why these do not fit, a sentence each. Tier and replicas are known only of an index whose original is still here.</summary>
+    /// <summary>Returns a sentence for each reason why the indices do not fit. An index's tier and replicas are known only if its original is still here.</summary>
     public IEnumerable<string> Lacks(SnapshotContent snapshot, IReadOnlyList<RestoredIndex> indices)
     {
-        foreach (var homeless in indices.GroupBy(index => TierOf(index) ?? UsualTier(index)).Where(tier => !NodesOf(tier.Key).Any()))
-            yield return $"no node has the role {homeless.Key}, needed by {RestoreSelection.Listed(homeless.Select(each => each.Name))}";
-        var tiers = indices.GroupBy(TierOf).Where(tier => tier.Key is not null && NodesOf(tier.Key).Any());
-        foreach (var (tier, its) in tiers.Select(tier => (tier.Key, tier.AsEnumerable())).Append((null, indices)))
+        var byRole = indices.GroupBy(index => TierOf(index) ?? UsualTier(index));
+        foreach (var homeless in byRole.Where(role => !NodesOf(role.Key).Any()))
         {
-            var (needed, room, where) = (Needed(snapshot, its), RoomOf(tier), $"the {tier ?? "data"} nodes");
-            var shard = its.Select(index => snapshot.IndexDetails.GetValueOrDefault(index.Name))
-                .Max(detail => detail?.SizeInBytes / Math.Max(1, detail?.ShardCount ?? 1)) ?? 0;
-            var most = NodesOf(tier).Select(node => Room.GetValueOrDefault(node.Name)).DefaultIfEmpty().Max();
-            if (needed <= room && shard <= most) continue;
-            yield return needed > room
-                ? $"it needs {Size(needed)} with replicas, and {where} have {Size(room)} below the low watermark"
-                : $"a shard needs {Size(shard)}, and none of {where} has more than {Size(most)} below the low watermark";
-            yield break;
+            var names = RestoreSelection.Listed(homeless.Select(index => index.Name));
+            yield return $"no node has the role {homeless.Key}, needed by {names}";
         }
+
+        // Only the first lack of room is told: that of a tier, or else that of all data nodes together.
+        var tiers = indices.GroupBy(TierOf).Where(tier => tier.Key is not null && NodesOf(tier.Key).Any());
+        var lackInTier = tiers.Select(tier => LackOfRoom(snapshot, tier.Key, tier)).OfType<string>().FirstOrDefault();
+        var lack = lackInTier ?? LackOfRoom(snapshot, tier: null, indices);
+        if (lack is not null) yield return lack;
     }
 
     public long Needed(SnapshotContent snapshot, IEnumerable<RestoredIndex> indices) => indices.Sum(index =>
-        (snapshot.IndexDetails.GetValueOrDefault(index.Name)?.SizeInBytes ?? 0)
-        * (1 + (int.TryParse(Indices.GetValueOrDefault(index.Name)?["index.number_of_replicas"], out var replicas) ? replicas : 1)));
+    {
+        var bytes = snapshot.IndexDetails.GetValueOrDefault(index.Name)?.SizeInBytes ?? 0;
+        return bytes * (1 + ReplicasOf(index));
+    });
 
-    /// <param name="tier">Null: all data nodes.</param>
+    /// <param name="tier">Null means all data nodes.</param>
     public long RoomOf(string? tier) => NodesOf(tier).Sum(node => Room.GetValueOrDefault(node.Name));
 
     public static string Size(long bytes)
     {
         var unit = Math.Min((int)long.Log2(bytes) / 10, Units.Length - 1);
         return string.Create(CultureInfo.InvariantCulture, $"{bytes / Math.Pow(1024, unit):0.#} {Units[unit]}");
+    }
+
+    private static IEnumerable<Filter> FiltersOf(IndexSettings? index)
+    {
+        if (index is null) yield break;
+
+        foreach (var (name, value) in index.All)
+        {
+            var values = value.Split(',', Items);
+            if (name.Split('.', 5) is not ["index", "routing", "allocation", var kind, var attribute]) continue;
+
+            var isFilter = kind is "require" or "include" or "exclude" && attribute != "_tier_preference";
+            if (isFilter && values.Length > 0) yield return new(name, kind, attribute, values);
+        }
+    }
+
+    /// <summary>A node must pass one of the include filters, and all of the others.</summary>
+    private bool HasNode(List<Filter> filters)
+    {
+        var includes = filters.FindAll(filter => filter.Kind == "include");
+        var others = filters.FindAll(filter => filter.Kind != "include");
+        return NodesOf(null).Any(node => IsIncluded(node) && others.TrueForAll(filter => filter.Admits(node)));
+
+        bool IsIncluded(NodeInfo node) => includes.Count == 0 || includes.Exists(filter => filter.Admits(node));
+    }
+
+    /// <returns>Null when the indices fit on the nodes of the tier.</returns>
+    private string? LackOfRoom(SnapshotContent snapshot, string? tier, IEnumerable<RestoredIndex> indices)
+    {
+        var nodes = $"the {tier ?? "data"} nodes";
+        var needed = Needed(snapshot, indices);
+        var room = RoomOf(tier);
+        if (needed > room) return $"it needs {Size(needed)} with replicas, and {nodes} have {Size(room)} below the low watermark";
+
+        var details = indices.Select(index => snapshot.IndexDetails.GetValueOrDefault(index.Name));
+        var largestShard = details.Max(detail => detail?.SizeInBytes / Math.Max(1, detail?.ShardCount ?? 1)) ?? 0;
+        var mostRoom = NodesOf(tier).Select(node => Room.GetValueOrDefault(node.Name)).DefaultIfEmpty().Max();
+        if (largestShard <= mostRoom) return null;
+
+        return $"a shard needs {Size(largestShard)}, "
+            + $"and none of {nodes} has more than {Size(mostRoom)} below the low watermark";
+    }
+
+    private int ReplicasOf(RestoredIndex index)
+    {
+        var setting = Indices.GetValueOrDefault(index.Name)?["index.number_of_replicas"];
+        return int.TryParse(setting, out var replicas) ? replicas : 1;
     }
 
     private string? TierOf(RestoredIndex index)
@@ -95,8 +143,11 @@ public sealed record RestoreSite(
         return tiers.FirstOrDefault(tier => NodesOf(tier).Any()) ?? tiers.FirstOrDefault();
     }
 
-    private static string UsualTier(RestoredIndex index) =>
-        index.Stream is null ? "data_content" : index.Name.StartsWith("partial-", StringComparison.Ordinal) ? "data_frozen" : "data_hot";
+    private static string UsualTier(RestoredIndex index)
+    {
+        if (index.Stream is null) return "data_content";
+        return index.Name.StartsWith("partial-", StringComparison.Ordinal) ? "data_frozen" : "data_hot";
+    }
 
     private IEnumerable<NodeInfo> NodesOf(string? tier) =>
         Nodes.Where(node => tier is null ? node.HoldsData : node.Roles.Contains(tier) || node.Roles.Contains("data"));
@@ -112,8 +163,15 @@ public sealed record RestoreSite(
                 "_ip" or "_host" or "_host_ip" or "_publish_ip" => node.Ip,
                 _ => node.Settings.GetValueOrDefault($"node.attr.{Attribute}", ""),
             };
-            var matches = Values.Count(pattern => FileSystemName.MatchesSimpleExpression(pattern, value, ignoreCase: false));
-            return Kind switch { "require" => matches == Values.Length, "include" => matches > 0, _ => matches == 0 };
+            var matches = Values.Count(pattern =>
+                FileSystemName.MatchesSimpleExpression(pattern, value, ignoreCase: false));
+
+            return Kind switch
+            {
+                "require" => matches == Values.Length,
+                "include" => matches > 0,
+                _ => matches == 0,
+            };
         }
     }
 }

@@ -6,16 +6,18 @@ namespace Quorum.Snapshots;
 /// <summary>Follows indices that are being restored. It waits as long as bytes arrive.</summary>
 public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProgress<StageProgress> progress)
 {
-    /// <summary>A copy is also without a node between two attempts, so one look proves nothing.</summary>
+    /// <summary>A copy must be idle for this many looks, because it is also without a node between two attempts.</summary>
     private const int IdleLooks = 5;
 
     private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(30);
-    private static readonly TimeSpan ShortestLook = TimeSpan.FromMilliseconds(200), LongestLook = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ShortestLook = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan LongestLook = TimeSpan.FromSeconds(10);
 
     /// <exception cref="StageException">A shard cannot be restored, or nothing moves.</exception>
     public async Task PrimariesAsync(IEnumerable<string> indices, CancellationToken cancellation)
     {
-        if (await WaitAsync([.. indices], primary: true, cancellation) is { } why)
+        var why = await WaitAsync([.. indices], primary: true, cancellation);
+        if (why is not null)
             throw new StageException(why, $"remove the cause and what is left of that index, then {Advice.Again}");
     }
 
@@ -25,30 +27,56 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
 
     private async Task<string?> WaitAsync(HashSet<string> indices, bool primary, CancellationToken cancellation)
     {
-        var (idle, last, movedAt) = (0, (Started: -1, Bytes: 0L), clock.Now);
-        var what = $"the restored {(primary ? "primaries" : "replicas")}";
-        await foreach (var _ in new Wait(what, Wait.NoLimit, Wait.Growing(ShortestLook, LongestLook), clock).LooksAsync(cancellation))
+        var kind = primary ? "primaries" : "replicas";
+        var activity = primary ? "restoring" : "copying";
+        var wait = new Wait($"the restored {kind}", Wait.NoLimit, Wait.Growing(ShortestLook, LongestLook), clock);
+
+        var idleLooks = 0;
+        var last = (Started: -1, Bytes: 0L);
+        var movedAt = clock.Now;
+        await foreach (var _ in wait.LooksAsync(cancellation))
         {
             var all = await client.ShardsAsync(cancellation);
             var copies = all.Where(copy => copy.Primary == primary && indices.Contains(copy.Index)).ToList();
-            if (copies.Find(copy => !copy.Serves) is not { } waiting) break;
+            var waiting = copies.Find(copy => !copy.Serves);
+            if (waiting is null) break;
+
             var recovered = await client.RecoveredBytesAsync(cancellation);
             var now = (Started: copies.Count(copy => copy.Serves), Bytes: recovered.Sum(index => index.Sum()));
-            var told = $"{now.Started} of {copies.Count} started";
-            progress.Report(new(
-                primary ? "primaries" : "replicas", primary ? "restoring" : "copying", (double)now.Started / copies.Count,
-                $"{told}, {RestoreSite.Size(indices.Sum(index => recovered[index].Sum()))} of the next ones copied"));
+            var started = $"{now.Started} of {copies.Count} started";
+            var copied = RestoreSite.Size(indices.Sum(index => recovered[index].Sum()));
+            var share = (double)now.Started / copies.Count;
+            progress.Report(new(kind, activity, share, $"{started}, {copied} of the next ones copied"));
 
-            idle = now != last || all.Any(copy => copy.State is ShardState.Initializing or ShardState.Relocating) ? 0 : idle + 1;
-            if (now != last) (last, movedAt) = (now, clock.Now);
-            if (idle >= IdleLooks && (!primary || (await client.LocalViewAsync(cancellation)).RedShards.Contains(waiting.ShardName)))
-                return $"{(primary ? "Shard" : "A replica of")} {waiting.ShardName} starts on no node: "
-                    + await client.WhyUnassignedAsync(waiting, cancellation);
+            var hasMoved = now != last;
+            var isBusy = all.Any(copy => copy.State is ShardState.Initializing or ShardState.Relocating);
+            idleLooks = hasMoved || isBusy ? 0 : idleLooks + 1;
+            if (hasMoved)
+            {
+                last = now;
+                movedAt = clock.Now;
+            }
+
+            if (idleLooks >= IdleLooks && (!primary || await IsRedAsync(waiting, cancellation)))
+            {
+                var subject = primary ? "Shard" : "A replica of";
+                var why = await client.WhyUnassignedAsync(waiting, cancellation);
+                return $"{subject} {waiting.ShardName} starts on no node: {why}";
+            }
+
             if (clock.Now - movedAt >= StallLimit)
                 throw new StageException(
-                    $"The restore has not moved for {StallLimit.TotalMinutes:0} min: {told}, and {waiting.ShardName} has not.",
+                    $"The restore has not moved for {StallLimit.TotalMinutes:0} min: "
+                        + $"{started}, and {waiting.ShardName} has not.",
                     $"{Advice.Status} shows disks and shards; then {Advice.Again}");
         }
+
         return null;
+    }
+
+    private async Task<bool> IsRedAsync(ShardCopy copy, CancellationToken cancellation)
+    {
+        var view = await client.LocalViewAsync(cancellation);
+        return view.RedShards.Contains(copy.ShardName);
     }
 }

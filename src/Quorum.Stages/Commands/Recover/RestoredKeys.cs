@@ -4,19 +4,19 @@ using Quorum.Secrets;
 namespace Quorum.Snapshots;
 
 /// <summary>
-/// The security feature state brings back the API keys of its day, also those that were ended since, and drops the younger ones. This ends
-/// the former again and names the latter. It is for the keys that others made: <see cref="AccountKeys"/> looks after Quorum's own.
+/// A restore of the security feature brings back the snapshot's API keys, even those that were ended since, and drops younger keys. This class ends the revived keys again and names the dropped ones.
+/// It handles the keys that others made. <see cref="AccountKeys"/> looks after Quorum's own.
 /// </summary>
 internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset now)
 {
-    /// <summary>So many ids fit into the record of a restore, which is one SSM parameter.</summary>
+    /// <summary>This many ids fit into the record of a restore, which is one SSM parameter.</summary>
     private const int MaxRecorded = 100;
 
     private IReadOnlyList<ApiKeyInfo> _before = [];
     private string[]? _working;
 
-    /// <summary>Before the restore.</summary>
-    /// <returns>The ids of the keys that work, for a run that takes this one up; null when they are too many to keep.</returns>
+    /// <summary>Notes which keys work. Call it before the restore.</summary>
+    /// <returns>Their ids, for a run that continues this one; null when they are too many to record.</returns>
     public async Task<string[]?> NoteAsync(CancellationToken cancellation)
     {
         _before = await OthersKeysAsync(cancellation);
@@ -24,7 +24,7 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         return _working.Length <= MaxRecorded ? _working : null;
     }
 
-    /// <summary>After the restore, while the snapshot's users are still there.</summary>
+    /// <summary>Ends the revived keys. Call it after the restore, while the snapshot's users are still there.</summary>
     /// <param name="recorded">What <see cref="NoteAsync"/> returned, in this run or in an interrupted one.</param>
     /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
     /// <returns>Warnings.</returns>
@@ -43,7 +43,9 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         var warnings = new List<string>();
         Warn("the snapshot lacks these API keys, so they no longer work", lost.Select(NameOfLost));
         Warn("these API keys came back with the snapshot, and were ended", ended.Select(NameOf));
-        Warn("these API keys came with the snapshot and work; invalidate any that had been ended", revived.Except(ended).Select(NameOf));
+        Warn(
+            "these API keys came with the snapshot and work; invalidate any that had been ended",
+            revived.Except(ended).Select(NameOf));
         return warnings;
 
         void Warn(string what, IEnumerable<string> keys)
@@ -53,11 +55,14 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         }
     }
 
-    /// <summary>Those that were seen invalidated, and those of Quorum's users, who may have been retired in between.</summary>
+    /// <summary>Returns the keys that were seen invalidated, and the keys of Quorum's users, who may have been retired since the snapshot.</summary>
     private async Task<List<ApiKeyInfo>> SurelyEndedAsync(List<ApiKeyInfo> keys, CancellationToken cancellation)
     {
         var users = await superuser.UsersAsync([], cancellation);
-        var ours = users.Where(user => ClusterAccounts.AccountOf(user) is not null).Select(user => user.Username).ToHashSet();
+        var ours = users
+            .Where(user => ClusterAccounts.AccountOf(user) is not null)
+            .Select(user => user.Username)
+            .ToHashSet();
         var invalidated = _before.Where(key => key.Invalidated).Select(key => key.Id).ToHashSet();
         return keys.FindAll(key => ours.Contains(key.Username) || invalidated.Contains(key.Id));
     }

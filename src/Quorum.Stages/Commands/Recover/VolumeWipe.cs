@@ -11,8 +11,8 @@ namespace Quorum.Roll;
 internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
 {
     /// <summary>
-    /// The revision outlives this run, so it does nothing later, on another slot's volume, or beside a running node. Its arguments: the
-    /// data folder, the slot, the deadline.
+    /// Empties the data folder. The task definition outlives this run, so the script refuses to run after its deadline, on another slot's volume, or beside a running node.
+    /// Its arguments are the data folder, the slot and the deadline.
     /// </summary>
     internal const string Script = """
         set -eu
@@ -34,18 +34,42 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
     private readonly EcsClusterReader _cluster = new(ecs, cluster);
 
     /// <summary>True while a task of an earlier run, or an image pull, has not ended.</summary>
-    public async Task<bool> IsUnderWayAsync(string clusterName, CancellationToken cancellation) =>
-        (await _cluster.TasksAsync([DesiredStatus.RUNNING], cancellation))
-            .Any(task => task.TaskDefinitionArn.Contains($"/{Family(clusterName)}:", StringComparison.Ordinal));
+    public async Task<bool> IsUnderWayAsync(string clusterName, CancellationToken cancellation)
+    {
+        var tasks = await _cluster.TasksAsync([DesiredStatus.RUNNING], cancellation);
+        return tasks.Any(task => task.TaskDefinitionArn.Contains($"/{Family(clusterName)}:", StringComparison.Ordinal));
+    }
 
     /// <param name="instance">EC2 id of the slot's instance.</param>
-    /// <param name="revision">One of the slot's. Its image runs the script.</param>
+    /// <param name="revision">A task definition of the slot. Its image runs the script.</param>
     /// <exception cref="StageException">The volume may not be empty.</exception>
     public async Task RunAsync(string clusterName, string slot, string instance, string revision, CancellationToken cancellation)
     {
-        var own = await _cluster.DefinitionAsync(revision, cancellation) ?? throw Failed($"{revision} does not exist any more");
+        var own = await _cluster.DefinitionAsync(revision, cancellation);
+        if (own is null) throw Failed($"{revision} does not exist any more");
+
+        var wanted = WipeDefinition(clusterName, slot, own);
+        var wipe = await new TaskDefinitions(ecs, _cluster).RegisterAsync(wanted, cancellation);
+
+        var instances = await _cluster.InstancesAsync(cancellation);
+        var targets = instances
+            .Where(each => each.Ec2InstanceId == instance && each.Status == "ACTIVE")
+            .Select(each => each.ContainerInstanceArn);
+        var tasks = new InstanceTasks(ecs, cluster, clock) { What = $"the volume of {slot} to be emptied" };
+        var ends = await tasks.RunAsync(wipe, targets, Limit, cancellation);
+
+        if (ends is not [var end]) throw Failed($"{instance} is gone");
+        if (end.End != InstanceTaskEnd.Done) throw Failed(end.Reason);
+
+        StageException Failed(string why) => new(
+            $"The volume of {slot} could not be emptied: {why}. The slot stays stopped.",
+            $"check that {instance} has the slot's own volume and that no container uses it, then {Advice.Again}");
+    }
+
+    private RegisterTaskDefinitionRequest WipeDefinition(string clusterName, string slot, TaskDefinition own)
+    {
         var deadline = (clock.Now + Limit).ToUnixTimeSeconds();
-        var wanted = new RegisterTaskDefinitionRequest
+        return new()
         {
             Family = Family(clusterName),
             ExecutionRoleArn = own.ExecutionRoleArn,
@@ -65,17 +89,8 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
                 },
             ],
         };
-        var wipe = await new TaskDefinitions(ecs, _cluster).RegisterAsync(wanted, cancellation);
-        var on = (await _cluster.InstancesAsync(cancellation)).Where(each => each.Ec2InstanceId == instance && each.Status == "ACTIVE");
-        var ends = await new InstanceTasks(ecs, cluster, clock) { What = $"the volume of {slot} to be emptied" }
-            .RunAsync(wipe, on.Select(each => each.ContainerInstanceArn), Limit, cancellation);
-        if (ends is not [{ End: InstanceTaskEnd.Done }]) throw Failed(ends is [var end] ? end.Reason : $"{instance} is gone");
-
-        StageException Failed(string why) => new(
-            $"The volume of {slot} could not be emptied: {why}. The slot stays stopped.",
-            $"check that {instance} has the slot's own volume and that no container uses it, then {Advice.Again}");
     }
 
-    // The one family that the deploy role may start outside a service.
+    // The wipe shares the image pull's family, because the deploy role may start no other outside a service.
     private static string Family(string clusterName) => TaskDefinitionSpec.Family(clusterName, SlotSpec.ImagePull);
 }
