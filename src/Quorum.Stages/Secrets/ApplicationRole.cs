@@ -7,10 +7,15 @@ internal enum ApplicationRights
 {
     Narrow,
 
-    /// <summary>Also rollover. Elasticsearch does not check the name of the new index, so it can be somebody else's.</summary>
+    /// <summary>
+    /// Also allows rollover. Elasticsearch does not check the name of the new index, so it can be somebody else's.
+    /// </summary>
     Rollover,
 
-    /// <summary>What earlier releases gave. Nobody can ask for it; a login that has it keeps it, because its program may use it.</summary>
+    /// <summary>
+    /// Earlier releases gave these rights. Nobody can ask for them, but a login that has them keeps them, because its
+    /// program may use them.
+    /// </summary>
     Wide,
 }
 
@@ -21,7 +26,8 @@ internal static class ApplicationRole
 
     public const string Choices = "narrow or rollover";
 
-    // Not the privilege manage: rollover, clone, split, shrink and downsample make an index whose name nobody checks.
+    // The privilege manage is left out: rollover, clone, split, shrink and downsample make an index whose name nobody
+    // checks.
     private static readonly string[] Narrow =
     [
         "read", "write", "view_index_metadata", "monitor", "create_index", "delete_index", "auto_configure",
@@ -48,8 +54,11 @@ internal static class ApplicationRole
         };
     }
 
-    /// <summary>The mark decides, not the privileges: a privilege that somebody added by hand must not count as one to keep.</summary>
-    /// <param name="role">As the cluster stores it.</param>
+    /// <summary>
+    /// Reads the rights from the role's mark and not from its privileges, because a privilege that somebody added by
+    /// hand must not count as one to keep.
+    /// </summary>
+    /// <param name="role">The role as the cluster stores it.</param>
     public static ApplicationRights RightsOf(JsonNode role) =>
         Parse(role["metadata"]?[ClusterRole.RightsKey]?.ToString()) ?? ApplicationRights.Wide;
 

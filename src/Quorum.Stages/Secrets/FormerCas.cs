@@ -2,7 +2,9 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Quorum.Secrets;
 
-/// <summary>Recognises a CA of Quorum's that a rotation has replaced. A node keeps the CAs of its start until it starts again.</summary>
+/// <summary>
+/// Recognises a CA of Quorum's that a rotation has replaced. A node keeps the CAs of its start until it starts again.
+/// </summary>
 internal sealed class FormerCas
 {
     private readonly List<string> _presentNames = [];
@@ -14,11 +16,17 @@ internal sealed class FormerCas
         certificates.ImportFromPem(published);
         foreach (var certificate in certificates)
         {
-            using (certificate) _presentNames.Add($"CN={certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false)},");
+            using (certificate)
+            {
+                var name = certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
+                _presentNames.Add($"CN={name},");
+            }
         }
     }
 
-    /// <param name="subject">Of a certificate that a node has without its key. That may also be of a team's own CA.</param>
+    /// <param name="subject">
+    /// The subject of a certificate that a node has without its key. It may also belong to a team's own CA.
+    /// </param>
     public bool Include(string subject) =>
         subject.EndsWith("O=Quorum", StringComparison.Ordinal)
         && !_presentNames.Exists(name => subject.StartsWith(name, StringComparison.Ordinal));

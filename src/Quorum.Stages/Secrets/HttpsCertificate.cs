@@ -12,13 +12,20 @@ internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
 {
     private const int IdBytes = 6;
 
-    /// <summary>Changes with each certificate of the chain.</summary>
-    public string Id => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Identity.CertificatePem + RootPem))[..IdBytes]);
+    /// <summary>A short hash of the chain. It changes when any of the certificates does.</summary>
+    public string Id
+    {
+        get
+        {
+            var chain = Encoding.UTF8.GetBytes(Identity.CertificatePem + RootPem);
+            return Convert.ToHexStringLower(SHA256.HashData(chain)[..IdBytes]);
+        }
+    }
 
     /// <param name="source">The parameter's name, for messages.</param>
     /// <param name="pem">Key, certificate and CAs, in any order.</param>
     /// <param name="hosts">Names and addresses by which the cluster is reached.</param>
-    /// <exception cref="StageException">With everything that is wrong with it.</exception>
+    /// <exception cref="StageException">The certificate cannot be used. The message gives every reason.</exception>
     public static HttpsCertificate Read(string source, string pem, IReadOnlyList<string> hosts, DateTimeOffset now)
     {
         var all = new X509Certificate2Collection();
@@ -30,7 +37,9 @@ internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
         {
             throw Refused("a certificate in it is damaged");
         }
+
         if (all.Count == 0) throw Refused("it holds no certificate in PEM");
+
         using var own = all.Select(each => WithKey(each, pem)).FirstOrDefault(each => each is not null)
             ?? throw Refused("it lacks the key of the certificate, or that key has a password");
         using var key = (AsymmetricAlgorithm?)own.GetRSAPrivateKey() ?? own.GetECDsaPrivateKey()
@@ -38,17 +47,21 @@ internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
 
         using var chain = new X509Chain { ChainPolicy = Policy(all, now) };
         chain.Build(own);
+
         List<string> problems = [.. chain.ChainStatus.Select(Explain).Distinct()];
-        if (hosts.Where(host => !own.MatchesHostname(host, allowCommonName: false)).ToList() is [_, ..] missing)
-            problems.Add($"its subjectAltName lacks {string.Join(',', missing.Select(AltName))}");
+        var missing = hosts.Where(host => !own.MatchesHostname(host, allowCommonName: false)).ToList();
+        if (missing.Count > 0) problems.Add($"its subjectAltName lacks {string.Join(',', missing.Select(AltName))}");
         if (problems.Count > 0) throw Refused(string.Join("; ", problems));
 
         var pems = chain.ChainElements.Select(element => element.Certificate.ExportCertificatePem() + "\n").ToArray();
-        return new(new(string.Concat(pems.Length == 1 ? pems : pems[..^1]), key.ExportPkcs8PrivateKeyPem() + "\n"), pems[^1]);
+        var presented = pems.Length == 1 ? pems : pems[..^1];
+        var identity = new NodeIdentity(string.Concat(presented), key.ExportPkcs8PrivateKeyPem() + "\n");
+        return new(identity, RootPem: pems[^1]);
 
         StageException Refused(string why) => new(
             $"The HTTPS certificate in {source} cannot be used: {why}. No node was touched.",
-            $"store the key, the certificate and its CAs up to the root there, as one PEM text: {Advice.Docs("https-certificate")}");
+            $"store the key, the certificate and its CAs up to the root there, "
+                + $"as one PEM text: {Advice.Docs("https-certificate")}");
     }
 
     private static X509ChainPolicy Policy(X509Certificate2Collection all, DateTimeOffset now)
@@ -61,14 +74,22 @@ internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
             VerificationTime = now.LocalDateTime,
             ApplicationPolicy = { new Oid(CertificateAuthority.ServerAuthentication) },
         };
-        foreach (var each in all) (each.Subject == each.Issuer ? policy.CustomTrustStore : policy.ExtraStore).Add(each);
+
+        foreach (var certificate in all)
+        {
+            var isRoot = certificate.Subject == certificate.Issuer;
+            if (isRoot) policy.CustomTrustStore.Add(certificate);
+            else policy.ExtraStore.Add(certificate);
+        }
+
         return policy;
     }
 
     private static string Explain(X509ChainStatus status) => status.Status switch
     {
         X509ChainStatusFlags.NotTimeValid => "it or a CA has expired, or is not valid yet",
-        X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot => "the root CA or an intermediate one is missing",
+        X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot =>
+            "the root CA or an intermediate one is missing",
         X509ChainStatusFlags.NotValidForUsage => "it is not meant for servers",
         _ => status.StatusInformation.Trim(),
     };

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace Quorum.Secrets;
 
 /// <summary>Whether a login has an API key, and for how long each of its keys works.</summary>
-/// <param name="Days">Null: they do not expire.</param>
+/// <param name="Days">Null means that the keys do not expire.</param>
 internal sealed record KeyChoice(bool IsWanted, int? Days = null)
 {
     /// <summary>The field of a user's metadata that holds the choice. A login without a key does not have it.</summary>
@@ -28,7 +28,7 @@ internal sealed record KeyChoice(bool IsWanted, int? Days = null)
         return isNumber && days is >= 1 and <= MaxDays ? new(IsWanted: true, days) : null;
     }
 
-    /// <param name="metadata">Of one of the login's users.</param>
+    /// <param name="metadata">The metadata of one of the login's users.</param>
     public static KeyChoice In(JsonNode? metadata) => Parse(metadata?[Field]?.ToString()) ?? None;
 
     public override string ToString()

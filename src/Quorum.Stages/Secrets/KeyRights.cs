@@ -6,18 +6,21 @@ using Quorum.Elasticsearch;
 namespace Quorum.Secrets;
 
 /// <summary>A copy of a user's roles, for its API key: a key cannot name a role, it can only hold one.</summary>
-/// <param name="Roles">Role name → rights.</param>
+/// <param name="Roles">The rights of each role, by its name.</param>
 internal sealed record KeyRights(JsonObject Roles)
 {
     private const string HashField = "quorum_rights";
 
-    // These grant nothing, and a key must not have the metadata of a built-in role.
+    // These fields are left out: they grant nothing, and a key must not have the metadata of a built-in role.
     private static readonly string[] Remarks = ["metadata", "transient_metadata", "description"];
 
-    // Elasticsearch rewrites the roles of a key, and before 8.5 it does not show them. So the key bears a hash of what it was given.
+    // Elasticsearch rewrites the roles of a key, and before 8.5 it does not show them. So the key bears a hash of what
+    // it was given.
     private string Hash => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Roles.ToJsonString())));
 
-    /// <param name="allRoles">As the cluster lists them. A role that it lacks grants nothing, as for the user.</param>
+    /// <param name="allRoles">
+    /// The roles as the cluster lists them. A missing role grants the key nothing, as it grants the user nothing.
+    /// </param>
     public static KeyRights Of(NativeUser user, JsonObject allRoles)
     {
         var roles = new JsonObject();
@@ -32,7 +35,7 @@ internal sealed record KeyRights(JsonObject Roles)
 
     public bool AreThoseOf(ApiKeyInfo key) => key.Metadata?[HashField]?.ToString() == Hash;
 
-    /// <summary>For a key of this login with these rights.</summary>
+    /// <summary>Returns the metadata for a key of this login that has these rights.</summary>
     public JsonObject Metadata(string account) => new()
     {
         ["managed_by"] = "quorum",

@@ -4,22 +4,25 @@ using Quorum.Elasticsearch;
 namespace Quorum.Secrets;
 
 /// <summary>
-/// What SSM knows of a login's API keys: the present one in both forms, and for each of its two users the id of the key that may work.
-/// A restore changes the cluster and not SSM, so SSM decides which keys have ended.
+/// What SSM knows of a login's API keys: the present one in both forms, and for each of its two users the id of the key
+/// that may work. A restore changes the cluster and not SSM, so SSM decides which keys have ended.
 /// </summary>
 internal sealed class PublishedKeys(SecretStore store, SecretNames names)
 {
-    /// <param name="parameter">One below <see cref="SecretNames.Logins"/>.</param>
-    public static bool IsAboutAKey(string parameter) => parameter.Split('/') is [.., "api-key-ids", _] or [.., "api-key-pair"];
+    /// <param name="parameter">The name of a parameter below <see cref="SecretNames.Logins"/>.</param>
+    public static bool IsAboutAKey(string parameter) =>
+        parameter.Split('/') is [.., "api-key-ids", _] or [.., "api-key-pair"];
 
     /// <summary>The logins that have anything of a key in SSM.</summary>
     public async Task<IReadOnlyList<string>> AccountsAsync(CancellationToken cancellation)
     {
         var parameters = await store.NamesAsync(names.Logins, cancellation);
-        return [.. parameters.Where(IsAboutAKey).Select(parameter => parameter[(names.Logins.Length + 1)..].Split('/')[0]).Distinct()];
+        return [.. parameters.Where(IsAboutAKey).Select(AccountOf).Distinct()];
+
+        string AccountOf(string parameter) => parameter[(names.Logins.Length + 1)..].Split('/')[0];
     }
 
-    /// <returns>User → the id of its key.</returns>
+    /// <returns>The id of each user's key, by user name.</returns>
     public async Task<Dictionary<string, string>> IdsAsync(string account, CancellationToken cancellation)
     {
         var ids = new Dictionary<string, string>();
@@ -31,7 +34,9 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
         return ids;
     }
 
-    /// <summary>The id goes first: a key that a client can read must never look like one that has ended.</summary>
+    /// <summary>
+    /// Writes the id first, because a key that a client can read must never look like one that has ended.
+    /// </summary>
     public async Task PublishAsync(string account, string user, NewApiKey key, CancellationToken cancellation)
     {
         var pair = $"{key.Id}:{key.ApiKey}";
@@ -48,7 +53,8 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
         if (pair is null || pair.Split(':')[0] != id) return false;
 
         var encoded = await store.ReadAsync(names.ApiKey(account), cancellation);
-        if (encoded != Encoded(pair)) await store.WriteSecretAsync(names.ApiKey(account), Encoded(pair), overwrite: true, cancellation);
+        if (encoded != Encoded(pair))
+            await store.WriteSecretAsync(names.ApiKey(account), Encoded(pair), overwrite: true, cancellation);
         return true;
     }
 

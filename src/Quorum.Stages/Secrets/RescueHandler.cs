@@ -6,8 +6,8 @@ using Quorum.Foundation;
 namespace Quorum.Secrets;
 
 /// <summary>
-/// Sends a request again with the <see cref="RescueLogin"/> when a node did not let it in, and the security index is away.
-/// Any other refusal stands: a wrong password must be noticed.
+/// Sends a request again with the <see cref="RescueLogin"/> when a node did not let it in, and the security index is
+/// away. Any other refusal stands: a wrong password must be noticed.
 /// </summary>
 /// <param name="reach">Gives null when the cluster has no rescue login.</param>
 internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : DelegatingHandler
@@ -15,7 +15,11 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
     private const string SecurityIndex = "/_cluster/state/master_node,routing_table/.security-7*"
         + "?local=true&filter_path=master_node,routing_table.indices.*.shards.*.state";
 
-    private readonly Lazy<Task<HttpMessageInvoker?>> _rescue = new(async () => await reach() is { } way ? new(way) : null);
+    private readonly Lazy<Task<HttpMessageInvoker?>> _rescue = new(async () =>
+    {
+        var handler = await reach();
+        return handler is null ? null : new(handler);
+    });
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -30,12 +34,15 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
     }
 
     /// <summary>
-    /// A node that has run for a while still remembers the login. It lets the request in, and passes on the refusal of a node that has
-    /// started since and cannot find the role: as 403 from the master, or inside a 200 when it has asked all nodes.
+    /// A node that has run for a while still remembers the login. It lets the request in, and passes on the refusal of
+    /// a node that has started since and cannot find the role: as 403 from the master, or inside a 200 when it has
+    /// asked all nodes.
     /// </summary>
-    private static async Task<bool> IsLockedOutAsync(HttpRequestMessage request, HttpResponseMessage answer, CancellationToken cancellation)
+    private static async Task<bool> IsLockedOutAsync(
+        HttpRequestMessage request, HttpResponseMessage answer, CancellationToken cancellation)
     {
-        var asksAllNodes = request.Method == HttpMethod.Get && request.RequestUri!.Segments is [_, "_nodes" or "_nodes/", ..];
+        var asksAllNodes = request.Method == HttpMethod.Get
+            && request.RequestUri!.Segments is [_, "_nodes" or "_nodes/", ..];
         return answer.StatusCode switch
         {
             HttpStatusCode.Unauthorized => true,
@@ -55,12 +62,16 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
     {
         try
         {
-            if (await _rescue.Value.WaitAsync(cancellation) is not { } http) return null;
+            var http = await _rescue.Value.WaitAsync(cancellation);
+            if (http is null) return null;
+
             using var question = new HttpRequestMessage(HttpMethod.Get, new Uri(node, SecurityIndex));
             question.Headers.Accept.ParseAdd(AcceptHeader.For(SecurityIndex));
             using var answer = await http.SendAsync(question, cancellation);
             if (!answer.IsSuccessStatusCode) return null;
-            return IsAway(JsonNode.Parse(await answer.Content.ReadAsStringAsync(cancellation))!) ? http : null;
+
+            var view = JsonNode.Parse(await answer.Content.ReadAsStringAsync(cancellation))!;
+            return IsAway(view) ? http : null;
         }
         catch (Exception e) when (e is StageException or HttpRequestException)
         {
@@ -69,8 +80,14 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
         }
     }
 
-    // Without a master, a node goes on listing copies that are gone.
-    private static bool IsAway(JsonNode view) => (view["routing_table"]?["indices"] as JsonObject ?? []).Any(index =>
-        view["master_node"] is null
-        || !index.Value!["shards"]!["0"]!.AsArray().Any(copy => $"{copy!["state"]}" is "STARTED" or "RELOCATING"));
+    private static bool IsAway(JsonNode view)
+    {
+        var indices = view["routing_table"]?["indices"] as JsonObject ?? [];
+
+        // Without a master, a node goes on listing copies that are gone.
+        return indices.Any(index => view["master_node"] is null || !HasActiveCopy(index.Value!));
+    }
+
+    private static bool HasActiveCopy(JsonNode index) =>
+        index["shards"]!["0"]!.AsArray().Any(copy => $"{copy!["state"]}" is "STARTED" or "RELOCATING");
 }

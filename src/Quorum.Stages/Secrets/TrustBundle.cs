@@ -1,14 +1,14 @@
 namespace Quorum.Secrets;
 
 /// <summary>
-/// The text of <see cref="SecretNames.TrustedCas"/>. Clients trust all of it. Among themselves nodes trust only what stands above the
-/// divider: otherwise any certificate of the team's CA would let a machine join the cluster.
+/// The text of <see cref="SecretNames.TrustedCas"/>. Clients trust all of it. Among themselves nodes trust only what
+/// stands above the divider: otherwise any certificate of the team's CA would let a machine join the cluster.
 /// </summary>
 /// <param name="Cluster">The cluster's own CAs, PEM.</param>
 /// <param name="Https">The CAs of the team's HTTPS certificates, PEM; may be empty.</param>
 internal sealed record TrustBundle(string Cluster, string Https)
 {
-    /// <summary>The entry point cuts here. Readers of PEM skip the line.</summary>
+    /// <summary>The container's entry point cuts the text at this line. Readers of PEM skip it.</summary>
     private const string Divider = "# HTTPS only\n";
 
     public static TrustBundle Parse(string? text) =>

@@ -9,19 +9,27 @@ using Quorum.Rollout;
 namespace Quorum.Smoke;
 
 /// <summary>
-/// Runs a proof's clients on the bastion (<c>proof.py</c>), because by RunCommand each write would take a second or two. It collects their
-/// log and replays it to the proof's own clients, and is their clock meanwhile: its time is that of the line being replayed.
+/// Runs a proof's clients on the bastion (<c>proof.py</c>), because by RunCommand each write would take a second or
+/// two. It collects their log and replays it to the proof's own clients, and is their clock meanwhile: its time is that
+/// of the line being replayed.
 /// </summary>
 /// <param name="endpoint">The load balancer; null without one.</param>
 internal sealed class BastionProof(
-    ElasticsearchClient client, Uri? endpoint, string run, IReadOnlyList<string> indices, ProofOptions options, IClock clock) : IClock
+    ElasticsearchClient client,
+    Uri? endpoint,
+    string run,
+    IReadOnlyList<string> indices,
+    ProofOptions options,
+    IClock clock) : IClock
 {
-    /// <summary>Each start has its own range of document numbers, because the log of an earlier one may be incomplete.</summary>
+    /// <summary>
+    /// Each start has its own range of document numbers, because the log of an earlier one may be incomplete.
+    /// </summary>
     private const int NumbersPerStart = 10_000_000, MostStarts = 200;
 
     private const int LeaseSeconds = 180, AttemptSeconds = 10, ViewsPerSecond = 40;
 
-    /// <summary>A log of this time fits into the output of one command.</summary>
+    /// <summary>The log of this much time fits into the output of one command.</summary>
     private static readonly TimeSpan CollectEvery = TimeSpan.FromSeconds(15);
 
     private readonly Uri[] _nodes = endpoint is null ? [.. client.Nodes] : [.. client.Nodes, endpoint];
@@ -46,18 +54,27 @@ internal sealed class BastionProof(
         Now = _began;
     }
 
-    /// <summary>Collects until it is stopped. Clients that were lost with their bastion are started on the next one.</summary>
+    /// <summary>
+    /// Collects until it is stopped. Clients that were lost with their bastion are started on the next one.
+    /// </summary>
     public async Task FollowAsync(IReadOnlyList<ProofClient> clients, ProofWatcher watcher, CancellationToken stop)
     {
         var runs = Replay(_first, clients, watcher);
-        for (var isLast = false; !isLast;)
+        var isLast = false;
+        while (!isLast)
         {
             await clock.PauseAsync(CollectEvery, stop);
             isLast = stop.IsCancellationRequested;
             try
             {
-                if (runs || isLast) runs = Replay(await CollectAsync(isLast ? "stop" : "collect"), clients, watcher);
-                if (!runs && !isLast && _starts < MostStarts) runs = Replay(await BeginAsync(), clients, watcher);
+                if (runs || isLast)
+                {
+                    var collected = await CollectAsync(isLast ? "stop" : "collect");
+                    runs = Replay(collected, clients, watcher);
+                }
+
+                var needsRestart = !runs && !isLast && _starts < MostStarts;
+                if (needsRestart) runs = Replay(await BeginAsync(), clients, watcher);
             }
             catch (Exception lost) when (lost is ElasticsearchException or StageException)
             {
@@ -72,10 +89,20 @@ internal sealed class BastionProof(
 
     private async Task<Collected> BeginAsync()
     {
+        var started = await AskAsync(client, run, "start", StartOrder(), CancellationToken.None);
+        _starts++;
+        _read = 0;
+        _began = clock.Now - TimeSpan.FromMilliseconds(started.Now);
+        return started;
+    }
+
+    private JsonObject StartOrder()
+    {
         var count = client.Nodes.Count;
         int[][] atEndpoint = endpoint is null ? [] : [[count]];
         int[][] writers = [.. Enumerable.Range(0, options.Writers).Select(NodesFrom), .. atEndpoint];
         int[][] readers = [.. Enumerable.Range(options.Writers, options.Readers).Select(NodesFrom), .. atEndpoint];
+
         var order = JsonSerializer.SerializeToNode(new
         {
             start = _starts + 1,
@@ -95,19 +122,20 @@ internal sealed class BastionProof(
             wholeView = ElasticsearchClient.WholeViewPath,
             briefView = ElasticsearchClient.BriefViewPath,
         });
-        var started = await AskAsync(client, run, "start", order!.AsObject(), CancellationToken.None);
-        (_starts, _read, _began) = (_starts + 1, 0, clock.Now - TimeSpan.FromMilliseconds(started.Now));
-        return started;
+        return order!.AsObject();
 
         int[] NodesFrom(int first) => [.. Enumerable.Range(first, count).Select(node => node % count)];
     }
 
-    // No node is asked for this, so none has to be found.
+    // The job itself asks no node, so any node will do and none has to be found.
     private static Task<Collected> AskAsync(
         ElasticsearchClient client, string run, string what, JsonObject order, CancellationToken cancellation)
     {
-        (order["run"], order["do"]) = (run, what);
-        return client.Only(client.Nodes[0]).RunJobAsync<Collected>($"/proof/{what}", new("proof", order, TimeSpan.Zero), cancellation);
+        order["run"] = run;
+        order["do"] = what;
+
+        var anyNode = client.Only(client.Nodes[0]);
+        return anyNode.RunJobAsync<Collected>($"/proof/{what}", new("proof", order, TimeSpan.Zero), cancellation);
     }
 
     /// <returns>Whether the clients still run.</returns>
@@ -122,16 +150,18 @@ internal sealed class BastionProof(
             switch (line.Kind)
             {
                 case "health":
-                    watcher.Saw(line.IsGood ? Enum.Parse<HealthStatus>(line.Text!, ignoreCase: true) : HealthStatus.Unavailable);
+                    watcher.Saw(line.Health());
                     break;
                 case "view":
-                    watcher.Saw(node, line.Text is null ? _views[line.Node] : _views[line.Node] = ElasticsearchClient.ViewOf(line.Text));
+                    if (line.Text is not null) _views[line.Node] = ElasticsearchClient.ViewOf(line.Text);
+                    watcher.Saw(node, _views[line.Node]);
                     break;
                 default:
                     clients[line.Client].Replay(line.Number, line.IsGood ? null : line.Error(node));
                     break;
             }
         }
+
         // A bastion that has never heard of the clients does not know their time.
         Now = collected.Now > 0 ? _began + TimeSpan.FromMilliseconds(collected.Now) : clock.Now;
         return collected.Runs;
@@ -141,9 +171,10 @@ internal sealed class BastionProof(
     /// <param name="Log">Whole lines of ASCII.</param>
     private sealed record Collected(bool Runs, long Now, string Log);
 
-    /// <param name="Number">Of the document that was written.</param>
+    /// <param name="Number">The number of the document that was written.</param>
     /// <param name="Text">Why it failed, the health, or a view that differs from the node's last one.</param>
-    private sealed record Line(string Kind, int Client, long At, int Node, int Status, int Number, string? Failure, string? Text)
+    private sealed record Line(
+        string Kind, int Client, long At, int Node, int Status, int Number, string? Failure, string? Text)
     {
         public bool IsGood => Status is >= 200 and < 300;
 
@@ -151,11 +182,25 @@ internal sealed class BastionProof(
         {
             var all = JsonNode.Parse(text)!;
             return new(
-                (string)all[0]!, (int)all[1]!, (long)all[2]!, (int)all[3]!, (int)all[4]!, (int)all[5]!, (string?)all[6], (string?)all[7]);
+                Kind: (string)all[0]!,
+                Client: (int)all[1]!,
+                At: (long)all[2]!,
+                Node: (int)all[3]!,
+                Status: (int)all[4]!,
+                Number: (int)all[5]!,
+                Failure: (string?)all[6],
+                Text: (string?)all[7]);
         }
 
-        public ElasticsearchException Error(Uri node) => Failure is not null
-            ? new(Kind, node, null, Failure, Text ?? "")
-            : new ElasticsearchAnswer(Kind, node, (HttpStatusCode)Status, Encoding.UTF8.GetBytes(Text ?? "")).Error();
+        public HealthStatus Health() =>
+            IsGood ? Enum.Parse<HealthStatus>(Text!, ignoreCase: true) : HealthStatus.Unavailable;
+
+        public ElasticsearchException Error(Uri node)
+        {
+            if (Failure is not null) return new(Kind, node, null, Failure, Text ?? "");
+
+            var body = Encoding.UTF8.GetBytes(Text ?? "");
+            return new ElasticsearchAnswer(Kind, node, (HttpStatusCode)Status, body).Error();
+        }
     }
 }

@@ -7,7 +7,10 @@ namespace Quorum.Smoke;
 /// <summary>Warns of the logins whose API key expires soon, or does not work.</summary>
 internal static class KeyExpiry
 {
-    /// <summary>A key with a short life is warned of in its last third only, or every smoke test would do so.</summary>
+    /// <summary>
+    /// The warning begins this long before a key expires. For a key with a short life it begins in the last third, or
+    /// every smoke test would warn.
+    /// </summary>
     private static readonly TimeSpan Notice = TimeSpan.FromDays(30);
 
     public static async Task<IReadOnlyList<string>> WarningsAsync(
@@ -22,17 +25,22 @@ internal static class KeyExpiry
         }
         catch (ElasticsearchException e)
         {
-            return [$"the API keys were not checked: {e.Message}; {Advice.Deploy} gives the smoke user the rights that it needs"];
+            var warning = $"the API keys were not checked: {e.Message}; "
+                + $"{Advice.Deploy} gives the smoke user the rights that it needs";
+            return [warning];
         }
     }
 
-    public static IReadOnlyList<string> Warnings(IEnumerable<NativeUser> users, IReadOnlyList<ApiKeyInfo> keys, DateTimeOffset now)
+    public static IReadOnlyList<string> Warnings(
+        IEnumerable<NativeUser> users, IReadOnlyList<ApiKeyInfo> keys, DateTimeOffset now)
     {
         var warnings = new List<string>();
         foreach (var account in ClusterAccounts.Of(users.Where(AccountKeys.MayHaveKey)))
         {
-            // During a rotation it has two, and the older one is about to be retired.
-            var key = keys.Where(each => AccountKeys.AccountOf(each) == account.Name && !each.Invalidated).MaxBy(each => each.Creation);
+            // During a rotation a login has two keys, and the older one is about to be retired.
+            var key = keys
+                .Where(each => AccountKeys.AccountOf(each) == account.Name && !each.Invalidated)
+                .MaxBy(each => each.Creation);
 
             if (key is null || !key.WorksAt(now))
                 warnings.Add($"{account.Name} has no API key that works: {account.Command}, then restart what uses it");

@@ -4,7 +4,9 @@ using Quorum.Rollout;
 
 namespace Quorum.Smoke;
 
-/// <summary>Creates an index for the write proof or the write probe: one shard, with a replica in another zone.</summary>
+/// <summary>
+/// Creates an index for the write proof or the write probe: one shard, with a replica in another zone.
+/// </summary>
 internal static class TestIndex
 {
     private const string ExcludedNames = "index.routing.allocation.exclude._name";
@@ -33,8 +35,9 @@ internal static class TestIndex
     }
 
     /// <summary>
-    /// Returns the names of the nodes that are newer than all nodes of the other zones. Elasticsearch puts no replica on a node that is
-    /// older than the primary's. So with its primary on one of these, a new index would never become green.
+    /// Returns the names of the nodes that are newer than all nodes of the other zones. Elasticsearch puts no replica
+    /// on a node that is older than the primary's. So with its primary on one of these, a new index would never become
+    /// green.
     /// </summary>
     public static IReadOnlyList<string> TooNewForPrimary(IReadOnlyList<NodeInfo> nodes)
     {
@@ -48,7 +51,8 @@ internal static class TestIndex
         }
     }
 
-    private static bool TakesNewIndices(NodeInfo node) => node.Roles.Contains("data") || node.Roles.Contains("data_content");
+    private static bool TakesNewIndices(NodeInfo node) =>
+        node.Roles.Contains("data") || node.Roles.Contains("data_content");
 
     private static ElasticsearchVersion VersionOf(NodeInfo node) => ElasticsearchVersion.Parse(node.Version);
 }

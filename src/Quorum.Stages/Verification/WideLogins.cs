@@ -5,7 +5,8 @@ using Quorum.Secrets;
 namespace Quorum.Verification;
 
 /// <summary>
-/// Names the applications that still have the wide rights of an earlier release. It is a warning and no check: they stop no deployment.
+/// Names the applications that still have the wide rights of an earlier release. This is a warning and not a check, so
+/// they stop no deployment.
 /// </summary>
 internal static class WideLogins
 {
@@ -20,21 +21,27 @@ internal static class WideLogins
         }
         catch (ElasticsearchException unread)
         {
-            return outcome.With(StageOutcome.Warning, $"the rights of the applications were not checked: {unread.Message}");
+            var warning = $"the rights of the applications were not checked: {unread.Message}";
+            return outcome.With(StageOutcome.Warning, warning);
         }
 
         foreach (var account in wide) outcome = outcome.With(StageOutcome.Warning, WhatItMay(account.Name));
-        return outcome with { Next = [.. outcome.Next, .. wide.Select(WayToNarrow)] };
+        return outcome.Advising(Remedy.Join(wide.Select(WayToNarrow)));
     }
 
     private static string WhatItMay(string name) =>
-        $"{name} has the wide rights of an earlier release. By a rollover, clone, split or shrink it can take an index name "
-        + "of another application, and then read or block what that one writes";
+        $"{name} has the wide rights of an earlier release. By a rollover, clone, split or shrink it can take "
+        + "an index name of another application, and then read or block what that one writes";
 
-    private static string WayToNarrow(Account account)
+    private static Remedy WayToNarrow(Account account)
     {
-        var command = Advice.To("Application").With("--application-name", account.Name).With("--application-rights", "narrow");
-        var way = account.Declared ? $"add \"rights: narrow\" to it in cluster/users.yml, then {Advice.Deploy}" : $"{command}";
-        return $"if {account.Name} needs none of those: {way}";
+        var condition = $"if {account.Name} needs none of those";
+        if (account.Declared)
+            return $"{condition}: add \"rights: narrow\" to it in cluster/users.yml, then {Advice.Deploy}";
+
+        var command = Advice.To("Application")
+            .With("--application-name", account.Name)
+            .With("--application-rights", "narrow");
+        return $"{condition}: {command}";
     }
 }

@@ -13,7 +13,8 @@ public enum LoginAction { Create, Rotate, Retire, Remove }
 /// <summary>The checked parameters of the targets Application, Reader and Shipper.</summary>
 /// <param name="Name">Null lists the accounts.</param>
 /// <param name="Indices">What a reader may read, or a shipper may append to.</param>
-public sealed partial record AccountRequest(AccountKind Kind, string? Name, LoginAction Action, IReadOnlyList<string> Indices)
+public sealed partial record AccountRequest(
+    AccountKind Kind, string? Name, LoginAction Action, IReadOnlyList<string> Indices)
 {
     /// <summary>Null leaves an application the rights that it has, and gives a new one the narrow ones.</summary>
     internal ApplicationRights? Rights { get; init; }
@@ -26,7 +27,8 @@ public sealed partial record AccountRequest(AccountKind Kind, string? Name, Logi
         Read(kind, name, action, indices, rights: null);
 
     /// <exception cref="InputException">With every wrong value.</exception>
-    internal static AccountRequest Read(AccountKind kind, string? name, string? action, string? indices, string? rights, string? key = null)
+    internal static AccountRequest Read(
+        AccountKind kind, string? name, string? action, string? indices, string? rights, string? key = null)
     {
         var problems = new List<InputProblem>();
 
@@ -62,7 +64,8 @@ public sealed partial record AccountRequest(AccountKind Kind, string? Name, Logi
         return chosen;
     }
 
-    private static string[] ReadIndices(AccountKind kind, string? indices, string? conflict, List<InputProblem> problems)
+    private static string[] ReadIndices(
+        AccountKind kind, string? indices, string? conflict, List<InputProblem> problems)
     {
         if (indices is null) return [];
 

@@ -10,7 +10,8 @@ using Quorum.Settings;
 namespace Quorum.Provisioning;
 
 /// <summary>
-/// Deletes the infrastructure except for what holds data. The caller shows <see cref="PlanAsync"/> and asks for confirmation.
+/// Deletes the infrastructure except for what holds data. The caller shows <see cref="PlanAsync"/> and asks for
+/// confirmation.
 /// </summary>
 public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handler = null)
 {
@@ -29,7 +30,9 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
         return DestroyPlan.Of(ResourceGraph.Parse(json), named);
     }
 
-    /// <summary>Checks that Pulumi can carry the plan out, before the caller stops the cluster for it. Deletes nothing.</summary>
+    /// <summary>
+    /// Checks that Pulumi can carry the plan out, before the caller stops the cluster for it. Deletes nothing.
+    /// </summary>
     /// <exception cref="StageException">The CLI is missing or too old, or the stack cannot be opened.</exception>
     public static async Task RequireAsync(QuorumSettings settings, DestroyPlan plan, CancellationToken cancellation)
     {
@@ -57,9 +60,11 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
             ("kept", Words.List(kept)));
     }
 
-    private static async Task PrepareAsync(WorkspaceStack stack, QuorumSettings settings, DestroyPlan plan, CancellationToken cancellation)
+    private static async Task PrepareAsync(
+        WorkspaceStack stack, QuorumSettings settings, DestroyPlan plan, CancellationToken cancellation)
     {
-        if (plan.Kept.Count > 0) PulumiCommandCheck.ThrowIfTooOld(stack.Workspace.PulumiVersion, PulumiCommandCheck.OldestToExclude, Name);
+        if (plan.Kept.Count > 0)
+            PulumiCommandCheck.ThrowIfTooOld(stack.Workspace.PulumiVersion, PulumiCommandCheck.OldestToExclude, Name);
         try
         {
             // A fresh clone has no configuration, and before 3.249 Pulumi destroys nothing without it.

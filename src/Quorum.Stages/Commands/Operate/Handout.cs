@@ -5,7 +5,9 @@ using Quorum.Settings;
 
 namespace Quorum.Applications;
 
-/// <summary>What an application's developers need to reach the cluster. It names the secret, and never holds it.</summary>
+/// <summary>
+/// What an application's developers need to reach the cluster. It names the secret, and never holds it.
+/// </summary>
 /// <param name="caPem">Null when the cluster has no security.</param>
 internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, string name, Uri address, string? caPem)
 {
@@ -37,17 +39,20 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
 
     private (string File, string Resource, string Program)[] Samples => IsShipper ? [] : AllSamples;
 
-    private IEnumerable<(string Name, string Arn)> Secrets => Parameters().Select(each => (each.Name, infra.ParameterArn(each.Parameter)));
+    private IEnumerable<(string Name, string Arn)> Secrets =>
+        Parameters().Select(each => (each.Name, infra.ParameterArn(each.Parameter)));
 
     public async Task WriteAsync(CancellationToken cancellation)
     {
         var folder = Directory.CreateDirectory(Path.Combine(settings.Root, _folder)).FullName;
-        foreach (var (file, text) in Files()) await File.WriteAllTextAsync(Path.Combine(folder, file), text, cancellation);
+        foreach (var (file, text) in Files())
+            await File.WriteAllTextAsync(Path.Combine(folder, file), text, cancellation);
     }
 
     public IEnumerable<string> Lines()
     {
-        foreach (var (file, resource, program) in Samples) yield return $"--- {program} {_folder}/{file}\n{Sample(resource)}";
+        foreach (var (file, resource, program) in Samples)
+            yield return $"--- {program} {_folder}/{file}\n{Sample(resource)}";
         foreach (var (fact, value) in Facts) yield return $"{fact,-16}{value}";
 
         var policy = caPem is null ? "" : ", and policy.json for the task's execution role";

@@ -4,7 +4,9 @@ namespace Quorum.Snapshots;
 /// <param name="Lost">The numbers of the lost shards.</param>
 internal sealed record DamagedIndex(string Name, int Shards, int[] Lost)
 {
-    /// <summary>The name of the copy begins with this. The copy is restored and proved before the index is touched.</summary>
+    /// <summary>
+    /// The name of the copy begins with this. The copy is restored and proved before the index is touched.
+    /// </summary>
     public const string CopyPrefix = "quorum-refill-";
 
     public string Copy => CopyPrefix + Name;

@@ -4,7 +4,8 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots;
 
 /// <summary>Restores the indices of a plan, and waits for their primaries.</summary>
-internal sealed class IndexRestore(ElasticsearchClient client, string repository, RestoreWatch watch, Action<string> warn)
+internal sealed class IndexRestore(
+    ElasticsearchClient client, string repository, RestoreWatch watch, Action<string> warn)
 {
     /// <exception cref="StageException">A shard cannot be restored.</exception>
     public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
@@ -25,7 +26,9 @@ internal sealed class IndexRestore(ElasticsearchClient client, string repository
         }
     }
 
-    /// <summary>Makes one call for each set of dead filters, because a call ignores a setting in all its indices.</summary>
+    /// <summary>
+    /// Makes one call for each set of dead filters, because a call ignores a setting in all its indices.
+    /// </summary>
     private async Task StartPendingAsync(RestorePlan plan, CancellationToken cancellation)
     {
         var byName = plan.Pending.GroupBy(RestoreSelection.NameOf);
@@ -37,7 +40,10 @@ internal sealed class IndexRestore(ElasticsearchClient client, string repository
         }
     }
 
-    /// <summary>Deletes and restores again each index whose filters match no node. The snapshot's settings show only after a restore has begun, and by then Elasticsearch has given it up, whatever is changed afterwards.</summary>
+    /// <summary>
+    /// Deletes and restores again each index whose filters match no node. The snapshot's settings show only after a
+    /// restore has begun, and by then Elasticsearch has given it up, whatever is changed afterwards.
+    /// </summary>
     private async Task RestartUnplaceableAsync(RestorePlan plan, CancellationToken cancellation)
     {
         var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
@@ -61,7 +67,9 @@ internal sealed class IndexRestore(ElasticsearchClient client, string repository
         warn($"{RestoreSelection.Listed(names)} came back without {filters}, which no node matches");
     }
 
-    /// <summary>Returns the indices of which no shard ever started. They hold nothing, so they are safe to delete.</summary>
+    /// <summary>
+    /// Returns the indices of which no shard ever started. They hold nothing, so they are safe to delete.
+    /// </summary>
     private async Task<List<RestoredIndex>> NeverStartedAsync(RestorePlan plan, CancellationToken cancellation)
     {
         var shards = await client.ShardsAsync(cancellation);

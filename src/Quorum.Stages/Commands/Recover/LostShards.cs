@@ -4,11 +4,13 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots;
 
 /// <summary>
-/// Mends red indices from proved copies. A lost shard starts empty and gets the copy's documents, so the surviving shards keep what was
-/// written since the snapshot. An index without a surviving shard is deleted, for the restore to take its place.
+/// Mends red indices from proved copies. A lost shard starts empty and gets the copy's documents, so the surviving
+/// shards keep what was written since the snapshot. An index without a surviving shard is deleted, for the restore to
+/// take its place.
 /// </summary>
 /// <param name="slots">Names of all slots.</param>
-internal sealed class LostShards(ElasticsearchClient client, IEnumerable<string> slots, IClock clock, IProgress<StageProgress> progress)
+internal sealed class LostShards(
+    ElasticsearchClient client, IEnumerable<string> slots, IClock clock, IProgress<StageProgress> progress)
 {
     /// <summary>Returns the plan that restores a copy of each damaged index.</summary>
     public static RestorePlan CopiesOf(RestorePlan plan)
@@ -25,7 +27,9 @@ internal sealed class LostShards(ElasticsearchClient client, IEnumerable<string>
         return new(request, plan.Snapshot, site);
     }
 
-    /// <summary>Checks that the shards are really lost. Once a shard is given up, it cannot come back with its volume.</summary>
+    /// <summary>
+    /// Checks that the shards are really lost. Once a shard is given up, it cannot come back with its volume.
+    /// </summary>
     /// <returns>The shards that have no primary now.</returns>
     /// <exception cref="StageException">A shard may not be lost.</exception>
     public async Task<List<ShardCopy>> RequireLostAsync(DamagedIndex index, CancellationToken cancellation)

@@ -6,7 +6,9 @@ using static Quorum.Snapshots.RestoreSelection;
 
 namespace Quorum.Snapshots;
 
-/// <summary>Describes what a restore will do. It is made from what was already read, and makes no call itself.</summary>
+/// <summary>
+/// Describes what a restore will do. It is made from what was already read, and makes no call itself.
+/// </summary>
 public sealed class RestorePlan
 {
     /// <summary>These settings keep documents from being copied into an index unchanged.</summary>
@@ -55,14 +57,18 @@ public sealed class RestorePlan
 
     internal RestoreSite Site => _site;
 
-    /// <summary>Returns the allocation filters to leave out. They are read from the original indices, because a snapshot does not show its settings.</summary>
+    /// <summary>
+    /// Returns the allocation filters to leave out. They are read from the original indices, because a snapshot does
+    /// not show its settings.
+    /// </summary>
     internal string[] DeadFilters(IEnumerable<RestoredIndex> indices)
     {
         var originals = indices.Select(index => _site.Indices.GetValueOrDefault(index.Name));
         return [.. originals.SelectMany(_site.DeadFilters).Distinct()];
     }
 
-    public RestoreOrder Order => new([.. Pending.Select(NameOf).Distinct()], Request.Prefix == "" ? null : $"{Request.Prefix}$1");
+    public RestoreOrder Order =>
+        new([.. Pending.Select(NameOf).Distinct()], Request.Prefix == "" ? null : $"{Request.Prefix}$1");
 
     /// <summary>Returns a text such as <c>books, kibana from quorum-manual-…</c>.</summary>
     public override string ToString()
@@ -128,7 +134,8 @@ public sealed class RestorePlan
 
     private static string ContentOf(string feature) => feature switch
     {
-        GlobalState => "persistent settings, templates, pipelines and lifecycle policies; cluster/ is then applied again",
+        GlobalState =>
+            "persistent settings, templates, pipelines and lifecycle policies; cluster/ is then applied again",
         Security => "users, roles and API keys; the logins in this cluster's SSM keep working",
         _ => $"the system indices of {feature}",
     };
@@ -142,13 +149,19 @@ public sealed class RestorePlan
         return features.Concat(inSnapshot.Except(Indices.Select(NameOf)));
     }
 
-    /// <summary>Even an empty cluster has hidden indices of its own. A restore of the whole cluster skips them.</summary>
+    /// <summary>
+    /// Even an empty cluster has hidden indices of its own. A restore of the whole cluster skips them.
+    /// </summary>
     private bool IsClustersOwn(RestoredIndex index) =>
         Request.IsWholeCluster && !IsUserData(NameOf(index)) && _site.Names.Contains(index.As) && !IsRestored(index);
 
-    private bool IsRestored(RestoredIndex index) => _resumes && PredatesSnapshot(index.As) && !_site.Lost.ContainsKey(index.As);
+    private bool IsRestored(RestoredIndex index) =>
+        _resumes && PredatesSnapshot(index.As) && !_site.Lost.ContainsKey(index.As);
 
-    /// <summary>A restored index keeps the creation date of its original. An index that a client has made meanwhile is younger than the snapshot.</summary>
+    /// <summary>
+    /// A restored index keeps the creation date of its original. An index that a client has made meanwhile is younger
+    /// than the snapshot.
+    /// </summary>
     private bool PredatesSnapshot(string index)
     {
         var creationDate = _site.Indices.GetValueOrDefault(index)?["index.creation_date"];
@@ -194,7 +207,8 @@ public sealed class RestorePlan
     {
         Remedy chooseAnother =
             $"choose another snapshot with --restore-snapshot, or other names: {Advice.Docs("restore")}";
-        if (Snapshot.State is not ("SUCCESS" or "PARTIAL")) yield return new($"its state is {Snapshot.State}", chooseAnother);
+        if (Snapshot.State is not ("SUCCESS" or "PARTIAL"))
+            yield return new($"its state is {Snapshot.State}", chooseAnother);
 
         foreach (var feature in Snapshot.FeatureStates)
         {

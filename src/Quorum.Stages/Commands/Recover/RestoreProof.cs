@@ -7,7 +7,10 @@ namespace Quorum.Snapshots;
 /// <param name="Against">Null when there was nothing to compare with.</param>
 public sealed record RestoreProof(string Index, IndexDigest Digest, string? Against, bool Same)
 {
-    /// <summary>One restore reads at most this many documents for checksums. Further indices are only counted, unless the snapshot has their checksum.</summary>
+    /// <summary>
+    /// One restore reads at most this many documents for checksums. Further indices are only counted, unless the
+    /// snapshot has their checksum.
+    /// </summary>
     private const long MostDocuments = 1_000_000;
 
     /// <summary>True when the index is known to differ from what the snapshot should hold.</summary>
@@ -62,7 +65,8 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
     }
 
     /// <summary>Returns the open indices whose primaries all serve.</summary>
-    private static async Task<HashSet<string>> ReadableIndicesAsync(ElasticsearchClient client, CancellationToken cancellation)
+    private static async Task<HashSet<string>> ReadableIndicesAsync(
+        ElasticsearchClient client, CancellationToken cancellation)
     {
         var settings = await client.IndexSettingsAsync(cancellation);
         var closed = settings.Where(index => index.IsClosed).Select(index => index.Name);

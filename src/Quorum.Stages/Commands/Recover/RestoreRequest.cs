@@ -6,20 +6,29 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots;
 
 /// <summary>What a person asks of <c>RestoreData</c>.</summary>
-/// <param name="Snapshot">The snapshot's name or its beginning. Null means the newest that holds what is asked for.</param>
+/// <param name="Snapshot">
+/// The snapshot's name or its beginning. Null means the newest that holds what is asked for.
+/// </param>
 /// <param name="Indices">Names of indices and data streams. They may contain <c>*</c>.</param>
 /// <param name="Prefix">Goes before each restored name. An empty prefix keeps the names.</param>
 /// <param name="From">Where the snapshots are. Null means this cluster's own repository.</param>
-public sealed partial record RestoreRequest(string? Snapshot, string[] Indices, string[] Features, string Prefix, string? From)
+public sealed partial record RestoreRequest(
+    string? Snapshot, string[] Indices, string[] Features, string Prefix, string? From)
 {
-    /// <summary>Names the persistent settings, templates, pipelines and lifecycle policies. A person asks for them like a feature.</summary>
+    /// <summary>
+    /// Names the persistent settings, templates, pipelines and lifecycle policies. A person asks for them like a
+    /// feature.
+    /// </summary>
     public const string GlobalState = "global-state";
 
     public const string Security = "security";
 
     public bool IsWholeCluster => this is { Indices: [], Features: [], Prefix: "" };
 
-    /// <summary>A hash of all parameters. A repeated command has the same key, and so recognises the record of its interrupted run.</summary>
+    /// <summary>
+    /// A hash of all parameters. A repeated command has the same key, and so recognises the record of its interrupted
+    /// run.
+    /// </summary>
     public string Key => Convert.ToHexStringLower(SHA256.HashData(
         Encoding.UTF8.GetBytes($"{Snapshot} {string.Join('+', Indices)} {string.Join('+', Features)} {Prefix} {From}")));
 

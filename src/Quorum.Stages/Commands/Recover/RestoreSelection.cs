@@ -21,7 +21,8 @@ public static partial class RestoreSelection
 
     /// <param name="oldest">Version of the cluster's oldest node.</param>
     /// <exception cref="StageException">No complete snapshot matches the request.</exception>
-    public static SnapshotContent Choose(IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
+    public static SnapshotContent Choose(
+        IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
     {
         var newestFirst = all.OrderByDescending(each => each.StartTimeInMillis).ToList();
         var named = newestFirst.Find(each => each.Snapshot == request.Snapshot);
@@ -80,7 +81,9 @@ public static partial class RestoreSelection
 
     public static string Listed(IEnumerable<string> names) => Words.List(names.Distinct(), MostListed, none: "none");
 
-    /// <summary>A partial snapshot serves for named indices, because all snapshots are partial while one index is red.</summary>
+    /// <summary>
+    /// A partial snapshot serves for named indices, because all snapshots are partial while one index is red.
+    /// </summary>
     private static bool IsUsable(SnapshotContent snapshot, RestoreRequest request) =>
         snapshot.State == "SUCCESS" || (snapshot.State == "PARTIAL" && request.Indices.Length > 0);
 
@@ -92,7 +95,8 @@ public static partial class RestoreSelection
         return Matches($"{start.TrimEnd('-')}-*", snapshot) || Matches(start, snapshot);
     }
 
-    private static string[] Patterns(RestoreRequest request) => request is { Indices: [], Features: [] } ? ["*"] : request.Indices;
+    private static string[] Patterns(RestoreRequest request) =>
+        request is { Indices: [], Features: [] } ? ["*"] : request.Indices;
 
     private static IEnumerable<RestoredIndex> Select(SnapshotContent snapshot, string[] patterns, string prefix)
     {
@@ -120,7 +124,8 @@ public static partial class RestoreSelection
             pattern == name || (Matches(pattern, name) && (IsUserData(name) || pattern[0] == '.')));
     }
 
-    private static bool Matches(string pattern, string name) => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
+    private static bool Matches(string pattern, string name) =>
+        FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
     // Lifecycle actions put words such as "shrink-x1y2-" in front.
     [GeneratedRegex(@"^((?<kept>\.[df]s-)|.+-\.[df]s-)(?<stream>.+?)(-\d{4}\.\d\d\.\d\d)?-\d{6}\z")]

@@ -46,7 +46,10 @@ public sealed record RestoreSite(
         return new(nodes, indices, names, room) { Lost = lost };
     }
 
-    /// <summary>Returns the names of the allocation filters that leave the index no node. These are the filters that match no node by themselves, or all filters if dropping those is not enough.</summary>
+    /// <summary>
+    /// Returns the names of the allocation filters that leave the index no node. These are the filters that match no
+    /// node by themselves, or all filters if dropping those is not enough.
+    /// </summary>
     internal string[] DeadFilters(IndexSettings? index)
     {
         var filters = FiltersOf(index).ToList();
@@ -57,7 +60,10 @@ public sealed record RestoreSite(
         return [.. dead.Select(filter => filter.Name)];
     }
 
-    /// <summary>Returns a sentence for each reason why the indices do not fit. An index's tier and replicas are known only if its original is still here.</summary>
+    /// <summary>
+    /// Returns a sentence for each reason why the indices do not fit. An index's tier and replicas are known only if
+    /// its original is still here.
+    /// </summary>
     public IEnumerable<string> Lacks(SnapshotContent snapshot, IReadOnlyList<RestoredIndex> indices)
     {
         var byRole = indices.GroupBy(index => TierOf(index) ?? UsualTier(index));
@@ -119,7 +125,8 @@ public sealed record RestoreSite(
         var nodes = $"the {tier ?? "data"} nodes";
         var needed = Needed(snapshot, indices);
         var room = RoomOf(tier);
-        if (needed > room) return $"it needs {Size(needed)} with replicas, and {nodes} have {Size(room)} below the low watermark";
+        if (needed > room)
+            return $"it needs {Size(needed)} with replicas, and {nodes} have {Size(room)} below the low watermark";
 
         var details = indices.Select(index => snapshot.IndexDetails.GetValueOrDefault(index.Name));
         var largestShard = details.Max(detail => detail?.SizeInBytes / Math.Max(1, detail?.ShardCount ?? 1)) ?? 0;

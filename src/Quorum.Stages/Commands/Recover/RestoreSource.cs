@@ -7,10 +7,15 @@ using Quorum.Settings;
 
 namespace Quorum.Snapshots;
 
-/// <summary>Gives access to another cluster's snapshots. They are only read, because two clusters that write to one repository corrupt it.</summary>
+/// <summary>
+/// Gives access to another cluster's snapshots. They are only read, because two clusters that write to one repository
+/// corrupt it.
+/// </summary>
 public sealed partial class RestoreSource
 {
-    /// <summary>Nodes of the embedded AWS see only their own snapshot folder, so they get a copy of the other.</summary>
+    /// <summary>
+    /// Nodes of the embedded AWS see only their own snapshot folder, so they get a copy of the other.
+    /// </summary>
     private readonly (string From, string To)? _copy;
 
     /// <exception cref="StageException">The source is unknown, or the nodes may not read it.</exception>

@@ -6,7 +6,9 @@ namespace Quorum.Snapshots;
 /// <summary>Follows indices that are being restored. It waits as long as bytes arrive.</summary>
 public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProgress<StageProgress> progress)
 {
-    /// <summary>A copy must be idle for this many looks, because it is also without a node between two attempts.</summary>
+    /// <summary>
+    /// A copy must be idle for this many looks, because it is also without a node between two attempts.
+    /// </summary>
     private const int IdleLooks = 5;
 
     private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(30);

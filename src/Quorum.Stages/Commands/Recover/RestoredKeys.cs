@@ -4,8 +4,9 @@ using Quorum.Secrets;
 namespace Quorum.Snapshots;
 
 /// <summary>
-/// A restore of the security feature brings back the snapshot's API keys, even those that were ended since, and drops younger keys. This class ends the revived keys again and names the dropped ones.
-/// It handles the keys that others made. <see cref="AccountKeys"/> looks after Quorum's own.
+/// A restore of the security feature brings back the snapshot's API keys, even those that were ended since, and drops
+/// younger keys. This class ends the revived keys again and names the dropped ones. It handles the keys that others
+/// made. <see cref="AccountKeys"/> looks after Quorum's own.
 /// </summary>
 internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset now)
 {
@@ -28,13 +29,15 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
     /// <param name="recorded">What <see cref="NoteAsync"/> returned, in this run or in an interrupted one.</param>
     /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
     /// <returns>Warnings.</returns>
-    public async Task<List<string>> EndAgainAsync(string[]? recorded, bool isOfThisCluster, CancellationToken cancellation)
+    public async Task<List<string>> EndAgainAsync(
+        string[]? recorded, bool isOfThisCluster, CancellationToken cancellation)
     {
         var worked = _working ?? recorded;
         var working = (await OthersKeysAsync(cancellation)).Where(key => key.WorksAt(now)).ToList();
         var revived = working.FindAll(key => worked?.Contains(key.Id) != true);
 
-        // The cluster forgets an ended key after a week, so any key of its own past that did not work a moment ago had ended.
+        // The cluster forgets an ended key after a week, so any key of its own past that did not work a moment ago had
+        // ended.
         var knowsAll = isOfThisCluster && worked is not null;
         var ended = knowsAll ? revived : await SurelyEndedAsync(revived, cancellation);
         await superuser.InvalidateApiKeysAsync(ended.ConvertAll(key => key.Id), cancellation);
@@ -55,7 +58,10 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         }
     }
 
-    /// <summary>Returns the keys that were seen invalidated, and the keys of Quorum's users, who may have been retired since the snapshot.</summary>
+    /// <summary>
+    /// Returns the keys that were seen invalidated, and the keys of Quorum's users, who may have been retired since the
+    /// snapshot.
+    /// </summary>
     private async Task<List<ApiKeyInfo>> SurelyEndedAsync(List<ApiKeyInfo> keys, CancellationToken cancellation)
     {
         var users = await superuser.UsersAsync([], cancellation);

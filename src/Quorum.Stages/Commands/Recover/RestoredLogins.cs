@@ -26,14 +26,18 @@ internal sealed class RestoredLogins(
     private IReadOnlyList<NativeUser> _users = [];
     private JsonObject _roles = [];
 
-    /// <summary>The parameter where a person puts the superuser's password of the snapshot's day. The bastion may read it there.</summary>
+    /// <summary>
+    /// The parameter where a person puts the superuser's password of the snapshot's day. The bastion may read it there.
+    /// </summary>
     private string Former => names.UserPassword("elastic-of-snapshot");
 
     private Remedy StoreIt =>
         $"copy that day's elastic-password parameter (aws ssm get-parameter-history) to the SecureString {Former}, "
         + $"then {Advice.Again}";
 
-    /// <exception cref="StageException">Neither the rescue login nor the superuser's password of the snapshot's day is at hand.</exception>
+    /// <exception cref="StageException">
+    /// Neither the rescue login nor the superuser's password of the snapshot's day is at hand.
+    /// </exception>
     public async Task RequireWayBackInAsync(CancellationToken cancellation)
     {
         if (await WorkingRescueAsync(cancellation) is not null) return;
@@ -44,7 +48,9 @@ internal sealed class RestoredLogins(
                 $"{Advice.Deploy} gives the nodes a login that no restore changes\nor {StoreIt}");
     }
 
-    /// <summary>Notes Quorum's users and roles before the restore, because they may be younger than the snapshot.</summary>
+    /// <summary>
+    /// Notes Quorum's users and roles before the restore, because they may be younger than the snapshot.
+    /// </summary>
     public async Task NoteAsync(CancellationToken cancellation)
     {
         if (await IsIndexAwayAsync(cancellation)) return;
@@ -66,8 +72,8 @@ internal sealed class RestoredLogins(
     }
 
     /// <summary>
-    /// Gives the superuser its present password, once the security index has started. It does so even when that password works: a node may
-    /// only have it in its cache, while the index holds a retired one.
+    /// Gives the superuser its present password, once the security index has started. It does so even when that
+    /// password works: a node may only have it in its cache, while the index holds a retired one.
     /// </summary>
     public async Task RegainAsync(CancellationToken cancellation)
     {
@@ -117,7 +123,9 @@ internal sealed class RestoredLogins(
         return [.. warnings, .. accounts.Keys.Warnings];
     }
 
-    /// <summary>Decides about a login that the snapshot has and SSM lacks. Its password of that day no longer works.</summary>
+    /// <summary>
+    /// Decides about a login that the snapshot has and SSM lacks. Its password of that day no longer works.
+    /// </summary>
     /// <returns>A sentence that says what became of the login.</returns>
     private static async Task<string> SettleAsync(
         ClusterAccounts accounts, Account stranger, bool isOfThisCluster, CancellationToken cancellation)
@@ -135,7 +143,10 @@ internal sealed class RestoredLogins(
         return $"{stranger.Name} came from another cluster, with its rights and a new {secrets}: {stranger.Command}";
     }
 
-    /// <returns>The users that have a password in SSM and are missing in the cluster. They can be missing because an interrupted run forgets what it noted.</returns>
+    /// <returns>
+    /// The users that have a password in SSM and are missing in the cluster. They can be missing because an interrupted
+    /// run forgets what it noted.
+    /// </returns>
     private async Task<IReadOnlyList<string>> PutBackUsersAsync(AccountKeys keys, CancellationToken cancellation)
     {
         await PutBackRolesAsync(cancellation);

@@ -11,8 +11,9 @@ namespace Quorum.Roll;
 internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
 {
     /// <summary>
-    /// Empties the data folder. The task definition outlives this run, so the script refuses to run after its deadline, on another slot's volume, or beside a running node.
-    /// Its arguments are the data folder, the slot and the deadline.
+    /// Empties the data folder. The task definition outlives this run, so the script refuses to run after its deadline,
+    /// on another slot's volume, or beside a running node. Its arguments are the data folder, the slot and the
+    /// deadline.
     /// </summary>
     internal const string Script = """
         set -eu
@@ -43,7 +44,8 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
     /// <param name="instance">EC2 id of the slot's instance.</param>
     /// <param name="revision">A task definition of the slot. Its image runs the script.</param>
     /// <exception cref="StageException">The volume may not be empty.</exception>
-    public async Task RunAsync(string clusterName, string slot, string instance, string revision, CancellationToken cancellation)
+    public async Task RunAsync(
+        string clusterName, string slot, string instance, string revision, CancellationToken cancellation)
     {
         var own = await _cluster.DefinitionAsync(revision, cancellation);
         if (own is null) throw Failed($"{revision} does not exist any more");

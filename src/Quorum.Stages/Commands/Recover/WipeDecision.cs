@@ -33,7 +33,8 @@ internal sealed record WipeDecision(Goal Present, int Slot)
     }
 
     /// <summary>
-    /// Returns the goal after the wipe. The slot gets what it ran before an unfinished roll, unless a node is newer than that, because shard copies never move to an older version.
+    /// Returns the goal after the wipe. The slot gets what it ran before an unfinished roll, unless a node is newer
+    /// than that, because shard copies never move to an older version.
     /// </summary>
     public Goal GoalOf(Observation seen, RollRecord? record)
     {
@@ -46,7 +47,8 @@ internal sealed record WipeDecision(Goal Present, int Slot)
         return new Goal(Present.ClusterName, slots.Where((_, index) => seen.Ecs.Slots[index].Exists));
     }
 
-    public StageException Refused(string why, Remedy remedy) => new($"{Present.Slots[Slot].Name} was not wiped: {why}.", remedy);
+    public StageException Refused(string why, Remedy remedy) =>
+        new($"{Present.Slots[Slot].Name} was not wiped: {why}.", remedy);
 
     private PreviousRevision NextRevision(Observation seen, RollRecord? record)
     {

@@ -3,8 +3,8 @@ using Quorum.Secrets;
 
 namespace Quorum.Smoke;
 
-/// <summary>All that the <see cref="Diagnosis"/> goes by.</summary>
-/// <param name="ParameterFile">Of this run's profile.</param>
+/// <summary>Holds everything that the <see cref="Diagnosis"/> is based on.</summary>
+/// <param name="ParameterFile">The parameter file of this run's profile.</param>
 internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadOnlyList<SlotSymptoms> Slots)
 {
     /// <summary>The UUID that the first deployment noted; null until it has ended.</summary>
@@ -21,13 +21,15 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     /// <summary>How many nodes the master counts; null when it did not say.</summary>
     public int? Members { get; init; }
 
-    /// <summary>What the list of nodes lacked; null when it was whole. With a partial list, no slot is known to be in or out.</summary>
+    /// <summary>
+    /// What the list of nodes lacked; null when it was whole. With a partial list, no slot is known to be in or out.
+    /// </summary>
     public string? Partial { get; init; }
 
     /// <summary>Another run holds the lock.</summary>
     public bool IsBeingChanged { get; init; }
 
-    /// <summary>What a run began or left, and a deployment finishes.</summary>
+    /// <summary>The changes that a run began or left behind, and that a deployment finishes.</summary>
     public IReadOnlyList<string> Unfinished { get; init; } = [];
 
     /// <summary>Elasticsearch's explanations, those of primaries first.</summary>
@@ -49,10 +51,12 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
 /// <param name="IsLost">No node of the cluster has a copy.</param>
 internal sealed record UnassignedShards(string Index, IReadOnlyList<string> Shards, bool IsLost, string Why)
 {
-    /// <summary>The feature that a system index belongs to; null for other indices. Only the whole feature can be restored.</summary>
+    /// <summary>
+    /// The feature that a system index belongs to; null for other indices. Only the whole feature can be restored.
+    /// </summary>
     public string? Feature { get; init; }
 
-    /// <summary>It has the users and roles.</summary>
+    /// <summary>True for the index that holds the users and roles.</summary>
     public bool IsSecurityIndex => IsSecurity(Index);
 
     public static bool IsSecurity(string index) => index.StartsWith(".security-7", StringComparison.Ordinal);
@@ -73,7 +77,7 @@ internal sealed record SlotSymptoms(string Name, SlotState State)
     /// <summary>Its node says that it has never been in a cluster.</summary>
     public bool IsEmpty { get; init; }
 
-    /// <summary>Of the data nodes, it started last.</summary>
+    /// <summary>True for the data node that started last.</summary>
     public bool IsYoungest { get; init; }
 
     /// <summary>Its disk is above the low watermark.</summary>
@@ -82,7 +86,7 @@ internal sealed record SlotSymptoms(string Name, SlotState State)
     /// <summary>Its volume is a folder on this machine's disk.</summary>
     public bool IsOnAFolder { get; init; }
 
-    /// <summary>In GiB.</summary>
+    /// <summary>The size of its volume in GiB.</summary>
     public int VolumeSize { get; init; }
 
     /// <summary>Its file system is still smaller than its volume.</summary>
