@@ -21,7 +21,8 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
         return handler is null ? null : new(handler);
     });
 
-    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    protected override async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var answer = await base.SendAsync(request, cancellationToken);
         if (!await IsLockedOutAsync(request, answer, cancellationToken)) return answer;

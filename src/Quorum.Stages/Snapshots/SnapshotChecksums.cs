@@ -38,7 +38,8 @@ public static class SnapshotChecksums
 
             await reader.DeleteSnapshotAsync(taken.Repository, taken.Snapshot, cancellation);
             throw new StageException(
-                $"Index {index} was written to during the snapshot, so its checksum is wrong. The snapshot was deleted.",
+                $"Index {index} was written to during the snapshot, so its checksum is wrong. "
+                    + "The snapshot was deleted.",
                 $"stop the writers and run again, or take one without checksums: {Advice.Snapshot}");
         }
 

@@ -29,8 +29,14 @@ public sealed partial record RestoreRequest(
     /// A hash of all parameters. A repeated command has the same key, and so recognises the record of its interrupted
     /// run.
     /// </summary>
-    public string Key => Convert.ToHexStringLower(SHA256.HashData(
-        Encoding.UTF8.GetBytes($"{Snapshot} {string.Join('+', Indices)} {string.Join('+', Features)} {Prefix} {From}")));
+    public string Key
+    {
+        get
+        {
+            var parameters = $"{Snapshot} {string.Join('+', Indices)} {string.Join('+', Features)} {Prefix} {From}";
+            return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(parameters)));
+        }
+    }
 
     /// <exception cref="InputException">A value is wrong. The message lists every wrong value.</exception>
     public static RestoreRequest Read(

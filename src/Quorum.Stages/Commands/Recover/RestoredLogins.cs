@@ -44,7 +44,8 @@ internal sealed class RestoredLogins(
 
         if (await store.ReadAsync(Former, cancellation) is null)
             throw new StageException(
-                "The snapshot may have another password for elastic, which would lock everybody out. Nothing was changed.",
+                "The snapshot may have another password for elastic, which would lock everybody out. "
+                    + "Nothing was changed.",
                 $"{Advice.Deploy} gives the nodes a login that no restore changes\nor {StoreIt}");
     }
 
