@@ -1,11 +1,13 @@
 using System.Linq.Expressions;
 using Nuke.Common;
 using Nuke.Common.IO;
-using Quorum.Pipeline;
+using Quorum.Build.Engine;
 
 namespace Quorum.Build;
 
-/// <summary>A build with all of Quorum's targets. To take only some, implement their interfaces in any Nuke build instead.</summary>
+/// <summary>
+/// A build with all of Quorum's targets. To take only some, implement their interfaces in any Nuke build instead.
+/// </summary>
 /// <remarks>The engine's headers, table and list of errors would repeat what the stages say.</remarks>
 [DisableDefaultOutput(
     DefaultOutput.Logo,
@@ -15,7 +17,8 @@ namespace Quorum.Build;
     DefaultOutput.TargetOutcome,
     DefaultOutput.BuildOutcome)]
 [PlanAsText]
-public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IInspect, ISnapshots, IOperate, IApplications, IDestroy, IDrill, IRecover
+public abstract class QuorumBuild
+    : NukeBuild, ISmokeTestCluster, IInspect, ISnapshots, IOperate, IApplications, IDestroy, IDrill, IRecover
 {
     private AbsolutePath? _logFolder;
 
@@ -24,31 +27,42 @@ public abstract class QuorumBuild : NukeBuild, ISmokeTestCluster, IInspect, ISna
         .Description("Brings the cluster up to date: builds, pushes, provisions, restarts and tests what changed")
         .DependsOn<ISmokeTestCluster>(stage => stage.SmokeTestCluster);
 
-    /// <summary>After a change of <c>QuorumVersion</c>.</summary>
-    // In the class, because Nuke refuses a team's private target that has the name of an interface's.
-    public Target Update => _ => _
-        .Description("Brings build.sh, the project files and the workflows to the packages' version, and keeps your edits")
-        .Executes(((IStage)this).RunAsync<UpdateCommand>);
+    // The next three targets stand in the class and in no interface. A team may have private targets of these names,
+    // and Nuke refuses one that is named like the target of an interface.
 
-    /// <summary>In the class for the same reason.</summary>
+    /// <summary>Follows a change of <c>QuorumVersion</c>.</summary>
+    public Target Update => _ => _
+        .Description(
+            "Brings build.sh, the project files and the workflows to the packages' version, "
+            + "and keeps your edits")
+        .Executes(() => Session.RunAsync(Session.Commands.Update));
+
+    /// <summary>Writes hand-made definitions into <c>cluster/</c>.</summary>
     public Target Export => _ => _
         .Description("Writes what was made by hand in the cluster into cluster/, without secrets; overwrites no file")
-        .Executes(((IStage)this).RunAsync<ExportCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.Export));
 
-    /// <summary>In the class for the same reason.</summary>
+    /// <summary>Opens Kibana on this machine.</summary>
     public Target Kibana => _ => _
         .Description("Opens Kibana on 127.0.0.1 until Ctrl+C; --connect-as NAME gives you that person's login")
-        .Executes(((IStage)this).RunAsync<KibanaCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.Kibana));
 
     /// <summary>For targets of your own, e.g. <c>Parameters.ClusterName</c> and <c>Parameters.DryRun</c>.</summary>
     protected IClusterParameters Parameters => this;
 
-    /// <summary>An engine that knows its project file would replace our schema with its own, in which every value is text.</summary>
+    private static BuildSession Session => QuorumRun.Session;
+
+    /// <summary>
+    /// An engine that knows its project file would replace our schema with its own, in which every value is text.
+    /// </summary>
     AbsolutePath? INukeBuild.BuildProjectFile => null;
 
-    AbsolutePath INukeBuild.TemporaryDirectory => _logFolder ??= LogFolder.Claim(TemporaryDirectory, QuorumRun.Input(GetType()));
+    AbsolutePath INukeBuild.TemporaryDirectory =>
+        _logFolder ??= LogFolder.Claim(TemporaryDirectory, QuorumRun.Input(GetType()));
 
-    /// <summary>Like Nuke's <c>Execute</c>, but checks the command line, environment and files before Nuke has seen any of them.</summary>
+    /// <summary>
+    /// Like Nuke's <c>Execute</c>, but checks the command line, environment and files before Nuke has seen any of them.
+    /// </summary>
     /// <returns>The exit code.</returns>
     public static int Run<T>(params Expression<Func<T, Target>>[] defaultTargets) where T : NukeBuild, IStage, new()
     {

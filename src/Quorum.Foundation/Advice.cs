@@ -25,6 +25,7 @@ internal sealed record Advice(string Target, string? Argument = null)
     public static readonly Advice Help = new("--help", "all");
     public static readonly Advice ListNodes = new("Curl", "/_cat/nodes");
     public static readonly Advice Forget = new Advice("LocalDown").With("--forget");
+    public static readonly Advice FirstApplication = new Advice("Application").With("--application-name", "shop");
 
     /// <summary>A switch has no value.</summary>
     public IReadOnlyList<(string Name, string? Value)> Options { get; private init; } = [];

@@ -5,10 +5,12 @@ using System.Runtime.CompilerServices;
 namespace Quorum.Foundation;
 
 /// <summary>
-/// What a person can do about a problem, in steps of one line each. Write it as an interpolated string. Each <see cref="Advice"/> in it
-/// stays data until a report prints it.
+/// What a person can do about a problem, in steps of one line each. Write it as an interpolated string. Each
+/// <see cref="Advice"/> in it stays data until a report prints it.
 /// </summary>
-/// <remarks>It is also a list of its steps as text, because the released <see cref="StageOutcome.Next"/> has that type.</remarks>
+/// <remarks>
+/// It is also a list of its steps as text, because the released <see cref="StageOutcome.Next"/> has that type.
+/// </remarks>
 [InterpolatedStringHandler]
 internal sealed class Remedy : IReadOnlyList<string>
 {
@@ -34,7 +36,8 @@ internal sealed class Remedy : IReadOnlyList<string>
     public static implicit operator Remedy(string text) => new(text.Split('\n').Select(RemedyStep.Empty.Append));
 
     /// <summary>Returns the remedy behind a released list of steps. A list that a program made has only text.</summary>
-    public static Remedy Of(IReadOnlyList<string> steps) => steps as Remedy ?? new(steps.Select(RemedyStep.Empty.Append));
+    public static Remedy Of(IReadOnlyList<string> steps) =>
+        steps as Remedy ?? new(steps.Select(RemedyStep.Empty.Append));
 
     /// <summary>Returns the steps of several remedies, one after the other.</summary>
     public static Remedy Join(IEnumerable<Remedy> remedies) => new(remedies.SelectMany(remedy => remedy.Steps));
@@ -55,7 +58,9 @@ internal sealed class Remedy : IReadOnlyList<string>
 
     public void AppendFormatted<T>(T value, string? format = null)
     {
-        var text = value is IFormattable formattable ? formattable.ToString(format, CultureInfo.CurrentCulture) : value?.ToString();
+        var text = value is IFormattable formattable
+            ? formattable.ToString(format, CultureInfo.CurrentCulture)
+            : value?.ToString();
         AppendLiteral(text ?? "");
     }
 

@@ -27,7 +27,7 @@ public static class InfraProgram
     /// <exception cref="RunException">The configuration is wrong; every problem is listed.</exception>
     public static InfraConfig Configuration()
     {
-        var config = new Config(Project);
+        var config = new Pulumi.Config(Project);
         try
         {
             return InfraConfig.FromKeys(config.Get);

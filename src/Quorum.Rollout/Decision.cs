@@ -1,3 +1,5 @@
+using Quorum.Rollout.Planning;
+
 namespace Quorum.Rollout;
 
 public enum DecisionKind

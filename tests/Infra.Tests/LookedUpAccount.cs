@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Pulumi.Testing;
 using Quorum.Infra;
+using Quorum.Infra.Export;
 using Quorum.Provisioning;
 
 namespace Infra.Tests;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Quorum.Elasticsearch;
+using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.ContainerTests;
 

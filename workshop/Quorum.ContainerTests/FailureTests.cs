@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using Quorum.Images;
-using Quorum.Pipeline;
 using Quorum.Roll;
 using Quorum.Rollout;
 using static Quorum.ContainerTests.PromiseBrokenException;
@@ -130,7 +129,7 @@ internal static class FailureTests
         if (run.Proof is { } proof)
         {
             Require(proof.Proved, $"{proof}");
-            var told = run.Outcomes.Single(outcome => outcome.Stage == nameof(RollService)).Summary;
+            var told = run.Outcomes.Single(outcome => outcome.Stage == "RollService").Summary;
             Require(told.Contains(proof.Seen, StringComparison.Ordinal), $"the result does not tell what was seen: {told}");
         }
         return new(

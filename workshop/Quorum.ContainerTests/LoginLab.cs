@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Quorum.Access;
 using Quorum.Aws;
+using Quorum.Clients.Access;
 using Quorum.Foundation;
 using Quorum.Secrets;
 using static Quorum.ContainerTests.PromiseBrokenException;

@@ -1,7 +1,10 @@
+using Quorum.Commands.Operate;
+using Quorum.Commands.Recover;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Snapshots;
+using Quorum.Testing;
 using static Quorum.ContainerTests.PromiseBrokenException;
 
 namespace Quorum.ContainerTests;
@@ -25,7 +28,7 @@ internal static class RestoreTests
         using var context = new StageContext(lab.Settings, SystemClock.Instance);
         var (cluster, client) = (await context.ReadClusterAsync(cancellation), await lab.ClientAsync());
         var original = await FillAsync(lab, Index, cancellation);
-        await new Snapshot(context, cluster, checksums: true).RunAsync(Quiet, cancellation);
+        await new SnapshotCommand(SnapshotChecksums: true).RunOnAsync(context, cluster, cancellation: cancellation);
         var beside = RestoreRequest.Read(indices: Index, prefix: "restored-");
 
         await client.PutSettingsAsync(new Dictionary<string, string?> { [Allocation] = "none" }, cancellation);
@@ -34,7 +37,7 @@ internal static class RestoreTests
         await FailsAsync(RunAsync(beside, new(_ => throw new TimeoutException("interrupted"))), "interrupted");
         await RunAsync(beside);
         await FailsAsync(RunAsync(RestoreRequest.Read()), "overwrites nothing");
-        await new RestoreDrill(context, cluster, Index).RunAsync(Quiet, cancellation);
+        await new RestoreDrillCommand(Index).RunOnAsync(context, cluster, cancellation: cancellation);
 
         foreach (var index in await client.IndexSettingsAsync(cancellation))
             if (RestoreSelection.IsUserData(index.Name)) await client.DeleteIndexAsync(index.Name, cancellation);
@@ -51,7 +54,7 @@ internal static class RestoreTests
         return new(whole.Summary);
 
         Task<StageOutcome> RunAsync(RestoreRequest request, SynchronousProgress<StageProgress>? progress = null) =>
-            new RestoreData(context, cluster, request, Console.WriteLine).RunAsync(progress ?? Quiet, cancellation);
+            RestoreDataCommand.For(request).RunOnAsync(context, cluster, progress, say: Console.WriteLine, cancellation: cancellation);
     }
 
     private static async Task<Sight> WipeAsync(TestLab lab, CancellationToken cancellation)
@@ -65,8 +68,8 @@ internal static class RestoreTests
             var run = await lab.DeployAsync(cancellation, change: now => now with { ElasticsearchVersion = broken, BaseImage = image });
             Require(run.Roll is { Outcome: "halted", Touched.Count: 1 }, $"it ended otherwise: {run.Ended?.Message ?? "well"}");
             using var context = new StageContext(lab.Settings, SystemClock.Instance);
-            var wiped = await new WipeSlot(context, await context.ReadClusterAsync(cancellation), run.Roll!.Touched[0])
-                .RunAsync(Quiet, cancellation);
+            var wiped = await new WipeSlotCommand(run.Roll!.Touched[0]).RollOnAsync(
+                context, await context.ReadClusterAsync(cancellation), cancellation: cancellation);
             var fresh = (await client.NodesAsync(cancellation)).ExceptBy(nodes.Select(node => node.Id), node => node.Id);
             Require(fresh.Select(node => node.Name).SequenceEqual(run.Roll.Touched), "the slot is not the one new node");
             await RequireAsync(lab, index, original, cancellation);

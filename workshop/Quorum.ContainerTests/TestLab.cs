@@ -2,6 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using Amazon.ECS.Model;
 using Quorum.Aws;
+using Quorum.Commands.Local;
+using Quorum.Commands.Operate;
+using Quorum.Commands.Recover;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Local;
@@ -10,6 +13,7 @@ using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Smoke;
+using Quorum.Testing;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.ContainerTests;
@@ -149,10 +153,10 @@ internal sealed class TestLab : IAsyncDisposable
             watch?.Invoke(step);
         });
         var outcomes = new List<StageOutcome>();
-        var deployment = new Pipeline.Deployment(change is null ? Settings : change(Settings), SystemClock.Instance, outcomes.Add);
+        var settings = change is null ? Settings : change(Settings);
         try
         {
-            var rolled = await deployment.RunAsync(progress, cancellation);
+            var rolled = await CommandCalls.DeployAsync(settings, SystemClock.Instance, outcomes.Add, progress, cancellation);
             await RequireRuntimeAsync(Settings, Runtime);
             return new(outcomes, rolled.Report, rolled.Proof, null, said);
         }
@@ -167,7 +171,7 @@ internal sealed class TestLab : IAsyncDisposable
     {
         using var context = new StageContext(Settings, SystemClock.Instance);
         var cluster = await context.ReadClusterAsync(cancellation);
-        var run = await new Drill(context, kind, null).RunAsync(cluster, new SynchronousProgress<StageProgress>(_ => { }), cancellation);
+        var run = await new DrillCommand(kind, null, WriteProbe: true).RunOnAsync(context, cluster, cancellation: cancellation);
         return run.Value;
     }
 
@@ -176,8 +180,8 @@ internal sealed class TestLab : IAsyncDisposable
     {
         using var context = new StageContext(Settings, SystemClock.Instance);
         var cluster = await context.ReadClusterAsync(cancellation);
-        var run = await new Pipeline.Rollback(context, cluster, ecsAlone: true).RunAsync(
-            new SynchronousProgress<StageProgress>(watch), cancellation);
+        var run = await new RollbackCommand(EcsAlone: true).RollOnAsync(
+            context, cluster, new SynchronousProgress<StageProgress>(watch), cancellation: cancellation);
         return run.Value.Report!;
     }
 
@@ -240,7 +244,7 @@ internal sealed class TestLab : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await new LocalDown(Settings, SystemClock.Instance, forget: true).RunAsync(CancellationToken.None);
+        await new LocalDownCommand(Forget: true).RunOnAsync(Settings);
         Directory.Delete(Root, recursive: true);
     }
 

@@ -1,7 +1,7 @@
 using Nuke.Common;
 using Quorum.Build;
+using Quorum.Commands.Repository;
 using Quorum.Foundation;
-using Quorum.Updating;
 using Quorum.Workshop.Packing;
 
 namespace Quorum.Workshop;

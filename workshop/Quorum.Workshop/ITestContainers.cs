@@ -19,7 +19,7 @@ public interface ITestContainers : IStage
         {
             var rows = await Session.ProgressAsync(progress => ContainerTestRunner.RunAsync(Options(), Keep, progress, run.Cancellation));
             Keep(rows);
-            ContainerTestTable.Write(run.Screen, rows);
+            ContainerTestTable.Write(run.Output.Screen, rows);
             int Count(Verdict verdict) => rows.Count(row => row.Verdict == verdict);
             Session.SayLast($"containers: {Count(Verdict.Held)} held, {Count(Verdict.Broken)} broken, {Count(Verdict.NotRun)} not run");
             if (Count(Verdict.Broken) > 0)

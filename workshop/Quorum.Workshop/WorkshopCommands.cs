@@ -1,6 +1,6 @@
-using Quorum.Build;
+using Quorum.Build.Engine;
+using Quorum.Commands;
 using Quorum.Foundation;
-using Quorum.Pipeline;
 
 namespace Quorum.Workshop;
 

@@ -1,4 +1,5 @@
 using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rehearsal.Running;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorum.Models.Elasticsearch;
 using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 using AllocationEnable = Quorum.Rollout.AllocationEnable;
 using CopyState = Quorum.Rollout.CopyState;
 using HealthStatus = Quorum.Rollout.HealthStatus;

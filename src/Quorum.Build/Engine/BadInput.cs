@@ -1,17 +1,20 @@
 using Nuke.Common.Execution;
+using Quorum.Commands;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Reporting;
 using Quorum.Settings;
 
-namespace Quorum.Build;
+namespace Quorum.Build.Engine;
 
-/// <summary>Says what is wrong before any target runs, also to GitHub Actions, which sees no target's failure then.</summary>
+/// <summary>
+/// Says what is wrong before any target runs, also to GitHub Actions, which sees no target's failure then.
+/// </summary>
 internal static class BadInput
 {
     private const int ExitCode = 255;
 
-    /// <summary>For what is found before the engine starts.</summary>
+    /// <summary>Refuses input that is found wrong before the engine starts.</summary>
     /// <returns>The exit code.</returns>
     public static int Refuse(BuildInput input, StageException error)
     {
@@ -27,7 +30,9 @@ internal static class BadInput
         return new($"{error}", "", error);
     }
 
-    /// <summary>On standard error, because programs read the output of <c>Status --json</c> and <c>Curl</c>.</summary>
+    /// <summary>
+    /// Warns on the error output, because programs read the output of <c>Status --json</c> and <c>Curl</c>.
+    /// </summary>
     public static void Warn(QuorumSettings settings)
     {
         foreach (var warning in GivenSettings.Warnings(settings)) Console.Error.WriteLine($"Warning: {warning}");
@@ -35,27 +40,37 @@ internal static class BadInput
 
     /// <summary>Checks the values that are right or wrong depending on which targets run.</summary>
     /// <exception cref="InputException">One of them is wrong. It also has the wrong settings.</exception>
-    public static void CheckAgainst(IReadOnlyCollection<ExecutableTarget> plan, IEnumerable<Command> commands, BuildInput input)
+    public static void CheckAgainst(
+        IReadOnlyCollection<ExecutableTarget> plan, IEnumerable<Command> commands, BuildInput input)
     {
         // Nuke passes over a name that it cannot skip, and runs everything.
         var possible = plan.Where(target => !target.Invoked).Select(target => target.Name).ToList();
-        var expected = possible.Count == 0 ? "this run has no other target" : $"expected one of {string.Join(", ", possible)}";
-        var unskippable = input.Items(BuildShape.Skip).Except(possible).Select(name => new InputProblem(BuildShape.Skip, name, expected));
-        if (unskippable.Concat(CommandRunner.Problems(commands)).ToList() is [_, ..] problems)
-            throw new InputException([.. GivenSettings.AllProblems(input), .. problems]);
+        var expected = possible.Count == 0
+            ? "this run has no other target"
+            : $"expected one of {string.Join(", ", possible)}";
+        var unskippable = input.Items(BuildShape.Skip).Except(possible);
+
+        List<InputProblem> problems =
+        [
+            .. unskippable.Select(name => new InputProblem(BuildShape.Skip, name, expected)),
+            .. CommandRunner.Problems(commands),
+        ];
+        if (problems.Count > 0) throw new InputException([.. GivenSettings.AllProblems(input), .. problems]);
     }
 
-    /// <summary>For a run whose stages do not tell it: annotation, summary and output.</summary>
+    /// <summary>Tells Actions of a failure that no stage reports, by annotation, summary and output.</summary>
     public static void ToActions(StageException error)
     {
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
         if (!github.IsActive) return;
-        var lines = error is InputException input
-            ? input.Problems.Select(problem => (File: problem.Place is { IsFile: true } place ? place : null, Text: $"{problem}"))
-            : [(null, $"{error}")];
+
+        var lines = error is InputException input ? input.Problems.Select(Located) : [(null, $"{error}")];
         foreach (var (file, text) in lines.Take(StageException.LinesShown))
             github.Annotate(AnnotationLevel.Error, text, "Nothing was changed", file?.Name, file?.Line);
         github.AppendSummary(StepSummary.RenderRefusal(StageException.Few([.. lines.Select(line => line.Text)])));
         github.SetOutput("result", "failed");
+
+        static (InputPlace? File, string Text) Located(InputProblem problem) =>
+            (problem.Place is { IsFile: true } ? problem.Place : null, $"{problem}");
     }
 }

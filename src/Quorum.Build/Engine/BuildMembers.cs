@@ -6,7 +6,7 @@ using Nuke.Common.IO;
 using Nuke.Common.Tooling;
 using Quorum.Settings;
 
-namespace Quorum.Build;
+namespace Quorum.Build.Engine;
 
 /// <summary>Finds the targets and parameters of a build: in its class, its base classes and its components.</summary>
 internal static class BuildMembers

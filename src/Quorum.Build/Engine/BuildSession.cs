@@ -1,18 +1,22 @@
 using System.Runtime.InteropServices;
+using Quorum.Build.Targets;
+using Quorum.Commands;
 using Quorum.Foundation;
-using Quorum.Pipeline;
 using Quorum.Reporting;
 using Quorum.Settings;
 using Spectre.Console;
 
-namespace Quorum.Build;
+namespace Quorum.Build.Engine;
 
-/// <summary>One run of the build as a process: it hands the commands to the runner, passes Ctrl+C on, and writes the end.</summary>
+/// <summary>
+/// One run of the build as a process: it hands the commands to the runner, passes Ctrl+C on, and writes the end.
+/// </summary>
 internal sealed class BuildSession
 {
     private static readonly TimeSpan InterruptLimit = TimeSpan.FromSeconds(60);
 
-    // Pulumi finishes the resources that it has begun. Ended earlier, it leaves its lock, and resources that its state does not know.
+    // Pulumi finishes the resources that it has begun. Ended earlier, it leaves its lock, and resources that its state
+    // does not know.
     private static readonly TimeSpan PulumiInterruptLimit = TimeSpan.FromMinutes(20);
 
     // As a shell reports a program that the signal ended.
@@ -21,19 +25,20 @@ internal sealed class BuildSession
     private readonly CancellationTokenSource _interrupted = new();
     private readonly PosixSignalRegistration[] _signals;
     private readonly List<string> _last = [];
-    private readonly IAnsiConsole _console = Terminal.Create(Console.Out, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
-    private readonly BuildInput _input;
+    private readonly IAnsiConsole _console =
+        Terminal.Create(Console.Out, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
+    private readonly ConsoleDisplay _display;
     private readonly CommandRunner _runner;
     private Command? _running;
 
     /// <param name="everything">Shows each item of each stage, as <c>--verbosity verbose</c> asks.</param>
     public BuildSession(QuorumSettings settings, BuildInput input, IReadOnlyList<Command> plan, bool everything)
     {
-        _input = input;
-        _runner = new(settings, plan, _console, DataOutput.Screen)
+        Commands = new(input);
+        _display = new(_console, DataOutput.Screen) { ShowsEverything = everything };
+        _runner = new(settings, SystemClock.Instance, plan, _display)
         {
             DryRun = input.IsOn(nameof(IClusterParameters.DryRun)),
-            ShowsEverything = everything,
         };
         _signals =
         [
@@ -47,7 +52,7 @@ internal sealed class BuildSession
     /// <summary>Exit code of a target that tells kinds of failure apart; null leaves it to Nuke.</summary>
     public int? ExitCode { get; set; }
 
-    public Task RunAsync<T>() where T : Command => RunAsync(Command.Of(typeof(T), _input));
+    public TargetCommands Commands { get; }
 
     public async Task RunAsync(Command command)
     {
@@ -70,7 +75,7 @@ internal sealed class BuildSession
 
     /// <summary>Long work of a view, with its progress shown.</summary>
     public Task<T> ProgressAsync<T>(Func<IProgress<StageProgress>, Task<T>> work) =>
-        LiveProgress.RunAsync(_console, SystemClock.Instance, work, _runner.ShowsEverything);
+        LiveProgress.RunAsync(_console, SystemClock.Instance, work, _display.ShowsEverything);
 
     /// <summary>A line after everything else, e.g. the test counts.</summary>
     public void SayLast(string line) => _last.Add(line);
@@ -80,36 +85,44 @@ internal sealed class BuildSession
     {
         // A target of the team may have failed between two commands, with the lock held.
         _runner.DisposeAsync().AsTask().GetAwaiter().GetResult();
-        var reports = new RunReports(Settings, _runner.Values, _console);
+        var reports = new RunReports(Settings, _runner.Results, _console);
+        var outcomes = _display.Outcomes;
         reports.ShowVerify();
-        RunSummary.WriteEnd(_console, [.. _runner.Outcomes, .. _runner.FailedViews], hasReport: _runner.Outcomes.Count > 1);
-        if (_runner.Outcomes.Count > 0) reports.Write(_runner.Outcomes, _runner.Failure, _runner.DryRun);
+        RunSummary.WriteEnd(_console, [.. outcomes, .. _display.FailedViews], hasReport: outcomes.Count > 1);
+        if (outcomes.Count > 0) reports.Write(outcomes, _display.Failure, _runner.DryRun);
 
         if (skipped.Count > 0) Console.WriteLine($"Skipped: {string.Join(", ", skipped)}");
-        notRun = [.. notRun.Except(_runner.Outcomes.Select(outcome => outcome.Stage))];
+        notRun = [.. notRun.Except(outcomes.Select(outcome => outcome.Stage))];
         if (notRun.Count > 0) Console.WriteLine($"Not run: {string.Join(", ", notRun)}");
         foreach (var line in _last) Console.WriteLine(line);
         foreach (var signal in _signals) signal.Dispose();
     }
 
-    // For Ctrl+C Nuke has a handler of its own, which would end the build beside the stage that still runs, and so twice. The latest
-    // handler is called first, and the next one when it returns: this one never does.
+    // Nuke has its own handler for Ctrl+C, which would end the build while the stage still runs. The runtime calls the
+    // latest handler first, and the next one when that returns. So this handler never returns.
     private void Interrupt(PosixSignalContext context)
     {
         context.Cancel = true;
-        var (command, code) = (_running, context.Signal == PosixSignal.SIGINT ? EndedBySigInt : EndedBySigTerm);
+        var command = _running;
+        var code = context.Signal == PosixSignal.SIGINT ? EndedBySigInt : EndedBySigTerm;
         if (command is null || _interrupted.IsCancellationRequested) Environment.Exit(code);
+
         if (!command.RunsUntilInterrupted)
         {
             ExitCode = code;
             Console.Error.WriteLine("Interrupted: stopping after the present step; once more ends at once.");
         }
-        var runsPulumi = Settings.Cloud == CloudKind.Aws && (command.Effect == Effect.ChangesStack || _runner.Context.IsUpdatingTheStack);
+
+        var changesStack = command.Effect == Effect.ChangesStack || _runner.Context.IsUpdatingTheStack;
+        var runsPulumi = Settings.Cloud == CloudKind.Aws && changesStack;
         _ = _interrupted.CancelAsync();
-        if (runsPulumi) Console.Error.WriteLine("Pulumi first finishes the resources that it has begun. That can take minutes.");
+        if (runsPulumi)
+            Console.Error.WriteLine("Pulumi first finishes the resources that it has begun. That can take minutes.");
+
         var limit = runsPulumi ? PulumiInterruptLimit : InterruptLimit;
         Thread.Sleep(limit);
-        Console.Error.WriteLine($"It did not stop within {limit.TotalSeconds:0} s and was killed. Run the same command to continue.");
+        Console.Error.WriteLine(
+            $"It did not stop within {limit.TotalSeconds:0} s and was killed. Run the same command to continue.");
         Environment.Exit(code);
     }
 }

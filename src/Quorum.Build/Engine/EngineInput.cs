@@ -5,7 +5,7 @@ using Nuke.Common.Utilities;
 using Quorum.Foundation;
 using Quorum.Settings;
 
-namespace Quorum.Build;
+namespace Quorum.Build.Engine;
 
 /// <summary>
 /// Makes the engine see what the reader has read, in the place of the real command line, environment and files.

@@ -7,7 +7,7 @@ using System.Reflection.PortableExecutable;
 using Nuke.Common;
 using Nuke.Common.Execution;
 
-namespace Quorum.Build;
+namespace Quorum.Build.Engine;
 
 /// <summary>
 /// Finds out where the build runs, such as in a terminal or in GitHub Actions. The engine does that by loading every

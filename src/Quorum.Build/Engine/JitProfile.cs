@@ -1,6 +1,6 @@
 using System.Runtime;
 
-namespace Quorum.Build;
+namespace Quorum.Build.Engine;
 
 /// <summary>
 /// Speeds up short runs, which spend most of their time compiling their own code. The runtime records what a target

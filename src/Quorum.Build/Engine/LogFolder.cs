@@ -2,7 +2,7 @@ using Nuke.Common.IO;
 using Quorum.Pipeline;
 using Quorum.Settings;
 
-namespace Quorum.Build;
+namespace Quorum.Build.Engine;
 
 /// <summary>
 /// Gives a run beside another one a log folder of its own. The engine locks its log file, and Status must work during

@@ -1,6 +1,6 @@
 using Nuke.Common.Execution;
 
-namespace Quorum.Build;
+namespace Quorum.Build.Engine;
 
 /// <summary>
 /// Makes <c>--plan</c> print the order of the targets. The engine's own plan is a web page that it opens in a browser.

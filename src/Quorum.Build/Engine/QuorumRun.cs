@@ -1,15 +1,22 @@
 using Nuke.Common;
 using Nuke.Common.Execution;
+using Quorum.Build.Targets;
+using Quorum.Commands.Reporting;
+using Quorum.Commands.Repository;
 using Quorum.Foundation;
+using Quorum.Input.Settings;
 using Quorum.Local;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Settings;
 
-namespace Quorum.Build;
+namespace Quorum.Build.Engine;
 
-/// <summary>Begins and ends the session of any build that has one of our components. The engine runs one build in a process.</summary>
-internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCreated, IOnBuildInitialized, IOnTargetFailed, IOnBuildFinished
+/// <summary>
+/// Begins and ends the session of any build that has one of our components. The engine runs one build in a process.
+/// </summary>
+internal sealed class QuorumRun(NukeBuild build, BuildInput input)
+    : IOnBuildCreated, IOnBuildInitialized, IOnTargetFailed, IOnBuildFinished
 {
     private static BuildInput? _input;
     private static BuildSession? _session;
@@ -38,18 +45,23 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCre
     {
         RedactedLog.Install(Redaction.Shared);
         // The variable is for tests, which look for single steps: the engine's verbose output would be in their way.
-        var everything = NukeBuild.Verbosity == Verbosity.Verbose || Environment.GetEnvironmentVariable("QUORUM_PROGRESS") == "all";
+        var everything = NukeBuild.Verbosity == Verbosity.Verbose
+            || Environment.GetEnvironmentVariable("QUORUM_PROGRESS") == "all";
         try
         {
-            var commands = Command.Of(executionPlan.Select(target => target.Name).Except(input.Items(BuildShape.Skip)), input);
+            var targets = executionPlan.Select(target => target.Name).Except(input.Items(BuildShape.Skip));
+            var commands = new TargetCommands(input).Of(targets);
+
             // A target of the team may have the name of a command that its build does not take.
             var own = BuildMembers.TeamsPartOf(build.GetType()).Targets;
             BadInput.CheckAgainst(executionPlan, commands.Where(command => !own.Contains(command.Name)), input);
+
             var settings = GivenSettings.Read(input);
             BadInput.Warn(settings);
             if (build is QuorumBuild && !input.Targets.Contains(nameof(QuorumBuild.Update)))
-                new Updating.Update(input.Root).Remind(Console.Error);
+                new Update(input.Root).Remind(Console.Error);
             if (!input.IsOn(nameof(IClusterParameters.DryRun))) JitProfile.Keep();
+
             if (MeansThePresentCluster(executionPlan)) settings = LocalClusterName.Adopt(settings);
             _session = new BuildSession(LocalCloudProcess.Locate(settings), input, commands, everything);
         }
@@ -64,7 +76,9 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCre
 
     public void OnBuildFinished() => _session?.Finish(
         [.. build.SkippedTargets.Select(target => target.Name)],
-        [.. build.ExecutionPlan.Where(target => target.Status == ExecutionStatus.NotRun).Select(target => target.Name)]);
+        [.. build.ExecutionPlan
+            .Where(target => target.Status == ExecutionStatus.NotRun)
+            .Select(target => target.Name)]);
 
     // After "Deploy --cluster-name x", a plain "Status" or "LocalDown" is about x.
     private bool MeansThePresentCluster(IReadOnlyCollection<ExecutableTarget> plan) =>
@@ -73,22 +87,43 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCre
 
     private static BuildInput Read(Type build)
     {
-        // build.sh says it too, but an IDE and dotnet run do not go through it.
-        Environment.SetEnvironmentVariable("NUKE_TELEMETRY_OPTOUT", "1");
-        // The tool wrappers of Nuke 8 copy their settings with it.
-        if (typeof(NukeBuild).Assembly.GetName().Version is { Major: 8 })
-            AppContext.SetSwitch("System.Runtime.Serialization.EnableUnsafeBinaryFormatterSerialization", true);
-        Reporting.Terminal.TellEngine(Console.IsOutputRedirected);
-        LoopbackBypass.Install();
-        // The one redaction point: nothing is written to the console but through it.
-        SecretVariables.Register(Redaction.Shared);
-        Console.SetOut(new RedactingWriter(Reporting.RunnerSafeWriter.InActions(Console.Out), Redaction.Shared));
-        Console.SetError(new RedactingWriter(Reporting.RunnerSafeWriter.InActions(Console.Error), Redaction.Shared));
+        PrepareProcess();
+
         var shape = BuildMembers.ShapeOf(build);
         var input = EngineInput.Read(shape);
-        var profile = input.Items(BuildShape.Profile) is [_, _, ..] several ? string.Join('+', several) : input.Profile;
+        var profiles = input.Items(BuildShape.Profile);
+        var profile = profiles.Count > 1 ? string.Join('+', profiles) : input.Profile;
         Invocation.OfThisProcess = Setting.Run(profile, Environment.GetCommandLineArgs()[1..]);
+
         DataOutput.ReserveFor(input);
+        HandOverOrExit(input);
+
+        // In a build that only takes single stages, the schema's file belongs to the engine.
+        if (build.IsSubclassOf(typeof(QuorumBuild))) ParameterSchema.Update(input.Root, GivenSettings.Schema(shape));
+        return input;
+    }
+
+    private static void PrepareProcess()
+    {
+        // build.sh sets this too, but an IDE and dotnet run do not go through it.
+        Environment.SetEnvironmentVariable("NUKE_TELEMETRY_OPTOUT", "1");
+
+        // The tool wrappers of Nuke 8 copy their settings with BinaryFormatter.
+        if (typeof(NukeBuild).Assembly.GetName().Version is { Major: 8 })
+            AppContext.SetSwitch("System.Runtime.Serialization.EnableUnsafeBinaryFormatterSerialization", true);
+
+        Reporting.Terminal.TellEngine(Console.IsOutputRedirected);
+        LoopbackBypass.Install();
+
+        // Secrets are redacted here and nowhere else, because everything on the console goes through these writers.
+        SecretVariables.Register(Redaction.Shared);
+        Console.SetOut(new RedactingWriter(RunnerSafeWriter.InActions(Console.Out), Redaction.Shared));
+        Console.SetError(new RedactingWriter(RunnerSafeWriter.InActions(Console.Error), Redaction.Shared));
+    }
+
+    /// <summary>Ends the process when only the manual is asked for, or when the input is wrong.</summary>
+    private static void HandOverOrExit(BuildInput input)
+    {
         try
         {
             if (IDocs.IsAllThatIsAsked(input))
@@ -104,9 +139,5 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input) : IOnBuildCre
         {
             Environment.Exit(BadInput.Refuse(input, error));
         }
-
-        // In a build that only takes single stages, the file is the engine's.
-        if (build.IsSubclassOf(typeof(QuorumBuild))) ParameterSchema.Update(input.Root, GivenSettings.Schema(shape));
-        return input;
     }
 }

@@ -4,7 +4,7 @@ using Serilog.Core;
 using Serilog.Events;
 using Serilog.Parsing;
 
-namespace Quorum.Build;
+namespace Quorum.Build.Engine;
 
 /// <summary>
 /// Hides secrets in everything that the engine and the targets log, before it reaches the engine's console and file.

@@ -1,12 +1,14 @@
 using Nuke.Common.Execution;
+using Quorum.Build.Targets;
 using Quorum.Foundation;
-using Quorum.Pipeline;
 using Quorum.Settings;
 using Spectre.Console;
 
-namespace Quorum.Build;
+namespace Quorum.Build.Engine;
 
-/// <summary><c>--help</c> on one screen: the daily targets and the team's own. The engine answers <c>--help all</c>.</summary>
+/// <summary>
+/// <c>--help</c> on one screen: the daily targets and the team's own. The engine answers <c>--help all</c>.
+/// </summary>
 internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitialized
 {
     private const int NameWidth = 16;
@@ -41,13 +43,18 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         if (!input.IsOn(BuildShape.Help) || input.WantsAllHelp) return;
         var targets = executableTargets.Where(target => target.Listed).ToDictionary(target => target.Name);
         var own = BuildMembers.TeamsPartOf(build);
-        var defaults = string.Join(' ', executableTargets.Where(target => target.IsDefault).Select(target => target.Name));
-        Console.WriteLine($"Usage: ./build.sh [target] [options]{(defaults.Length > 0 ? $"    The default target is {defaults}." : "")}");
+        var defaultNames = executableTargets.Where(target => target.IsDefault).Select(target => target.Name);
+        var defaults = string.Join(' ', defaultNames);
+        var defaultNote = defaults.Length > 0 ? $"    The default target is {defaults}." : "";
+        Console.WriteLine($"Usage: ./build.sh [target] [options]{defaultNote}");
+
         if (input.Targets.Count > 0)
         {
             Section("Targets", Described(input.Targets));
             Section("Options", [.. Listed(BuildMembers.ShapeOf(build).Parameters.Where(IsOfNamedTarget)), .. Options]);
-            foreach (var command in Command.Of(input.Targets.Except(own.Targets), input).Where(command => command.Example.Length > 0))
+
+            var commands = new TargetCommands(input).Of(input.Targets.Except(own.Targets));
+            foreach (var command in commands.Where(command => command.Example.Length > 0))
                 Console.WriteLine($"\nExample: ./build.sh {command.Name} {command.Example}");
         }
         else
@@ -68,7 +75,9 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         parameter.Description?.Split(':') is [var targets, _, ..] && targets.Split(", ").Intersect(input.Targets).Any();
 
     private static IEnumerable<(string, string)> Listed(IEnumerable<BuildParameter> parameters) =>
-        parameters.Where(each => each.IsListed).Select(each => ($"--{InputProblem.Kebab(each.Name)}", each.Description ?? ""));
+        parameters
+            .Where(each => each.IsListed)
+            .Select(each => ($"--{InputProblem.Kebab(each.Name)}", each.Description ?? ""));
 
     private static void Section(string title, IEnumerable<(string Name, string Text)> rows)
     {

@@ -1,22 +1,21 @@
 using Nuke.Common;
-using Quorum.Pipeline;
 
 namespace Quorum.Build;
 
-/// <summary>Content-addressed: the tag says what is in it.</summary>
+/// <summary>Builds the image. Its tag is a hash of its content.</summary>
 public interface IBuildImage : ILocalCloud
 {
     Target BuildImage => _ => _
         .Description("Builds the image, unless ECR already has it")
         .DependsOn<ILocalCloud>(local => local.LocalUp)
         .WhenSkipped(DependencyBehavior.Execute)
-        .Executes(RunAsync<BuildImageCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.BuildImage));
 
     Target PinBaseImage => _ => _
         .Description("Writes the base image's current digest into images/elasticsearch/base.lock.json")
-        .Executes(RunAsync<PinBaseImageCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.PinBaseImage));
 
     Target NextPatch => _ => _
         .Description("Sets ElasticsearchVersion to the newest patch release of its minor version")
-        .Executes(RunAsync<NextPatchCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.NextPatch));
 }

@@ -1,13 +1,14 @@
 using Nuke.Common;
-using Quorum.Pipeline;
 using Quorum.Settings;
 
 namespace Quorum.Build;
 
-/// <summary>Takes everything down but what holds data.</summary>
+/// <summary>Deletes the infrastructure, except for what holds data.</summary>
 public interface IDestroy : ILocalCloud
 {
-    [Parameter("Destroy: names of data volumes, the snapshot bucket or keys to delete too, joined by +; without it they stay")]
+    [Parameter(
+        "Destroy: names of data volumes, the snapshot bucket or keys to delete too, joined by +; "
+        + "without it they stay")]
     [ReadAs(ParameterKind.Names)]
     sealed string? DeleteData => TryGetValue(() => DeleteData);
 
@@ -15,6 +16,8 @@ public interface IDestroy : ILocalCloud
     sealed string? Confirm => TryGetValue(() => Confirm);
 
     Target Destroy => _ => _
-        .Description("Deletes the infrastructure after asking; data volumes, snapshots and keys stay unless --delete-data names them")
-        .Executes(RunAsync<DestroyCommand>);
+        .Description(
+            "Deletes the infrastructure after asking; "
+            + "data volumes, snapshots and keys stay unless --delete-data names them")
+        .Executes(() => Session.RunAsync(Session.Commands.Destroy));
 }

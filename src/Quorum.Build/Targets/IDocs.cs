@@ -1,11 +1,14 @@
 using Nuke.Common;
+using Quorum.Build.Engine;
 using Quorum.Documentation;
 using Quorum.Foundation;
 using Quorum.Settings;
 
 namespace Quorum.Build;
 
-/// <summary>The documentation, offline. Every component brings it along, because their messages name its pages.</summary>
+/// <summary>
+/// The documentation, offline. Every component brings it along, because their messages name its pages.
+/// </summary>
 public interface IDocs : IStage
 {
     [Parameter("Docs: the page, which may also follow Docs directly; without it the pages are listed")]
@@ -16,7 +19,9 @@ public interface IDocs : IStage
         .Description("Lists the pages of the documentation, or shows one, e.g. ./build.sh Docs runbooks")
         .Executes(() => Print(RootDirectory, DocsPage));
 
-    /// <summary>Then it runs before the settings are checked: whoever has wrong ones needs the documentation most.</summary>
+    /// <summary>
+    /// Then it runs before the settings are checked: whoever has wrong ones needs the documentation most.
+    /// </summary>
     internal static bool IsAllThatIsAsked(BuildInput input) =>
         input.Items(BuildShape.Target) is [nameof(Docs)]
         && !input.IsOn(nameof(Help))

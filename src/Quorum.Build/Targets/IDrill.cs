@@ -1,9 +1,8 @@
 using Nuke.Common;
-using Quorum.Pipeline;
 
 namespace Quorum.Build;
 
-/// <summary>Breaking things on purpose, while everybody is watching.</summary>
+/// <summary>Breaks a part of a live cluster on purpose, to prove that it recovers.</summary>
 public interface IDrill : ILocalCloud
 {
     [Parameter("Drill: what to break: node, instance, zone, pause, disk or cut")]
@@ -14,5 +13,5 @@ public interface IDrill : ILocalCloud
 
     Target Drill => _ => _
         .Description("Breaks a node, instance, zone, disk or link on purpose, and checks that no write is lost")
-        .Executes(RunAsync<DrillCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.Drill));
 }

@@ -1,19 +1,18 @@
 using Nuke.Common;
-using Quorum.Pipeline;
 using Quorum.Settings;
 
 namespace Quorum.Build;
 
 /// <summary>
-/// Declares <c>Plan</c> apart from its body. The engine has a property of this name (--plan) and ignores a component's member that is named
-/// like a property of the build class, but it takes an explicit implementation.
+/// Declares <c>Plan</c> apart from its body. The engine has a property of this name (--plan) and ignores a component's
+/// member that is named like a property of the build class, but it takes an explicit implementation.
 /// </summary>
 public interface IPlan
 {
     Target Plan { get; }
 }
 
-/// <summary>Looking at the cluster.</summary>
+/// <summary>Shows the cluster and the plan.</summary>
 public interface IInspect : ILocalCloud, IPlan
 {
     [Parameter("Status: refreshes the screen every two seconds, until Ctrl+C")]
@@ -41,17 +40,17 @@ public interface IInspect : ILocalCloud, IPlan
     Target IPlan.Plan => _ => _
         .Description("Shows what Deploy would change, in which order, and what it costs")
         .DependsOn<ILocalCloud>(local => local.LocalUp)
-        .Executes(RunAsync<PlanCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.Plan));
 
     Target Status => _ => _
         .Description("Shows the cluster's health, each node, and what to do about a problem; --watch, --json")
-        .Executes(RunAsync<StatusCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.Status));
 
     Target Logs => _ => _
         .Description("Prints the last hour of the nodes' logs; --logs-of for one slot")
-        .Executes(RunAsync<LogsCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.Logs));
 
     Target Curl => _ => _
         .Description("Sends a request to the cluster and prints the answer, e.g. ./build.sh Curl /_cat/nodes")
-        .Executes(RunAsync<CurlCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.Curl));
 }

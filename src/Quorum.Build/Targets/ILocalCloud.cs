@@ -1,10 +1,12 @@
 using Nuke.Common;
-using Quorum.Pipeline;
+using Quorum.Build.Engine;
 using Quorum.Settings;
 
 namespace Quorum.Build;
 
-/// <summary>The embedded AWS: started when the profile is local, left running so that later commands find the cluster.</summary>
+/// <summary>
+/// The embedded AWS: started when the profile is local, left running so that later commands find the cluster.
+/// </summary>
 public interface ILocalCloud : IDocs
 {
     [Parameter("LocalDown: also deletes the embedded AWS's state, images and volumes")]
@@ -14,10 +16,10 @@ public interface ILocalCloud : IDocs
     Target LocalUp => _ => QuorumRun.Join((NukeBuild)this, _)
         .Description("Starts the embedded AWS, unless it is running")
         .OnlyWhenDynamic(() => Session.Settings.Cloud == CloudKind.Local)
-        .Executes(RunAsync<LocalUpCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.LocalUp));
 
     Target LocalDown => _ => _
         .Description("Stops the embedded AWS; --forget deletes its state, images and volumes too")
         .OnlyWhenDynamic(() => Session.Settings.Cloud == CloudKind.Local)
-        .Executes(RunAsync<LocalDownCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.LocalDown));
 }

@@ -1,5 +1,4 @@
 using Nuke.Common;
-using Quorum.Pipeline;
 
 namespace Quorum.Build;
 
@@ -9,30 +8,34 @@ public interface IOperate : ISmokeTestCluster
     [Parameter("Connect, Kibana: the port on 127.0.0.1; when not given, 9200 or 5601, or any free one")]
     sealed string? ConnectPort => TryGetValue(() => ConnectPort);
 
-    [Parameter("Connect, Kibana: the application or person to act as; without it, Connect shows the cluster's state and no documents")]
+    [Parameter(
+        "Connect, Kibana: the application or person to act as; "
+        + "without it, Connect shows the cluster's state and no documents")]
     sealed string? ConnectAs => TryGetValue(() => ConnectAs);
 
-    [Parameter("Rollback: skips the Elasticsearch checks while the cluster does not answer; use it only if the cluster is down")]
+    [Parameter(
+        "Rollback: skips the Elasticsearch checks while the cluster does not answer; "
+        + "use it only if the cluster is down")]
     sealed bool EcsAlone => TryGetValue<bool?>(() => EcsAlone) ?? false;
 
     Target RotateSecrets => _ => _
-        .Description("Replaces the passwords, the CA and the certificates, in two rolling restarts")
-        .Executes(RunAsync<RotateSecretsCommand>);
+        .Description("Replaces the passwords, the CA and the certificates, in three rolling restarts")
+        .Executes(() => Session.RunAsync(Session.Commands.RotateSecrets));
 
     Target Verify => _ => _
         .Description("Checks that the account, rights, instances and network are ready for a deployment")
-        .Executes(RunAsync<VerifyCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.Verify));
 
     Target Connect => _ => _
         .Description("Opens a local port to the cluster until Ctrl+C; --connect-as NAME to read or write documents")
-        .Executes(RunAsync<ConnectCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.Connect));
 
     Target RefreshInstances => _ => _
         .Description("Replaces instances with an outdated AMI, type or start-up script, in a rolling restart")
-        .Executes(RunAsync<RefreshInstancesCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.RefreshInstances));
 
     Target Rollback => _ => _
         .Description("Undoes the last rolling restart, then runs the smoke test")
         .Triggers<ISmokeTestCluster>(test => test.Smoke)
-        .Executes(RunAsync<RollbackCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.Rollback));
 }

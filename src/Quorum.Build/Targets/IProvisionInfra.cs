@@ -1,9 +1,8 @@
 using Nuke.Common;
-using Quorum.Pipeline;
 
 namespace Quorum.Build;
 
-/// <summary>The same infra/ program on AWS and on the embedded AWS.</summary>
+/// <summary>Applies the program in infra/, on AWS or on the embedded AWS.</summary>
 public interface IProvisionInfra : ILocalCloud
 {
     Target ProvisionInfra => _ => _
@@ -11,10 +10,10 @@ public interface IProvisionInfra : ILocalCloud
         .DependsOn<ILocalCloud>(local => local.LocalUp)
         .TryAfter<IPushToEcr>(stage => stage.PushToEcr)
         .WhenSkipped(DependencyBehavior.Execute)
-        .Executes(RunAsync<ProvisionInfraCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.ProvisionInfra));
 
     Target PinAmi => _ => _
         .Description("Writes the AMI that AWS recommends for the slots into infra/ami.lock.json")
         .DependsOn<ILocalCloud>(local => local.LocalUp)
-        .Executes(RunAsync<PinAmiCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.PinAmi));
 }

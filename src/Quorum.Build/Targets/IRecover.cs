@@ -1,27 +1,32 @@
 using Nuke.Common;
-using Quorum.Pipeline;
 using Quorum.Settings;
 
 namespace Quorum.Build;
 
-/// <summary>Getting data back: from a snapshot, or from the other nodes.</summary>
+/// <summary>Gets data back from a snapshot, or from the other nodes.</summary>
 public interface IRecover : ILocalCloud
 {
-    [Parameter("RestoreData: the snapshot's name, or its beginning; when not given, the newest that holds what is asked for")]
+    [Parameter(
+        "RestoreData: the snapshot's name, or its beginning; "
+        + "when not given, the newest that holds what is asked for")]
     sealed string? RestoreSnapshot => TryGetValue(() => RestoreSnapshot);
 
     [Parameter("RestoreData: indices and data streams, joined by +, e.g. books+logs-*")]
     [ReadAs(ParameterKind.Names)]
     sealed string? RestoreIndices => TryGetValue(() => RestoreIndices);
 
-    [Parameter("RestoreData: feature states that replace the cluster's, joined by +, e.g. kibana+security+global-state")]
+    [Parameter(
+        "RestoreData: feature states that replace the cluster's, joined by +, "
+        + "e.g. kibana+security+global-state")]
     [ReadAs(ParameterKind.Names)]
     sealed string? RestoreFeatures => TryGetValue(() => RestoreFeatures);
 
     [Parameter("RestoreData: put before each restored name, e.g. restored-")]
     sealed string? RestorePrefix => TryGetValue(() => RestorePrefix);
 
-    [Parameter("RestoreData: another cluster's name or snapshot bucket, or a folder of this cluster's bucket, e.g. moved/")]
+    [Parameter(
+        "RestoreData: another cluster's name or snapshot bucket, "
+        + "or a folder of this cluster's bucket, e.g. moved/")]
     sealed string? RestoreFrom => TryGetValue(() => RestoreFrom);
 
     [Parameter("WipeSlot: the slot whose volume is emptied, e.g. es-a1")]
@@ -29,10 +34,14 @@ public interface IRecover : ILocalCloud
 
     // Not "Restore": most Nuke builds have a target of that name, for their packages.
     Target RestoreData => _ => _
-        .Description("Restores indices, feature states or a whole cluster from a snapshot and checks them; overwrites no index")
-        .Executes(RunAsync<RestoreDataCommand>);
+        .Description(
+            "Restores indices, feature states or a whole cluster from a snapshot and checks them; "
+            + "overwrites no index")
+        .Executes(() => Session.RunAsync(Session.Commands.RestoreData));
 
     Target WipeSlot => _ => _
-        .Description("Erases the data of a node that cannot join, so that it gets fresh copies; never erases a shard's only copy")
-        .Executes(RunAsync<WipeSlotCommand>);
+        .Description(
+            "Erases the data of a node that cannot join, so that it gets fresh copies; "
+            + "never erases a shard's only copy")
+        .Executes(() => Session.RunAsync(Session.Commands.WipeSlot));
 }

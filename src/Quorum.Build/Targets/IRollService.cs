@@ -1,9 +1,8 @@
 using Nuke.Common;
-using Quorum.Pipeline;
 
 namespace Quorum.Build;
 
-/// <summary>Observe, decide, act, wait; running it again goes on where it was.</summary>
+/// <summary>Rolls the nodes. A second run goes on where the first one stopped.</summary>
 public interface IRollService : IPushToEcr, IProvisionInfra
 {
     Target RollService => _ => _
@@ -11,5 +10,5 @@ public interface IRollService : IPushToEcr, IProvisionInfra
         .DependsOn<IPushToEcr>(stage => stage.PushToEcr)
         .DependsOn<IProvisionInfra>(stage => stage.ProvisionInfra)
         .WhenSkipped(DependencyBehavior.Execute)
-        .Executes(RunAsync<RollServiceCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.RollService));
 }

@@ -1,22 +1,23 @@
 using Nuke.Common;
-using Quorum.Pipeline;
 
 namespace Quorum.Build;
 
-/// <summary>Taking a snapshot, and proving that it can be restored.</summary>
+/// <summary>Takes a snapshot, and proves that it can be restored.</summary>
 public interface ISnapshots : ILocalCloud
 {
     [Parameter("RestoreDrill: name of the index to restore; the largest that can be read when not given")]
     sealed string? DrillIndex => TryGetValue(() => DrillIndex);
 
-    [Parameter("Snapshot: notes document counts and checksums in the snapshot, for RestoreData to compare with; stop the writers first")]
+    [Parameter(
+        "Snapshot: notes document counts and checksums in the snapshot, for RestoreData to compare with; "
+        + "stop the writers first")]
     sealed bool SnapshotChecksums => TryGetValue<bool?>(() => SnapshotChecksums) ?? false;
 
     Target Snapshot => _ => _
         .Description("Takes a snapshot of everything and waits until it is complete")
-        .Executes(RunAsync<SnapshotCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.Snapshot));
 
     Target RestoreDrill => _ => _
         .Description("Tests the backup: restores one index under another name, compares it and removes it")
-        .Executes(RunAsync<RestoreDrillCommand>);
+        .Executes(() => Session.RunAsync(Session.Commands.RestoreDrill));
 }

@@ -1,15 +1,15 @@
 using Nuke.Common;
-using Quorum.Pipeline;
+using Quorum.Build.Engine;
 
 namespace Quorum.Build;
 
-/// <summary>What the targets of every component share: the session of this run, and the way to run a command.</summary>
+/// <summary>What the targets of every component share: the session of this run.</summary>
 public interface IStage : IClusterParameters
 {
     internal sealed BuildSession Session => QuorumRun.Session;
 
-    [Parameter("Plan, SmokeTestCluster, Smoke: an earlier result to compare with, e.g. artifacts/smoke.json, which is the last run's")]
+    [Parameter(
+        "Plan, SmokeTestCluster, Smoke: an earlier result to compare with, "
+        + "e.g. artifacts/smoke.json, which is the last run's")]
     sealed string? Since => TryGetValue(() => Since);
-
-    internal sealed Task RunAsync<T>() where T : Command => Session.RunAsync<T>();
 }

@@ -1,5 +1,7 @@
 using Pulumi;
 using Pulumi.Aws.Iam;
+using Quorum.Infra.Kibana;
+using Quorum.Infra.Rights;
 using static Quorum.Infra.Components.Policy;
 
 namespace Quorum.Infra.Components;
@@ -85,7 +87,7 @@ public sealed class Access : Part
     {
         // This role has its own boundary, because the other roles' boundary has no room left.
         var boundary = Boundary(KibanaRights.BoundaryName, "At most what Kibana's role does", [rights]);
-        return AddRole(Kibana.Name, "ecs-tasks", "ECS agent of Kibana's task", rights, boundary);
+        return AddRole(KibanaComponent.Name, "ecs-tasks", "ECS agent of Kibana's task", rights, boundary);
     }
 
     /// <summary>Returns the ARN of the permissions boundary, or null if it is off. Creates it for "own".</summary>
@@ -171,7 +173,8 @@ public sealed class Access : Part
         Discovery.InitialMasters, Discovery.SeedHosts);
 
     private Statement[] KibanaAgentRights(string logsArn, string keyArn) =>
-        AgentRights(Kibana.RepositoryArn(Config), logsArn, keyArn, "ca-certificate", $"{Kibana.Name}/*");
+        AgentRights(
+            KibanaComponent.RepositoryArn(Config), logsArn, keyArn, "ca-certificate", $"{KibanaComponent.Name}/*");
 
     private Statement[] AgentRights(string repositoryArn, string logsArn, string keyArn, params string[] secrets) =>
     [

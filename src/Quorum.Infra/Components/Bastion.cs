@@ -3,6 +3,7 @@ using Pulumi;
 using Pulumi.Aws.AutoScaling;
 using Pulumi.Aws.Ec2;
 using Pulumi.Aws.Ssm;
+using Quorum.Infra.Sessions;
 
 namespace Quorum.Infra.Components;
 

@@ -2,6 +2,8 @@ using Pulumi;
 using Pulumi.Aws;
 using Pulumi.Aws.Ecs.Inputs;
 using Pulumi.Aws.Ssm;
+using Quorum.Infra.Config;
+using Quorum.Infra.Kibana;
 
 namespace Quorum.Infra.Components;
 
@@ -71,8 +73,8 @@ public sealed class Cluster : ComponentResource
 
         if (config.Kibana)
         {
-            var kibana = new Kibana(config, Network, Firewall, access, this);
-            Outputs[Kibana.Name] = kibana.Outputs;
+            var kibana = new KibanaComponent(config, Network, Firewall, access, this);
+            Outputs[KibanaComponent.Name] = kibana.Outputs;
             trust?.LetDeployKibana(access.KibanaRole!, Network);
         }
 

@@ -1,3 +1,5 @@
+using Quorum.Infra.Kibana;
+using Quorum.Infra.Sessions;
 using static Quorum.Infra.Components.Policy;
 
 namespace Quorum.Infra.Components;
@@ -113,7 +115,7 @@ internal static class DeployPolicies
         Allow("APlanSeesWhichSecureSettingsChanged", "ssm:GetParametersByPath", [Keystore(config)]),
         DenyDecryptingSecureSettings(config),
         .. When(config.Kibana,
-            Allow("APlanLooksUpKibanasImage", "ecr:DescribeImages", [Kibana.RepositoryArn(config)])),
+            Allow("APlanLooksUpKibanasImage", "ecr:DescribeImages", [KibanaComponent.RepositoryArn(config)])),
         Allow("TheRecommendedAmiToPin", "ssm:GetParameter", EcsAmi.ParameterArns(config.Region)),
         .. When(made.Key.Length > 0,
             Allow("ParametersAreEncrypted", "kms:Decrypt", [made.Key],

@@ -1,6 +1,7 @@
 using Pulumi;
 using Pulumi.Aws.Ec2;
 using Pulumi.Aws.Vpc;
+using Quorum.Infra.Kibana;
 
 namespace Quorum.Infra.Components;
 
@@ -77,7 +78,7 @@ public sealed class Firewall : Part
 
     private SecurityGroup AddKibana()
     {
-        const int port = Components.Kibana.Port;
+        const int port = KibanaComponent.Port;
         var kibana = Group("kibana", "Kibana");
         Out("kibana-https", kibana, "AWS services and the image registry through NAT or endpoints");
         Between("kibana-elasticsearch", kibana, Balancer ?? Slots, HttpPort, "Elasticsearch HTTP from Kibana");

@@ -1,5 +1,6 @@
 using Pulumi;
 using Pulumi.Aws.Iam;
+using Quorum.Infra.Kibana;
 
 namespace Quorum.Infra.Components;
 

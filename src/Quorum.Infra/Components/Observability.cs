@@ -1,5 +1,6 @@
 using Pulumi;
 using Pulumi.Aws.CloudWatch;
+using Quorum.Infra.Kibana;
 
 namespace Quorum.Infra.Components;
 
@@ -155,14 +156,14 @@ public sealed class Observability : Part
         new() { ["AutoScalingGroupName"] = slot.GroupName };
 
     // ECS reports a service's CPU use only while a task runs. It does so even without Container Insights.
-    private void WatchKibana() => Alarm(Kibana.Name, null, KibanaDownReports, new()
+    private void WatchKibana() => Alarm(KibanaComponent.Name, null, KibanaDownReports, new()
     {
         Namespace = "AWS/ECS",
         MetricName = "CPUUtilization",
         Dimensions = new Dictionary<string, string>
         {
             ["ClusterName"] = Config.ClusterName,
-            ["ServiceName"] = Kibana.Name,
+            ["ServiceName"] = KibanaComponent.Name,
         },
         Statistic = "SampleCount",
         Period = Report,

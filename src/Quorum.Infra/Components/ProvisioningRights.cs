@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Infra.Sessions;
 using static Quorum.Infra.Components.Policy;
 
 namespace Quorum.Infra.Components;

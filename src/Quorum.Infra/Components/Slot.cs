@@ -3,6 +3,7 @@ using Pulumi.Aws.AutoScaling;
 using Pulumi.Aws.Ebs;
 using Pulumi.Aws.Ec2;
 using Pulumi.Aws.Ec2.Inputs;
+using Quorum.Infra.Config;
 
 namespace Quorum.Infra.Components;
 

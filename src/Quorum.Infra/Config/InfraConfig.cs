@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using System.Globalization;
-using static Quorum.Infra.InfraConfigValidator;
+using Quorum.Infra.Config;
+using static Quorum.Infra.Config.InfraConfigValidator;
 
 namespace Quorum.Infra;
 
@@ -85,7 +86,7 @@ public sealed record InfraConfig
         }
     }
 
-    internal KeptSlots Kept => Infra.KeptSlots.Read(KeptSlots) ?? throw new InfraConfigException(Validate());
+    internal KeptSlots Kept => Config.KeptSlots.Read(KeptSlots) ?? throw new InfraConfigException(Validate());
 
     /// <summary><see cref="AmiId"/> is for slots with the processor architecture of this type.</summary>
     internal string AmiInstanceType =>

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Reflection;
 using System.Text.RegularExpressions;
 
-namespace Quorum.Infra;
+namespace Quorum.Infra.Config;
 
 /// <summary>Finds every problem of a configuration before anything is planned.</summary>
 internal static class InfraConfigValidator

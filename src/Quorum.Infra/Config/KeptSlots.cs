@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Quorum.Infra;
+namespace Quorum.Infra.Config;
 
 /// <summary>What the stack carries over from its last update while a cluster changes its shape.</summary>
 /// <param name="Leaving">Slots that are no longer declared, but not empty yet.</param>

@@ -1,9 +1,9 @@
 using System.Collections.ObjectModel;
 using System.ComponentModel.DataAnnotations;
 using System.Reflection;
-using static Quorum.Infra.InfraConfigValidator;
+using static Quorum.Infra.Config.InfraConfigValidator;
 
-namespace Quorum.Infra;
+namespace Quorum.Infra.Config;
 
 /// <summary>
 /// Declares slots of one kind. A property that is null takes its value from the short form. Each settable property is a

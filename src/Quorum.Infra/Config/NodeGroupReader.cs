@@ -4,7 +4,7 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace Quorum.Infra;
+namespace Quorum.Infra.Config;
 
 /// <summary>
 /// Reads the JSON of <see cref="InfraConfig.NodeGroups"/>. A wrong value is noted and left out, and reading goes on.

@@ -1,6 +1,6 @@
-using static Quorum.Infra.InfraConfigValidator;
+using static Quorum.Infra.Config.InfraConfigValidator;
 
-namespace Quorum.Infra;
+namespace Quorum.Infra.Config;
 
 /// <summary>Checks that the declared groups make a cluster that works and survives the loss of a zone.</summary>
 internal static class NodeGroupRules

@@ -1,4 +1,4 @@
-namespace Quorum.Infra;
+namespace Quorum.Infra.Config;
 
 /// <summary>Elasticsearch's node roles. An empty list stands for its default roles.</summary>
 internal static class NodeRole

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using Quorum.Infra.Config;
 
 namespace Quorum.Infra;
 
@@ -75,15 +76,4 @@ public sealed record SlotSpec(
     ];
 
     private static bool NamesItsGroup(string slot) => slot.Count('-') > 1;
-}
-
-internal enum SlotState
-{
-    Declared,
-
-    /// <summary>The slot is no longer declared, but it stays unchanged until it is empty.</summary>
-    Leaving,
-
-    /// <summary>Only the volume is left.</summary>
-    Removed,
 }

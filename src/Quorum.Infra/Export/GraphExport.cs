@@ -4,6 +4,7 @@ using System.Text.Json;
 using Pulumi;
 using Pulumi.Testing;
 using Pulumi.Utilities;
+using Quorum.Infra.Export;
 
 namespace Quorum.Infra;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Pulumi.Testing;
 
-namespace Quorum.Infra;
+namespace Quorum.Infra.Export;
 
 /// <summary>
 /// Stands in for the provider while a graph is made. An id is the logical name plus <c>-id</c>, ARNs have the form that

@@ -3,7 +3,7 @@ using System.Reflection;
 using Pulumi;
 using Pulumi.Utilities;
 
-namespace Quorum.Infra;
+namespace Quorum.Infra.Export;
 
 /// <summary>
 /// Holds what a mock does not learn about a value: the resources that it comes from, and whether any part is secret.

@@ -1,6 +1,8 @@
+using Quorum.Infra.Components;
+using Quorum.Infra.Sessions;
 using static Quorum.Infra.Components.Policy;
 
-namespace Quorum.Infra.Components;
+namespace Quorum.Infra.Kibana;
 
 /// <summary>Defines the additional rights of the deploy role when the cluster has Kibana.</summary>
 internal static class KibanaRights
@@ -11,7 +13,7 @@ internal static class KibanaRights
     {
         var policies = new[] { PolicyName, BoundaryName }
             .Select(name => $"arn:aws:iam::{config.AccountId}:policy/{config.RoleName(name)}");
-        var definitions = config.Arn("ecs", $"task-definition/{Kibana.Family(config.ClusterName)}:*");
+        var definitions = config.Arn("ecs", $"task-definition/{KibanaComponent.Family(config.ClusterName)}:*");
         var services = config.Arn("ecs", $"service/{config.ClusterName}/*");
         var tunnel = config.Arn("ssm", $"document/{TunnelDocument.KibanaName(config.ClusterName)}");
 
@@ -19,7 +21,7 @@ internal static class KibanaRights
             Allow(
                 "KibanasImage",
                 $"{DeployPolicies.ReadsImages} {DeployPolicies.PushesImages}",
-                [Kibana.RepositoryArn(config)]),
+                [KibanaComponent.RepositoryArn(config)]),
             Allow("KibanaRunsOnFargate", "ecs:RegisterTaskDefinition TagResource", [definitions]),
             Allow(
                 "KibanaRunsWithItsOwnRole",

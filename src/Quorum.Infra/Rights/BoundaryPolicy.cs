@@ -1,6 +1,7 @@
+using Quorum.Infra.Components;
 using static Quorum.Infra.Components.Policy;
 
-namespace Quorum.Infra.Components;
+namespace Quorum.Infra.Rights;
 
 /// <summary>
 /// Writes the rights of several roles into one policy. A role has only one boundary, so the policy cannot be split.

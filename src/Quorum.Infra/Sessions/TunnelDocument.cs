@@ -1,7 +1,9 @@
 using System.Net;
 using System.Text.Json;
+using Quorum.Infra.Components;
+using Quorum.Infra.Kibana;
 
-namespace Quorum.Infra.Components;
+namespace Quorum.Infra.Sessions;
 
 /// <summary>
 /// Defines the Session Manager document that forwards a local port to port 9200 of a slot or of the load balancer. IAM
@@ -14,7 +16,7 @@ internal static class TunnelDocument
 
     public static string Name(string clusterName) => $"{SmokeDocument.Name(clusterName)[..^"smoke".Length]}tunnel";
 
-    public static string KibanaName(string clusterName) => $"{Name(clusterName)}-{Kibana.Name}";
+    public static string KibanaName(string clusterName) => $"{Name(clusterName)}-{KibanaComponent.Name}";
 
     /// <summary>
     /// Returns the document for a host. An IP address means Kibana, because its task is the only host without a name.
@@ -36,7 +38,7 @@ internal static class TunnelDocument
     // On this port the security groups let the bastion reach Kibana and nothing else.
     public static string KibanaContent(InfraConfig config) => Content(
         $"Kibana of {config.ClusterName}",
-        Kibana.Port,
+        KibanaComponent.Port,
         "The private address of its task",
         "^[0-9]{1,3}([.][0-9]{1,3}){3}$");
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Quorum.Foundation;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Driving;
 
 /// <summary>What is read before a decision.</summary>
 internal sealed partial class RollActions

@@ -1,4 +1,4 @@
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Driving;
 
 /// <summary>Carries decisions out, and keeps what this run knows: record, memory, last reads.</summary>
 internal sealed partial class RollActions(RollWorld world, Policy policy)

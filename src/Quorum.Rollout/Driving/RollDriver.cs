@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Rollout;
 

@@ -2,7 +2,7 @@ using System.IO.Enumeration;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Observing;
 
 /// <summary>The <c>node.attr</c> settings that a slot gets with its next revision.</summary>
 /// <param name="Values">The values by name. A value is null when only the node can fill it in.</param>

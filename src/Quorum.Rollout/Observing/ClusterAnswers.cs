@@ -1,4 +1,4 @@
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Observing;
 
 /// <summary>
 /// Holds what the answers to several requests say about the cluster that gave them. The answers make an observation

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rollout;
 
@@ -116,11 +117,6 @@ public enum CopyState { Unassigned, Initializing, Started, Relocating }
 
 /// <param name="Slot">Where it is; <see cref="ClusterSnapshot.Nowhere"/> when unassigned.</param>
 public readonly record struct CopyView(int Slot, bool Primary, CopyState State, bool InSync);
-
-/// <summary>A copy has failed to start so often that Elasticsearch does not try again by itself.</summary>
-/// <param name="On">Where it was tried.</param>
-/// <param name="Reason">In Elasticsearch's words.</param>
-internal sealed record CopyFailure(SlotSet On, string Reason);
 
 /// <summary>One shard with all its copies.</summary>
 public sealed record ShardView

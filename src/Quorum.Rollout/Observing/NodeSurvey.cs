@@ -1,4 +1,4 @@
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Observing;
 
 /// <summary>What one node says of itself, without asking a master.</summary>
 /// <param name="Node">The node's number among the nodes that may be asked.</param>

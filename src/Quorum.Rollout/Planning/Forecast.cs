@@ -1,5 +1,4 @@
 using Quorum.Foundation;
-using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout;
 

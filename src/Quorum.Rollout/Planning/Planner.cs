@@ -1,3 +1,4 @@
+using Quorum.Rollout.Planning;
 using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout;

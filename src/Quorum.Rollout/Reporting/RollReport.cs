@@ -1,5 +1,5 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
+using Quorum.Rollout.Reporting;
 
 namespace Quorum.Rollout;
 
@@ -54,7 +54,3 @@ public sealed record RollReport(
 /// <param name="Revision"><c>family:revision</c> the service has now.</param>
 /// <param name="Digest">Of the image that runs; empty when nothing does.</param>
 public sealed record ReportedSlot(string Name, string Zone, string Revision, string Version, string Digest);
-
-[JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(RollReport))]
-internal sealed partial class RollReportJson : JsonSerializerContext;

@@ -1,3 +1,4 @@
+using Quorum.Rollout.Observing;
 using static Quorum.Foundation.Words;
 
 namespace Quorum.Rollout.Reshaping;

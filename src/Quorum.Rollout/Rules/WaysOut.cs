@@ -6,7 +6,8 @@ namespace Quorum.Rollout.Rules;
 internal static class WaysOut
 {
     /// <summary>How to run the pipeline with a rule off.</summary>
-    public static string OrSkip(string rule) => $"or continue without this rule: {Advice.Again.With("--skip-rules", rule)}";
+    public static string OrSkip(string rule) =>
+        $"or continue without this rule: {Advice.Again.With("--skip-rules", rule)}";
 
     /// <summary>The call with which Elasticsearch says why a copy is not where it should be.</summary>
     public static string ExplainAllocation(ShardView shard, bool primary) =>

@@ -1,12 +1,15 @@
 using Quorum.Access;
-using Quorum.Aws;
+using Quorum.Clients.Access;
+using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
+using Quorum.Features.Secrets;
 using Quorum.Foundation;
 using Quorum.Infra.Components;
+using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Secrets;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Cluster;
 
 /// <summary>
 /// Decides how requests reach the cluster, and as which user. Only this class knows the three ways: direct, by tunnel
@@ -67,7 +70,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         var named = infra.Slots.IntersectBy(registered, slot => slot.Name).ToList();
         if (named.Count == 0 || !MayChoose) return named;
 
-        await context.Tunnels.ChooseAsync(named[0].HostName, context.Tell, cancellation);
+        await context.Tunnels.ChooseAsync(named[0].HostName, context.Say, cancellation);
         if (!ByCommands) _shared.Clear();
         return named;
     }
@@ -155,7 +158,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         {
             // A read-only user has no right to run its own script on the bastion.
             Document = looksOnly ? SmokeDocument.Name(context.Settings.ClusterName) : null,
-            Tell = context.Tell,
+            Tell = context.Say,
         };
         return new SsmAccess(
             context.Aws.Ssm,

@@ -1,9 +1,10 @@
 using Quorum.Foundation;
-using Quorum.Infra.Components;
+using Quorum.Infra.Kibana;
 using Quorum.Logs;
+using Quorum.Pipeline;
 using Quorum.Provisioning;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Cluster;
 
 /// <summary>Reads the logs of the slots' containers.</summary>
 internal sealed class ClusterLogs(StageContext context, InfraOutputs infra)
@@ -15,7 +16,7 @@ internal sealed class ClusterLogs(StageContext context, InfraOutputs infra)
     public Task<IReadOnlyList<LogLine>> LastAsync(string? slot, CancellationToken cancellation)
     {
         var names = infra.Slots.Select(each => each.Name).ToList();
-        if (infra.Kibana is not null) names.Add(Kibana.Name);
+        if (infra.Kibana is not null) names.Add(KibanaComponent.Name);
 
         if (slot is not null && !names.Contains(slot))
             throw new InputException([new("LogsOf", slot, $"one of {Words.List(names)}")]);

@@ -1,9 +1,11 @@
 using Quorum.Elasticsearch;
+using Quorum.Features.Secrets;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Secrets;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Cluster;
 
 /// <summary>The cluster's certificates and passwords in SSM.</summary>
 internal sealed class ClusterSecrets(StageContext context, InfraOutputs infra)

@@ -1,15 +1,17 @@
 using System.Net;
-using Quorum.Aws;
+using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
+using Quorum.Features.Roll;
+using Quorum.Features.Room;
+using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Provisioning;
-using Quorum.Roll;
 using Quorum.Rollout;
-using Quorum.Room;
 using Quorum.Secrets;
 using Quorum.Smoke;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Cluster;
 
 /// <summary>
 /// Reads the cluster's state, the state it should have, and the alarms that fire. It asks as the read-only user.
@@ -31,11 +33,12 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         var (lastRoll, isUnderWay) = await cluster.Site.LastRollAsync(cancellation);
 
         var unfinished = new ShapeChange(context, cluster).Unfinished(ChangingRoles(seen));
+        IReadOnlyList<string> reshaping = unfinished is null ? [] : [unfinished];
         var status = ClusterStatus.From(seen, expected, lastRoll) with
         {
             Alarms = [.. (await alarms).Where(alarm => !IsAboutFreshNode(alarm, seen))],
             IsBeingChanged = isUnderWay,
-            Reshaping = unfinished is null ? [] : [unfinished],
+            Reshaping = reshaping,
             KeptVolumes = await KeptVolumesAsync(cancellation),
             Kibana = cluster.Kibana is { } kibana ? await kibana.StatusAsync(cancellation) : null,
         };

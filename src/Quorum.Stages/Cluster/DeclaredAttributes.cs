@@ -1,7 +1,8 @@
 using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 using Quorum.Settings;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Cluster;
 
 /// <summary>
 /// Adds to a goal the <c>node.attr</c> settings that its slots will have, so that a change can be refused before it
@@ -11,7 +12,7 @@ internal static class DeclaredAttributes
 {
     public static Goal Add(Goal goal, QuorumSettings settings)
     {
-        var image = new Lazy<PlannedAttributes>(() => BuildImage.ReadSource(settings).Attributes);
+        var image = new Lazy<PlannedAttributes>(() => PlannedImage.ReadSource(settings).Attributes);
         var groups = settings.Infra.Slots.ToDictionary(slot => slot.Name, slot => slot.Attributes);
         return new(goal.ClusterName, goal.Slots.Select(WithAttributes));
 

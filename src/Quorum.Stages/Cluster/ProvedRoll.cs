@@ -1,6 +1,8 @@
-using Quorum.Aws;
+using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
+using Quorum.Features.Roll;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
@@ -8,15 +10,7 @@ using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Smoke;
 
-namespace Quorum.Pipeline;
-
-/// <param name="Before">The cluster before the roll. It is null when nothing rolled or it could not be read.</param>
-/// <param name="Proof">Null when no write proof was made.</param>
-public sealed record RolledCluster(RollReport? Report, ClusterStatus? Before, ProofResult? Proof)
-{
-    /// <summary>The cluster without the slots that have left. It is null after a stage that removes none.</summary>
-    public ProvisionedCluster? After { get; init; }
-}
+namespace Quorum.Cluster;
 
 /// <summary>
 /// Brings the slots to a goal while writers and readers work on the cluster. Whatever was acknowledged to them must be
@@ -200,7 +194,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         return outcome.With("Write proof", $"none: {_whyUnproven}") with { Summary = unproven };
     }
 
-    /// <summary>Starts the proof. If it cannot run, the roll goes on without it, and the outcome says why.</summary>
+    /// <summary>Starts the proof. If it is off or refused, the roll goes on, and its outcome says why.</summary>
     /// <exception cref="TransientPortException">Trying again may help.</exception>
     private async Task StartProofAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {

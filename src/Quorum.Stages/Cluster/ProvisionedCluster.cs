@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
+using Quorum.Features.Roll;
 using Quorum.Logs;
 using Quorum.Provisioning;
 using Quorum.Roll;
@@ -22,6 +24,8 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
 
     /// <summary>The slots as they are, whatever they run.</summary>
     public Goal PresentGoal => Site.Present;
+
+    internal StageContext Context => context;
 
     internal RollSite Site => LazyInitializer.EnsureInitialized(
         ref field, () => new(context.Aws, context.Settings, Infra, context.Clock, Connections.ReachableByNameAsync));

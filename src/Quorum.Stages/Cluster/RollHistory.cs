@@ -2,7 +2,7 @@ using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Cluster;
 
 /// <summary>
 /// Collects the rolls of one stage and the reshaping steps between them, and reports them as one roll.

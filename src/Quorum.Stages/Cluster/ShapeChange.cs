@@ -1,11 +1,13 @@
-using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Features.Roll;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
 using Quorum.Secrets;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Cluster;
 
 /// <summary>
 /// Compares a cluster with the slots that the settings declare, before or after ProvisionInfra. It only reads.
@@ -61,10 +63,10 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
             $"Nothing was changed, because the cluster is being reshaped: {what}.", remedy ?? FinishIt);
     }
 
-        /// <summary>
-        /// Says what the next deployment does with an unfinished reshaping. The settings may meanwhile declare the
-        /// slots as they were before it.
-        /// </summary>
+    /// <summary>
+    /// Says what the next deployment does with an unfinished reshaping. The settings may meanwhile declare the
+    /// slots as they were before it.
+    /// </summary>
     /// <param name="changing">The slots that do not have the stack's roles yet, each with its present roles.</param>
     /// <returns>Null when nothing is left to do.</returns>
     public string? Unfinished(IEnumerable<(string Name, SlotRoles? Roles)> changing)

@@ -1,10 +1,11 @@
-using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Rollout;
-using Quorum.Smoke;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Cluster;
 
 /// <summary>
 /// Adds AWS's own reason to what a run says about slots that have no instance. What cannot be read is left out.

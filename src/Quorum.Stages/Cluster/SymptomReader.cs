@@ -1,6 +1,10 @@
-using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Clients.Logs;
 using Quorum.Elasticsearch;
+using Quorum.Features.Secrets.Certificates;
+using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Logs;
+using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Rollout;
@@ -9,7 +13,7 @@ using Quorum.Settings;
 using Quorum.Smoke;
 using Quorum.Snapshots;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Cluster;
 
 /// <summary>Adds to an observation what explains it: stopped tasks, last log lines, allocation explanations.</summary>
 internal sealed class SymptomReader(StageContext context, ProvisionedCluster cluster, ElasticsearchClient client)
@@ -33,19 +37,26 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             _ => null, async () => await site.Store.ReadRecordAsync(goal, cancellation));
 
         var wasInterrupted = record is { End: RollEnd.Running, TouchedSlots.IsEmpty: false };
+        IReadOnlyList<string> unfinished = wasInterrupted ? ["the last roll was interrupted"] : [];
+
         var expiry = SmokeChecks.All.Single(check => check.Name == "tls-expiry").Judge(seen, expected);
+        var isExpiring = seen.Certificates.Value is [_, ..] && expiry.Verdict == Verdict.Fail;
+        var expiring = isExpiring ? expiry.Evidence : null;
+
+        var uuid = seen.Nodes.Value is null ? null : seen.Coordination.Value?.ClusterUuid;
+        var whyPartial = seen.Nodes.IsPartial ? seen.Nodes.Error : null;
         return new(cluster.Infra.ClusterName, ParameterFile.For(context.Settings.Profile), slots)
         {
             FormedAs = await site.Store.ReadBootstrappedAsync(cancellation),
-            Uuid = seen.Nodes.Value is null ? null : seen.Coordination.Value?.ClusterUuid,
+            Uuid = uuid,
             WhyAway = seen.Nodes.Error ?? seen.Coordination.Error ?? "",
             Health = seen.Health.Value?.Status ?? HealthStatus.Unavailable,
             Members = seen.Health.Value?.NumberOfNodes,
-            Partial = seen.Nodes.IsPartial ? seen.Nodes.Error : null,
-            Unfinished = wasInterrupted ? ["the last roll was interrupted"] : [],
+            Partial = whyPartial,
+            Unfinished = unfinished,
             Unassigned = await UnassignedAsync(seen.Shards.Value ?? [], cancellation),
             ReadOnly = slots.Any(slot => slot.IsFull) ? await ReadOnlyAsync(cancellation) : [],
-            Expiring = seen.Certificates.Value is [_, ..] && expiry.Verdict == Verdict.Fail ? expiry.Evidence : null,
+            Expiring = expiring,
             Rotation = expected.Tls ? (await site.Store.ReadTlsAsync(cancellation))?.Step : null,
             WithFormerCa = await WithFormerCaAsync(seen, cancellation),
         };
@@ -85,9 +96,10 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         var age = seen.At - (service.Task?.StartedAt ?? seen.At);
         var isYoung = age <= RollPolicies.For(context.Settings).JoinBudget;
         var stateWithoutFailure = isYoung ? SlotState.Starting : SlotState.Outside;
+        var state = failure is null ? stateWithoutFailure : SlotState.Failing;
         return known with
         {
-            State = failure is null ? stateWithoutFailure : SlotState.Failing,
+            State = state,
             Cause = failure ?? trouble.Cause,
             DataOf = root is { Formed: true } ? root.ClusterUuid : trouble.DataOf,
             IsEmpty = trouble.IsEmpty,

@@ -1,9 +1,15 @@
+using Quorum.Cluster;
 using Quorum.Foundation;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands;
 
-/// <summary>The roll is done, and something failed after it. The cluster has changed, so the smoke test still runs.</summary>
-internal sealed class AfterRollException(Exception failure) : StageException(
-    failure is UndoneException ? $"The roll is done, but {failure.Message}" : $"The roll is done.{Environment.NewLine}{failure.Message}",
-    (failure as StageException)?.Remedy ?? Advice.Again,
-    failure);
+/// <summary>
+/// The roll is done, and a later step has failed. The cluster has changed, so the smoke test still runs.
+/// </summary>
+internal sealed class AfterRollException(Exception failure)
+    : StageException(Describe(failure), (failure as StageException)?.Remedy ?? Advice.Again, failure)
+{
+    private static string Describe(Exception failure) => failure is UndoneException
+        ? $"The roll is done, but {failure.Message}"
+        : $"The roll is done.{Environment.NewLine}{failure.Message}";
+}

@@ -1,60 +1,43 @@
-using System.Reflection;
 using Quorum.Foundation;
-using Quorum.Settings;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands;
 
 /// <summary>
-/// What a command is: its options, its effect, its preview and its work. <see cref="CommandRunner"/> does the rest.
-/// The target <c>Snapshot</c> runs the record <c>SnapshotCommand</c>. The record's parameters are the command's options: each gets the
-/// value of the build's parameter of its name, as <c>string?</c> or <c>bool</c>.
+/// A command is its options, its effect, its preview and its work. <see cref="CommandRunner"/> does the rest.
+/// The parameters of a command's record are its options, as they were typed.
 /// </summary>
 internal abstract record Command
 {
+    /// <summary>The name of the target that runs this command.</summary>
     public virtual string Name => GetType().Name[..^nameof(Command).Length];
 
     public abstract Effect Effect { get; }
 
-    /// <summary>Options with which it does its work, for <c>--help</c>.</summary>
+    /// <summary>Options with which the command does its work, for <c>--help</c>.</summary>
     public virtual string Example => "";
 
-    /// <summary>Programs read its output, so everything else goes to the error output.</summary>
+    /// <summary>Programs read this command's output, so everything else goes to the error output.</summary>
     public virtual bool PrintsData => false;
 
-    /// <summary>It has no line of its own, and leaves the last run's report as it is.</summary>
+    /// <summary>A view gets no line in the summary, and leaves the last run's report as it is.</summary>
     public virtual bool IsView => false;
 
-    /// <summary>Ctrl+C is the way to end it, and no failure.</summary>
+    /// <summary>Ctrl+C is the usual way to end this command, so it is no failure.</summary>
     public virtual bool RunsUntilInterrupted => false;
 
     public bool HoldsLock => Effect is Effect.ChangesCluster or Effect.ChangesStack;
 
-    /// <summary>The commands of these targets, with their options. A target that has no command is left out.</summary>
-    public static IReadOnlyList<Command> Of(IEnumerable<string> targets, BuildInput input) =>
-    [
-        .. from target in targets
-           let type = target.All(char.IsAsciiLetter) ? typeof(Command).Assembly.GetType($"Quorum.Pipeline.{target}Command") : null
-           where type is { IsAbstract: false }
-           select Of(type, input),
-    ];
+    /// <summary>Says whether this command still runs after an earlier command of the same run has failed.</summary>
+    public virtual bool RunsAfter(Exception failure) => false;
 
-    public static Command Of(Type type, BuildInput input) =>
-        (Command)Activator.CreateInstance(type, [.. type.GetConstructors().Single().GetParameters().Select(each => Value(each, input))])!;
-
-    /// <summary>Checks the options, without asking AWS or the cluster. It is called before the first target of the run.</summary>
-    /// <exception cref="InputException">With everything that is wrong.</exception>
+    /// <summary>Checks the options, without asking AWS or the cluster. It runs before the first target.</summary>
+    /// <exception cref="InputException">It lists everything that is wrong.</exception>
     public virtual void Check()
     {
     }
 
-    /// <summary>Runs in the place of the work under <c>--dry-run</c>. It says what would change, and changes nothing.</summary>
+    /// <summary>Says what the work would change, and changes nothing. It runs under <c>--dry-run</c>.</summary>
     public abstract Task<StageOutcome> PreviewAsync(CommandRun run);
 
     public abstract Task<StageOutcome> RunAsync(CommandRun run);
-
-    private static object? Value(ParameterInfo option, BuildInput input) =>
-        option.Name == BuildShape.Root ? input.Root
-        : option.ParameterType == typeof(bool) ? input.IsOn(option.Name!)
-        : input.Items(option.Name!) is [] ? null
-        : input.Text(option.Name!);
 }

@@ -1,39 +1,27 @@
+using Quorum.Cluster;
 using Quorum.Foundation;
-using Quorum.Reporting;
+using Quorum.Pipeline;
 using Quorum.Settings;
-using Spectre.Console;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands;
 
-/// <summary>What the runner hands to a command.</summary>
-/// <param name="Screen">The standard output, also while everything else goes to the error output.</param>
+/// <summary>Everything that the runner hands to a command.</summary>
 internal sealed record CommandRun(
-    StageContext Context, StageValues Values, IAnsiConsole Screen, LiveProgress Progress, CancellationToken Cancellation)
+    StageContext Context, RunResults Results, IOutput Output, CancellationToken Cancellation)
 {
     public QuorumSettings Settings => Context.Settings;
 
-    /// <summary>The cluster that this run provisioned, or else the one that is there.</summary>
-    public async Task<ProvisionedCluster> ClusterAsync() =>
-        Values.Find<RolledCluster>()?.After
-        ?? Values.Find<ProvisionedInfra>()?.Cluster
-        ?? Values.Find<ProvisionedCluster>()
-        ?? Values.Keep(await Context.ReadClusterAsync(Cancellation));
+    public IProgress<StageProgress> Progress => Output;
 
-    /// <summary>Keeps what a stage has made for the next one and for the report.</summary>
-    public StageOutcome Keep<T>(StageRun<T> made) where T : class
+    /// <summary>The previews of three stages share this image, so that its folder is read only once.</summary>
+    public PlannedImage Image => Results.Image ??= new(Context);
+
+    /// <summary>Returns the cluster that this run has provisioned, or else the one that is there.</summary>
+    public async Task<ProvisionedCluster> ClusterAsync()
     {
-        Values.Keep(made.Value);
-        return made.Outcome;
-    }
+        var provisioned = Results.Rolled?.After ?? Results.Infra?.Cluster;
+        if (provisioned is not null) return provisioned;
 
-    /// <summary>Shows a line to a person at once. On a terminal, it takes the place of the line that shows the progress.</summary>
-    public void Say(string line)
-    {
-        Progress.Clear();
-        Console.Write(line + Environment.NewLine);
+        return Results.Found ??= await Context.ReadClusterAsync(Cancellation);
     }
-
-    /// <summary>Prints data. It goes past the layout, which would wrap long lines.</summary>
-    /// <remarks>Not with WriteLine, with which a line may be a command: see <see cref="RunnerSafeWriter"/>.</remarks>
-    public void Print(string line) => Screen.Profile.Out.Writer.Write(line + Screen.Profile.Out.Writer.NewLine);
 }

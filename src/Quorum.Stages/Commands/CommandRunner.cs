@@ -1,89 +1,69 @@
-using System.Diagnostics;
 using Quorum.Foundation;
-using Quorum.Reporting;
-using Quorum.Roll;
+using Quorum.Pipeline;
 using Quorum.Settings;
-using Spectre.Console;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands;
 
 /// <summary>
-/// Runs every command in the same way, so that none can forget a step. It checks the options and the account, takes the lock, chooses
-/// between preview and work, shows progress, explains a failure and keeps the outcome.
+/// Runs every command in the same way, so that none can forget a step. It checks the account, takes the lock, and
+/// chooses between preview and work.
 /// </summary>
-/// <param name="plan">The commands of this run, in their order. The lock is kept from one to the next while both need it.</param>
-/// <param name="console">For progress and outcomes.</param>
-/// <param name="screen">For what a command prints.</param>
-internal sealed class CommandRunner(QuorumSettings settings, IReadOnlyList<Command> plan, IAnsiConsole console, IAnsiConsole screen)
-    : IAsyncDisposable
+internal sealed class CommandRunner : IAsyncDisposable
 {
+    private readonly IReadOnlyList<Command> _plan;
+    private readonly IDisplay _display;
+    private readonly bool _ownsContext;
+    private QuorumSettings? _adoptedSettings;
     private IAsyncDisposable? _hold;
-    private QuorumSettings? _ofLocalUp;
+    private Exception? _failure;
+
+    /// <param name="plan">The commands of this run in their order. Neighbours that need the lock share it.</param>
+    public CommandRunner(QuorumSettings settings, IClock clock, IReadOnlyList<Command> plan, IDisplay display)
+        : this(new StageContext(settings, clock), plan, display) => _ownsContext = true;
+
+    /// <summary>
+    /// Works on a program's own context. That program disposes of it, and looks after the embedded AWS.
+    /// </summary>
+    public CommandRunner(StageContext context, IReadOnlyList<Command> plan, IDisplay display)
+    {
+        Context = context;
+        _plan = plan;
+        _display = display;
+    }
 
     /// <summary>Nothing may change: each command only says what it would do.</summary>
     public bool DryRun { get; init; }
 
-    /// <summary>Shows each item of each command, as <c>--verbosity verbose</c> asks.</summary>
-    public bool ShowsEverything { get; init; }
+    public StageContext Context { get; private set; }
 
-    public StageContext Context { get; private set; } = new(settings, SystemClock.Instance);
+    public RunResults Results { get; init; } = new();
 
-    public StageValues Values { get; } = new();
+    /// <summary>Returns everything that is wrong with the options of these commands.</summary>
+    public static IEnumerable<InputProblem> Problems(IEnumerable<Command> commands) =>
+        commands.SelectMany(ProblemsOf).Distinct();
 
-    /// <summary>Of the commands that the report tells of: all but the views.</summary>
-    public List<StageOutcome> Outcomes { get; } = [];
-
-    /// <summary>Of the views that failed.</summary>
-    public List<StageOutcome> FailedViews { get; } = [];
-
-    /// <summary>What the failed stage said; empty when none failed.</summary>
-    public string Failure { get; private set; } = "";
-
-    /// <summary>Everything that is wrong with the options of these commands.</summary>
-    public static IEnumerable<InputProblem> Problems(IEnumerable<Command> commands) => commands.SelectMany(Problems).Distinct();
-
-    /// <exception cref="StageException">The command failed. The message and the way out are ready for people.</exception>
-    public async Task RunAsync(Command command, CancellationToken interrupt)
+    public async Task<StageOutcome> RunAsync(Command command, CancellationToken interrupt)
     {
-        var (started, watch) = (Context.Clock.Now, Stopwatch.StartNew());
+        await AdoptSettingsAsync();
         try
         {
-            var display = new LiveProgress(console, Context.Clock, ShowsEverything) { DrawsInPlace = !command.IsView };
-            var outcome = await display.ShowAsync(
-                command.RunsUntilInterrupted ? null : command.Name, progress => GuardAsync(command, progress, interrupt));
-            if (!command.IsView) Keep(outcome);
+            return await _display.ShowAsync(
+                command, Context, output => WorkAsync(command, output, interrupt), interrupt);
         }
-        catch (Exception error)
+        catch (Exception)
         {
-            await ReleaseAsync();
-            if (error is StageException { Evidence: { } found }) Values[found.GetType()] = found;
-            var failure = Explain(error, command, interrupt);
-            var next = failure.WayOut.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-            Keep(new(command.Name, StageResult.Failed, Redaction.Shared.Apply(failure.Message), [], default, default, next));
-            if (error is AfterRollException && plan.OfType<SmokeTestClusterCommand>().FirstOrDefault() is { } smoke)
-                // A failure of its own is kept with the outcomes.
-                await RunAsync(smoke, interrupt).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!command.IsView) Failure = Redaction.Shared.Apply($"{failure}");
-            throw failure;
-        }
-
-        void Keep(StageOutcome outcome)
-        {
-            outcome = outcome with { Stage = command.Name, Started = started, Duration = watch.Elapsed };
-            (command.IsView ? FailedViews : Outcomes).Add(outcome);
-            if (command.IsView) return;
-            Context.Artifacts.Save(outcome);
-            RunSummary.WriteStage(console, outcome);
+            await RunAfterFailureAsync(interrupt);
+            throw;
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        await ReleaseAsync();
-        Context.Dispose();
+        await ReleaseLockAsync();
+        if (_ownsContext) Context.Dispose();
     }
 
-    private static IEnumerable<InputProblem> Problems(Command command)
+    private static IEnumerable<InputProblem> ProblemsOf(Command command)
     {
         try
         {
@@ -96,49 +76,89 @@ internal sealed class CommandRunner(QuorumSettings settings, IReadOnlyList<Comma
         }
     }
 
-    private async Task<StageOutcome> GuardAsync(Command command, LiveProgress progress, CancellationToken interrupt)
+    /// <summary>The embedded AWS may have moved to another port, and that needs new clients.</summary>
+    private async Task AdoptSettingsAsync()
     {
-        // LocalUp may have moved to another port, which needs new clients.
-        if (Values.Find<QuorumSettings>() is { } found && !ReferenceEquals(found, _ofLocalUp))
-        {
-            _ofLocalUp = found;
-            await DisposeAsync();
-            (Context, Values[typeof(ProvisionedCluster)]) = (new(found, Context.Clock), null);
-        }
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt, Context.Lock.Lost);
-        var run = new CommandRun(Context, Values, screen, progress, stop.Token);
-        Context.Tell = line =>
-        {
-            progress.Clear();
-            console.Profile.Out.Writer.WriteLine(line);
-        };
-        if (DryRun && command.HoldsLock) await Context.ResolveSettingsAsync(interrupt);
-        if (DryRun) return await command.PreviewAsync(run);
+        var found = Results.Settings;
+        if (found is null || ReferenceEquals(found, _adoptedSettings)) return;
 
-        if (command.HoldsLock && _hold is null)
+        await DisposeAsync();
+        _adoptedSettings = found;
+        Context = new(found, Context.Clock);
+        Results.Found = null;
+    }
+
+    private async Task<StageOutcome> WorkAsync(Command command, IOutput output, CancellationToken interrupt)
+    {
+        // A program's own context outlives a lost lock, and must still be of use afterwards.
+        var lockLost = _ownsContext ? Context.Lock.Lost : CancellationToken.None;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lockLost);
+        var run = new CommandRun(Context, Results, output, stop.Token);
+        if (_ownsContext) Context.Say = output.Say;
+
+        try
         {
-            if (Values.Find<QuorumSettings>() is null) await Context.RequireLocalCloudAsync(interrupt);
-            // A cluster that was read before the lock was taken may have changed since.
-            (_hold, Values[typeof(ProvisionedCluster)]) = (await Context.BeginChangeAsync(progress, interrupt), null);
+            return DryRun ? await PreviewAsync(command, run) : await CarryOutAsync(command, run, interrupt);
         }
-        if (command.Effect == Effect.StopsLocalCloud && !await LocalUp.IsNeededAsync(Context, interrupt))
-            await (await Context.Lock.HoldAsync(interrupt)).DisposeAsync();
+        catch (Exception failure)
+        {
+            await ReleaseLockAsync();
+            Results.KeepEvidenceOf(failure);
+            _failure = failure;
+            throw;
+        }
+    }
+
+    private async Task<StageOutcome> PreviewAsync(Command command, CommandRun run)
+    {
+        if (_ownsContext && command.HoldsLock) await Context.ResolveSettingsAsync(run.Cancellation);
+        return await command.PreviewAsync(run);
+    }
+
+    private async Task<StageOutcome> CarryOutAsync(Command command, CommandRun run, CancellationToken interrupt)
+    {
+        if (command.HoldsLock && _hold is null) await TakeLockAsync(run.Progress, interrupt);
+        if (command.Effect == Effect.StopsLocalCloud && _ownsContext) await RequireFreeLockAsync(interrupt);
+
         var outcome = await command.RunAsync(run);
-        if (plan.SkipWhile(each => each.Name != command.Name).ElementAtOrDefault(1) is not { HoldsLock: true }) await ReleaseAsync();
+
+        var next = _plan.SkipWhile(each => each.Name != command.Name).ElementAtOrDefault(1);
+        if (next is not { HoldsLock: true }) await ReleaseLockAsync();
         return outcome;
     }
 
-    private ValueTask ReleaseAsync() => Interlocked.Exchange(ref _hold, null)?.DisposeAsync() ?? ValueTask.CompletedTask;
-
-    /// <summary>An error as people get it: once, without a stack trace, and with a next command.</summary>
-    private StageException Explain(Exception error, Command command, CancellationToken interrupt) => error switch
+    private async Task RunAfterFailureAsync(CancellationToken interrupt)
     {
-        not RollEndedException when Context.Lock.LostTo is { } holder => new(
-            $"superseded: another run took the cluster's lock: {holder}", $"let that one finish, then {Advice.Again}", error),
-        OperationCanceledException when interrupt.IsCancellationRequested => command.IsView
-            ? new("It was interrupted.", Advice.Again, error)
-            : new("It was interrupted between two steps.", $"{Advice.Again} continues where it stopped", error),
-        _ when LostConnection.Explain(error, Context.Settings) is StageException known => new(known.Message, known.WayOut, known),
-        _ => new($"{error.GetType().Name}: {error.Message}", $"{Advice.Again.With("--verbosity", "verbose")} shows more", error),
-    };
+        var failure = _failure;
+        _failure = null;
+        var next = failure is null ? null : _plan.FirstOrDefault(command => command.RunsAfter(failure));
+        if (next is null) return;
+
+        // The display has shown this command's own failure. The caller gets the first one.
+        Task running = RunAsync(next, interrupt);
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task TakeLockAsync(IProgress<StageProgress> progress, CancellationToken interrupt)
+    {
+        if (_ownsContext && Results.Settings is null) await Context.RequireLocalCloudAsync(interrupt);
+        _hold = await Context.BeginChangeAsync(progress, interrupt);
+
+        // A cluster that was read before the lock was taken may have changed since.
+        Results.Found = null;
+    }
+
+    private async Task RequireFreeLockAsync(CancellationToken interrupt)
+    {
+        if (await Context.IsLocalCloudDownAsync(interrupt)) return;
+
+        var hold = await Context.Lock.HoldAsync(interrupt);
+        await hold.DisposeAsync();
+    }
+
+    private async Task ReleaseLockAsync()
+    {
+        var hold = Interlocked.Exchange(ref _hold, null);
+        if (hold is not null) await hold.DisposeAsync();
+    }
 }

@@ -1,6 +1,6 @@
-namespace Quorum.Pipeline;
+namespace Quorum.Commands;
 
-/// <summary>What a command changes. <see cref="CommandRunner"/> decides by this what must hold before the command may begin.</summary>
+/// <summary>What a command changes. The runner decides by this what must hold before the command may begin.</summary>
 internal enum Effect
 {
     /// <summary>It may run beside any other command.</summary>
@@ -12,9 +12,9 @@ internal enum Effect
     /// <summary>It needs the right account, and holds the cluster's lock.</summary>
     ChangesCluster,
 
-    /// <summary>The same. Pulumi also gets the time to finish when the command is interrupted.</summary>
+    /// <summary>It holds the lock too, and Pulumi gets the time to finish when the command is interrupted.</summary>
     ChangesStack,
 
-    /// <summary>It waits for the lock but cannot hold it, because the lock is kept in the embedded AWS.</summary>
+    /// <summary>It needs a free lock but cannot hold it, because the lock is kept in the embedded AWS.</summary>
     StopsLocalCloud,
 }

@@ -1,5 +1,5 @@
 using Quorum.Foundation;
-using Quorum.Infra;
+using Quorum.Infra.Config;
 using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
 

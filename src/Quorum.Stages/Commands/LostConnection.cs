@@ -1,6 +1,6 @@
 using System.Net;
 using Amazon.Runtime;
-using Quorum.Aws;
+using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
@@ -38,7 +38,7 @@ public static class LostConnection
                 new StageException($"Elasticsearch refused a call: {error.Message}", Advice.Status, error),
             AmazonServiceException answer when !AwsFailures.IsTransient(answer) => Refused(error),
             TransientPortException or AmazonServiceException or AmazonClientException or HttpRequestException or TimeoutException =>
-                new StageException($"The connection was lost: {error.Message}", WayOut(settings), error),
+                new StageException($"The connection was lost: {error.Message}", RemedyFor(settings), error),
             _ => error,
         };
     }
@@ -49,8 +49,11 @@ public static class LostConnection
             $"{Advice.Verify} says which right or quota is missing; then {Advice.Again}",
             error);
 
-    private static string WayOut(QuorumSettings settings) => $"{Advice.Again} continues where it stopped; "
-        + (settings.Cloud == CloudKind.Local
+    private static Remedy RemedyFor(QuorumSettings settings)
+    {
+        var ifAgain = settings.Cloud == CloudKind.Local
             ? $"if it happens again: .nuke/temp/local/{settings.Profile}/log.txt"
-            : "if it happens again, look at the network and at the credentials' lifetime");
+            : "if it happens again, look at the network and at the credentials' lifetime";
+        return $"{Advice.Again} continues where it stopped; {ifAgain}";
+    }
 }

@@ -1,5 +1,5 @@
 using Amazon.Runtime;
-using Quorum.Aws;
+using Quorum.Clients.Aws;
 using Quorum.Foundation;
 using Quorum.Roll;
 

@@ -1,6 +1,6 @@
 using Quorum.Foundation;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands;
 
 /// <summary>A command that only shows something.</summary>
 internal abstract record View : Command

@@ -13,7 +13,7 @@ internal static class Given
         Assembly.LoadFrom(Path.Combine(ProcessRun.Repository, "build", "bin", "Debug", "_build.dll")).GetType("Build")!;
 
     public static BuildShape Build { get; } =
-        (BuildShape)Program.BaseType!.Assembly.GetType("Quorum.Build.BuildMembers")!.GetMethod("ShapeOf")!.Invoke(null, [Program])!;
+        (BuildShape)Program.BaseType!.Assembly.GetType("Quorum.Build.Engine.BuildMembers")!.GetMethod("ShapeOf")!.Invoke(null, [Program])!;
 
     /// <param name="variables">NAME=VALUE, joined by |.</param>
     /// <param name="file">Text of a profile that is selected.</param>

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Quorum.Verification;
 
 namespace Build.Tests.Bootstrap;
 
@@ -160,7 +159,8 @@ public sealed class BuildShellTests
             [tree.At("repository/build.cmd"), "Deploy"],
             new Dictionary<string, string?>
             {
-                ["PATH"] = $"{tree.At("fake")}:{Environment.GetEnvironmentVariable("PATH")}", ["HOME"] = tree.At("home"),
+                ["PATH"] = $"{tree.At("fake")}:{Environment.GetEnvironmentVariable("PATH")}",
+                ["HOME"] = tree.At("home"),
             }));
 
         Assert.True(result.ExitCode == 0, result.All);

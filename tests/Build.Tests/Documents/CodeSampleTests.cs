@@ -56,9 +56,11 @@ public sealed partial class CodeSampleTests
         var samples = SamplesOf(new Page(Command));
         var component = $$"""
             using Nuke.Common;
-            using Quorum.Pipeline;
+            using Quorum.Commands.Operate;
 
             public interface IFlush : Quorum.Build.IStage { {{samples[1]}} }
+
+            static class MoreCommands { extension(Quorum.Build.Targets.TargetCommands commands) { {{samples[2]}} } }
             """;
         build.CompileInPlaceOf(friend, samples[0], component);
         build.CompileBuild("class Build : QuorumBuild, IFlush { static int Main() => Run<Build>(); }", $"{friend}.dll");

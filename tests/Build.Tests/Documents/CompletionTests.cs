@@ -1,5 +1,3 @@
-using Quorum.Verification;
-
 namespace Build.Tests.Documents;
 
 /// <summary>What the shells offer after a Tab, from the scripts a person sources.</summary>

@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Build.Tests.BadInput;
-using Quorum.Pipeline;
+using Quorum.Build.Targets;
+using Quorum.Commands;
 
 namespace Build.Tests.Documents;
 
@@ -14,7 +15,7 @@ public sealed class DryRunTests(Ward ward)
     [
         "Bench", "Connect", "Docs", "Mutate", "Rehearse", "Test", "TestContainers", "Verify", "New", "Pack", "TestFormat", "Update",
         "TestScenarios",
-        .. Command.Of(BuildSchema.Targets, Given.Read("")).OfType<View>().Select(view => view.Name),
+        .. new TargetCommands(Given.Read("")).Of(BuildSchema.Targets).OfType<View>().Select(view => view.Name),
     ];
 
     /// <summary>These ask the base image's registry.</summary>

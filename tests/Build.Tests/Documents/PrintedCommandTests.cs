@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Build.Tests.BadInput;
 using Quorum.Foundation;
-using Quorum.Settings;
+using Quorum.Input.Settings;
 
 namespace Build.Tests.Documents;
 

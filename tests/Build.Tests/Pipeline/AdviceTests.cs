@@ -1,8 +1,13 @@
 using Quorum.Aws;
+using Quorum.Commands.Inspect;
+using Quorum.Commands.Local;
+using Quorum.Commands.Operate;
+using Quorum.Commands.Recover;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Secrets;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -26,7 +31,7 @@ public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<Deploye
         var plan = await deployment.FollowAsync(await RefusedAsync("no roll to take back", () => deployment.RollbackAsync()));
         Assert.Contains("nothing to build or push", plan.Output, StringComparison.Ordinal);
 
-        await new LocalDown(deployment.Settings, SystemClock.Instance, forget: false).RunAsync(default);
+        await new LocalDownCommand(Forget: false).RunOnAsync(deployment.Settings);
         await deployment.FollowAsync(await RefusedAsync("does not run", deployment.StatusAsync));
         var runtime = await RefusedAsync("LocalRuntime = containers", () => UpAsync("containers"));
         string[] typed = ["LocalUp", "--local-runtime", "containers"];
@@ -34,16 +39,16 @@ public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<Deploye
         Assert.Equal(HealthStatus.Green, (await deployment.StatusAsync()).Health);
 
         await deployment.FollowAsync(await RefusedAsync("Nothing was deleted", () => deployment.OnClusterAsync(
-            (context, _) => new Destroy(context, []).RunAsync(_ => false, Deployment.Quiet, default))), "Destroy");
+            (context, _) => new DestroyCommand(null, Confirm: "no").RunOnAsync(context))), "Destroy");
         Assert.Empty(await deployment.InstancesAsync("running"));
         await deployment.RunAsync(runtime.Commands(typed)[1]);
         Assert.False(Directory.Exists(deployment.Copy.LocalFolder));
 
         Task UpAsync(string nodes) =>
-            new LocalUp(deployment.Settings with { LocalRuntime = nodes }, SystemClock.Instance).RunAsync(Deployment.Quiet, default);
+            new LocalUpCommand().RunOnAsync(deployment.Settings with { LocalRuntime = nodes });
 
         Task RefreshAsync() =>
-            deployment.OnClusterAsync((context, cluster) => new RefreshInstances(context, cluster).RunAsync(Deployment.Quiet, default));
+            deployment.OnClusterAsync((context, cluster) => new RefreshInstancesCommand().RollOnAsync(context, cluster));
     }
 
     [Theory]
@@ -65,7 +70,7 @@ public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<Deploye
         async Task LookAsync()
         {
             await _shared.StatusAsync();
-            await _shared.OnClusterAsync((context, there) => new Verify(context, there).RunAsync(write: true, Deployment.Quiet, default));
+            await _shared.OnClusterAsync((context, there) => new VerifyCommand().RunOnAsync(context, there));
         }
     }
 
@@ -132,7 +137,7 @@ public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<Deploye
     public async Task Curl_ForbiddenPath_PrintsOneThatAnswers()
     {
         var refused = await RefusedAsync(
-            "403", () => _shared.OnClusterAsync((_, there) => new Curl(there).RunAsync("/books/_search", default)));
+            "403", () => _shared.OnClusterAsync((_, there) => CommandCalls.CurlAsync(there, "/books/_search")));
         Assert.Contains("es-a1", (await _shared.FollowAsync(refused)).Output, StringComparison.Ordinal);
     }
 
@@ -144,7 +149,7 @@ public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<Deploye
         await DrillAsync();
 
         Task DrillAsync() =>
-            _shared.OnClusterAsync((context, there) => new RestoreDrill(context, there, "late").RunAsync(Deployment.Quiet, default));
+            _shared.OnClusterAsync((context, there) => new RestoreDrillCommand("late").RunOnAsync(context, there));
     }
 
     [Fact]
@@ -177,7 +182,7 @@ public sealed class AdviceTests(DeployedCluster cluster) : IClassFixture<Deploye
     }
 
     private static Task RotateAsync(Deployment deployment) =>
-        deployment.OnClusterAsync((context, there) => new RotateSecrets(context, there).RunAsync(Deployment.Quiet, default));
+        deployment.OnClusterAsync((context, there) => new RotateSecretsCommand().RollOnAsync(context, there));
 
     private static async Task<StageException> RefusedAsync(string words, Func<Task> command)
     {

@@ -1,7 +1,11 @@
 using Build.Tests.Documents;
+using Quorum.Commands.Inspect;
+using Quorum.Commands.Operate;
+using Quorum.Features.Smoke;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Secrets;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -44,7 +48,7 @@ public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<Deploye
         var key = await before.KeyAsync("filebeat");
 
         await _deployment.OnClusterAsync(
-            (context, found) => new RotateSecrets(context, found).RunAsync(Deployment.Quiet, default),
+            (context, found) => new RotateSecretsCommand().RollOnAsync(context, found),
             _deployment.Settings with { ClientsRestarted = true });
 
         using var after = await Logins.OfAsync(_deployment);
@@ -75,7 +79,7 @@ public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<Deploye
 
         var byHand = new CurlRequest(HttpMethod.Post, "/_security/api_key", """{"name":"by-hand"}"""u8.ToArray());
         await RefusedAsync(_deployment.OnClusterAsync(
-            async (_, found) => await new Curl(found).ReadAsync(byHand, await found.LoginAsync(ClusterUse.Admin, default), default),
+            async (_, found) => await new CurlClient(found).ReadAsync(byHand, await found.LoginAsync(ClusterUse.Admin, default), default),
             _deployment.By(ByCommands)));
 
         await logins.RunAsync([.. shipper, "--shipper-indices", "second", .. ByCommands]);
@@ -119,7 +123,7 @@ public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<Deploye
 
         var later = DateTimeOffset.UtcNow.AddDays(70);
         var smoke = await _deployment.OnClusterAsync(async (_, found) =>
-            await Smoke.KeyExpiry.WarningsAsync(await found.ClientAsync(ClusterUse.Smoke, default), later, default));
+            await KeyExpiry.WarningsAsync(await found.ClientAsync(ClusterUse.Smoke, default), later, default));
         Assert.Matches("the API key of news expires on .*Application --application-name news --login-action rotate", Assert.Single(smoke));
 
         await logins.StatusAsync(await logins.SuperuserAsync(), "DELETE /_security/api_key", new { name = "news-a" });

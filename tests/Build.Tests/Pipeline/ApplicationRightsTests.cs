@@ -2,9 +2,13 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Build.Tests.Documents;
 using Quorum.Applications;
-using Quorum.Declarations;
+using Quorum.Cluster.Declarations;
+using Quorum.Commands.Inspect;
+using Quorum.Commands.Operate;
+using Quorum.Features.Declarations;
 using Quorum.Foundation;
 using Quorum.Secrets;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -93,7 +97,7 @@ public sealed class ApplicationRightsTests(DeployedCluster cluster) : IClassFixt
     private Task<StageOutcome> RunAsync(string[] command)
     {
         var request = AccountRequest.Read(AccountKind.Application, command[2], null, null, Page.Given(command, "ApplicationRights"));
-        return _deployment.OnClusterAsync((context, found) => new Application(context, found, request, _ => { }).RunAsync(default));
+        return _deployment.OnClusterAsync((context, found) => LoginCommand.For(request).RunOnAsync(context, found));
     }
 
     private Task<StageOutcome> DeclareAsync(string users)
@@ -107,7 +111,7 @@ public sealed class ApplicationRightsTests(DeployedCluster cluster) : IClassFixt
     private async Task<StageOutcome> VerifyAsync()
     {
         var run = await _deployment.OnClusterAsync(
-            (context, found) => new Verify(context, found).RunAsync(write: true, Deployment.Quiet, default));
+            (context, found) => new VerifyCommand().RunOnAsync(context, found));
         return run.Outcome;
     }
 }

@@ -6,6 +6,8 @@ using Build.Tests.BadInput;
 using Build.Tests.Documents;
 using Quorum.Applications;
 using Quorum.Aws;
+using Quorum.Commands.Inspect;
+using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Secrets;
@@ -134,7 +136,7 @@ public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<De
         Assert.Contains("hello from", await task.RunAsync("node", "hello.mjs"));
         var ssm = _deployment.Settings with { Access = "ssm" };
         Assert.Contains(
-            "https.crt", await _deployment.OnClusterAsync((_, each) => new Curl(each).RunAsync("_ssl/certificates", default), ssm));
+            "https.crt", await _deployment.OnClusterAsync((_, each) => CommandCalls.CurlAsync(each, "_ssl/certificates"), ssm));
         Assert.Empty(_deployment.FilesWith(["PRIVATE KEY"]));
     }
 
@@ -152,7 +154,7 @@ public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<De
         var request = AccountRequest.Read(
             Enum.Parse<AccountKind>(command[0]), command[2], Page.Given(command, "LoginAction"), Page.Given(command, "ReaderIndices"));
         return _deployment.OnClusterAsync(
-            (context, provisioned) => new Application(context, provisioned, request, _ => { }).RunAsync(default), _deployment.By(command));
+            (context, provisioned) => LoginCommand.For(request).RunOnAsync(context, provisioned), _deployment.By(command));
     }
 
     /// <summary>One request by the line that Connect prints.</summary>
@@ -161,7 +163,8 @@ public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<De
         using var end = new CancellationTokenSource();
         var printed = new TaskCompletionSource<string[]>(TaskCreationOptions.RunContinuationsAsynchronously);
         var connect = _deployment.OnClusterAsync(
-            (context, found) => new Connect(context, found, $"{RepositoryCopy.FreePort()}", command[2], Say).RunAsync(end.Token),
+            (context, found) => new ConnectCommand($"{RepositoryCopy.FreePort()}", command[2]).RunOnAsync(
+                context, found, say: Say, cancellation: end.Token),
             _deployment.By(command));
         await await Task.WhenAny(connect, printed.Task);
         var curl = await ProcessRun.RunAsync(ProcessRun.Start("curl", _deployment.Copy.Root, [.. await printed.Task, .. more], null));

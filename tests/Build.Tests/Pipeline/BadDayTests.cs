@@ -2,9 +2,12 @@ using Amazon.ECS.Model;
 using Build.Tests;
 using Build.Tests.Documents;
 using Quorum.Aws;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Local;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Rollout;
+using Quorum.Testing;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Pipeline.Tests;
@@ -29,7 +32,7 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         await _deployment.ConfigureAsync("54mb");
         await _deployment.StrikeAsync("es-c1", "cut");
         await _deployment.UntilAsync(status => !Deployment.Slot(status, "es-c1").InCluster);
-        var plan = await _deployment.OnClusterAsync((context, _) => new Plan(context).RunAsync(null, default));
+        var plan = await _deployment.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync(null, default));
         Assert.Contains("blocked now by", plan.Roll, StringComparison.Ordinal);
         Assert.Contains("es-c1", plan.Roll, StringComparison.Ordinal);
 
@@ -67,7 +70,7 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         var status = await _deployment.OnClusterAsync((_, cluster) => cluster.StatusAsync(default), ssm);
         Assert.Equal(2, status.Zones.SelectMany(zone => zone.Slots).Count(slot => slot.InCluster));
         var plan = await _deployment.OnClusterAsync(
-            (context, _) => new Plan(context).RunAsync(null, default), ssm);
+            (context, _) => new DeploymentPlanner(context).MakeAsync(null, default), ssm);
         Assert.Contains($"es-{lost[^1]}1", plan.Roll, StringComparison.Ordinal);
         Assert.Contains("quorum:slot", (await _deployment.LastAskedAsync()).Tags.Select(tag => tag.Key));
 
@@ -95,12 +98,12 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         Assert.Contains("disk-below-low-watermark: es-a1 uses 97 %", full.Message, StringComparison.Ordinal);
         var larger = _deployment.By(page.Take("./build.sh Plan --profile prod --volume-size 1000"));
         var plan = await _deployment.OnClusterAsync(
-            (context, _) => new Plan(context).RunAsync(null, default), larger);
+            (context, _) => new DeploymentPlanner(context).MakeAsync(null, default), larger);
         Assert.Contains("to change", plan.Infra, StringComparison.Ordinal);
         var tasks = await _deployment.TasksAsync();
         var provision = _deployment.By(page.Take("./build.sh ProvisionInfra --profile prod --volume-size 1000"));
         using (var context = new StageContext(provision, SystemClock.Instance))
-            await new ProvisionInfra(context).RunAsync(Deployment.Quiet, default);
+            await new ProvisionInfraCommand().RunOnAsync(context);
         // As the page says: a volume never shrinks.
         var smaller = await Assert.ThrowsAsync<StageException>(() => _deployment.DeployAsync());
         Assert.Contains("es-a1 has 1000 GiB, the settings ask for 100", smaller.Message, StringComparison.Ordinal);
@@ -159,19 +162,19 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
     {
         var page = new Page(Folder + "lost-state.md");
         await using var deployment = new Deployment(slotsPerZone: 1);
-        var up = new LocalUp(deployment.Settings, SystemClock.Instance);
-        await up.RunAsync(Deployment.Quiet, default);
+        var up = new LocalUpCommand();
+        await up.RunOnAsync(deployment.Settings);
         await ProcessRun.KillAsync(deployment.Copy.CloudPid!.Value);
 
         var folder = Path.Combine(deployment.Copy.LocalFolder, "state");
         Directory.CreateDirectory(folder); // nothing was changed yet, so nothing was kept
         await File.WriteAllTextAsync(Path.Combine(folder, "journal"), "{");
-        var damaged = await Assert.ThrowsAsync<StageException>(() => up.RunAsync(Deployment.Quiet, default));
+        var damaged = await Assert.ThrowsAsync<StageException>(() => up.RunOnAsync(deployment.Settings));
         Assert.Contains("state/journal is damaged", damaged.Message, StringComparison.Ordinal);
         await deployment.FollowAsync(damaged, "LocalUp");
         Assert.NotEmpty(Directory.GetFiles(folder, "journal.damaged-*"));
         page.Take("./build.sh LocalDown --forget");
-        await new LocalDown(deployment.Settings, SystemClock.Instance, forget: true).RunAsync(default);
+        await new LocalDownCommand(Forget: true).RunOnAsync(deployment.Settings);
         Assert.False(Directory.Exists(deployment.Copy.LocalFolder));
         Assert.Empty(page.NotRun);
     }

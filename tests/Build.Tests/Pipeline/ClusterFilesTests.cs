@@ -1,6 +1,11 @@
 using Build.Tests;
-using Quorum.Declarations;
+using Quorum.Cluster.Declarations;
+using Quorum.Commands;
+using Quorum.Commands.Operate;
+using Quorum.Commands.Repository;
+using Quorum.Features.Declarations;
 using Quorum.Foundation;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -148,7 +153,7 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
         Put(null);
         await ApplyAsync();
         var request = Applications.AccountRequest.Read(Applications.AccountKind.Reader, "ann", "remove");
-        await _deployment.OnClusterAsync((context, found) => new Application(context, found, request, _ => { }).RunAsync(default));
+        await _deployment.OnClusterAsync((context, found) => LoginCommand.For(request).RunOnAsync(context, found));
         Assert.Null(await LoginAsync());
 
         Task<string?> LoginAsync() =>
@@ -202,7 +207,8 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
         // The seven pipelines of rally say that Fleet manages them.
         Assert.Equal((byHand.Count - 7, StageResult.Unchanged), (plan.Length, again.Result));
 
-        Task<StageOutcome> ExportAsync() => _deployment.OnClusterAsync((context, _) => ExportCommand.ExportAsync(context, true, default));
+        Task<StageOutcome> ExportAsync() =>
+            _deployment.OnClusterAsync((context, _) => new SingleRun(context).RunAsync(new ExportCommand(), default));
     }
 
     [Fact]

@@ -2,8 +2,12 @@ using System.Net;
 using System.Text.Json;
 using Build.Tests.Documents;
 using Quorum.Aws;
+using Quorum.Cluster.Declarations;
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
 using Quorum.Foundation;
 using Quorum.Secrets;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -35,7 +39,7 @@ public sealed class ClusterFolderTests : IAsyncDisposable
     {
         Write(Events, "{}");
         using var context = new StageContext(_deployment.Settings, SystemClock.Instance);
-        var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImage(context).RunAsync(Deployment.Quiet, default));
+        var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().RunOnAsync(context));
         Assert.StartsWith($"{Events} line 1: index template events has no index_patterns", refused.Message);
 
         Write(Events, """{"index_patterns": "events"}""");
@@ -114,7 +118,7 @@ public sealed class ClusterFolderTests : IAsyncDisposable
         Write("cluster/roles/intern.yml", "cluster: [monitor]");
         Write("cluster/users.yml", _page.Files["cluster/users.yml"] + "bob: {roles: [watcher], initial_password: 'ssm:secrets/bob'}");
         Assert.Contains("update role watcher: it was changed in the cluster\n    cluster: all → monitor\n", (await PlanAsync()).Declared);
-        var compared = await _deployment.OnClusterAsync((context, _) => new Plan(context).RunAsync("artifacts/plan.json", default));
+        var compared = await _deployment.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync("artifacts/plan.json", default));
         Assert.Equal(("create role intern\ncreate user bob\n", true), (compared.Declared, compared.Changes));
         Assert.Contains("secrets/bob is missing", (await Assert.ThrowsAsync<StageException>(DeployAsync)).Message);
 
@@ -135,7 +139,7 @@ public sealed class ClusterFolderTests : IAsyncDisposable
         Assert.DoesNotContain("warning", plan.Image);
 
         Write("artifacts/plan.json", JsonSerializer.Serialize(plan.Kept, PlanJson.Default.KeptPlan));
-        var compared = await _deployment.OnClusterAsync((context, _) => new Plan(context).RunAsync("artifacts/plan.json", default));
+        var compared = await _deployment.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync("artifacts/plan.json", default));
         Assert.StartsWith("warning: ", compared.Declared);
         Assert.False(compared.Changes);
     }
@@ -158,7 +162,7 @@ public sealed class ClusterFolderTests : IAsyncDisposable
 
     private async Task<StageOutcome> DeployAsync() => (await _deployment.DeployAsync()).Outcomes["RollService"];
 
-    private Task<DeploymentPlan> PlanAsync() => _deployment.OnClusterAsync((context, _) => new Plan(context).RunAsync(null, default));
+    private Task<DeploymentPlan> PlanAsync() => _deployment.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync(null, default));
 
     private async Task PutAsync(string path, string body)
     {

@@ -2,10 +2,16 @@ using System.Text.Json.Nodes;
 using Build.Tests.BadInput;
 using Build.Tests.Documents;
 using Quorum.Aws;
+using Quorum.Build.Targets;
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Inspect;
+using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Reporting;
 using Quorum.Rollout;
 using Quorum.Settings;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -15,8 +21,12 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
     private static readonly string[] ReadingVerbs =
         ["Get", "Describe", "List", "BatchGet", "BatchCheck", "Filter", "AssumeRole", "Decrypt"];
 
+    // A nested one only adapts the arguments of a released class.
     private static readonly Type[] Types =
-        [.. typeof(Command).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Command)) && !type.IsAbstract)];
+    [
+        .. typeof(Command).Assembly.GetTypes()
+            .Where(type => type.IsSubclassOf(typeof(Command)) && type is { IsAbstract: false, IsNested: false }),
+    ];
 
     private readonly Deployment _deployment = library.Deployment;
 
@@ -27,7 +37,7 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
         var targets = product.GetInterfaces().Prepend(product).SelectMany(type => type.GetProperties())
             .Where(property => property.PropertyType.Name == "Target")
             .Select(property => property.Name);
-        var commands = Command.Of(targets, Given.Read(""));
+        var commands = new TargetCommands(Given.Read("")).Of(targets);
 
         // Deploy only names other targets, and Docs runs before there are settings.
         Assert.Equal(["Deploy", "Docs"], targets.Except(commands.Select(command => command.Name)).Order());
@@ -42,6 +52,26 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
                 ? typeof(bool)
                 : typeof(string),
             option.ParameterType));
+
+    /// <summary>The compiler checks that a parameter exists. This checks that each option gets the one of its name.</summary>
+    [Fact]
+    public void Option_OfEveryCommand_HasTheValueOfItsOwnParameter()
+    {
+        var options = from type in Types
+                      from option in type.GetConstructors().Single().GetParameters()
+                      where option.Name != BuildShape.Root
+                      select (Command: type, Name: option.Name!, IsSwitch: option.ParameterType == typeof(bool));
+
+        Assert.All(options, option =>
+        {
+            string[] values = option.IsSwitch ? ["true", "false"] : ["one", "two"];
+            foreach (var value in values)
+            {
+                var command = CommandOf(option.Command, Given.Read($"--{option.Name} {value}"));
+                Assert.Equal(value, $"{option.Command.GetProperty(option.Name)!.GetValue(command)}", ignoreCase: true);
+            }
+        });
+    }
 
     [Fact]
     public async Task Command_ThatChangesSomethingBesideAHeldLock_IsRefusedAndWritesNothing()
@@ -114,7 +144,8 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
 
         foreach (var command in Examples().Where(ActsOnTheCluster))
         {
-            await using var runner = new CommandRunner(given, [command], console, console) { DryRun = true };
+            var display = new ConsoleDisplay(console, console);
+            await using var runner = new CommandRunner(given, SystemClock.Instance, [command], display) { DryRun = true };
             // Some refuse their example, which does not matter here.
             _ = await Record.ExceptionAsync(() => runner.RunAsync(command, default));
             runtimes[command.Name] = runner.Context.Settings.LocalRuntime;
@@ -161,16 +192,20 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
     private List<Command> Examples() =>
     [
         .. from type in Types
-           let bare = Command.Of(type, Given.Read(""))
+           let bare = CommandOf(type, Given.Read(""))
            let input = Given.Read($"{bare.Name} {bare.Example}".TrimEnd()) with { Root = _deployment.Copy.Root }
-           select input.Problems.Count == 0 ? Command.Of(type, input) : throw new InputException(input.Problems),
+           select input.Problems.Count == 0 ? CommandOf(type, input) : throw new InputException(input.Problems),
     ];
+
+    private static Command CommandOf(Type type, BuildInput input) =>
+        new TargetCommands(input).Of(Given.Build.Targets).Single(command => command.GetType() == type);
 
     private async Task RunAsync(Command command, QuorumSettings? settings = null, bool dryRun = false)
     {
         command.Check();
         var console = Terminal.Create(TextWriter.Null, redirected: true, _ => null);
-        await using var runner = new CommandRunner(settings ?? _deployment.Settings, [command], console, console) { DryRun = dryRun };
+        var display = new ConsoleDisplay(console, console);
+        await using var runner = new CommandRunner(settings ?? _deployment.Settings, SystemClock.Instance, [command], display) { DryRun = dryRun };
         using var interrupt = new CancellationTokenSource();
         var run = runner.RunAsync(command, interrupt.Token);
         // Kibana runs until Ctrl+C. It writes this file when its port is open.
@@ -221,7 +256,8 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
             await Deployment.CreateIndexAsync("books");
             using var http = await Deployment.HttpAsync();
             await http.GetStringAsync("_cluster/health/books?wait_for_status=green&timeout=90s");
-            await Deployment.OnClusterAsync((context, cluster) => new Snapshot(context, cluster).RunAsync(Deployment.Quiet, default));
+            await Deployment.OnClusterAsync(
+                (context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
         }
 
         public ValueTask DisposeAsync() => Deployment.DisposeAsync();

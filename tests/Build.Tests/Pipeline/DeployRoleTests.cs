@@ -3,10 +3,14 @@ using Amazon.SimpleSystemsManagement.Model;
 using Build.Tests.Aws;
 using Quorum.ApiModels;
 using Quorum.Aws;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Inspect;
+using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.LocalCloud.Iam;
 using Quorum.Settings;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -209,10 +213,11 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
             var (second, rolled) = await deployment.DeployAsync(ssm);
             await deployment.RollbackAsync();
             await deployment.SmokeAsync(ssm);
-            await deployment.OnClusterAsync((context, cluster) => new Snapshot(context, cluster).RunAsync(Deployment.Quiet, default));
             await deployment.OnClusterAsync(
-                (context, cluster) => new Verify(context, cluster).RunAsync(write: true, Deployment.Quiet, default));
-            await deployment.OnClusterAsync((context, cluster) => new RotateSecrets(context, cluster).RunAsync(Deployment.Quiet, default));
+                (context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
+            await deployment.OnClusterAsync(
+                (context, cluster) => new VerifyCommand().RunOnAsync(context, cluster));
+            await deployment.OnClusterAsync((context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster));
             await RefreshAsync(deployment);
             Calls = await RecordedAsync(deployment);
             using (var aws = new AwsClients(deployment.Settings))
@@ -247,15 +252,15 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
             await deployment.OnClusterAsync((_, cluster) => cluster.LogsAsync("es-a1", default));
             await new EcsClusterReader(context.Aws.Ecs, "quorum-test").NewestRevisionsAsync("quorum-test-es-a1", 2, default);
             await deployment.SilenceAgentAsync("es-b1");
-            await new Destroy(context, []).RunAsync(_ => true, Deployment.Quiet, default);
+            await new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context);
         }
 
         private static async Task RefreshAsync(Deployment deployment)
         {
             var settings = deployment.Settings.WithInfraOptions("amiId=ami-0fedcba9876543210");
             using var context = new StageContext(settings, SystemClock.Instance);
-            var infra = await new ProvisionInfra(context).RunAsync(Deployment.Quiet, default);
-            await new RefreshInstances(context, infra.Value.Cluster).RunAsync(Deployment.Quiet, default);
+            var infra = await new ProvisionInfraCommand().RunOnAsync(context);
+            await new RefreshInstancesCommand().RollOnAsync(context, infra.Value.Cluster);
         }
 
         // What roles called is their own affair: the execution role's in the preflight.

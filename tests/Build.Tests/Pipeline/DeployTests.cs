@@ -4,10 +4,12 @@ using Build.Tests;
 using Build.Tests.Aws;
 using Build.Tests.Documents;
 using Quorum.Aws;
+using Quorum.Commands.Deploy;
 using Quorum.Foundation;
 using Quorum.Local;
 using Quorum.Roll;
 using Quorum.Rollout;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -25,7 +27,7 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
         Assert.All(
             ["LocalUp", "BuildImage", "PushToEcr", "ProvisionInfra", "RollService"],
             stage => Assert.Equal(StageResult.Changed, first[stage].Result));
-        Assert.Contains(first["SmokeTestCluster"].Next, line => line == Curl.Example);
+        Assert.Contains(first["SmokeTestCluster"].Next, line => line == "./build.sh Curl /_cat/nodes");
         var tasks = await deployment.TasksAsync();
         Assert.Equal(6, tasks.Count);
 
@@ -148,11 +150,11 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
         using (var context = new StageContext(_deployment.Settings with { AccountId = "111111111111" }, SystemClock.Instance))
         {
             const string wrong = "Nothing was changed yet: account: the credentials are of 000000000000, DeployAccount is 111111111111";
-            var built = await new BuildImage(context).RunAsync(Deployment.Quiet, default);
+            var built = await new BuildImageCommand().RunOnAsync(context);
             foreach (var stage in (Func<Task>[])
                 [
-                    () => new PushToEcr(context, built.Value).RunAsync(Deployment.Quiet, default),
-                    () => new ProvisionInfra(context).RunAsync(Deployment.Quiet, default),
+                    () => new PushToEcrCommand().RunOnAsync(context, built.Value),
+                    () => new ProvisionInfraCommand().RunOnAsync(context),
                 ])
                 Assert.StartsWith(wrong, (await Assert.ThrowsAsync<StageException>(stage)).Message, StringComparison.Ordinal);
         }
@@ -165,7 +167,7 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
             const string key = "/quorum/quorum-test/tls/1/es-a1/key";
             using var aws = new AwsClients(_deployment.Settings);
             await aws.Ssm.DeleteParameterAsync(new DeleteParameterRequest { Name = key });
-            var secret = await Assert.ThrowsAsync<StageException>(() => roll.RunAsync(Deployment.Quiet, default));
+            var secret = await Assert.ThrowsAsync<StageException>(() => roll());
             Assert.Contains($"secrets: {key} (QUORUM_TLS_KEY of es-a1) does not exist", secret.Message, StringComparison.Ordinal);
             Assert.Contains("--skip-rules secrets", secret.WayOut, StringComparison.Ordinal);
             Assert.Equal(tasks, await _deployment.TasksAsync());
@@ -175,7 +177,7 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
         // succeeds.
         using (var context = new StageContext(_deployment.Settings with { SkipRules = ["secrets"] }, SystemClock.Instance))
         {
-            var (outcome, _) = await (await ReadyToRollAsync(context)).RunAsync(Deployment.Quiet, default);
+            var (outcome, _) = await (await ReadyToRollAsync(context))();
             Assert.Equal(StageResult.Changed, outcome.Result);
             Assert.Equal(
                 "hold: execution-role, image, log-stream; not checked: kms-key, bastion; left out by name: secrets",
@@ -189,9 +191,8 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
         var before = await _deployment.TasksAsync();
         // The check before the roll would find it out as well; an image can also be gone later, or for the instances alone.
         var ended = await Assert.ThrowsAsync<RollEndedException>(() => _deployment.OnClusterAsync(
-            (context, cluster) => new RollService(
-                context, cluster, new($"127.0.0.1:{_deployment.Copy.Port}/quorum/elasticsearch", "", $"sha256:{new string('0', 64)}"))
-                .RunAsync(Deployment.Quiet, default),
+            (context, cluster) => new RollServiceCommand().RunOnAsync(
+                context, cluster, new($"127.0.0.1:{_deployment.Copy.Port}/quorum/elasticsearch", "", $"sha256:{new string('0', 64)}")),
             _deployment.Settings with { SkipRules = ["image"] }));
         Assert.Contains("es-a1, es-b1, es-c1: CannotPullContainerError", ended.Message, StringComparison.Ordinal);
         Assert.Contains("./build.sh Verify", ended.WayOut, StringComparison.Ordinal);
@@ -247,12 +248,12 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
         }
     }
 
-    private static async Task<RollService> ReadyToRollAsync(StageContext context)
+    private static async Task<Func<Task<StageRun<RolledCluster>>>> ReadyToRollAsync(StageContext context)
     {
-        var built = await new BuildImage(context).RunAsync(Deployment.Quiet, default);
-        var pushed = await new PushToEcr(context, built.Value).RunAsync(Deployment.Quiet, default);
-        var infra = await new ProvisionInfra(context).RunAsync(Deployment.Quiet, default);
-        return new RollService(context, infra.Value.Cluster, pushed.Value);
+        var built = await new BuildImageCommand().RunOnAsync(context);
+        var pushed = await new PushToEcrCommand().RunOnAsync(context, built.Value);
+        var infra = await new ProvisionInfraCommand().RunOnAsync(context);
+        return () => new RollServiceCommand().RunOnAsync(context, infra.Value.Cluster, pushed.Value);
     }
 
     private static string Fact(StageOutcome outcome, string name) => outcome.Facts.First(fact => fact.Key == name).Value;

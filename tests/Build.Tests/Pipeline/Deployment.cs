@@ -4,11 +4,13 @@ using Build.Tests.BadInput;
 using Build.Tests.Documents;
 using Quorum.Access;
 using Quorum.Aws;
+using Quorum.Commands.Recover;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Smoke;
+using Quorum.Testing;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Pipeline.Tests;
@@ -66,9 +68,8 @@ internal sealed class Deployment : IAsyncDisposable
             lock (Said) Said.Add($"{step.Item}: {step.State}");
         });
         var outcomes = new Dictionary<string, StageOutcome>();
-        var deployment = new Pipeline.Deployment(
-            settings ?? Settings, SystemClock.Instance, outcome => outcomes.Add(outcome.Stage, outcome));
-        var rolled = await deployment.RunAsync(progress, default);
+        var rolled = await CommandCalls.DeployAsync(
+            settings ?? Settings, SystemClock.Instance, outcome => outcomes.Add(outcome.Stage, outcome), progress);
         return (outcomes, rolled);
     }
 
@@ -80,10 +81,10 @@ internal sealed class Deployment : IAsyncDisposable
     }
 
     public Task<StageRun<RolledCluster>> RollbackAsync(QuorumSettings? settings = null) =>
-        OnClusterAsync((context, cluster) => new Rollback(context, cluster).RunAsync(Quiet, default), settings);
+        OnClusterAsync((context, cluster) => new RollbackCommand(EcsAlone: false).RollOnAsync(context, cluster), settings);
 
     public Task<StageRun<SmokeResult>> SmokeAsync(QuorumSettings? settings = null) =>
-        OnClusterAsync((context, cluster) => new SmokeTestCluster(context, cluster).RunAsync(Quiet, default), settings);
+        OnClusterAsync((context, cluster) => CommandCalls.SmokeAsync(context, cluster), settings);
 
     public Task<ClusterStatus> StatusAsync() => OnClusterAsync((_, cluster) => cluster.StatusAsync(default));
 

@@ -1,6 +1,11 @@
 using Build.Tests.Aws;
 using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Local;
+using Quorum.Commands.Operate;
 using Quorum.Foundation;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -36,11 +41,12 @@ public sealed class DestroyTests(DeployedCluster cluster)
     public async Task Destroy_WithFewerSlotsAndSmallerVolumesThanDeployed_KeepsEveryVolume()
     {
         await using var deployment = new Deployment(slotsPerZone: 1);
-        await new LocalUp(deployment.Settings, SystemClock.Instance).RunAsync(Deployment.Quiet, default);
+        await new LocalUpCommand().RunOnAsync(deployment.Settings);
         using (var larger = new StageContext(deployment.Settings with { SlotsPerZone = 2, VolumeSizeGiB = 200 }, SystemClock.Instance))
-            await new ProvisionInfra(larger).RunAsync(Deployment.Quiet, default);
+            await new ProvisionInfraCommand().RunOnAsync(larger);
 
-        await deployment.OnClusterAsync((context, _) => new Destroy(context, []).RunAsync(_ => true, Deployment.Quiet, default));
+        await deployment.OnClusterAsync(
+            (context, _) => new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context));
 
         Assert.Equal(6, Directory.GetDirectories(Path.Combine(deployment.Copy.LocalFolder, "volumes")).Length);
     }
@@ -50,26 +56,26 @@ public sealed class DestroyTests(DeployedCluster cluster)
     public async Task Instances_WithSilentAgents_AreDeregisteredByProvisionInfraWhenDeadAndByDestroyAnyway()
     {
         await using var deployment = new Deployment(slotsPerZone: 1);
-        await new LocalUp(deployment.Settings, SystemClock.Instance).RunAsync(Deployment.Quiet, default);
+        await new LocalUpCommand().RunOnAsync(deployment.Settings);
         using var context = new StageContext(deployment.Settings, SystemClock.Instance);
-        await new ProvisionInfra(context).RunAsync(Deployment.Quiet, default);
+        await new ProvisionInfraCommand().RunOnAsync(context);
         var dead = (await deployment.InstancesAsync("running")).Single(instance => instance.Tags.Value("quorum:slot") == "es-a1");
         await deployment.SilenceAgentAsync("es-a1");
         await deployment.SilenceAgentAsync("es-b1");
         await deployment.TerminateAsync([dead]);
 
-        var (outcome, _) = await new ProvisionInfra(context).RunAsync(Deployment.Quiet, default);
+        var (outcome, _) = await new ProvisionInfraCommand().RunOnAsync(context);
 
         Assert.EndsWith($"; deregistered the dead instance {dead.InstanceId} of es-a1", outcome.Summary, StringComparison.Ordinal);
         var registered = await context.EcsCluster.InstancesAsync(default);
         Assert.Equal(["es-a1", "es-b1", "es-c1"], registered.Select(EcsClusterReader.SlotOf).Order(StringComparer.Ordinal));
-        await new Destroy(context, []).RunAsync(_ => true, Deployment.Quiet, default);
+        await new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context);
         Assert.Empty(await deployment.InstancesAsync("running"));
     }
 
     private async Task<StageOutcome> DestroyAsync(params string[] named)
     {
         using var context = new StageContext(_deployment.Settings, SystemClock.Instance);
-        return await new Destroy(context, named).RunAsync(_ => true, Deployment.Quiet, default);
+        return await new DestroyCommand(string.Join('+', named), Confirm: context.Settings.ClusterName).RunOnAsync(context);
     }
 }

@@ -1,4 +1,7 @@
+using Quorum.Commands.Operate;
+using Quorum.Commands.Recover;
 using Quorum.Foundation;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -15,7 +18,7 @@ public sealed class DrillRunTests(DeployedCluster cluster) : IClassFixture<Deplo
     {
         var before = await _deployment.TasksAsync();
         var (outcome, result) = await _deployment.OnClusterAsync(
-            (context, cluster) => new Drill(context, kind, null).RunAsync(cluster, Deployment.Quiet, default));
+            (context, cluster) => new DrillCommand(kind, null, WriteProbe: true).RunOnAsync(context, cluster));
         Assert.True(result.Proof.Proved, outcome.Summary);
         Assert.Contains("restarted", result.Noticed);
         Assert.True(result.Proof.MostZonesDown <= 1, outcome.Summary);
@@ -34,7 +37,7 @@ public sealed class DrillRunTests(DeployedCluster cluster) : IClassFixture<Deplo
         await client.CreateIndexAsync("solo", shards: 3, replicas: 0, default);
 
         var refused = await Assert.ThrowsAsync<StageException>(() => _deployment.OnClusterAsync(
-            (context, cluster) => new Drill(context, "node", "es-b1").RunAsync(cluster, Deployment.Quiet, default)));
+            (context, cluster) => new DrillCommand("node", "es-b1", WriteProbe: true).RunOnAsync(context, cluster)));
 
         Assert.Contains("[solo]", refused.Message);
         Assert.Contains("no replica", refused.Message);
@@ -46,7 +49,7 @@ public sealed class DrillRunTests(DeployedCluster cluster) : IClassFixture<Deplo
     public void Drill_UnknownKind_NamesThoseThatThereAre()
     {
         using var context = new StageContext(_deployment.Settings, SystemClock.Instance);
-        var wrong = Assert.Throws<InputException>(() => new Drill(context, "meteor", null));
+        var wrong = Assert.Throws<InputException>(new DrillCommand("meteor", null, WriteProbe: true).Check);
         Assert.Contains("node, instance, zone, pause, disk, cut", wrong.Message);
     }
 
@@ -65,7 +68,7 @@ public sealed class DrillRunTests(DeployedCluster cluster) : IClassFixture<Deplo
         foreach (var way in ways)
         {
             var taken = await _deployment.OnClusterAsync(
-                (context, cluster) => new Snapshot(context, cluster).RunAsync(Deployment.Quiet, default), way);
+                (context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster), way);
             Assert.Contains(
                 taken.Facts, fact => fact.Key == "Repository" && fact.Value.EndsWith("verified by 3 nodes", StringComparison.Ordinal));
             var drill = await RestoreAsync("books", way);
@@ -78,7 +81,7 @@ public sealed class DrillRunTests(DeployedCluster cluster) : IClassFixture<Deplo
         await admin.DeleteIndexAsync("books", default);
 
         Task<StageOutcome> RestoreAsync(string? index, Settings.QuorumSettings way) => _deployment.OnClusterAsync(
-            (context, cluster) => new RestoreDrill(context, cluster, index).RunAsync(Deployment.Quiet, default), way);
+            (context, cluster) => new RestoreDrillCommand(index).RunOnAsync(context, cluster), way);
 
         static (StageResult, string) Told(StageOutcome outcome) => (outcome.Result, outcome.Summary);
     }

@@ -2,7 +2,11 @@ using Build.Tests;
 using Build.Tests.BadInput;
 using Build.Tests.Documents;
 using Quorum.Applications;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Inspect;
+using Quorum.Commands.Operate;
 using Quorum.Foundation;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -49,7 +53,7 @@ public sealed class FirstYearTests
         old.Copy.Configure(("VolumeSize", "200"), ("BaseImage", Page.Given(registry.Arguments, "BaseImage")!));
         await old.RunAsync(_page.Take("./build.sh PinBaseImage"));
         var plan = await old.OnClusterAsync(
-            (context, _) => new Plan(context).RunAsync(null, default), old.By(_page.Take("./build.sh Plan --profile prod")));
+            (context, _) => new DeploymentPlanner(context).MakeAsync(null, default), old.By(_page.Take("./build.sh Plan --profile prod")));
         Assert.Contains("8.17.2", plan.Roll);
         Assert.Contains("left alone: user shop", plan.Declared);
         var (outcomes, rolled) = await old.DeployAsync(old.By(_page.Take(Deploy)));
@@ -61,7 +65,7 @@ public sealed class FirstYearTests
         await using var next = new Deployment(slotsPerZone: 1);
         await next.DeployAsync(next.By(_page.Take(Deploy)));
         await old.OnClusterAsync(
-            (context, cluster) => new Snapshot(context, cluster, checksums: true).RunAsync(Deployment.Quiet, default),
+            (context, cluster) => new SnapshotCommand(SnapshotChecksums: true).RunOnAsync(context, cluster),
             old.By(_page.Take("./build.sh Snapshot --profile prod --snapshot-checksums")));
 
         // Here a folder plays the bucket.
@@ -77,14 +81,14 @@ public sealed class FirstYearTests
     }
 
     private Task<string> CurlAsync(Deployment deployment, string path) => deployment.OnClusterAsync(
-        (_, cluster) => new Curl(cluster).RunAsync(_page.Take($"./build.sh Curl \"{path}\" --profile prod")[1], default));
+        (_, cluster) => CommandCalls.CurlAsync(cluster, _page.Take($"./build.sh Curl \"{path}\" --profile prod")[1]));
 
     private static async Task LoginAsync(Deployment deployment, string[] given)
     {
         var request = AccountRequest.Read(
             Enum.Parse<AccountKind>(given[0]), given[2], Page.Given(given, "LoginAction"), Page.Given(given, "ReaderIndices"));
         var outcome = await deployment.OnClusterAsync(
-            (context, cluster) => new Application(context, cluster, request, _ => { }).RunAsync(default));
+            (context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
         Assert.Equal(StageResult.Changed, outcome.Result);
     }
 
@@ -95,7 +99,7 @@ public sealed class FirstYearTests
         var (port, words) = (RepositoryCopy.FreePort(), request.Split(' '));
         var token = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var connect = deployment.OnClusterAsync(
-            (context, cluster) => new Connect(context, cluster, $"{port}", account, Say).RunAsync(end.Token));
+            (context, cluster) => new ConnectCommand($"{port}", account).RunOnAsync(context, cluster, say: Say, cancellation: end.Token));
         await await Task.WhenAny(connect, token.Task);
         string[] body = words is [_, _, var json] ? ["-H", "Content-Type: application/json", "-d", json] : [];
         string[] arguments = ["--fail-with-body", "-K", await token.Task, "-X", words[0], $"http://127.0.0.1:{port}{words[1]}", .. body];

@@ -5,6 +5,10 @@ using Build.Tests.BadInput;
 using Quorum.ApiModels;
 using Quorum.Applications;
 using Quorum.Aws;
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Inspect;
+using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Secrets;
 using Quorum.Settings;
@@ -50,7 +54,7 @@ public sealed class KibanaTests : IAsyncDisposable
         Assert.False((await _deployment.PlanAsync()).Changes);
 
         await _deployment.UntilAlarmAsync("kibana", "OK");
-        await _deployment.OnClusterAsync((context, cluster) => new Snapshot(context, cluster).RunAsync(Deployment.Quiet, default));
+        await _deployment.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
         await _deployment.OnClusterAsync(async (_, cluster) =>
         {
             await cluster.Kibana!.AddTokenAsync(default);
@@ -93,7 +97,8 @@ public sealed class KibanaTests : IAsyncDisposable
         await RequireDeployRoleMayAsync();
 
         await FailAsync();
-        await _deployment.OnClusterAsync((context, _) => new Destroy(context, []).RunAsync(_ => true, Deployment.Quiet, default));
+        await _deployment.OnClusterAsync(
+            (context, _) => new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context));
         Assert.IsType<Amazon.ECS.Model.ClusterNotFoundException>((await Assert.ThrowsAnyAsync<Exception>(TasksAsync)).InnerException);
         Assert.Equal(now.Keys, (await SecretsAsync()).Keys);
         ApiModelTests.AssertNone(requests.All.SelectMany(sent => ApiModel.Of(sent.Service).Problems(sent.Operation, sent.Request)));
@@ -125,13 +130,13 @@ public sealed class KibanaTests : IAsyncDisposable
         var role = await TunnelScenarioTests.AssumeAsync(administrator);
         using var workflow = new StageContext(settings, SystemClock.Instance) { Aws = new(settings) { Role = role } };
 
-        var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImage(workflow).RunAsync(Deployment.Quiet, default));
+        var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().RunOnAsync(workflow));
         Assert.Contains("ProvisionInfra", refused.WayOut);
 
-        var infra = (await new ProvisionInfra(administrator).RunAsync(Deployment.Quiet, default)).Value.Cluster.Infra;
-        var built = (await new BuildImage(workflow).RunAsync(Deployment.Quiet, default)).Value;
-        var pushed = (await new PushToEcr(workflow, built).RunAsync(Deployment.Quiet, default)).Value;
-        var rolled = await new RollService(workflow, new(workflow, infra), pushed).RunAsync(Deployment.Quiet, default);
+        var infra = (await new ProvisionInfraCommand().RunOnAsync(administrator)).Value.Cluster.Infra;
+        var built = (await new BuildImageCommand().RunOnAsync(workflow)).Value;
+        var pushed = (await new PushToEcrCommand().RunOnAsync(workflow, built)).Value;
+        var rolled = await new RollServiceCommand().RunOnAsync(workflow, new(workflow, infra), pushed);
         Assert.EndsWith("Kibana: 8.17.2 started", rolled.Outcome.Summary);
     }
 
@@ -215,10 +220,10 @@ public sealed class KibanaTests : IAsyncDisposable
         _deployment.Settings with { ElasticsearchVersion = version, BaseImage = QuorumSettings.OfficialImages + version };
 
     private Task<StageRun<RolledCluster>> RotateSecretsAsync() =>
-        _deployment.OnClusterAsync((context, cluster) => new RotateSecrets(context, cluster).RunAsync(Deployment.Quiet, default));
+        _deployment.OnClusterAsync((context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster));
 
     private Task<StageOutcome> LetInAsync(AccountRequest request) =>
-        _deployment.OnClusterAsync((context, cluster) => new Application(context, cluster, request, _ => { }).RunAsync(default));
+        _deployment.OnClusterAsync((context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
 
     private Task<string> LogInAsync(string account) => OpenAsync(account, async http =>
     {
@@ -233,7 +238,8 @@ public sealed class KibanaTests : IAsyncDisposable
     {
         using var end = new CancellationTokenSource();
         var (port, open) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        var command = new KibanaCommand($"{port}", account).OpenAsync(context, cluster, _ => open.TrySetResult(), end.Token);
+        var run = new SingleRun(context, cluster) { Display = new() { WhenSaid = _ => open.TrySetResult() } };
+        var command = run.RunAsync(new KibanaCommand($"{port}", account), end.Token);
         await await Task.WhenAny(open.Task, command);
         try
         {

@@ -5,8 +5,11 @@ using Build.Tests.Documents;
 using Quorum.Access;
 using Quorum.Applications;
 using Quorum.Aws;
+using Quorum.Cluster.Declarations;
+using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Secrets;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -34,7 +37,7 @@ internal sealed class Logins(Deployment deployment, HttpClient http) : IDisposab
         var kind = Enum.Parse<AccountKind>(command[0]);
         var request = AccountRequest.Read(kind, command[2], Given("LoginAction"), Given($"{kind}Indices"), null, Given("LoginKey"));
         return deployment.OnClusterAsync(
-            (context, cluster) => new Application(context, cluster, request, _ => { }).RunAsync(default), deployment.By(command));
+            (context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster), deployment.By(command));
 
         string? Given(string name) => Page.Given(command, name);
     }
@@ -58,7 +61,7 @@ internal sealed class Logins(Deployment deployment, HttpClient http) : IDisposab
     public async Task<string> SnapshotAsync()
     {
         var outcome = await deployment.OnClusterAsync(
-            (context, cluster) => new Snapshot(context, cluster, checksums: false).RunAsync(Deployment.Quiet, default));
+            (context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
         return outcome.Facts.Single(fact => fact.Key == "Snapshot").Value;
     }
 

@@ -1,9 +1,14 @@
 using Amazon.ECS.Model;
 using Build.Tests.Aws;
 using Quorum.Aws;
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Local;
+using Quorum.Features.Kibana;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Settings;
+using Quorum.Testing;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Pipeline.Tests;
@@ -67,13 +72,14 @@ public sealed class NewAccountTests : IAsyncDisposable
         await _deployment.OpenAsync(false, "abc");
         await _deployment.TerminateAsync(await _deployment.InstancesAsync("running"));
         using var context = new StageContext(settings, SystemClock.Instance);
-        var built = await new BuildImage(context).RunAsync(Deployment.Quiet, default);
-        var pushed = await new PushToEcr(context, built.Value).RunAsync(Deployment.Quiet, default);
-        var provisioned = await new ProvisionInfra(context).RunAsync(Deployment.Quiet, default);
+        var built = await new BuildImageCommand().RunOnAsync(context);
+        var pushed = await new PushToEcrCommand().RunOnAsync(context, built.Value);
+        var provisioned = await new ProvisionInfraCommand().RunOnAsync(context);
         using var hurried = new StageContext(settings, new HurriedClock());
-        var roll = new RollService(hurried, new(hurried, provisioned.Value.Cluster.Infra), pushed.Value);
+        var cluster = new ProvisionedCluster(hurried, provisioned.Value.Cluster.Infra);
+        var roll = new RollServiceCommand();
 
-        var halted = await Assert.ThrowsAsync<RollEndedException>(() => roll.RunAsync(Deployment.Quiet, default));
+        var halted = await Assert.ThrowsAsync<RollEndedException>(() => roll.RunOnAsync(hurried, cluster, pushed.Value));
 
         Assert.Matches($"es-b1 has no instance.*{NoCapacity}", halted.Message);
         Assert.Contains(provisioned.Outcome.Facts, fact => fact.Key == StageOutcome.Warning && fact.Value.Contains(NoCapacity));
@@ -109,7 +115,7 @@ public sealed class NewAccountTests : IAsyncDisposable
         var session = Assert.Single(requests.All, sent => sent.Operation == "StartSession");
         Assert.Equal("es-b1.quorum-test.internal", $"{session.Request["Parameters"]!["host"]![0]}");
 
-        await new ProvisionInfra(context).RunAsync(Deployment.Quiet, default);
+        await new ProvisionInfraCommand().RunOnAsync(context);
         Assert.Equal(3, (await cluster.NodesAsync(default)).Count);
     }
 
@@ -126,9 +132,9 @@ public sealed class NewAccountTests : IAsyncDisposable
 
     private static async Task<QuorumSettings> ProvisionAsync(QuorumSettings given)
     {
-        var up = await new LocalUp(given, SystemClock.Instance).RunAsync(Deployment.Quiet, default);
+        var up = await new LocalUpCommand().RunOnAsync(given);
         using var context = new StageContext(up.Value, SystemClock.Instance);
-        await new ProvisionInfra(context).RunAsync(Deployment.Quiet, default);
+        await new ProvisionInfraCommand().RunOnAsync(context);
         return up.Value;
     }
 

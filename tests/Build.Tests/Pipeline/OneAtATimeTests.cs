@@ -3,8 +3,10 @@ using System.Text.Json.Nodes;
 using Amazon.SimpleSystemsManagement.Model;
 using Build.Tests;
 using Quorum.Aws;
+using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -20,8 +22,8 @@ public sealed class OneAtATimeTests(OneAtATimeTests.HeldRoll roll) : IClassFixtu
 
     /// <summary>Between two sets a cluster is green, and a roll for new certificates keeps the image: only the lock tells of it.</summary>
     [Theory]
-    [InlineData(nameof(Drill))]
-    [InlineData(nameof(RotateSecrets))]
+    [InlineData("Drill")]
+    [InlineData("RotateSecrets")]
     public async Task Work_CalledByAProgramBesideARollThatShowsNoSign_IsRefusedBeforeItChangesAnything(string work)
     {
         using var holder = new StageContext(roll.Deployment.Settings, SystemClock.Instance);
@@ -33,9 +35,9 @@ public sealed class OneAtATimeTests(OneAtATimeTests.HeldRoll roll) : IClassFixtu
         Assert.Equal(before, await roll.StateAsync());
         Assert.IsType<RollLockedException>(refusal);
 
-        async Task<StageOutcome> RunAsync(StageContext context, ProvisionedCluster cluster) => work == nameof(Drill)
-            ? (await new Drill(context, "node", null).RunAsync(cluster, Deployment.Quiet, default)).Outcome
-            : (await new RotateSecrets(context, cluster).RunAsync(Deployment.Quiet, default)).Outcome;
+        async Task<StageOutcome> RunAsync(StageContext context, ProvisionedCluster cluster) => work == "Drill"
+            ? (await new DrillCommand("node", null, WriteProbe: true).RunOnAsync(context, cluster)).Outcome
+            : (await new RotateSecretsCommand().RollOnAsync(context, cluster)).Outcome;
     }
 
     [Fact]

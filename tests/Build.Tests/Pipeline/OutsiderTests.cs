@@ -1,10 +1,13 @@
 using System.Text.Json.Nodes;
+using Quorum.Commands.Local;
+using Quorum.Commands.Recover;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Snapshots;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -39,7 +42,7 @@ public sealed class OutsiderTests : IAsyncDisposable
         Assert.Matches($"^{Outsider} runs, but has not joined.*{cause}", Assert.Single(status.Remarks));
         await _deployment.OnClusterAsync(ReadAsync);
         var refused = await Assert.ThrowsAsync<StageException>(() =>
-            _deployment.OnClusterAsync((context, cluster) => new WipeSlot(context, cluster, status.Master).PreviewAsync(default)));
+            _deployment.OnClusterAsync((context, cluster) => new WipeSlotCommand(status.Master).PreviewOnAsync(context, cluster)));
         Assert.Contains("it is a working member", refused.Message, StringComparison.Ordinal);
 
         await _deployment.WipeAsync(Outsider);
@@ -59,7 +62,7 @@ public sealed class OutsiderTests : IAsyncDisposable
 
         var site = await RestoreSite.ReadAsync(await cluster.ClientAsync(ClusterUse.Admin, default), default);
         Assert.Equal(["es-b1", "es-c1"], site.Nodes.Select(node => node.Name));
-        Assert.Contains("es-c1", await new Curl(cluster).RunAsync("/_nodes/_all/http", default), StringComparison.Ordinal);
+        Assert.Contains("es-c1", await CommandCalls.CurlAsync(cluster, "/_nodes/_all/http"), StringComparison.Ordinal);
         Assert.Null(await cluster.WhyAwayAsync(default));
         return true;
     }
@@ -87,7 +90,7 @@ public sealed class OutsiderTests : IAsyncDisposable
     private async Task GiveAnotherStateAsync(bool electsItself)
     {
         var id = await _deployment.OnClusterAsync(async (_, cluster) => (await cluster.ObserveAsync(default)).Cluster.Nodes[0]!.Id);
-        await new LocalDown(_deployment.Settings, SystemClock.Instance, forget: false).RunAsync(default);
+        await new LocalDownCommand(Forget: false).RunOnAsync(_deployment.Settings);
         var volumes = Path.Combine(_deployment.Settings.LocalFolder, "volumes");
         var (file, node) = Directory.GetFiles(volumes, "node.json", SearchOption.AllDirectories)
             .Select(path => (Path: path, Node: JsonNode.Parse(File.ReadAllText(path))!))
@@ -96,6 +99,6 @@ public sealed class OutsiderTests : IAsyncDisposable
         node["Voters"] = new JsonArray(electsItself ? id : "somebody");
         await File.WriteAllTextAsync(file, node.ToJsonString());
         File.Delete(Path.Combine(Path.GetDirectoryName(file)!, "cluster.json"));
-        await new LocalUp(_deployment.Settings, SystemClock.Instance).RunAsync(Deployment.Quiet, default);
+        await new LocalUpCommand().RunOnAsync(_deployment.Settings);
     }
 }

@@ -1,8 +1,10 @@
 using Build.Tests.Documents;
+using Quorum.Commands.Recover;
 using Quorum.Foundation;
 using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Snapshots;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -20,7 +22,7 @@ internal static class Recovery
     {
         var request = RestoreRequest.Read(Given("Snapshot"), Given("Indices"), Given("Features"), Given("Prefix"), Given("From"));
         return deployment.OnClusterAsync(
-            (context, cluster) => new RestoreData(context, cluster, request, _ => { }).RunAsync(progress ?? Deployment.Quiet, default),
+            (context, cluster) => RestoreDataCommand.For(request).RunOnAsync(context, cluster, progress),
             settings);
 
         string? Given(string name) => Page.Given(arguments, $"Restore{name}");
@@ -29,7 +31,7 @@ internal static class Recovery
     public static Task<StageRun<RolledCluster>> WipeAsync(
         this Deployment deployment, string slot, IProgress<StageProgress>? progress = null) =>
         deployment.OnClusterAsync(
-            (context, cluster) => new WipeSlot(context, cluster, slot).RunAsync(progress ?? Deployment.Quiet, default));
+            (context, cluster) => new WipeSlotCommand(slot).RollOnAsync(context, cluster, progress));
 
     /// <summary>Makes an index of 12 documents.</summary>
     public static async Task<IndexDigest> FillAsync(this Deployment deployment, string index)

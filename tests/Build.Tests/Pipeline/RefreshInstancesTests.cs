@@ -1,6 +1,10 @@
 using Amazon.EC2.Model;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Local;
+using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Settings;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -36,7 +40,7 @@ public sealed class RefreshInstancesTests : IAsyncDisposable
         Assert.Equal(tasks, await _deployment.TasksAsync());
 
         var dry = await _deployment.OnClusterAsync(
-            (context, cluster) => new RefreshInstances(context, cluster).PreviewAsync(default), NewAmi);
+            (context, cluster) => new RefreshInstancesCommand().PreviewOnAsync(context, cluster), NewAmi);
         Assert.Equal(StageResult.Planned, dry.Result);
         Assert.All(["es-c2: i-", "version 2 is current", "1. canary es-a2"], line => Assert.Contains(line, dry.Summary));
         Assert.Equal(Ids(before.Values), Ids((await InstancesAsync()).Values));
@@ -69,9 +73,9 @@ public sealed class RefreshInstancesTests : IAsyncDisposable
 
     private async Task RefuseBeforeTheFirstDeploymentAsync()
     {
-        await new LocalUp(_deployment.Settings, SystemClock.Instance).RunAsync(Deployment.Quiet, default);
+        await new LocalUpCommand().RunOnAsync(_deployment.Settings);
         using (var context = new StageContext(_deployment.Settings, SystemClock.Instance))
-            await new ProvisionInfra(context).RunAsync(Deployment.Quiet, default);
+            await new ProvisionInfraCommand().RunOnAsync(context);
 
         var refused = await Assert.ThrowsAsync<StageException>(() => RefreshAsync(_deployment.Settings));
 
@@ -81,7 +85,7 @@ public sealed class RefreshInstancesTests : IAsyncDisposable
     }
 
     private Task<StageRun<RolledCluster>> RefreshAsync(QuorumSettings settings) => _deployment.OnClusterAsync(
-        (context, cluster) => new RefreshInstances(context, cluster).RunAsync(Deployment.Quiet, default), settings);
+        (context, cluster) => new RefreshInstancesCommand().RollOnAsync(context, cluster), settings);
 
     private static string? Version(Instance instance) => instance.Tags.Find(tag => tag.Key == "aws:ec2launchtemplate:version")?.Value;
 

@@ -1,9 +1,14 @@
 using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Commands;
+using Quorum.Commands.Inspect;
+using Quorum.Commands.Operate;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Reporting;
 using Quorum.Rollout;
 using Quorum.Secrets;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -103,7 +108,7 @@ public sealed class RescueTests(DeployedCluster shared) : IClassFixture<Deployed
     });
 
     private Task<StageOutcome> SnapshotAsync() =>
-        _deployment.OnClusterAsync((context, cluster) => new Snapshot(context, cluster).RunAsync(Deployment.Quiet, default));
+        _deployment.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
 
     private async Task RunAsync(string slot, int tasks)
     {
@@ -117,7 +122,8 @@ public sealed class RescueTests(DeployedCluster shared) : IClassFixture<Deployed
     private async Task RunAsync(Command command, bool dryRun = false)
     {
         var console = Terminal.Create(TextWriter.Null, redirected: true, _ => null);
-        await using var runner = new CommandRunner(_deployment.Settings, [command], console, console) { DryRun = dryRun };
+        var display = new ConsoleDisplay(console, console);
+        await using var runner = new CommandRunner(_deployment.Settings, SystemClock.Instance, [command], display) { DryRun = dryRun };
         await runner.RunAsync(command, default);
     }
 }

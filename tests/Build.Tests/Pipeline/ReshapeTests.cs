@@ -1,6 +1,9 @@
+using Quorum.Commands.Operate;
+using Quorum.Commands.Recover;
 using Quorum.ContainerTests;
 using Quorum.Foundation;
 using Quorum.Settings;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -77,11 +80,11 @@ public sealed class ReshapeTests : IAsyncDisposable
         Assert.Contains(unfinished, Assert.Single((await cluster.StatusAsync(default)).Reshaping), StringComparison.Ordinal);
         Func<Task>[] commands =
         [
-            () => new Rollback(context, cluster).RunAsync(Deployment.Quiet, default),
-            () => new RefreshInstances(context, cluster).RunAsync(Deployment.Quiet, default),
-            () => new RotateSecrets(context, cluster).RunAsync(Deployment.Quiet, default),
-            () => new Destroy(context, []).RunAsync(_ => true, Deployment.Quiet, default),
-            () => new SmokeTestCluster(context, cluster).RunAsync(Deployment.Quiet, default),
+            () => new RollbackCommand(EcsAlone: false).RollOnAsync(context, cluster),
+            () => new RefreshInstancesCommand().RollOnAsync(context, cluster),
+            () => new RotateSecretsCommand().RollOnAsync(context, cluster),
+            () => new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context),
+            () => CommandCalls.SmokeAsync(context, cluster),
         ];
         foreach (var command in commands)
         {

@@ -1,6 +1,8 @@
+using Quorum.Commands.Deploy;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Settings;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -8,7 +10,7 @@ namespace Quorum.Pipeline.Tests;
 internal static class Reshaping
 {
     public static Task<DeploymentPlan> PlanAsync(this Deployment deployment, QuorumSettings? settings = null) =>
-        deployment.OnClusterAsync((context, _) => new Plan(context).RunAsync(null, default), settings);
+        deployment.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync(null, default), settings);
 
     /// <summary>Deploys until a step with these words is announced, and then does what Ctrl+C does.</summary>
     public static async Task InterruptAsync(QuorumSettings settings, string words, string item = "reshape")
@@ -20,7 +22,7 @@ internal static class Reshaping
                 interrupt.Cancel();
         });
         await Assert.ThrowsAsync<RollCancelledException>(
-            () => new Pipeline.Deployment(settings, SystemClock.Instance, _ => { }).RunAsync(progress, interrupt.Token));
+            () => CommandCalls.DeployAsync(settings, SystemClock.Instance, _ => { }, progress, interrupt.Token));
     }
 
     public static async Task PutAsync(this Deployment deployment, string path, string json)

@@ -1,9 +1,11 @@
 using Build.Tests.Documents;
 using Quorum.Applications;
 using Quorum.Aws;
+using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Secrets;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -118,7 +120,7 @@ public sealed class RestoreTests(DeployedCluster shared) : IClassFixture<Deploye
         await SnapshotAsync();
         await (await _deployment.ClientAsync()).DeleteUserAsync("ann", default);
         var shop = AccountRequest.Read(AccountKind.Application, "shop", null, null);
-        await _deployment.OnClusterAsync((context, cluster) => new Application(context, cluster, shop, _ => { }).RunAsync(default));
+        await _deployment.OnClusterAsync((context, cluster) => LoginCommand.For(shop).RunOnAsync(context, cluster));
 
         await _deployment.RestoreAsync(command);
         Assert.Superset(new HashSet<string> { "ann", "shop-a" }, await UsersAsync());
@@ -183,7 +185,7 @@ public sealed class RestoreTests(DeployedCluster shared) : IClassFixture<Deploye
     }
 
     private Task<StageOutcome> SnapshotAsync(bool checksums = false) =>
-        _deployment.OnClusterAsync((context, cluster) => new Snapshot(context, cluster, checksums).RunAsync(Deployment.Quiet, default));
+        _deployment.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: checksums).RunOnAsync(context, cluster));
 
     private async Task SetAsync(string name, string? value) =>
         await (await _deployment.ClientAsync()).PutSettingsAsync(new Dictionary<string, string?> { [name] = value }, default);

@@ -1,8 +1,11 @@
 using System.IO.Compression;
 using System.Text.RegularExpressions;
-using Quorum.Access;
 using Quorum.Aws;
+using Quorum.Clients.Access;
+using Quorum.Commands.Operate;
+using Quorum.Commands.Recover;
 using Quorum.Foundation;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -22,7 +25,7 @@ public sealed partial class RunCommandTests
         using var aws = new AwsClients(ssm);
         var seen = new HashSet<string>();
 
-        await new Pipeline.Deployment(ssm, new PatientClock(), _ => { }).RunAsync(Deployment.Quiet, default);
+        await CommandCalls.DeployAsync(ssm, new PatientClock(), _ => { }, Deployment.Quiet);
         var unchanged = await NewCommandsAsync("unchanged");
         Assert.True(unchanged.Count is > 0 and <= 20, string.Join('\n', unchanged.Select(command => command.Split('{')[0])));
 
@@ -36,10 +39,10 @@ public sealed partial class RunCommandTests
         var documents = Enumerable.Range(1, 5000).Select(n => KeyValuePair.Create($"{n}", $$"""{"text":"{{Content}} {{n}}"}"""));
         await (await deployment.ClientAsync()).BulkCreateAsync("books", documents, default);
         await deployment.OnClusterAsync(
-            (context, cluster) => new Snapshot(context, cluster, checksums: true).RunAsync(Deployment.Quiet, default));
+            (context, cluster) => new SnapshotCommand(SnapshotChecksums: true).RunOnAsync(context, cluster));
         using (var context = new StageContext(ssm, new PatientClock()))
         {
-            var drill = await new RestoreDrill(context, await context.ReadClusterAsync(default), null).RunAsync(Deployment.Quiet, default);
+            var drill = await new RestoreDrillCommand(null).RunOnAsync(context, await context.ReadClusterAsync(default));
             Assert.Contains("5000 documents, the same checksum", drill.Summary);
         }
         var kept = await NewCommandsAsync("drill");

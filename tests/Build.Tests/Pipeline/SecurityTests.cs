@@ -6,8 +6,10 @@ using System.Text.Json.Nodes;
 using Build.Tests.Documents;
 using Quorum.Access;
 using Quorum.Aws;
+using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Secrets;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -156,8 +158,8 @@ public sealed class SecurityTests(DeployedCluster cluster) : IClassFixture<Deplo
         async Task<StageOutcome> RotateAsync(
             Settings.QuorumSettings settings, CancellationToken cancellation, Action<StageProgress> watch) =>
             (await _deployment.OnClusterAsync(
-                (context, cluster) => new RotateSecrets(context, cluster).RunAsync(
-                    new SynchronousProgress<StageProgress>(watch), cancellation),
+                (context, cluster) => new RotateSecretsCommand().RollOnAsync(
+                    context, cluster, new SynchronousProgress<StageProgress>(watch), cancellation: cancellation),
                 settings)).Outcome;
 
         async Task WatchAsync()

@@ -4,12 +4,15 @@ using System.IO.Compression;
 using System.Text.RegularExpressions;
 using Build.Tests;
 using Quorum.Aws;
+using Quorum.Commands.Local;
+using Quorum.Commands.Recover;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Local;
 using Quorum.Provisioning;
 using Quorum.Rollout;
 using Quorum.Settings;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -43,7 +46,7 @@ public sealed class TakeOverTests
         Assert.Equal(20, await CountAsync(deployment));
         Assert.Contains("Book 7", (await (await deployment.ClientAsync()).GetDocumentAsync(Index, "7", default)).Text);
         await deployment.OnClusterAsync(
-            (context, cluster) => new RestoreDrill(context, cluster, Index).RunAsync(Deployment.Quiet, default));
+            (context, cluster) => new RestoreDrillCommand(Index).RunOnAsync(context, cluster));
     }
 
     [Fact]
@@ -56,7 +59,7 @@ public sealed class TakeOverTests
         var first = await HealthAsync(original);
 
         CopyFiles(original.Copy.LocalFolder, copy.Copy.LocalFolder);
-        var down = await new LocalDown(LocalCloudProcess.Locate(copy.Settings), SystemClock.Instance, forget: false).RunAsync(default);
+        var down = await new LocalDownCommand(Forget: false).RunOnAsync(LocalCloudProcess.Locate(copy.Settings));
         Assert.Equal(StageResult.Unchanged, down.Result);
         await GoesOnAsync(copy);
         await WriteAsync(copy, "2");
@@ -165,7 +168,7 @@ public sealed class TakeOverTests
     }
 
     private static async Task<StageOutcome> UpAsync(Deployment deployment) =>
-        (await new LocalUp(deployment.Settings, SystemClock.Instance).RunAsync(Deployment.Quiet, default)).Outcome;
+        (await new LocalUpCommand().RunOnAsync(deployment.Settings)).Outcome;
 
     private static async Task<LocalCloudHealth> HealthAsync(Deployment deployment) =>
         (await new LocalCloudProcess(deployment.Settings, SystemClock.Instance).FindAsync(default))!;

@@ -1,6 +1,11 @@
 using Amazon.Runtime;
 using Build.Tests.BadInput;
 using Quorum.Aws;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Inspect;
+using Quorum.Commands.Local;
+using Quorum.Commands.Operate;
+using Quorum.Commands.Recover;
 using Quorum.Foundation;
 using Quorum.GitHub;
 using Quorum.Settings;
@@ -23,7 +28,7 @@ public sealed class TunnelScenarioTests
         await using var deployment = new Deployment(slotsPerZone: 1);
         var given = deployment.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
         given = given with { Access = "ssm", SessionPlugin = plugin };
-        var settings = (await new LocalUp(given, SystemClock.Instance).RunAsync(Deployment.Quiet, default)).Value;
+        var settings = (await new LocalUpCommand().RunOnAsync(given)).Value;
 
         await DeployAsync(settings);
         var books = await deployment.FillAsync("books");
@@ -40,10 +45,10 @@ public sealed class TunnelScenarioTests
         var restored = await KilledMeanwhileAsync(settings, async (context, progress) =>
         {
             var cluster = await context.ReadClusterAsync(default);
-            await new Snapshot(context, cluster).RunAsync(Deployment.Quiet, default);
+            await new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster);
             await ConnectAsync(context, cluster);
             var request = RestoreRequest.Read(null, "books", null, "restored-", null);
-            return await new RestoreData(context, cluster, request, _ => { }).RunAsync(progress, default);
+            return await RestoreDataCommand.For(request).RunOnAsync(context, cluster, progress);
         });
         Assert.EndsWith("1 with the original's checksum", restored.Summary);
 
@@ -57,7 +62,8 @@ public sealed class TunnelScenarioTests
     {
         using var end = new CancellationTokenSource();
         var (port, open) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        var connected = new Connect(context, cluster, $"{port}", null, _ => open.TrySetResult()).RunAsync(end.Token);
+        var connected = new ConnectCommand($"{port}", null).RunOnAsync(
+            context, cluster, say: _ => open.TrySetResult(), cancellation: end.Token);
         await await Task.WhenAny(open.Task, connected);
         using var client = new System.Net.Sockets.TcpClient("127.0.0.1", port);
         await using var tls = new System.Net.Security.SslStream(client.GetStream());
@@ -89,14 +95,14 @@ public sealed class TunnelScenarioTests
     private async Task<RolledCluster> DeployAsync(QuorumSettings settings)
     {
         using var administrator = new StageContext(settings, SystemClock.Instance);
-        var built = (await new BuildImage(administrator).RunAsync(Deployment.Quiet, default)).Value;
-        var pushed = (await new PushToEcr(administrator, built).RunAsync(Deployment.Quiet, default)).Value;
-        var infra = (await new ProvisionInfra(administrator).RunAsync(Deployment.Quiet, default)).Value.Cluster.Infra;
+        var built = (await new BuildImageCommand().RunOnAsync(administrator)).Value;
+        var pushed = (await new PushToEcrCommand().RunOnAsync(administrator, built)).Value;
+        var infra = (await new ProvisionInfraCommand().RunOnAsync(administrator)).Value.Cluster.Infra;
         _role ??= await AssumeAsync(administrator);
         return await KilledMeanwhileAsync(settings, async (context, progress) =>
         {
-            var rolled = (await new RollService(context, new(context, infra), pushed).RunAsync(progress, default)).Value;
-            await new SmokeTestCluster(context, rolled.After!, pushed.Digest).RunAsync(Deployment.Quiet, default);
+            var rolled = (await new RollServiceCommand().RunOnAsync(context, new(context, infra), pushed, progress)).Value;
+            await CommandCalls.SmokeAsync(context, rolled.After!, pushed);
             return rolled;
         });
     }
@@ -104,7 +110,7 @@ public sealed class TunnelScenarioTests
     /// <summary>Kills all plugins of the run at its first step, and at its first stop of a node, while the proof writes.</summary>
     private async Task<T> KilledMeanwhileAsync<T>(QuorumSettings settings, Func<StageContext, IProgress<StageProgress>, Task<T>> run)
     {
-        using var context = new StageContext(settings, SystemClock.Instance) { Aws = new(settings) { Role = _role }, Tell = Assert.Fail };
+        using var context = new StageContext(settings, SystemClock.Instance) { Aws = new(settings) { Role = _role }, Say = Assert.Fail };
         var killedAt = new HashSet<string>();
         var result = await run(context, new SynchronousProgress<StageProgress>(step =>
         {

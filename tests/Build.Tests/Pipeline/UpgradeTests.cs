@@ -1,11 +1,14 @@
 using System.Text.Json.Nodes;
 using Build.Tests.BadInput;
 using Build.Tests.Documents;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Local;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Settings;
+using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -104,7 +107,7 @@ public sealed class UpgradeTests
             }
             finally
             {
-                await new LocalDown(second, SystemClock.Instance, forget: true).RunAsync(default);
+                await new LocalDownCommand(Forget: true).RunOnAsync(second);
                 await File.WriteAllTextAsync(deployment.ConfigFile, broken);
             }
         }
@@ -130,9 +133,9 @@ public sealed class UpgradeTests
 
         // The preview asks what the deployment asks.
         var preview = await Assert.ThrowsAsync<StageException>(
-            () => deployment.OnClusterAsync((context, _) => RollService.PreviewAsync(context, new BuildImage(context), default), next));
+            () => deployment.OnClusterAsync((context, _) => new RollServiceCommand().PreviewOnAsync(context), next));
         var plan = await deployment.OnClusterAsync(
-            (context, _) => new Plan(context).RunAsync(null, default), next);
+            (context, _) => new DeploymentPlanner(context).MakeAsync(null, default), next);
         var refused = await Assert.ThrowsAsync<StageException>(() => deployment.DeployAsync(next));
 
         Assert.All(
@@ -155,7 +158,7 @@ public sealed class UpgradeTests
         await using var deployment = new Deployment(slotsPerZone: 1);
         using var context = new StageContext(To(deployment, "9.5.4"), SystemClock.Instance);
 
-        var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImage(context).PreviewAsync(default));
+        var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().PreviewOnAsync(context));
 
         Assert.Contains("time-series-divergence-9.5", refused.Message);
     }

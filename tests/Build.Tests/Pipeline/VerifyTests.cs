@@ -2,9 +2,12 @@ using Amazon.ECS.Model;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Aws;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Inspect;
 using Quorum.Foundation;
 using Quorum.Settings;
 using Quorum.Smoke;
+using Quorum.Testing;
 using Quorum.Verification;
 using Task = System.Threading.Tasks.Task;
 
@@ -58,7 +61,7 @@ public sealed class VerifyTests(DeployedCluster cluster)
     {
         using var context = new StageContext(
             _deployment.Settings.WithInfraOptions("zoneLetters=a,b,d;allow=es-c1-data"), SystemClock.Instance);
-        var refused = await Assert.ThrowsAsync<StageException>(() => new ProvisionInfra(context).RunAsync(Deployment.Quiet, default));
+        var refused = await Assert.ThrowsAsync<StageException>(() => new ProvisionInfraCommand().RunOnAsync(context));
         Assert.Contains("volumes of es-c1, and the cluster cannot say whether that is safe", refused.Message, StringComparison.Ordinal);
     }
 
@@ -69,7 +72,7 @@ public sealed class VerifyTests(DeployedCluster cluster)
         try
         {
             var verified = await _deployment.OnClusterAsync(
-                (context, cluster) => new Verify(context, cluster).RunAsync(write: true, Deployment.Quiet, default), settings);
+                (context, cluster) => new VerifyCommand().RunOnAsync(context, cluster), settings);
             return verified.Value;
         }
         catch (StageException failed) when (failed.Evidence is VerifyResult result)

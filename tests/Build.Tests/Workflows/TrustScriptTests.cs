@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
 using System.Text.Json;
-using Quorum.Verification;
 
 namespace Build.Tests.Workflows;
 
@@ -109,8 +108,12 @@ public sealed class TrustScriptTests
         });
         var environment = new Dictionary<string, string?>
         {
-            ["ROLE_ARN"] = role, ["ROLE_SECONDS"] = "21600", ["AWS_ENDPOINT_URL"] = $"http://127.0.0.1:{service.Port}/sts",
-            ["GITHUB_STEP_SUMMARY"] = folder.Write("summary", ""), ["NO_PROXY"] = "127.0.0.1", ["no_proxy"] = "127.0.0.1",
+            ["ROLE_ARN"] = role,
+            ["ROLE_SECONDS"] = "21600",
+            ["AWS_ENDPOINT_URL"] = $"http://127.0.0.1:{service.Port}/sts",
+            ["GITHUB_STEP_SUMMARY"] = folder.Write("summary", ""),
+            ["NO_PROXY"] = "127.0.0.1",
+            ["no_proxy"] = "127.0.0.1",
             ["ACTIONS_ID_TOKEN_REQUEST_URL"] = $"http://127.0.0.1:{service.Port}/token/?version=1",
             ["ACTIONS_ID_TOKEN_REQUEST_TOKEN"] = "request-secret",
         };

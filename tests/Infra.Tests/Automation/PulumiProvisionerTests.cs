@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Net;
 using System.Runtime.Versioning;
+using Quorum.Clients.Local;
 using Quorum.Foundation;
-using Quorum.Local;
 using Quorum.Provisioning;
 using Quorum.Settings;
 

@@ -1,5 +1,6 @@
+using Quorum.Clients.Pricing;
+using Quorum.Features.Provisioning.Plan;
 using Quorum.Infra;
-using Quorum.Pricing;
 using Quorum.Provisioning.Plan;
 
 namespace Infra.Tests.Plan;

@@ -1,5 +1,6 @@
 using Pulumi.Testing;
 using Quorum.Infra;
+using Quorum.Infra.Export;
 using Quorum.Provisioning;
 
 namespace Infra.Tests.Policies;

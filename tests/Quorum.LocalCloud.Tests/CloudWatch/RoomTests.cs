@@ -3,6 +3,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Inspect;
+using Quorum.Features.Room;
 using Quorum.Foundation;
 using Quorum.LocalCloud.CloudWatch;
 using Quorum.LocalCloud.Elasticsearch;
@@ -12,8 +16,8 @@ using Quorum.LocalCloud.Resources;
 using Quorum.LocalCloud.Tests.Host;
 using Quorum.Pipeline;
 using Quorum.Reporting;
-using Quorum.Room;
 using Quorum.Settings;
+using Quorum.Testing;
 
 namespace Quorum.LocalCloud.Tests.CloudWatch;
 
@@ -45,7 +49,7 @@ public sealed class RoomTests : IAsyncLifetime
     [Fact]
     public async Task Room_FromTheFirstDayToAFillingDisk_IsToldAndFailsNothing()
     {
-        await new Deployment(_settings, SystemClock.Instance, _ => { }).RunAsync(new SynchronousProgress<StageProgress>(_ => { }), default);
+        await CommandCalls.DeployAsync(_settings, SystemClock.Instance, _ => { }, new SynchronousProgress<StageProgress>(_ => { }));
         Assert.Contains("hot: 0 % used; no forecast: it needs 2 days of data, and has ", await StatusAsync());
 
         await FeedAWeekAsync(percent: 61, aDay: 0.8);
@@ -135,10 +139,11 @@ public sealed class RoomTests : IAsyncLifetime
     {
         using var output = new StringWriter { NewLine = "\n" };
         var console = Terminal.Create(output, redirected: true, _ => null);
-        await using var runner = new CommandRunner(_settings, [command], console, console);
+        var display = new ConsoleDisplay(console, console);
+        await using var runner = new CommandRunner(_settings, SystemClock.Instance, [command], display);
         await runner.RunAsync(command, default);
         TestContext.Current.TestOutputHelper!.Write($"{output}");
-        return ($"{output}", runner.Values.Find<RoomReport>());
+        return ($"{output}", runner.Results.Room);
     }
 
     /// <summary>Counts the readings of metrics, and gives the planted answers first.</summary>

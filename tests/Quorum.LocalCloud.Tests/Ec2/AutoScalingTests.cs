@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Amazon.Runtime;
 using Quorum.Aws;
+using Quorum.Clients.Aws;
 using Quorum.Infra;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Iam;

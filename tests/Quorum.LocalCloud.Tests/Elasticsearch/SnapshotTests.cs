@@ -1,6 +1,6 @@
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
-using Quorum.Pipeline;
 using Quorum.Smoke;
 using Quorum.Snapshots;
 
@@ -152,7 +152,7 @@ public sealed class SnapshotTests
         var client = Client(cluster);
         var newest = (await Snapshots(client).TakeAsync("test", null, Progress, default)).Snapshot;
         // What an interrupted drill left.
-        await cluster.PutAsync("es-a1", RestoreDrill.Prefix + "old", "{}");
+        await cluster.PutAsync("es-a1", RestoreComparison.Prefix + "old", "{}");
 
         var atRest = await DrillAsync(client);
         Assert.Equal(("books", newest, 49, null), (atRest.Index, atRest.Snapshot, atRest.Digest.Count, atRest.DiffersFrom));
@@ -232,8 +232,8 @@ public sealed class SnapshotTests
 
     private static ClusterSnapshots Snapshots(ElasticsearchClient client) => new(client, Goal, SystemClock.Instance);
 
-    private static Task<RestoreDrill.Result> DrillAsync(ElasticsearchClient client, string? index = null) =>
-        new RestoreDrill.Comparison(client, Snapshots(client), Goal, SystemClock.Instance).RunAsync(index, Progress, default);
+    private static Task<RestoreComparison.Result> DrillAsync(ElasticsearchClient client, string? index = null) =>
+        new RestoreComparison(client, Snapshots(client), Goal, SystemClock.Instance).RunAsync(index, Progress, default);
 
     /// <summary>An index of 49 documents, and a repository.</summary>
     private static async Task<SimulatedCluster> BooksAsync()

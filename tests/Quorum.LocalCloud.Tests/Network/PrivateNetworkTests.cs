@@ -9,6 +9,7 @@ using Quorum.LocalCloud.Tests.Host;
 using Quorum.LocalCloud.Tests.Ssm;
 using Quorum.Pipeline;
 using Quorum.Settings;
+using Quorum.Testing;
 
 namespace Quorum.LocalCloud.Tests.Network;
 
@@ -99,7 +100,7 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
     }
 
     private static Task DeployAsync(QuorumSettings settings) =>
-        new Deployment(settings, SystemClock.Instance, _ => { }).RunAsync(new SynchronousProgress<StageProgress>(_ => { }), default);
+        CommandCalls.DeployAsync(settings, SystemClock.Instance, _ => { }, new SynchronousProgress<StageProgress>(_ => { }));
 
     private async Task<(QuorumSettings Settings, List<IPEndPoint> Addresses)> StartAsync()
     {

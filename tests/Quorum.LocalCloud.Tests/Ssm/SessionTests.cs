@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Amazon.EC2;
 using Amazon.Runtime;
 using Amazon.SimpleSystemsManagement;
-using Quorum.Access;
+using Quorum.Clients.Access;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.LocalCloud.Foundation;

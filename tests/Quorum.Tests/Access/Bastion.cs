@@ -4,7 +4,7 @@ using System.Net;
 using System.Reflection;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Access;
+using Quorum.Clients.Access;
 
 namespace Quorum.Tests.Access;
 

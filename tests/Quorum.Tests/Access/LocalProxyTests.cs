@@ -4,7 +4,6 @@ using System.Text;
 using Quorum.Access;
 using Quorum.Foundation;
 using Quorum.Tests.Elasticsearch;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Access;
 

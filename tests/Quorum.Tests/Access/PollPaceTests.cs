@@ -1,5 +1,4 @@
-using Quorum.Access;
-using Quorum.Verification;
+using Quorum.Clients.Access;
 
 namespace Quorum.Tests.Access;
 

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Net.Http.Headers;
 using System.Text.RegularExpressions;
 using Quorum.Access;
+using Quorum.Clients.Access;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Tests.Elasticsearch;

@@ -3,8 +3,8 @@ using Amazon.EC2.Model;
 using Amazon.Runtime;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Access;
 using Quorum.ApiModels;
+using Quorum.Clients.Access;
 using Quorum.Foundation;
 
 namespace Quorum.Tests.Access;

@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorum.Access;
+using Quorum.Clients.Access;
 using Quorum.Infra;
 using Quorum.Infra.Components;
 

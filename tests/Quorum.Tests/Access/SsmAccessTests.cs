@@ -3,6 +3,7 @@ using System.Text;
 using Amazon.Runtime;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Access;
+using Quorum.Clients.Access;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots;

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Quorum.Access;
+using Quorum.Clients.Access;
 using Quorum.Elasticsearch;
 using Quorum.Smoke;
 using Quorum.Tests.Smoke;

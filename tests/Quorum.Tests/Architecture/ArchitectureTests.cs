@@ -3,6 +3,9 @@ namespace Quorum.Tests.Architecture;
 /// <summary>Each folder and each project knows only what is below it.</summary>
 public sealed class ArchitectureTests
 {
+    /// <summary>The top folders of Quorum.Stages. Each may use only those before it.</summary>
+    internal static readonly string[] Layers = ["Input", "Clients", "Features", "Cluster", "Commands", "Compatibility"];
+
     private const int UsesShown = 4;
 
     /// <param name="project">A folder below src or simulator.</param>
@@ -20,6 +23,34 @@ public sealed class ArchitectureTests
         var cyclic = uses.Where(use => Reachable(uses, use.UsedFolder).Contains(use.Folder)).ToList();
 
         Assert.True(cyclic.Count == 0, Explain(project, cyclic));
+    }
+
+    /// <summary>A type that the source tree misses would be left out of the other tests without a word.</summary>
+    [Theory]
+    [InlineData("Quorum.Stages")]
+    [InlineData("Quorum.Rollout")]
+    [InlineData("Quorum.LocalCloud")]
+    [InlineData("Quorum.Rehearsal")]
+    public void Types_OfAProject_AreAllFoundInItsFiles(string project)
+    {
+        using var compiled = new CompiledProject(project);
+
+        Assert.NotEmpty(compiled.WrittenTypes);
+        Assert.Empty(compiled.WrittenTypes.Except(SourceTree.TypesOf(project).Select(type => type.FullName)));
+    }
+
+    [Fact]
+    public void Layers_OfTheStages_UseOnlyThoseBeforeThem()
+    {
+        using var compiled = new CompiledProject("Quorum.Stages");
+        var folders = SourceTree.TypesOf("Quorum.Stages").Select(type => type.Folder.Split('/')[0]);
+
+        var upwards = compiled.Uses().Where(use => LayerOf(use.UsedFolder) > LayerOf(use.Folder));
+
+        Assert.Equal(Layers.Order(), folders.Distinct().Order());
+        Assert.Equal("", string.Join('\n', upwards));
+
+        static int LayerOf(string folder) => Array.IndexOf(Layers, folder.Split('/')[0]);
     }
 
     /// <param name="allowed">Our own projects that this one may know.</param>

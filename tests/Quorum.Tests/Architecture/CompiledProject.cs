@@ -3,20 +3,20 @@ using Quorum.Tests.Images;
 
 namespace Quorum.Tests.Architecture;
 
-/// <summary>A type that uses another one from a different top folder of the same project.</summary>
+/// <summary>A type that uses another one from a different folder of the same project.</summary>
 internal sealed record FolderUse(string Folder, string UsedFolder, string Type, string UsedType);
 
 /// <summary>A compiled project. Reading the source would mislead, e.g. when two types have the same name.</summary>
 internal sealed class CompiledProject : IDisposable
 {
     private readonly ModuleDefinition _module;
-    private readonly string _rootNamespace;
+    private readonly ILookup<string, string> _folders;
 
     /// <param name="name">The folder below src, e.g. <c>Quorum.Stages</c>.</param>
     public CompiledProject(string name)
     {
         _module = ModuleDefinition.ReadModule(Repository.ProgramFile(name));
-        _rootNamespace = name == "Quorum.Stages" ? "Quorum" : name;
+        _folders = SourceTree.TypesOf(name).ToLookup(type => type.FullName, type => type.Folder);
     }
 
     public IReadOnlyList<string> References =>
@@ -32,6 +32,11 @@ internal sealed class CompiledProject : IDisposable
            group use by use into same
            select same.Key,
     ];
+
+    /// <summary>The full names of the project's own types, without generated ones and those of linked files.</summary>
+    public IEnumerable<string> WrittenTypes => _module.Types
+        .Where(type => type.Namespace.StartsWith(SourceTree.RootNamespaceOf(_module.Assembly.Name.Name), StringComparison.Ordinal))
+        .Select(type => type.FullName.Split('`')[0]);
 
     public void Dispose() => _module.Dispose();
 
@@ -67,9 +72,14 @@ internal sealed class CompiledProject : IDisposable
 
     private static TypeDefinition Outermost(TypeDefinition type) => type.DeclaringType is { } outer ? Outermost(outer) : type;
 
-    /// <summary>Empty for types beside the folders: they put the project together.</summary>
-    private string Folder(TypeDefinition type) =>
-        type.Namespace.StartsWith($"{_rootNamespace}.", StringComparison.Ordinal)
-            ? type.Namespace[(_rootNamespace.Length + 1)..].Split('.')[0]
-            : "";
+    /// <summary>
+    /// Returns the folder of a type's file. Deeper folders count as the one above them, and so do those of a layer's
+    /// folder. It is empty for a type that the compiler made, and for one beside the folders, which puts them together.
+    /// </summary>
+    private string Folder(TypeDefinition type)
+    {
+        var folders = _folders[type.FullName.Split('`')[0]].FirstOrDefault("").Split('/');
+        var depth = ArchitectureTests.Layers.Contains(folders[0]) ? 2 : 1;
+        return string.Join('/', folders.Take(depth));
+    }
 }

@@ -1,4 +1,4 @@
-using Quorum.Declarations;
+using Quorum.Features.Declarations;
 
 namespace Quorum.Tests.Declarations;
 

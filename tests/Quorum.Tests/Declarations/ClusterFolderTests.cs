@@ -1,4 +1,4 @@
-using Quorum.Declarations;
+using Quorum.Features.Declarations;
 using Quorum.Foundation;
 using Quorum.Tests.Images;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Quorum.Declarations.Known;
+using Quorum.Features.Declarations.Known;
 
 namespace Quorum.Tests.Declarations;
 

@@ -1,6 +1,6 @@
-using Quorum.Declarations;
+using Quorum.Features.Declarations;
 using Quorum.Foundation;
-using Quorum.Images.Config;
+using Quorum.Input.Text;
 using Quorum.Tests.Images;
 
 namespace Quorum.Tests.Declarations;

@@ -1,9 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Declarations;
+using Quorum.Features.Declarations;
+using Quorum.Features.Images.Config;
 using Quorum.Foundation;
-using Quorum.Images.Config;
-using Quorum.Settings;
+using Quorum.Input.Settings;
+using Quorum.Input.Text;
 
 namespace Quorum.Tests.Declarations;
 

@@ -1,6 +1,3 @@
-using Quorum.Elasticsearch;
-using Quorum.Smoke.Checks;
-
 namespace Quorum.Tests.Elasticsearch;
 
 /// <summary>Answers in the shapes of Elasticsearch 7.17 and 8.x, written by hand.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
+using Quorum.Features.Roll;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Smoke;

@@ -1,7 +1,8 @@
 using System.Text;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
+using Quorum.Features.Secrets;
 using Quorum.Roll;
-using Quorum.Secrets;
 using Quorum.Smoke;
 using Quorum.Tests.Rollout;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using Quorum.Features.Images;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Tests.Smoke;

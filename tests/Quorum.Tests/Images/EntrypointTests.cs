@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Quorum.Features.Secrets.Certificates;
 using Quorum.Images;
 
 namespace Quorum.Tests.Images;
@@ -307,7 +308,7 @@ public sealed class EntrypointTests : IDisposable
     public async Task Tls_WithTheTeamsCertificate_UsesItAndItsCaForHttpsOnly()
     {
         environment["QUORUM_TLS_CERT"] = environment["QUORUM_TLS_KEY"] = Pem;
-        environment["QUORUM_TLS_CA"] = new Quorum.Secrets.TrustBundle($"{Pem}ours\n", "theirs").ToText();
+        environment["QUORUM_TLS_CA"] = new TrustBundle($"{Pem}ours\n", "theirs").ToText();
         (environment["QUORUM_HTTPS_CERT"], environment["QUORUM_HTTPS_KEY"]) = ($"{Pem}chain", $"{Pem}key");
 
         var answer = await Run("eswrapper");

@@ -1,9 +1,11 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
+using Quorum.Commands.Deploy;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Reporting;
+using Quorum.Testing;
 using Spectre.Console;
 
 namespace Quorum.Tests.Images;
@@ -134,7 +136,7 @@ public sealed class ImageSourceTests : IDisposable
     {
         using var context = new StageContext(_folder.Write(TeamFolder.Yml, "node.roles: [data]").Settings, SystemClock.Instance);
 
-        var error = await Assert.ThrowsAsync<StageException>(() => new BuildImage(context).PreviewAsync(default));
+        var error = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().PreviewOnAsync(context));
 
         Assert.Contains("without a master", error.Message);
     }
@@ -143,7 +145,7 @@ public sealed class ImageSourceTests : IDisposable
     public void Warning_OfTheFolder_IsPrintedBelowItsStage()
     {
         using var output = new StringWriter();
-        var outcome = StageOutcome.Changed(nameof(BuildImage), "built").With(_folder.Write(TeamFolder.Yml, "node.name: a").Read().Facts);
+        var outcome = StageOutcome.Changed("BuildImage", "built").With(_folder.Write(TeamFolder.Yml, "node.name: a").Read().Facts);
 
         RunSummary.WriteStage(AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(output) }), outcome);
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using CsCheck;
+using Quorum.Features.Kibana;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Settings;

@@ -2,9 +2,10 @@ using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
 using CsCheck;
+using Quorum.Features.Images;
 using Quorum.Foundation;
 using Quorum.Images;
-using Quorum.Images.Config;
+using Quorum.Input.Text;
 
 namespace Quorum.Tests.Images;
 

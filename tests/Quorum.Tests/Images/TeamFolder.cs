@@ -1,8 +1,8 @@
 using System.Formats.Tar;
 using System.Text;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Images;
-using Quorum.Pipeline;
 using Quorum.Settings;
 
 namespace Quorum.Tests.Images;
@@ -43,7 +43,7 @@ internal sealed class TeamFolder : IDisposable
         return this;
     }
 
-    public ImageSource Read() => BuildImage.ReadSource(Settings);
+    public ImageSource Read() => PlannedImage.ReadSource(Settings);
 
     public string Refusal() => Assert.Throws<StageException>(Read).Message;
 

@@ -1,4 +1,4 @@
-using Quorum.Pipeline;
+using Quorum.Commands.Local;
 using Quorum.Settings;
 using Quorum.Tests.Images;
 

@@ -1,8 +1,8 @@
 using Amazon.CloudWatchLogs;
 using Amazon.CloudWatchLogs.Model;
 using CsCheck;
-using Quorum.Logs;
-using Quorum.Roll;
+using Quorum.Clients.Logs;
+using Quorum.Features.Roll;
 using Quorum.Rollout;
 using Quorum.Tests.Access;
 using Quorum.Tests.Smoke;

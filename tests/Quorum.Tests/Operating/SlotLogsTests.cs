@@ -2,10 +2,8 @@ using Amazon.CloudWatchLogs;
 using Amazon.CloudWatchLogs.Model;
 using Quorum.Foundation;
 using Quorum.Logs;
-using Quorum.Tests.Registry;
-using Quorum.Tests.Smoke;
-using Quorum.Verification;
 using Quorum.Tests.Access;
+using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Operating;
 

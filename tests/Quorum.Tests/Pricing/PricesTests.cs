@@ -1,8 +1,8 @@
 using System.Net;
 using System.Reflection;
 using Quorum.ApiModels;
+using Quorum.Clients.Pricing;
 using Quorum.Infra;
-using Quorum.Pricing;
 using Quorum.Settings;
 using Quorum.Tests.Images;
 using Quorum.Tests.Rollout;

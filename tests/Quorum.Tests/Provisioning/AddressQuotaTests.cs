@@ -1,7 +1,7 @@
 using Amazon.EC2;
 using Amazon.EC2.Model;
+using Quorum.Features.Provisioning;
 using Quorum.Foundation;
-using Quorum.Provisioning;
 using Quorum.Tests.Access;
 
 namespace Quorum.Tests.Provisioning;

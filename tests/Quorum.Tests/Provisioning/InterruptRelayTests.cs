@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Quorum.Provisioning;
+using Quorum.Features.Provisioning;
 
 namespace Quorum.Tests.Provisioning;
 

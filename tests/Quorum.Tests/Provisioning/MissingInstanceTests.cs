@@ -4,7 +4,7 @@ using System.Web;
 using System.Xml.Linq;
 using CsCheck;
 using Quorum.ApiModels;
-using Quorum.Aws;
+using Quorum.Clients.Aws;
 
 namespace Quorum.Tests.Provisioning;
 

@@ -3,12 +3,15 @@ using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Amazon.ECR.Model;
 using Docker.DotNet.Models;
+using Quorum.Cluster;
+using Quorum.Commands.Deploy;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Local;
 using Quorum.Pipeline;
 using Quorum.Registry;
 using Quorum.Settings;
+using Quorum.Testing;
 using Quorum.Tests.Images;
 using Repository = Quorum.Tests.Images.Repository;
 
@@ -77,7 +80,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
 
     private async Task<BuiltImage> BuildAsync(StageResult expected)
     {
-        var (outcome, built) = await new BuildImage(context!).RunAsync(Progress, Cancellation);
+        var (outcome, built) = await new BuildImageCommand().RunOnAsync(context!, Progress, cancellation: Cancellation);
         Assert.Equal(expected, outcome.Result);
         if (built.Digest is null && built.Packed is null)
             left.AddRange(built.Parts.SelectMany(part => new[] { part.Name, $"127.0.0.1:{context!.Settings.LocalPort}/{part.Name}" }));
@@ -86,7 +89,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
 
     private async Task<(StageOutcome Outcome, PushedImage Image)> PushAsync(BuiltImage built)
     {
-        var (outcome, image) = await new PushToEcr(context!, built).RunAsync(Progress, Cancellation);
+        var (outcome, image) = await new PushToEcrCommand().RunOnAsync(context!, built, Progress, cancellation: Cancellation);
         return (outcome, image);
     }
 
@@ -171,7 +174,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
         var settings = await StartAsync(docker, "linux/amd64+linux/arm64");
         var built = await BuildAsync(StageResult.Changed);
         await PushAsync(built with { Tag = built.Parts[0].Tag, Parts = [built.Parts[0]] });
-        Assert.Null((await new BuildImage(context!).LookAsync(Cancellation)).Digest);
+        Assert.Null((await new PlannedImage(context!).LookAsync(Cancellation)).Digest);
 
         var (push, image) = await PushAsync(built);
 
@@ -191,7 +194,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
     public async Task Push_ManyImagesAfterADeployment_KeepsTheOneThatRuns()
     {
         var settings = await StartAsync(docker: false);
-        await new Deployment(settings, SystemClock.Instance, _ => { }).RunAsync(Progress, Cancellation);
+        await CommandCalls.DeployAsync(settings, SystemClock.Instance, _ => { }, Progress, Cancellation);
         var tags = new List<string> { (await BuildAsync(StageResult.Unchanged)).Tag };
 
         while (tags.Count < ImageRetention.KeptUnused + 3)
@@ -209,10 +212,11 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
         // A version that is older than the one that runs is refused before anything is built, unless it is allowed by name.
         var older = settings with { ElasticsearchVersion = "8.16.6", BaseImage = "quorum.test/elasticsearch:8.16.6" };
         using var refused = new StageContext(older, SystemClock.Instance);
-        var error = await Assert.ThrowsAsync<StageException>(() => new BuildImage(refused).RunAsync(Progress, Cancellation));
+        var error = await Assert.ThrowsAsync<StageException>(
+            () => new BuildImageCommand().RunOnAsync(refused, Progress, cancellation: Cancellation));
         Assert.Contains("8.17.2 → 8.16.6", error.Message);
         using var allowed = new StageContext(older with { AllowVersions = ["downgrade"] }, SystemClock.Instance);
-        var (outcome, _) = await new BuildImage(allowed).RunAsync(Progress, Cancellation);
+        var (outcome, _) = await new BuildImageCommand().RunOnAsync(allowed, Progress, cancellation: Cancellation);
         Assert.Contains(KeyValuePair.Create("upgrade", "8.17.2 → 8.16.6, allowed by name: downgrade"), outcome.Facts);
     }
 }

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Quorum.Infra.Components;
 using Quorum.Reporting;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Reporting;
 

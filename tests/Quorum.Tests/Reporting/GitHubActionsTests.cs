@@ -1,7 +1,6 @@
 using System.Text;
 using Quorum.Foundation;
 using Quorum.Reporting;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Reporting;
 
@@ -78,7 +77,10 @@ public sealed class GitHubActionsTests : IDisposable
     public void Summary_OfAFailure_SaysItOnceWithTheWayOutInALineOfItsOwn()
     {
         var stage = StageOutcome.Changed(
-            "RollService", "es-b1 did not come back\n  → look at its log") with { Result = StageResult.Failed };
+            "RollService", "es-b1 did not come back\n  → look at its log") with
+        {
+            Result = StageResult.Failed,
+        };
         var text = StepSummary.Render(SampleReport.Of(failed: true) with { Stages = [stage] });
         Assert.Contains(
             "> es-b1 did not come back within 10 m: its task exited with 78\n>\n> → look at the log stream es-b1, then `./build.sh "

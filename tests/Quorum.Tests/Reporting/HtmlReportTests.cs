@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using Quorum.Commands.Reporting;
 using Quorum.Foundation;
 using Quorum.Reporting;
 using Quorum.Rollout;

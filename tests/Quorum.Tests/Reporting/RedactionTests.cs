@@ -5,7 +5,6 @@ using CsCheck;
 using Quorum.Access;
 using Quorum.Foundation;
 using Quorum.Reporting;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Reporting;
 

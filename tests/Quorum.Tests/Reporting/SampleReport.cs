@@ -1,5 +1,4 @@
 using Quorum.Foundation;
-using Quorum.Provisioning.Plan;
 using Quorum.Reporting;
 using Quorum.Rollout;
 using Quorum.Smoke;

@@ -1,6 +1,6 @@
 using System.Text.Json;
+using Quorum.Commands.Reporting;
 using Quorum.Foundation;
-using Quorum.Reporting;
 
 namespace Quorum.Tests.Reporting;
 

@@ -73,7 +73,7 @@ public sealed class WaitTests
         [
             "BastionProof", "DrillExercise", "ElasticsearchAdapter", "ElasticsearchTransport", "IClock", "MemberFinder", "ProofClients",
             "PulumiUpdates", "RequestQueue", "ReshapeDriver", "RollActions.Reading", "RollDriver", "RollLock", "RunCommand",
-            "SessionTunnels", "SsmAccess", "StatusView", "Wait", "WipeSlot",
+            "SessionTunnels", "SsmAccess", "StatusView", "Wait", "WipeSlotCommand",
         ];
 
         var pausing = Directory.EnumerateFiles(Path.Combine(Repository.Root, "src"), "*.cs", SearchOption.AllDirectories)

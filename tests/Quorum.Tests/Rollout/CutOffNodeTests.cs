@@ -1,5 +1,6 @@
 using System.Net;
 using Quorum.Elasticsearch;
+using Quorum.Features.Roll;
 using Quorum.Roll;
 
 namespace Quorum.Tests.Rollout;

@@ -1,6 +1,5 @@
 using CsCheck;
 using Quorum.Rollout;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Rollout;
 

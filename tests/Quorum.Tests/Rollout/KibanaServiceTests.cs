@@ -1,5 +1,6 @@
 using Amazon.ECS;
 using Amazon.ECS.Model;
+using Quorum.Features.Kibana;
 using Quorum.Roll;
 using Quorum.Tests.Access;
 using Quorum.Tests.Smoke;

@@ -1,6 +1,4 @@
-using Quorum.Infra.Components;
 using Quorum.Rollout;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Rollout;
 

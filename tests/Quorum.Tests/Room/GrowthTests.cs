@@ -1,5 +1,5 @@
 using Quorum.Elasticsearch;
-using Quorum.Room;
+using Quorum.Features.Room;
 
 namespace Quorum.Tests.Room;
 

@@ -1,8 +1,8 @@
 using Quorum.ApiModels;
-using Quorum.Aws;
+using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
+using Quorum.Features.Room;
 using Quorum.Provisioning;
-using Quorum.Room;
 
 namespace Quorum.Tests.Room;
 

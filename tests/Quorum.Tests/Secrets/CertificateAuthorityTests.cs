@@ -2,10 +2,8 @@ using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Secrets;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Secrets;
 

@@ -1,3 +1,4 @@
+using Quorum.Features.Secrets.Certificates;
 using Quorum.Foundation;
 using Quorum.Secrets;
 using Quorum.Testing;

@@ -1,3 +1,4 @@
+using Quorum.Clients.Local;
 using Quorum.Foundation;
 using Quorum.Local;
 using Quorum.Settings;

@@ -1,7 +1,7 @@
-using Quorum.Logs;
+using Quorum.Clients.Logs;
+using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Rollout;
 using Quorum.Secrets;
-using Quorum.Smoke;
 
 namespace Quorum.Tests.Smoke;
 

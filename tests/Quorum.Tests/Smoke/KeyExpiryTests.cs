@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
-using Quorum.Elasticsearch;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Features.Secrets;
+using Quorum.Features.Smoke;
 using Quorum.Secrets;
-using Quorum.Smoke;
 
 namespace Quorum.Tests.Smoke;
 

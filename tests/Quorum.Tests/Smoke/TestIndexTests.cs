@@ -1,6 +1,6 @@
 using Quorum.Elasticsearch;
+using Quorum.Features.Smoke;
 using Quorum.Rollout;
-using Quorum.Smoke;
 
 namespace Quorum.Tests.Smoke;
 

@@ -1,6 +1,5 @@
 using Quorum.Elasticsearch;
 using Quorum.Smoke;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Smoke;
 

@@ -2,7 +2,6 @@ using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Smoke;
-using Quorum.Verification;
 
 namespace Quorum.Tests.Smoke;
 

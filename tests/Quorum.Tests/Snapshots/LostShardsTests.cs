@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Snapshots;
 using Quorum.Tests.Smoke;

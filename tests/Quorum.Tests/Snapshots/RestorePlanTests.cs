@@ -1,5 +1,6 @@
 using CsCheck;
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Snapshots;
 

@@ -1,5 +1,5 @@
+using Quorum.Commands.Recover;
 using Quorum.Foundation;
-using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Tests.Rollout;
 

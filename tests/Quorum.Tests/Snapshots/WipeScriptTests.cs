@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Quorum.Commands.Recover;
 
 namespace Quorum.Tests.Snapshots;
 
@@ -21,7 +22,7 @@ public sealed class WipeScriptTests
         const string prepare = "echo es-a1 | tee .quorum-slot .quorum-lock >.hidden; exec \"$@\"";
         string[] node = inUse ? ["flock", "--close", ".quorum-lock"] : [];
         string[] arguments =
-            ["-c", prepare, "-", .. node, "bash", "-c", Quorum.Roll.VolumeWipe.Script, "-", volume.FullName, slot, deadline];
+            ["-c", prepare, "-", .. node, "bash", "-c", VolumeWipe.Script, "-", volume.FullName, slot, deadline];
 
         using var run = Process.Start(new ProcessStartInfo("bash", arguments) { WorkingDirectory = volume.FullName })!;
         await run.WaitForExitAsync();

@@ -1,6 +1,6 @@
 using System.Net;
 using Amazon.Runtime;
-using Quorum.Aws;
+using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;

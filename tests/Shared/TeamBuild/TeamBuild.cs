@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using Nuke.Common;
 using Nuke.Common.IO;
-using Quorum.Build;
+using Quorum.Build.Engine;
 using Quorum.Foundation;
 
 /// <summary>A build with targets and parameters of its own, which prints what the engine has put into them.</summary>

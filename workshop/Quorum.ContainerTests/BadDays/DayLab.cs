@@ -1,6 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Quorum.Build;
+using Quorum.Build.Engine;
+using Quorum.Build.Targets;
+using Quorum.Commands;
 using Quorum.Foundation;
 using Quorum.Local;
 using Quorum.Pipeline;
@@ -128,12 +131,13 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
     private static async Task<bool> RunAsync(BuildInput input, TextWriter screen, CancellationToken interrupt)
     {
         var console = Terminal.Create(screen, redirected: true, _ => null);
-        var plan = Command.Of(input.Targets.SelectMany(target => Plans.GetValueOrDefault(target, target).Split(' ')).Distinct(), input);
+        var targets = input.Targets.SelectMany(target => Plans.GetValueOrDefault(target, target).Split(' ')).Distinct();
+        var plan = new TargetCommands(input).Of(targets);
         if (CommandRunner.Problems(plan).ToList() is [_, ..] problems) throw new InputException(problems);
-        await using var runner = new CommandRunner(SettingsOf(input), plan, console, console)
+        var display = new ConsoleDisplay(console, console) { ShowsEverything = true };
+        await using var runner = new CommandRunner(SettingsOf(input), SystemClock.Instance, plan, display)
         {
             DryRun = input.IsOn("DryRun"),
-            ShowsEverything = true,
         };
         try
         {
@@ -146,7 +150,7 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
         }
         finally
         {
-            RunSummary.WriteEnd(console, [.. runner.Outcomes, .. runner.FailedViews], hasReport: false);
+            RunSummary.WriteEnd(console, [.. display.Outcomes, .. display.FailedViews], hasReport: false);
         }
     }
 

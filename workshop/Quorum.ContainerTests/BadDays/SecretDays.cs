@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Quorum.Clients.Access;
 using Quorum.Pipeline;
 using Quorum.Secrets;
 using static Quorum.ContainerTests.PromiseBrokenException;
@@ -123,7 +124,7 @@ internal static class SecretDays
     private static Task<List<HttpStatusCode>> AnswersToAsync(DayLab lab, string token) => lab.OnClusterAsync(async cluster =>
     {
         var cas = (await cluster.LoginAsync(ClusterUse.Smoke, lab.Cancellation))!.CaPem;
-        var network = Access.EmbeddedNetwork.Of(lab.Settings)!;
+        var network = EmbeddedNetwork.Of(lab.Settings)!;
         using var http = new HttpClient(Access.DirectAccess.Create(network.ConnectAsync, cas, null, Foundation.Redaction.Shared, false));
         http.DefaultRequestHeaders.Authorization = new("Bearer", token);
         var statuses = new List<HttpStatusCode>();

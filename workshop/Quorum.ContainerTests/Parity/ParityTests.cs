@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using Quorum.Access;
 using Quorum.Aws;
+using Quorum.Clients.Access;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Features.Secrets;
 using Quorum.Secrets;
 using static Quorum.ContainerTests.PromiseBrokenException;
 

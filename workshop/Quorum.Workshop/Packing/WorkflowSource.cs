@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using Quorum.Commands.Repository;
 
 namespace Quorum.Workshop.Packing;
 
@@ -8,7 +9,7 @@ namespace Quorum.Workshop.Packing;
 /// <param name="Warning">Why GitHub will not find them, and what to do.</param>
 internal sealed partial record WorkflowSource(string Repository, string Commit, string? Warning = null)
 {
-    private const string NoRepository = Updating.TemplateLock.NoRepository, NoCommit = Updating.TemplateLock.NoCommit;
+    private const string NoRepository = TemplateLock.NoRepository, NoCommit = TemplateLock.NoCommit;
 
     public static WorkflowSource Of(string root) => Of(root, Environment.GetEnvironmentVariable("GITHUB_REPOSITORY"));
 

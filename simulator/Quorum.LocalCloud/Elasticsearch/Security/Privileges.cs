@@ -1,5 +1,5 @@
 using System.IO.Enumeration;
-using Quorum.Declarations.Known;
+using Quorum.Features.Declarations.Known;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 

@@ -1,8 +1,9 @@
-using Quorum.Aws;
+using Quorum.Clients.Aws;
 using Quorum.Infra;
+using Quorum.Pipeline;
 using Quorum.Rollout;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands.Deploy;
 
 /// <summary>
 /// Finds node groups that do not run on their declared instance type. A profile without <c>NodeGroups</c> leaves that

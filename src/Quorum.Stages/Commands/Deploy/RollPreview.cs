@@ -1,5 +1,7 @@
 using Amazon.ECR.Model;
+using Quorum.Cluster;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Registry;
 using Quorum.Roll;
@@ -7,7 +9,7 @@ using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
 using Quorum.Secrets;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands.Deploy;
 
 /// <summary>What RollService would do, step by step, or why that cannot be told yet.</summary>
 /// <param name="Refusal">Why the cluster cannot take the declared shape.</param>
@@ -19,7 +21,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// <summary>
     /// Makes the preview. It only reads, as the smoke user, so that read-only rights are enough for a plan.
     /// </summary>
-    public static async Task<RollPreview> MakeAsync(StageContext context, BuildImage build, CancellationToken cancellation)
+    public static async Task<RollPreview> MakeAsync(
+        StageContext context, PlannedImage build, CancellationToken cancellation)
     {
         var (tag, digest) = await build.LookAsync(cancellation);
         var image = new PushedImage(await RepositoryUriAsync(context, cancellation), tag, digest ?? UnknownDigest);

@@ -1,8 +1,9 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Secrets;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands.Deploy;
 
 /// <summary>
 /// The way back of a version change: an older Elasticsearch must never get a data path that a newer one has opened, so there is a snapshot
@@ -48,7 +49,7 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
         {
             throw new StageException(
                 $"{string.Join(" and ", running)} → {wanted} has no way back without a snapshot, and there is none. {none.Message}",
-                $"{none.WayOut}; or go without a way back: "
+                $"{none.Remedy}; or go without a way back: "
                     + Advice.Again.With("--skip-rules", SkippableRules.SnapshotBeforeUpgrade),
                 none);
         }

@@ -1,12 +1,16 @@
 using System.Text;
-using Quorum.Aws;
+using Quorum.Clients.Aws;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Secrets;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands.Inspect;
 
-/// <summary>Sends one request and prints the answer. A read is a view. A write is a change: locked, confirmed and recorded.</summary>
-internal sealed record CurlCommand(string? CurlPath, string? CurlMethod, string? CurlBody, string? CurlAs, string? Confirm) : Command
+/// <summary>
+/// Sends one request and prints the answer. A read is a view. A write is locked, confirmed and recorded.
+/// </summary>
+internal sealed record CurlCommand(
+    string? CurlPath, string? CurlMethod, string? CurlBody, string? CurlAs, string? Confirm) : Command
 {
     public override string Example => "/_cat/nodes";
 
@@ -21,39 +25,56 @@ internal sealed record CurlCommand(string? CurlPath, string? CurlMethod, string?
 
     public override void Check() => CurlRequest.Check(CurlMethod, CurlBody, CurlAs);
 
-    public override async Task<StageOutcome> PreviewAsync(CommandRun run) => IsView
-        ? await RunAsync(run)
-        : StageOutcome.Planned(Name, $"would send {Told(await new Curl(await run.ClusterAsync()).LoginAsync(CurlAs, run.Cancellation))}");
-
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var curl = new Curl(cluster);
+        var curl = new CurlClient(cluster);
         var login = await curl.LoginAsync(CurlAs, run.Cancellation);
-        if (IsView)
-        {
-            run.Print((await curl.ReadAsync(Request, login, run.Cancellation)).TrimEnd());
-            return StageOutcome.Unchanged(Name, "");
-        }
+        if (!IsView) return await WriteAsync(run, cluster, login);
 
-        // Advice.Again would repeat the body, and a failure is kept in the report.
+        var answer = await curl.ReadAsync(Request, login, run.Cancellation);
+        run.Output.Print(answer.TrimEnd());
+        return StageOutcome.Unchanged(Name, "");
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        if (IsView) return await RunAsync(run);
+
+        var login = await new CurlClient(await run.ClusterAsync()).LoginAsync(CurlAs, run.Cancellation);
+        return StageOutcome.Planned(Name, $"would send {Describe(login)}");
+    }
+
+    private async Task<StageOutcome> WriteAsync(CommandRun run, ProvisionedCluster cluster, ClusterLogin? login)
+    {
+        // The remedy does not repeat the command, because that has the body, and a failure is kept in the report.
         if (Confirm != run.Settings.ClusterName)
+        {
             throw new StageException(
                 $"Nothing was sent: {Request} changes the cluster, and --confirm does not give its name.",
                 $"add --confirm {run.Settings.ClusterName} to the command");
-        // First, so that a write whose answer is lost is on record too. SSM keeps a parameter's history, with the time and the sender.
-        await run.Context.Aws.Ssm.WriteAsync($"{cluster.Infra.ParameterPath}/roll/curl", Told(login), overwrite: true, run.Cancellation);
-        var answer = await curl.SendAsync(Request, login, run.Cancellation);
-        run.Progress.Clear();
-        run.Print(Encoding.UTF8.GetString(answer.Bytes).TrimEnd());
-        // Elasticsearch's reason may quote the body.
-        return (int)answer.Status < 300
-            ? StageOutcome.Changed(Name, $"sent {Told(login)}: {(int)answer.Status}")
-            : throw new StageException(
-                $"Elasticsearch refused {Told(login)}: {(int)answer.Status} {answer.Error().Type}.",
-                "its answer above says why; correct the request or --curl-as");
+        }
+
+        // The record comes first, so that a write whose answer is lost has one too. SSM keeps its time and its sender.
+        var record = $"{cluster.Infra.ParameterPath}/roll/curl";
+        await run.Context.Aws.Ssm.WriteAsync(record, Describe(login), overwrite: true, run.Cancellation);
+
+        var answer = await new CurlClient(cluster).SendAsync(Request, login, run.Cancellation);
+        run.Output.Print(Encoding.UTF8.GetString(answer.Bytes).TrimEnd());
+
+        var status = (int)answer.Status;
+        if (status < 300) return StageOutcome.Changed(Name, $"sent {Describe(login)}: {status}");
+
+        // The failure leaves Elasticsearch's reason out, because that may quote the body.
+        throw new StageException(
+            $"Elasticsearch refused {Describe(login)}: {status} {answer.Error().Type}.",
+            "its answer above says why; correct the request or --curl-as");
     }
 
-    private string Told(ClusterLogin? login) => Redaction.Shared.Apply(
-        $"{Request}{(Request.Body is { } body ? $" with {body.Length} bytes" : "")}{(login is null ? "" : $" as {login.User}")}");
+    private string Describe(ClusterLogin? login)
+    {
+        var size = Request.Body is null ? "" : $" with {Request.Body.Length} bytes";
+        var user = login is null ? "" : $" as {login.User}";
+        return Redaction.Shared.Apply($"{Request}{size}{user}");
+    }
 }

@@ -1,8 +1,9 @@
+using Quorum.Features.Images;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Settings;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands.Local;
 
 /// <summary>Knows which base images the local cluster needs, and where each may be pulled from.</summary>
 internal sealed class BaseImageSupply(QuorumSettings settings, LocalEngine engine)

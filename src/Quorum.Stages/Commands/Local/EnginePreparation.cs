@@ -1,7 +1,7 @@
 using Quorum.Foundation;
 using Quorum.Settings;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands.Local;
 
 /// <summary>The result of preparing the Docker engine for real nodes.</summary>
 internal sealed record PreparedEngine

@@ -6,7 +6,7 @@ using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Reporting;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands.Local;
 
 /// <summary>How a pull ended.</summary>
 /// <param name="Words">What was pulled with its size, or why not. One line.</param>

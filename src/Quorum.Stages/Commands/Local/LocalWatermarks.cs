@@ -1,9 +1,9 @@
-using Quorum.Declarations;
+using Quorum.Features.Declarations;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Settings;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands.Local;
 
 /// <summary>
 /// Tells the embedded AWS whether nodes on a folder may get absolute disk watermarks. Elasticsearch refuses a mix of

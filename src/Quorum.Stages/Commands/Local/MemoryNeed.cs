@@ -3,7 +3,7 @@ using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Settings;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands.Local;
 
 /// <summary>The memory that a local cluster takes. An engine with less kills one node after the other.</summary>
 /// <param name="HasKibana">True for a real Kibana. A simulated one takes nothing from the engine.</param>

@@ -2,7 +2,7 @@ using Docker.DotNet.Models;
 using Quorum.Foundation;
 using Quorum.Images;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands.Local;
 
 /// <summary>Turns what an engine says about each layer into the progress of the whole image.</summary>
 internal sealed class PullMessages(string image, IProgress<StageProgress> progress) : EngineMessages

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Features.Secrets;
 using Quorum.Foundation;
 using Quorum.Secrets;
 using Quorum.Settings;

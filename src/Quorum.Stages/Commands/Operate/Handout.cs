@@ -1,9 +1,10 @@
 using System.Text.Json;
+using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Secrets;
 using Quorum.Settings;
 
-namespace Quorum.Applications;
+namespace Quorum.Commands.Operate;
 
 /// <summary>
 /// What an application's developers need to reach the cluster. It names the secret, and never holds it.
@@ -11,8 +12,6 @@ namespace Quorum.Applications;
 /// <param name="caPem">Null when the cluster has no security.</param>
 internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, string name, Uri address, string? caPem)
 {
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
-
     private static readonly (string File, string Resource, string Program)[] AllSamples =
     [
         ("hello.cs", "hello.cs.txt", "dotnet run"),
@@ -129,5 +128,5 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
         return reader.ReadToEnd().Replace("/shop-", $"/{name}-", StringComparison.Ordinal);
     }
 
-    private static string Json(object value) => JsonSerializer.Serialize(value, Indented) + "\n";
+    private static string Json(object value) => JsonSerializer.Serialize(value, JsonFormats.Escaped) + "\n";
 }

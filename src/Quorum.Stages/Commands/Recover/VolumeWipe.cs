@@ -3,9 +3,10 @@ using Amazon.ECS.Model;
 using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Infra;
+using Quorum.Roll;
 using Task = System.Threading.Tasks.Task;
 
-namespace Quorum.Roll;
+namespace Quorum.Commands.Recover;
 
 /// <summary>Empties a stopped slot's data volume with a task on its instance.</summary>
 internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)

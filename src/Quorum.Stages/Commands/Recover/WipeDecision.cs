@@ -2,7 +2,7 @@ using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Snapshots;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands.Recover;
 
 /// <summary>Decides whether a slot's volume may be emptied, and what the slot runs afterwards.</summary>
 internal sealed record WipeDecision(Goal Present, int Slot)

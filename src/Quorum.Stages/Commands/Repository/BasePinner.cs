@@ -1,4 +1,6 @@
 using System.Net;
+using Quorum.Features.Images;
+using Quorum.Features.Kibana;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Settings;

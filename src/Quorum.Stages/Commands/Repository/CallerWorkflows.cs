@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Quorum.Images.Config;
+using Quorum.Input.Text;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
-namespace Quorum.Updating;
+namespace Quorum.Commands.Repository;
 
 /// <summary>
 /// A team's workflows that call Quorum's reusable ones. GitHub reads them only at the top of a repository, even where

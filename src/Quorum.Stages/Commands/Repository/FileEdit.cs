@@ -1,4 +1,4 @@
-namespace Quorum.Updating;
+namespace Quorum.Commands.Repository;
 
 /// <summary>A file's new text.</summary>
 /// <param name="Verb">Tells people what happens to the file, e.g. <c>updated</c> or <c>added</c>.</param>

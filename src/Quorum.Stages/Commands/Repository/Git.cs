@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 
-namespace Quorum.Updating;
+namespace Quorum.Commands.Repository;
 
 internal static class Git
 {

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Quorum.Foundation;
 
-namespace Quorum.Updating;
+namespace Quorum.Commands.Repository;
 
 /// <summary>
 /// What one version of Quorum writes into a repository. The packages carry their lock, and a repository keeps the lock
@@ -17,16 +17,14 @@ internal sealed record TemplateLock(string Repository, string Commit, Dictionary
     /// <summary>These placeholders are in the workflows where Quorum was not packed from a clone of GitHub.</summary>
     public const string NoRepository = "OWNER/REPOSITORY", NoCommit = "COMMIT";
 
-    private static readonly JsonSerializerOptions Strict =
-        new() { RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true };
-
     /// <exception cref="StageException">The file is damaged.</exception>
     public static TemplateLock Read(string file)
     {
         try
         {
             var text = File.ReadAllText(file);
-            return JsonSerializer.Deserialize<TemplateLock>(text, Strict) ?? throw new JsonException("It is empty.");
+            var read = JsonSerializer.Deserialize<TemplateLock>(text, JsonFormats.Strict);
+            return read ?? throw new JsonException("It is empty.");
         }
         catch (JsonException error)
         {

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Quorum.Foundation;
 
-namespace Quorum.Updating;
+namespace Quorum.Commands.Repository;
 
 /// <summary>
 /// Brings the files that the template wrote to the packages' version, and keeps what the team has edited.

@@ -1,14 +1,15 @@
 using Quorum.Foundation;
-using Quorum.Updating;
 
-namespace Quorum.Pipeline;
+namespace Quorum.Commands.Repository;
 
-/// <summary>Follows a change of <c>QuorumVersion</c>.</summary>
+/// <summary>Brings the repository's files to a changed <c>QuorumVersion</c>.</summary>
 internal sealed record UpdateCommand(string Root) : Command
 {
     public override Effect Effect => Effect.ChangesThisMachine;
 
-    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(new Update(Root).Run(dryRun: true));
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        Task.FromResult(new Update(Root).Run(dryRun: true));
 
-    public override Task<StageOutcome> RunAsync(CommandRun run) => Task.FromResult(new Update(Root).Run(dryRun: false));
+    public override Task<StageOutcome> RunAsync(CommandRun run) =>
+        Task.FromResult(new Update(Root).Run(dryRun: false));
 }

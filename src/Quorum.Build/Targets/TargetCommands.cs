@@ -1,0 +1,162 @@
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Inspect;
+using Quorum.Commands.Local;
+using Quorum.Commands.Operate;
+using Quorum.Commands.Recover;
+using Quorum.Commands.Repository;
+using Quorum.Settings;
+
+namespace Quorum.Build.Targets;
+
+/// <summary>
+/// Makes the command of each target from the build's parameters. It needs no engine, because the commands of a run are
+/// checked before the engine starts.
+/// </summary>
+internal sealed class TargetCommands(BuildInput input)
+{
+    public LocalUpCommand LocalUp => new();
+
+    public LocalDownCommand LocalDown => new(Forget: input.IsOn(nameof(ILocalCloud.Forget)));
+
+    public BuildImageCommand BuildImage => new();
+
+    public PinBaseImageCommand PinBaseImage => new();
+
+    public NextPatchCommand NextPatch => new();
+
+    public PushToEcrCommand PushToEcr => new();
+
+    public ProvisionInfraCommand ProvisionInfra => new();
+
+    public PinAmiCommand PinAmi => new();
+
+    public RollServiceCommand RollService => new();
+
+    public SmokeTestClusterCommand SmokeTestCluster => new(
+        input.Root,
+        Since: Text(nameof(IStage.Since)),
+        WriteProbe: input.IsOn(nameof(IClusterParameters.WriteProbe)));
+
+    public SmokeCommand Smoke => new(
+        input.Root,
+        Since: Text(nameof(IStage.Since)),
+        WriteProbe: input.IsOn(nameof(IClusterParameters.WriteProbe)));
+
+    public PlanCommand Plan => new(input.Root, Since: Text(nameof(IStage.Since)));
+
+    public StatusCommand Status => new(
+        Watch: input.IsOn(nameof(IInspect.Watch)),
+        Json: input.IsOn(nameof(IInspect.Json)));
+
+    public LogsCommand Logs => new(LogsOf: Text(nameof(IInspect.LogsOf)));
+
+    public CurlCommand Curl => new(
+        CurlPath: Text(nameof(IInspect.CurlPath)),
+        CurlMethod: Text(nameof(IInspect.CurlMethod)),
+        CurlBody: Text(nameof(IInspect.CurlBody)),
+        CurlAs: Text(nameof(IInspect.CurlAs)),
+        Confirm: Text(nameof(IDestroy.Confirm)));
+
+    public VerifyCommand Verify => new();
+
+    public ConnectCommand Connect => new(
+        ConnectPort: Text(nameof(IOperate.ConnectPort)),
+        ConnectAs: Text(nameof(IOperate.ConnectAs)));
+
+    public KibanaCommand Kibana => new(
+        ConnectPort: Text(nameof(IOperate.ConnectPort)),
+        ConnectAs: Text(nameof(IOperate.ConnectAs)));
+
+    public RotateSecretsCommand RotateSecrets => new();
+
+    public RefreshInstancesCommand RefreshInstances => new();
+
+    public RollbackCommand Rollback => new(EcsAlone: input.IsOn(nameof(IOperate.EcsAlone)));
+
+    public ApplicationCommand Application => new(
+        ApplicationName: Text(nameof(IApplications.ApplicationName)),
+        LoginAction: Text(nameof(IApplications.LoginAction)),
+        ApplicationRights: Text(nameof(IApplications.ApplicationRights)),
+        LoginKey: Text(nameof(IApplications.LoginKey)));
+
+    public ReaderCommand Reader => new(
+        ReaderName: Text(nameof(IApplications.ReaderName)),
+        ReaderIndices: Text(nameof(IApplications.ReaderIndices)),
+        LoginAction: Text(nameof(IApplications.LoginAction)));
+
+    public ShipperCommand Shipper => new(
+        ShipperName: Text(nameof(IApplications.ShipperName)),
+        ShipperIndices: Text(nameof(IApplications.ShipperIndices)),
+        LoginAction: Text(nameof(IApplications.LoginAction)),
+        LoginKey: Text(nameof(IApplications.LoginKey)));
+
+    public SnapshotCommand Snapshot => new(SnapshotChecksums: input.IsOn(nameof(ISnapshots.SnapshotChecksums)));
+
+    public RestoreDrillCommand RestoreDrill => new(DrillIndex: Text(nameof(ISnapshots.DrillIndex)));
+
+    public RestoreDataCommand RestoreData => new(
+        RestoreSnapshot: Text(nameof(IRecover.RestoreSnapshot)),
+        RestoreIndices: Text(nameof(IRecover.RestoreIndices)),
+        RestoreFeatures: Text(nameof(IRecover.RestoreFeatures)),
+        RestorePrefix: Text(nameof(IRecover.RestorePrefix)),
+        RestoreFrom: Text(nameof(IRecover.RestoreFrom)));
+
+    public WipeSlotCommand WipeSlot => new(SlotToWipe: Text(nameof(IRecover.SlotToWipe)));
+
+    public DrillCommand Drill => new(
+        DrillKind: Text(nameof(IDrill.DrillKind)),
+        DrillSlot: Text(nameof(IDrill.DrillSlot)),
+        WriteProbe: input.IsOn(nameof(IClusterParameters.WriteProbe)));
+
+    public DestroyCommand Destroy => new(
+        DeleteData: Text(nameof(IDestroy.DeleteData)),
+        Confirm: Text(nameof(IDestroy.Confirm)));
+
+    public UpdateCommand Update => new(input.Root);
+
+    public ExportCommand Export => new();
+
+    /// <summary>Returns the commands of these targets. A target without a command is left out.</summary>
+    public IReadOnlyList<Command> Of(IEnumerable<string> targets) => [.. targets.Select(Of).OfType<Command>()];
+
+    private Command? Of(string target) => target switch
+    {
+        nameof(ILocalCloud.LocalUp) => LocalUp,
+        nameof(ILocalCloud.LocalDown) => LocalDown,
+        nameof(IBuildImage.BuildImage) => BuildImage,
+        nameof(IBuildImage.PinBaseImage) => PinBaseImage,
+        nameof(IBuildImage.NextPatch) => NextPatch,
+        nameof(IPushToEcr.PushToEcr) => PushToEcr,
+        nameof(IProvisionInfra.ProvisionInfra) => ProvisionInfra,
+        nameof(IProvisionInfra.PinAmi) => PinAmi,
+        nameof(IRollService.RollService) => RollService,
+        nameof(ISmokeTestCluster.SmokeTestCluster) => SmokeTestCluster,
+        nameof(ISmokeTestCluster.Smoke) => Smoke,
+        nameof(IPlan.Plan) => Plan,
+        nameof(IInspect.Status) => Status,
+        nameof(IInspect.Logs) => Logs,
+        nameof(IInspect.Curl) => Curl,
+        nameof(IOperate.Verify) => Verify,
+        nameof(IOperate.Connect) => Connect,
+        nameof(QuorumBuild.Kibana) => Kibana,
+        nameof(IOperate.RotateSecrets) => RotateSecrets,
+        nameof(IOperate.RefreshInstances) => RefreshInstances,
+        nameof(IOperate.Rollback) => Rollback,
+        nameof(IApplications.Application) => Application,
+        nameof(IApplications.Reader) => Reader,
+        nameof(IApplications.Shipper) => Shipper,
+        nameof(ISnapshots.Snapshot) => Snapshot,
+        nameof(ISnapshots.RestoreDrill) => RestoreDrill,
+        nameof(IRecover.RestoreData) => RestoreData,
+        nameof(IRecover.WipeSlot) => WipeSlot,
+        nameof(IDrill.Drill) => Drill,
+        nameof(IDestroy.Destroy) => Destroy,
+        nameof(QuorumBuild.Update) => Update,
+        nameof(QuorumBuild.Export) => Export,
+        _ => null,
+    };
+
+    /// <summary>Returns null for a parameter that was not given, or was given without a value.</summary>
+    private string? Text(string parameter) => input.Items(parameter) is [] ? null : input.Text(parameter);
+}

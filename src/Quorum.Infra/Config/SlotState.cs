@@ -1,0 +1,12 @@
+namespace Quorum.Infra.Config;
+
+internal enum SlotState
+{
+    Declared,
+
+    /// <summary>The slot is no longer declared, but it stays unchanged until it is empty.</summary>
+    Leaving,
+
+    /// <summary>Only the volume is left.</summary>
+    Removed,
+}

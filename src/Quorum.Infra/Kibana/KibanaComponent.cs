@@ -1,0 +1,51 @@
+using Pulumi;
+using Pulumi.Aws.Ssm;
+using Quorum.Infra.Components;
+using Quorum.Infra.Sessions;
+
+namespace Quorum.Infra.Kibana;
+
+/// <summary>
+/// Defines what Kibana's service on Fargate needs. The pipeline owns the service itself, as it owns those of the slots.
+/// </summary>
+internal sealed class KibanaComponent : Part
+{
+    /// <summary>Names the service, its container, its log streams, its role and its folder in SSM.</summary>
+    public const string Name = "kibana";
+
+    public const int Port = 5601;
+
+    public KibanaComponent(InfraConfig config, Network network, Firewall firewall, Access access, Resource parent)
+        : base("Kibana", Name, config, parent)
+    {
+        if (config.Bastion)
+        {
+            _ = new Document("kibana-document", new()
+            {
+                Name = TunnelDocument.KibanaName(config.ClusterName),
+                DocumentType = "Session",
+                DocumentFormat = "JSON",
+                Content = TunnelDocument.KibanaContent(config),
+                Tags = Tags("kibana-document"),
+            }, Child);
+        }
+
+        var subnets = network.PrivateSubnets.Select(subnet => subnet.Id);
+        Outputs = Output.All(subnets.Prepend(firewall.Kibana!.Id).Prepend(access.KibanaRole!.Arn))
+            .Apply(ids => new Dictionary<string, object?>
+            {
+                ["executionRoleArn"] = ids[0],
+                ["securityGroupId"] = ids[1],
+                ["subnetIds"] = ids.Skip(2).ToArray(),
+            });
+        RegisterOutputs();
+    }
+
+    /// <summary>The pipeline reads these values as <c>KibanaOutputs</c>.</summary>
+    public Output<Dictionary<string, object?>> Outputs { get; }
+
+    public static string Family(string clusterName) => $"{clusterName}-{Name}";
+
+    public static string RepositoryArn(InfraConfig config) =>
+        config.Arn("ecr", $"repository/{config.KibanaRepositoryName}");
+}

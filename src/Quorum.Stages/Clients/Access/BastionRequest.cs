@@ -1,0 +1,145 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Clients.Access;
+
+/// <summary>One request on its way through the bastion.</summary>
+/// <param name="Type">The content type, which is empty when there is no body.</param>
+/// <param name="Body">The body, packed by <see cref="CurlScript"/>.</param>
+internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, string Body)
+{
+    /// <summary>The call that Quorum itself makes. It is null for a person's request.</summary>
+    public ElasticsearchCall? Call { get; private init; }
+
+    /// <summary>The parameter whose value the bastion puts into the body.</summary>
+    public string? Secret { get; private init; }
+
+    /// <summary>The bastion must ask for the API of version 8, as <see cref="AcceptHeader"/> explains.</summary>
+    public bool AsksForVersion8 { get; private init; }
+
+    /// <summary>The request kept others waiting, so it shares a command only with slow reads of its node.</summary>
+    public bool WasLate { get; init; }
+
+    public BastionJob? Job => Call?.Job;
+
+    public string Name => $"{Method} {Url.AbsolutePath}";
+
+    public string Node => Url.GetLeftPart(UriPartial.Authority);
+
+    public int Characters => Url.AbsoluteUri.Length + Body.Length;
+
+    public bool IsRead => Method == HttpMethod.Get || Method == HttpMethod.Head;
+
+    private bool NeedsOwnCommand => Job is not null || Secret is not null;
+
+    /// <summary>Tells whether the request creates an API key. The answer would hold the key's secret.</summary>
+    public bool MakesAnApiKey
+    {
+        get
+        {
+            if (Method != HttpMethod.Post && Method != HttpMethod.Put) return false;
+
+            var segments = Uri.UnescapeDataString(Url.AbsolutePath).Split('/', StringSplitOptions.RemoveEmptyEntries);
+            return segments is ["_security", "api_key"]
+                or ["_security", "api_key", "grant"]
+                or ["_security", "cross_cluster", "api_key"];
+        }
+    }
+
+    /// <exception cref="HttpRequestException">The body is too large.</exception>
+    public static async Task<BastionRequest> OfAsync(HttpRequestMessage request, CancellationToken cancellation)
+    {
+        var body = "";
+        var type = "";
+        if (request.Content is not null)
+        {
+            body = CurlScript.Pack(await request.Content.ReadAsByteArrayAsync(cancellation));
+            type = request.Content.Headers.ContentType?.ToString() ?? "application/json";
+        }
+
+        if (body.Length > CurlScript.MaxBodyCharacters)
+            throw new HttpRequestException(
+                HttpRequestError.ConfigurationLimitExceeded,
+                $"the request's body is {body.Length} characters when packed; "
+                    + $"SSM takes {CurlScript.MaxBodyCharacters}: send fewer documents at a time");
+
+        var call = request.Options.TryGetValue(CommandWay.Call, out var ownCall) ? ownCall : null;
+        var secret = request.Options.TryGetValue(SecretInBody.Key, out var inBody) ? inBody.Parameter : null;
+        return new(request.Method, request.RequestUri!, type, body)
+        {
+            Call = call,
+            Secret = secret,
+            AsksForVersion8 = AcceptHeader.AsksForVersion8(request),
+        };
+    }
+
+    public bool MayShareWith(BastionRequest other)
+    {
+        if (NeedsOwnCommand || other.NeedsOwnCommand) return false;
+        if (WasLate != other.WasLate) return false;
+
+        return !WasLate || Node == other.Node;
+    }
+
+    public JsonObject ToJson() => new()
+    {
+        ["method"] = Method.Method,
+        ["node"] = Node,
+        ["path"] = Url.PathAndQuery,
+        ["type"] = Type,
+        ["body"] = Body,
+        ["secret"] = Secret,
+        ["own"] = Call is not null,
+        ["version8"] = AsksForVersion8,
+    };
+}
+
+/// <summary>What the script says about one request.</summary>
+/// <param name="Length">The size of the body in bytes. The body follows the list of all answers.</param>
+/// <param name="Failure">The kind of failure, or null when the node has answered.</param>
+internal sealed record BastionAnswer(
+    int Length, int Status = 0, string Type = "", string? Failure = null, string? Why = null)
+{
+    /// <summary>
+    /// Stands for the answer to a request that is not sent. It has the shape of an error, so every client shows it.
+    /// </summary>
+    public static BastionAnswer KeyRefused { get; } = new(Length: 0, (int)HttpStatusCode.BadRequest, "application/json")
+    {
+        Body = """
+            {"error":{"type":"not_sent_by_quorum",
+            "reason":"RunCommand would keep the new API key in its history; install session-manager-plugin"}}
+            """u8.ToArray(),
+    };
+
+    public ReadOnlyMemory<byte> Body { get; init; }
+
+    public bool IsLate => Failure == "late";
+
+    /// <summary>On Linux, only the resolver's error numbers are negative.</summary>
+    private bool IsUnresolved => Why?.StartsWith("[Errno -", StringComparison.Ordinal) == true;
+
+    /// <exception cref="HttpRequestException">The node has not answered.</exception>
+    public HttpResponseMessage ToResponse(HttpRequestMessage request)
+    {
+        if (IsUnresolved) throw UnresolvedNames.Failure(request.RequestUri!, "on the bastion");
+        if (Failure is not null)
+        {
+            var isUnreachable = Failure == ElasticsearchException.TypeUnreachable;
+            var error = isUnreachable ? HttpRequestError.ConnectionError : HttpRequestError.ResponseEnded;
+            throw new HttpRequestException(error, $"from the bastion: {Why}");
+        }
+
+        var content = new ReadOnlyMemoryContent(Body);
+        if (MediaTypeHeaderValue.TryParse(Type, out var type)) content.Headers.ContentType = type;
+
+        return new((HttpStatusCode)Status)
+        {
+            RequestMessage = request,
+            Content = content,
+            Headers = { { CommandWay.Header, "true" } },
+        };
+    }
+}

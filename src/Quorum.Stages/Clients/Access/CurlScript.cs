@@ -1,0 +1,67 @@
+using System.IO.Compression;
+using Quorum.Access;
+
+namespace Quorum.Clients.Access;
+
+/// <summary>
+/// One request for the smoke document of an earlier release, which runs curl once. Only an administrator can update that document.
+/// </summary>
+internal static class CurlScript
+{
+    /// <summary>Of a packed body, and of all bodies in one command. SSM takes 97 KB with the script and the document.</summary>
+    internal const int MaxBodyCharacters = 48 * 1024;
+
+    internal static BastionCall Call(BastionRequest request, SsmAccessOptions options)
+    {
+        var id = BastionCall.NewId();
+        var path = request.Url.PathAndQuery.Replace("'", "%27");
+        return new(
+            id, request.Name, options.CommandTimeout,
+            Fill(("do", "ask"), ("method", request.Method.Method), ("path", path), ("type", request.Type), ("body", request.Body)),
+            from => Fill(("do", "piece"), ("from", $"{from}")));
+
+        DocumentCall Fill(params IEnumerable<(string Name, string Value)> values) => DocumentCall.Of(
+            options.Document!, [.. values, ("id", id), ("user", options.User ?? ""), ("node", request.Url.Host.Split('.')[0])]);
+    }
+
+    /// <returns>Null when curl got an answer.</returns>
+    internal static HttpRequestException? Failure(CurlOutput output) => output.CurlExit == 0 ? null : new(
+        // With these exit codes curl sent no request; with any other it may have.
+        output.CurlExit is 6 or 7 or 35 or 51 or 58 or 60 or 77 ? HttpRequestError.ConnectionError : HttpRequestError.ResponseEnded,
+        $"curl on the bastion ended with {output.CurlExit}: {output.Error}");
+
+    /// <summary>Gzip, then base64.</summary>
+    internal static string Pack(byte[] body)
+    {
+        using var packed = new MemoryStream();
+        using (var zip = new GZipStream(packed, CompressionLevel.SmallestSize)) zip.Write(body);
+        return Convert.ToBase64String(packed.ToArray());
+    }
+}
+
+/// <summary>What the script printed.</summary>
+internal sealed record CurlOutput(int CurlExit, int TotalCharacters, int Status, string ContentType, string Piece, string Error)
+{
+    /// <exception cref="HttpRequestException">It is not the output of this request.</exception>
+    internal static CurlOutput Parse(string output, string id)
+    {
+        var end = output.IndexOf('\n', StringComparison.Ordinal);
+        var head = end < 0 ? [] : output[..end].Split(' ', 6);
+        if (head.Length < 5
+            || head[0] != "quorum"
+            || head[1] != id
+            || !int.TryParse(head[2], out var exit)
+            || !int.TryParse(head[3], out var total)
+            || !int.TryParse(head[4], out var status))
+            throw new HttpRequestException(
+                HttpRequestError.ResponseEnded,
+                "the bastion's output is not that of the request: it was cut, or a tool is missing there");
+        var rest = output[(end + 1)..];
+        // SSM appends a note when it cuts an output: that is not data.
+        return exit != 0
+            ? new(exit, 0, status, "", "", rest.Trim())
+            : new(
+                exit, total, status, head.Length > 5 ? head[5].Trim() : "",
+                new string([.. rest.TakeWhile(ch => char.IsAsciiLetterOrDigit(ch) || ch is '+' or '/' or '=')]), "");
+    }
+}

@@ -1,0 +1,78 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Settings;
+
+namespace Quorum.Clients.Access;
+
+/// <summary>
+/// Connects to the private addresses of the embedded AWS. This machine may lack them, or another program may have their
+/// port, so they are never dialled directly.
+/// </summary>
+internal sealed class EmbeddedNetwork(QuorumSettings settings)
+{
+    private const byte Socks4 = 4;
+    private const byte Connect = 1;
+    private const byte Granted = 90;
+    private const int ReplyBytes = 8;
+
+    /// <returns>Null on AWS.</returns>
+    public static EmbeddedNetwork? Of(QuorumSettings settings) =>
+        settings.Cloud == CloudKind.Local ? new(settings) : null;
+
+    /// <summary>
+    /// Connects through the embedded AWS's SOCKS proxy. The SOCKS client of .NET would report a node that refuses as a
+    /// failed proxy, and callers would not know that they may try the next node.
+    /// </summary>
+    public ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation) =>
+        ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, cancellation);
+
+    public async ValueTask<Stream> ConnectAsync(string host, int port, CancellationToken cancellation)
+    {
+        if (!IPAddress.TryParse(host, out var address)) throw new SocketException((int)SocketError.HostNotFound);
+
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(IPAddress.Loopback, settings.LocalPort, cancellation);
+            var stream = new NetworkStream(socket, ownsSocket: true);
+
+            byte[] request = [Socks4, Connect, (byte)(port >> 8), (byte)port, .. address.GetAddressBytes(), 0];
+            await stream.WriteAsync(request, cancellation);
+
+            var reply = new byte[ReplyBytes];
+            await stream.ReadExactlyAsync(reply, cancellation);
+            if (reply[1] != Granted) throw new SocketException((int)SocketError.ConnectionRefused);
+
+            return stream;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Returns the address to print: the given one if it answers on this machine, and otherwise a port on 127.0.0.1.
+    /// </summary>
+    /// <exception cref="StageException">The embedded AWS cannot open a port.</exception>
+    public static async Task<Uri> PublishAsync(QuorumSettings settings, Uri address, CancellationToken cancellation)
+    {
+        if (settings.Cloud != CloudKind.Local || address.HostNameType != UriHostNameType.IPv4) return address;
+
+        using var http = new LocalAccessKey(settings.LocalKeyFile).Client();
+        var url = $"{settings.LocalEndpoint}/_quorum/publish?address={Uri.EscapeDataString(address.Authority)}";
+        using var answer = await http.PostAsync(url, null, cancellation);
+        var said = await answer.Content.ReadFromJsonAsync<JsonObject>(cancellation);
+        if (!answer.IsSuccessStatusCode)
+            throw new StageException(
+                $"The embedded AWS cannot open a port for {address}: {said?["message"]}",
+                $"{Advice.To("LocalDown")}, then {Advice.To("LocalUp")}");
+
+        return new Uri($"{address.Scheme}://{said?["address"]}");
+    }
+}

@@ -1,0 +1,72 @@
+using System.Net;
+using System.Net.Sockets;
+using Quorum.Access;
+
+namespace Quorum.Clients.Access;
+
+/// <summary>
+/// A port on 127.0.0.1 that stays open while the tunnels behind it come and go. The client's TLS passes through it.
+/// </summary>
+internal sealed class ForwardedPort : IDisposable
+{
+    private readonly TcpListener _listener;
+    private readonly Func<CancellationToken, ValueTask<Stream>> _connect;
+    private readonly Action<string> _say;
+
+    /// <param name="say">Is told why a connection failed, because its client only sees it end.</param>
+    /// <exception cref="Foundation.StageException">The port is taken.</exception>
+    public ForwardedPort(int port, Func<CancellationToken, ValueTask<Stream>> connect, Action<string> say)
+    {
+        _listener = new(IPAddress.Loopback, port);
+        _connect = connect;
+        _say = say;
+
+        try
+        {
+            _listener.Start();
+        }
+        catch (SocketException e)
+        {
+            throw LocalProxy.Taken(port, e);
+        }
+    }
+
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            while (true)
+            {
+                var client = await _listener.AcceptTcpClientAsync(cancellation);
+                _ = PassAsync(client, cancellation);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // Cancellation is the normal way to stop listening.
+        }
+    }
+
+    public void Dispose() => _listener.Dispose();
+
+    private async Task PassAsync(TcpClient accepted, CancellationToken cancellation)
+    {
+        using var client = accepted;
+        try
+        {
+            client.NoDelay = true;
+            var near = client.GetStream();
+            await using var far = await _connect(cancellation);
+
+            var sending = near.CopyToAsync(far, cancellation);
+            var receiving = far.CopyToAsync(near, cancellation);
+            var firstToEnd = await Task.WhenAny(sending, receiving);
+            await firstToEnd;
+        }
+        catch (Exception e) when (e is IOException or HttpRequestException)
+        {
+            // A reset is a usual way to close a connection.
+            if (e.InnerException is not SocketException) _say($"A connection failed: {e.Message}");
+        }
+    }
+}

@@ -1,0 +1,122 @@
+using Quorum.Foundation;
+
+namespace Quorum.Clients.Access;
+
+/// <summary>Gathers the requests that wait at the same time, so that they share a command.</summary>
+/// <param name="send">Returns an answer for each request, in their order.</param>
+internal sealed class RequestQueue(
+    Func<IReadOnlyList<BastionRequest>, CancellationToken, Task<IReadOnlyList<BastionAnswer>>> send,
+    int concurrency,
+    IClock clock)
+{
+    /// <summary>A command is sent when no request has come for this long.</summary>
+    internal static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(11);
+
+    /// <summary>Each request of a command takes a thread and a connection on the bastion, which is small.</summary>
+    private const int MostRequests = 48;
+
+    private const int MostPauses = 10;
+
+    private readonly SemaphoreSlim _places = new(concurrency);
+    private readonly List<Waiting> _waiting = [];
+    private bool _isGathering;
+
+    /// <summary>Gives each request its own command, for a bastion that takes one request at a time.</summary>
+    public bool SendsSingly { get; set; }
+
+    /// <summary>A request that is cancelled before its command goes is never sent.</summary>
+    public async Task<BastionAnswer> AskAsync(BastionRequest request, CancellationToken cancellation)
+    {
+        var waiting = new Waiting(request, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        await using var cancelled = cancellation.Register(() => waiting.Answer.TrySetCanceled(cancellation));
+
+        lock (_waiting)
+        {
+            _waiting.Add(waiting);
+            if (!_isGathering) _ = Task.Run(GatherAsync, CancellationToken.None);
+            _isGathering = true;
+        }
+
+        return await waiting.Answer.Task;
+    }
+
+    private async Task GatherAsync()
+    {
+        await WaitForQuietAsync();
+
+        while (true)
+        {
+            await _places.WaitAsync();
+            var (batch, isLast) = Take();
+            _ = SendAsync(batch);
+            if (isLast) return;
+        }
+    }
+
+    private async Task WaitForQuietAsync()
+    {
+        var seen = -1;
+        for (var pauses = 0; pauses < MostPauses && seen != _waiting.Count; pauses++)
+        {
+            seen = _waiting.Count;
+            await clock.Delay(Quiet, CancellationToken.None);
+        }
+    }
+
+    private (List<Waiting> Batch, bool IsLast) Take()
+    {
+        lock (_waiting)
+        {
+            _waiting.RemoveAll(each => each.Answer.Task.IsCompleted);
+
+            var batch = _waiting.Take(1).ToList();
+            foreach (var next in _waiting.Skip(1))
+            {
+                if (MayJoin(batch, next)) batch.Add(next);
+            }
+
+            _waiting.RemoveAll(batch.Contains);
+            _isGathering = _waiting.Count > 0;
+            return (batch, !_isGathering);
+        }
+    }
+
+    private bool MayJoin(List<Waiting> batch, Waiting next)
+    {
+        if (batch.Count >= MostRequests) return false;
+
+        var characters = batch.Append(next).Sum(each => each.Request.Characters);
+        if (characters > CurlScript.MaxBodyCharacters) return false;
+
+        return !SendsSingly && next.Request.MayShareWith(batch[0].Request);
+    }
+
+    private async Task SendAsync(List<Waiting> batch)
+    {
+        using var nobodyWaits = new CancellationTokenSource();
+        var sending = batch.Count == 0 ? Task.CompletedTask : AnswerAsync(batch, nobodyWaits.Token);
+
+        // WhenAny does not throw when a request has failed or was cancelled.
+        var allAnswered = Task.WhenAll(batch.Select(each => each.Answer.Task));
+        await Task.WhenAny(allAnswered);
+
+        await nobodyWaits.CancelAsync();
+        await sending;
+        _places.Release();
+    }
+
+    private async Task AnswerAsync(List<Waiting> batch, CancellationToken nobodyWaits)
+    {
+        try
+        {
+            var answers = await send([.. batch.Select(each => each.Request)], nobodyWaits);
+            foreach (var (waiting, answer) in batch.Zip(answers)) waiting.Answer.TrySetResult(answer);
+        }
+        catch (Exception failure)
+        {
+            foreach (var waiting in batch) waiting.Answer.TrySetException(failure);
+        }
+    }
+
+    private sealed record Waiting(BastionRequest Request, TaskCompletionSource<BastionAnswer> Answer);
+}

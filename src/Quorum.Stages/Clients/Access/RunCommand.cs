@@ -1,0 +1,173 @@
+using System.Net;
+using Amazon.Runtime;
+using Amazon.SimpleSystemsManagement;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+
+namespace Quorum.Clients.Access;
+
+/// <param name="Exit">Of the script.</param>
+internal sealed record CommandOutput(int Exit, string Output, string Error);
+
+/// <param name="Document">Name of the SSM document that is run.</param>
+internal sealed record DocumentCall(string Document, Dictionary<string, List<string>> Parameters)
+{
+    /// <summary>Empty values are left to the document's defaults.</summary>
+    public static DocumentCall Of(string document, IEnumerable<(string Name, string Value)> values) =>
+        new(document, values.Where(each => each.Value.Length > 0).ToDictionary(each => each.Name, each => new List<string> { each.Value }));
+}
+
+/// <summary>Runs a shell script on one instance through SSM and waits for its output.</summary>
+/// <param name="silent">Told of an instance that a command did not reach, so that another is taken next.</param>
+internal sealed class RunCommand(
+    IAmazonSimpleSystemsManagement ssm, Func<CancellationToken, Task<string>> instance, Action<string> silent, IClock clock)
+{
+    private const int ThrottledTries = 5;
+    private static readonly Func<int, TimeSpan> ThrottledPause = Wait.Growing(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4));
+
+    private readonly PollPace _pace = new();
+
+    /// <summary>Runs the command at most once, whatever happens, and waits for its output.</summary>
+    /// <exception cref="HttpRequestException">
+    /// ConnectionError when the script cannot have run, with status 429 when AWS throttles; ResponseEnded when it may have run.
+    /// </exception>
+    /// <exception cref="StageException">AWS refuses, and will do so for every node.</exception>
+    internal async Task<CommandOutput> RunAsync(DocumentCall call, string comment, TimeSpan timeout, CancellationToken cancellation)
+    {
+        var (instanceId, commandId) = await StartAsync(call, comment, cancellation);
+        var (sent, isThrottled) = (clock.Now, false);
+        await clock.Delay(_pace.First, cancellation);
+        await foreach (var _ in new Wait($"a command on {instanceId}", timeout, _pace.Next, clock).LooksAsync(cancellation))
+        {
+            try
+            {
+                isThrottled = false;
+                if (await LookAsync(instanceId, commandId, sent, cancellation) is not { } output) continue;
+                _pace.Took(clock.Now - sent);
+                return output;
+            }
+            catch (AmazonServiceException e)
+            {
+                if (!AwsFailures.IsTransient(e)) throw Refused($"to tell the result of command {commandId}, which may have run", e);
+                isThrottled = IsThrottling(e);
+            }
+        }
+        if (isThrottled) throw new HttpRequestException(HttpRequestError.ResponseEnded, Throttled($"reading command {commandId}"));
+        silent(instanceId);
+        throw new HttpRequestException(
+            HttpRequestError.ResponseEnded, $"command {commandId} on {instanceId} did not end within {timeout.TotalSeconds:0} s");
+    }
+
+    // A throttled command was not accepted, so it may be sent again.
+    private async Task<(string InstanceId, string CommandId)> StartAsync(DocumentCall call, string comment, CancellationToken cancellation)
+    {
+        for (var tries = 1; ; tries++)
+        {
+            try
+            {
+                var instanceId = await instance(cancellation);
+                return (instanceId, await SendAsync(instanceId, call, comment, cancellation));
+            }
+            catch (Exception e) when ((e as AmazonServiceException ?? e.InnerException) is AmazonServiceException said)
+            {
+                if (!AwsFailures.IsTransient(said))
+                    throw Refused(e == said ? $"the command ({call.Document})" : "to say which instance is the bastion", said);
+                if (!IsThrottling(said)) throw NotSent(e.Message);
+                if (tries == ThrottledTries)
+                    throw new HttpRequestException(
+                        HttpRequestError.ConnectionError, Throttled("the command"), null, HttpStatusCode.TooManyRequests);
+                await clock.Delay(ThrottledPause(tries), cancellation);
+            }
+        }
+    }
+
+    private static bool IsThrottling(AmazonServiceException e) => AwsFailures.IsTransient(e) && (int)e.StatusCode is >= 400 and < 500;
+
+    private static string Throttled(string what) =>
+        $"Systems Manager throttles {what}: the account sends too many requests in this region. Wait a minute, then {Advice.Again}";
+
+    private static StageException Refused(string what, AmazonServiceException e) => new(
+        $"Systems Manager refused {what}: {e.ErrorCode}: {e.Message}",
+        e is InvalidDocumentException or InvalidParametersException
+            ? $"an administrator creates or updates the cluster's documents with {Advice.ProvisionInfra}"
+            : $"log in with a role that has the rights of {Advice.Docs("ssm-access")}; an administrator updates the cluster's roles with "
+                + Advice.ProvisionInfra,
+        e);
+
+    private async Task<string> SendAsync(string instanceId, DocumentCall call, string comment, CancellationToken cancellation)
+    {
+        try
+        {
+            var sent = await ssm.SendCommandAsync(
+                new SendCommandRequest
+                {
+                    DocumentName = call.Document,
+                    InstanceIds = [instanceId],
+                    Comment = comment,
+                    TimeoutSeconds = LeastDeliverySeconds,
+                    Parameters = call.Parameters,
+                },
+                cancellation);
+            return sent.Command.CommandId;
+        }
+        catch (InvalidInstanceIdException)
+        {
+            throw NotReached(
+                instanceId, $"the bastion {instanceId} is not connected to SSM: it is stopped or gone, or its agent cannot reach AWS");
+        }
+        catch (Exception e) when (e is AmazonClientException or HttpRequestException or IOException
+            or AmazonServiceException { StatusCode: < HttpStatusCode.BadRequest or >= HttpStatusCode.InternalServerError })
+        {
+            // SendCommand has no client token, so it is unknown whether SSM accepted the command.
+            throw new HttpRequestException(HttpRequestError.ResponseEnded, $"no answer to SendCommand: {e.Message}");
+        }
+    }
+
+    // Without the SDK's exception: callers show the innermost message, and the SDK's innermost one names only a type.
+    private static HttpRequestException NotSent(string why) => new(HttpRequestError.ConnectionError, why);
+
+    private HttpRequestException NotReached(string instanceId, string why)
+    {
+        silent(instanceId);
+        return NotSent(why);
+    }
+
+    /// <summary>The smallest value that SSM accepts. An agent that gets the command later does not run it.</summary>
+    private const int LeastDeliverySeconds = 30;
+
+    /// <summary>SSM itself says so only when the command's time to run has passed as well.</summary>
+    private static readonly TimeSpan NotDelivered = TimeSpan.FromSeconds(LeastDeliverySeconds + 5);
+
+    /// <returns>Null while it runs.</returns>
+    private async Task<CommandOutput?> LookAsync(
+        string instanceId, string commandId, DateTimeOffset sent, CancellationToken cancellation)
+    {
+        try
+        {
+            var seen = await ssm.GetCommandInvocationAsync(
+                new GetCommandInvocationRequest { CommandId = commandId, InstanceId = instanceId }, cancellation);
+            return seen.StatusDetails switch
+            {
+                "Pending" or "Delayed" when clock.Now - sent >= NotDelivered =>
+                    throw NotReached(instanceId, $"the command did not reach the bastion {instanceId} in time"),
+                "Pending" or "InProgress" or "Delayed" or "Cancelling" or null => null,
+                "Success" or "Failed" => new(seen.ResponseCode ?? 0, seen.StandardOutputContent ?? "", seen.StandardErrorContent ?? ""),
+                "DeliveryTimedOut" or "Undeliverable" or "Terminated" or "InvalidPlatform" or "AccessDenied" =>
+                    throw NotReached(instanceId, $"the command did not reach the bastion {instanceId}: {seen.StatusDetails}"),
+                _ => throw new HttpRequestException(
+                    HttpRequestError.ResponseEnded, $"command {commandId} on {instanceId} ended as {seen.StatusDetails}"),
+            };
+        }
+        catch (InvocationDoesNotExistException)
+        {
+            // Right after SendCommand the invocation is not visible yet.
+            return null;
+        }
+        catch (Exception e) when (e is IOException or HttpRequestException { InnerException: not null })
+        {
+            // The command was sent. A failed connection must not make the caller think that it may send it again.
+            throw new HttpRequestException(HttpRequestError.ResponseEnded, $"no word of command {commandId}: {e.Message}", e);
+        }
+    }
+}

@@ -1,0 +1,130 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+
+namespace Quorum.Clients.Access;
+
+/// <summary>Session Manager or its plugin did not open a tunnel. Nothing was sent to the cluster.</summary>
+internal sealed class NoTunnelException(string why) : IOException(why);
+
+/// <summary>One session: a port on 127.0.0.1 that AWS's session-manager-plugin forwards to one host.</summary>
+internal sealed partial class SessionTunnel
+{
+    /// <summary>A plugin that hears of its session's end exits by itself, and removes its temporary files.</summary>
+    private static readonly TimeSpan ExitsWithin = TimeSpan.FromMilliseconds(500);
+
+    private readonly TaskCompletionSource<int> _port = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Process _plugin;
+    private readonly Task _exited;
+    private readonly Lazy<Task> _ended;
+
+    /// <summary>The open connections, and one more until <see cref="Retire"/>.</summary>
+    private int _users = 1;
+
+    /// <param name="terminate">Tells Session Manager that the session is over.</param>
+    public SessionTunnel(Process plugin, Func<Task> terminate)
+    {
+        (_plugin, ProcessId) = (plugin, plugin.Id);
+        _exited = ListenAsync();
+        _ended = new(() => EndAsync(terminate));
+    }
+
+    public int ProcessId { get; }
+
+    /// <summary>Ends when the port takes connections, or with a <see cref="NoTunnelException"/>.</summary>
+    public Task Opened => _port.Task;
+
+    public bool HasExited => _exited.IsCompleted;
+
+    public bool HasEnded => _ended is { IsValueCreated: true, Value.IsCompleted: true };
+
+    /// <summary>
+    /// The last connection got no byte. Its node may be down. But the bastion may also be gone, or the host may have a new address:
+    /// the agent looks it up once for a session.
+    /// </summary>
+    public bool IsDoubted { get; private set; }
+
+    /// <returns>Null when the plugin no longer listens.</returns>
+    public async Task<Stream?> ConnectAsync(CancellationToken cancellation)
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Interlocked.Increment(ref _users);
+        try
+        {
+            await socket.ConnectAsync(IPAddress.Loopback, await _port.Task, cancellation);
+            return new Connection(socket, this);
+        }
+        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
+        {
+            socket.Dispose();
+            Leave();
+            cancellation.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
+    /// <summary>Ends the session after its last connection, so that no request is cut off.</summary>
+    public void Retire() => Leave();
+
+    public Task EndAsync() => _ended.Value;
+
+    private void Leave()
+    {
+        if (Interlocked.Decrement(ref _users) == 0) _ = EndAsync();
+    }
+
+    private async Task EndAsync(Func<Task> terminate)
+    {
+        await terminate();
+        await _exited.WaitAsync(ExitsWithin).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!_plugin.HasExited) _plugin.Kill(entireProcessTree: true);
+        await _exited;
+        _plugin.Dispose();
+    }
+
+    // It reads to the end: a plugin whose pipe is full would stall.
+    private async Task ListenAsync()
+    {
+        var errors = _plugin.StandardError.ReadToEndAsync();
+        var last = "";
+        while (await _plugin.StandardOutput.ReadLineAsync() is { } line)
+        {
+            if (line.Trim().Length > 0) last = line.Trim();
+            if (PortLine.Match(line) is { Success: true } open)
+                _port.TrySetResult(int.Parse(open.Groups[1].Value, CultureInfo.InvariantCulture));
+        }
+        await _plugin.WaitForExitAsync();
+        var said = (await errors).Trim() is { Length: > 0 } error ? error : last;
+        _port.TrySetException(new NoTunnelException(
+            $"{SessionPlugin.Name} ended with {_plugin.ExitCode} before its port was open: {Redaction.Shared.Apply(said)}"));
+    }
+
+    [GeneratedRegex("^Port ([0-9]{1,5}) opened")]
+    private static partial Regex PortLine { get; }
+
+    /// <summary>The plugin accepts every connection. Only the first byte of an answer shows that the host was reached.</summary>
+    private sealed class Connection(Socket socket, SessionTunnel tunnel) : NetworkStream(socket, ownsSocket: true)
+    {
+        private bool _answered, _closed;
+
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            var read = await base.ReadAsync(buffer, cancellationToken);
+            if (_answered || buffer.IsEmpty) return read;
+            if (read == 0) throw new IOException("Connection refused, or the bastion has no route to the host or cannot resolve its name");
+            (_answered, tunnel.IsDoubted) = (true, false);
+            return read;
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            base.Dispose(disposing);
+            if (!disposing || Interlocked.Exchange(ref _closed, true)) return;
+            if (!_answered) tunnel.IsDoubted = true;
+            tunnel.Leave();
+        }
+    }
+}

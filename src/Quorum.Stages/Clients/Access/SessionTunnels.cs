@@ -1,0 +1,294 @@
+using Amazon.Runtime;
+using Amazon.SimpleSystemsManagement;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Foundation;
+using Quorum.Infra.Sessions;
+
+namespace Quorum.Clients.Access;
+
+/// <summary>
+/// Connects to the cluster's hosts through the bastion, with one Session Manager tunnel for each host. A tunnel is
+/// opened when it is first needed, and again when it has broken. This class only makes connections, so it cannot send a
+/// request twice.
+/// </summary>
+/// <param name="plugin">The Session Manager plugin, or null when this machine has none.</param>
+internal sealed class SessionTunnels(
+    IAmazonSimpleSystemsManagement ssm,
+    BastionLookup bastion,
+    SessionPlugin? plugin,
+    string clusterName,
+    IClock clock) : IDisposable
+{
+    /// <summary>
+    /// A doubted tunnel is kept until it is this old, so that a node that is down does not cost a session for each try.
+    /// </summary>
+    internal static readonly TimeSpan DoubtedIsKept = TimeSpan.FromSeconds(10);
+
+    /// <summary>AWS lets an account start this many sessions in a second.</summary>
+    private const int StartsPerSecond = 3;
+
+    /// <summary>
+    /// A start counts against the quota for this long. It is over a second, because a timer can fire a little early.
+    /// </summary>
+    private static readonly TimeSpan StartCountsFor = TimeSpan.FromSeconds(1.1);
+
+    private const int InstancesTried = 3;
+    private static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// Tunnels have their own lookup. A tunnel also fails because of a proxy or a missing right, and RunCommand must
+    /// not avoid a healthy bastion for that.
+    /// </summary>
+    private readonly BastionLookup _ways = bastion.Separate();
+
+    private readonly Dictionary<string, (Task<SessionTunnel> Tunnel, DateTimeOffset Since)> _hosts = [];
+    private readonly List<SessionTunnel> _started = [];
+    private readonly SemaphoreSlim _starts = new(StartsPerSecond);
+    private readonly SemaphoreSlim _choosing = new(1);
+    private readonly CancellationTokenSource _end = new();
+    private bool _isChosen;
+    private string? _whyNone;
+
+    public TimeSpan OpensWithin { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>True once a tunnel was open.</summary>
+    public bool Work { get; private set; }
+
+    /// <summary>Lists the process ids of the plugins that are running.</summary>
+    internal IReadOnlyList<int> ProcessIds =>
+        [.. Started().Where(tunnel => !tunnel.HasExited).Select(tunnel => tunnel.ProcessId)];
+
+    /// <summary>
+    /// Finds out whether tunnels work, by opening the first one. While no instance answers, the question stays open.
+    /// </summary>
+    /// <param name="tell">Is called once with the reason, if tunnels do not work.</param>
+    public async Task ChooseAsync(string host, Action<string> tell, CancellationToken cancellation)
+    {
+        await _choosing.WaitAsync(cancellation);
+        try
+        {
+            if (_isChosen) return;
+
+            await RequireAsync(host, cancellation);
+            Work = true;
+            _isChosen = true;
+        }
+        catch (NoTunnelException why)
+        {
+            _isChosen = true;
+            _whyNone = why.Message.ReplaceLineEndings(" ");
+            tell($"No tunnel, so requests go by RunCommand, which is slower: {_whyNone}");
+        }
+        catch (HttpRequestException)
+        {
+            // The first request will say that nobody answers.
+        }
+        finally
+        {
+            _choosing.Release();
+        }
+    }
+
+    /// <summary>
+    /// Tells why there can be no tunnel, without opening one. It judges by this machine's plugin, and by what
+    /// <see cref="ChooseAsync"/> has found.
+    /// </summary>
+    /// <returns>Null when nothing is known against a tunnel.</returns>
+    public async Task<string?> WhyNoneAsync(CancellationToken cancellation) =>
+        _whyNone ?? await RefusalAsync(cancellation);
+
+    /// <summary>Opens the tunnel to a host ahead of its first connection.</summary>
+    /// <inheritdoc cref="ConnectAsync"/>
+    public async Task RequireAsync(string host, CancellationToken cancellation)
+    {
+        var refusal = await RefusalAsync(cancellation);
+        if (refusal is not null) throw new NoTunnelException(refusal);
+
+        await TunnelAsync(host, broken: null).WaitAsync(cancellation);
+    }
+
+    /// <param name="host">A name in the cluster's private zone, or the address of Kibana's task.</param>
+    /// <exception cref="NoTunnelException">No tunnel could be opened.</exception>
+    /// <exception cref="HttpRequestException">No instance answers.</exception>
+    public async ValueTask<Stream> ConnectAsync(string host, CancellationToken cancellation)
+    {
+        var tunnel = await TunnelAsync(host, broken: null).WaitAsync(cancellation);
+        var connection = await tunnel.ConnectAsync(cancellation);
+        if (connection is not null) return connection;
+
+        var reopened = await TunnelAsync(host, broken: tunnel).WaitAsync(cancellation);
+        connection = await reopened.ConnectAsync(cancellation);
+        return connection ?? throw new NoTunnelException($"{SessionPlugin.Name} closed its port");
+    }
+
+    /// <summary>Ends all sessions and plugins, and waits for that.</summary>
+    public void Dispose() => Task.Run(EndAllAsync).GetAwaiter().GetResult();
+
+    private async Task EndAllAsync()
+    {
+        AppDomain.CurrentDomain.ProcessExit -= OnExit;
+        await _end.CancelAsync();
+
+        Task opening;
+        lock (_hosts) opening = Task.WhenAll(_hosts.Values.Select(host => host.Tunnel));
+        await opening.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        await Task.WhenAll(Started().Select(tunnel => tunnel.EndAsync()));
+    }
+
+    private async Task<string?> RefusalAsync(CancellationToken cancellation)
+    {
+        if (plugin is null) return $"{SessionPlugin.Name} ({SessionPlugin.Supported} or newer) is not installed";
+
+        return await plugin.RefusalAsync(cancellation);
+    }
+
+    // A second Ctrl+C or SIGTERM ends the process without unwinding.
+    private void OnExit(object? sender, EventArgs e) => Dispose();
+
+    private List<SessionTunnel> Started()
+    {
+        lock (_started) return [.. _started];
+    }
+
+    // The opening goes on when its caller gives up: the next caller needs the same tunnel.
+    private Task<SessionTunnel> TunnelAsync(string host, SessionTunnel? broken)
+    {
+        lock (_hosts)
+        {
+            if (_end.IsCancellationRequested) throw new NoTunnelException("the command has ended");
+            if (_hosts.Count == 0) AppDomain.CurrentDomain.ProcessExit += OnExit;
+
+            var (known, since) = _hosts.GetValueOrDefault(host);
+            if (known is { IsCompleted: false }) return known;
+            if (known is { IsCompletedSuccessfully: true })
+            {
+                var tunnel = known.Result;
+                if (tunnel != broken && IsUsable(tunnel, since)) return known;
+
+                tunnel.Retire();
+            }
+
+            var opening = Task.Run(() => OpenAsync(host));
+            _hosts[host] = (opening, clock.Now);
+            return opening;
+        }
+    }
+
+    private bool IsUsable(SessionTunnel tunnel, DateTimeOffset since)
+    {
+        if (tunnel.HasExited) return false;
+
+        return !tunnel.IsDoubted || clock.Now - since < DoubtedIsKept;
+    }
+
+    private async Task<SessionTunnel> OpenAsync(string host)
+    {
+        for (var tried = 1; ; tried++)
+        {
+            var instance = TunnelDocument.IsBalancer(host)
+                ? await _ways.FindBastionAsync(_end.Token)
+                : await _ways.FindAsync(_end.Token);
+            try
+            {
+                return await OpenAsync(instance, host);
+            }
+            catch (TargetNotConnectedException) when (tried < InstancesTried)
+            {
+                _ways.IsSilent(instance);
+            }
+            catch (TimeoutException)
+            {
+                _ways.IsSilent(instance);
+                var limit = Durations.Text(OpensWithin);
+                throw await NotOpenedAsync($"the session with {instance} did not open within {limit}");
+            }
+            catch (NoTunnelException ended)
+            {
+                throw await NotOpenedAsync(ended.Message);
+            }
+            catch (Exception e) when (e is AmazonServiceException or AmazonClientException)
+            {
+                throw new NoTunnelException(Explain(e, TunnelDocument.NameFor(clusterName, host)));
+            }
+        }
+    }
+
+    private async Task<NoTunnelException> NotOpenedAsync(string what)
+    {
+        var needs = await plugin!.NeedsAsync(_end.Token);
+        return new($"{what}; {needs}");
+    }
+
+    private static string Explain(Exception failure, string document) => failure switch
+    {
+        InvalidDocumentException =>
+            $"the SSM document {document} is missing; an administrator's {Advice.ProvisionInfra} makes it",
+        AmazonServiceException { ErrorCode: "AccessDeniedException" } =>
+            $"ssm:StartSession with {document} is not allowed; an administrator's {Advice.ProvisionInfra} "
+                + "allows it to the workflows' roles",
+        _ => $"Session Manager did not start a session: {failure.Message}",
+    };
+
+    private async Task<SessionTunnel> OpenAsync(string instance, string host)
+    {
+        var session = await StartAsync(new()
+        {
+            Target = instance,
+            DocumentName = TunnelDocument.NameFor(clusterName, host),
+            Reason = "quorum",
+            Parameters = new() { [TunnelDocument.Host] = [host] },
+        });
+
+        SessionTunnel? tunnel = null;
+        try
+        {
+            tunnel = new(plugin!.Start(instance, session), () => TerminateAsync(session.SessionId));
+            lock (_started)
+            {
+                _started.RemoveAll(each => each.HasEnded);
+                _started.Add(tunnel);
+            }
+
+            await tunnel.Opened.WaitAsync(OpensWithin, _end.Token);
+            return tunnel;
+        }
+        catch
+        {
+            if (tunnel is null) await TerminateAsync(session.SessionId);
+            else await tunnel.EndAsync();
+
+            throw;
+        }
+    }
+
+    // Each call holds its place until a second after its answer, so AWS never sees more in one second.
+    private async Task<StartSessionResponse> StartAsync(StartSessionRequest request)
+    {
+        await _starts.WaitAsync(_end.Token);
+        try
+        {
+            // The command's end does not cancel it: a session whose id we never hear of would stay open.
+            return await ssm.StartSessionAsync(request, CancellationToken.None).WaitAsync(OpensWithin);
+        }
+        finally
+        {
+            var counted = clock.Delay(StartCountsFor, CancellationToken.None);
+            _ = counted.ContinueWith(_ => _starts.Release(), TaskScheduler.Default);
+        }
+    }
+
+    private async Task TerminateAsync(string sessionId)
+    {
+        using var limit = new CancellationTokenSource(EndsWithin);
+        try
+        {
+            await ssm.TerminateSessionAsync(new TerminateSessionRequest { SessionId = sessionId }, limit.Token);
+        }
+        catch (Exception e) when (e is AmazonServiceException or AmazonClientException or HttpRequestException
+            or IOException or OperationCanceledException)
+        {
+            // The tunnel ends with the plugin, and the session after its idle time.
+        }
+    }
+}

@@ -1,0 +1,156 @@
+using Amazon;
+using Amazon.CloudWatchLogs;
+using Amazon.EC2;
+using Amazon.ECR;
+using Amazon.ECS;
+using Amazon.Runtime;
+using Amazon.Runtime.Internal;
+using Amazon.SecurityToken;
+using Amazon.SimpleSystemsManagement;
+using Quorum.Clients.Aws;
+using Quorum.Settings;
+
+namespace Quorum.Aws;
+
+/// <summary>
+/// Makes all AWS clients: on the local profile for the embedded AWS with its own key, otherwise with the default credential
+/// chain in the configured region. Clients are made on first use and live as long as this object.
+/// </summary>
+public sealed class AwsClients : IDisposable
+{
+    private static readonly TimeSpan SignedCallLimit = TimeSpan.FromSeconds(10);
+
+    private readonly List<IDisposable> _made = [];
+    private readonly Lock _lock = new();
+    private readonly UserCredentials _user = new();
+    private readonly QuorumSettings _settings;
+    private IAmazonECS? _ecs;
+    private IAmazonECR? _ecr;
+    private IAmazonEC2? _ec2;
+    private IAmazonSimpleSystemsManagement? _ssm;
+    private IAmazonSecurityTokenService? _sts;
+    private IAmazonCloudWatchLogs? _logs;
+
+    public AwsClients(QuorumSettings settings) => _settings = settings;
+
+    /// <summary>The keys of an assumed role, in the place of the usual ones.</summary>
+    internal AWSCredentials? Role { get; init; }
+
+    public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(At(new AmazonECSConfig())));
+
+    public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(At(new AmazonECRConfig())));
+
+    public IAmazonEC2 Ec2 => Once(ref _ec2, () => new AmazonEC2Client(At(new AmazonEC2Config())));
+
+    public IAmazonSimpleSystemsManagement Ssm =>
+        Once(ref _ssm, () => new SsmClient(At(new AmazonSimpleSystemsManagementConfig())));
+
+    public IAmazonSecurityTokenService Sts =>
+        Once(ref _sts, () => new AmazonSecurityTokenServiceClient(At(new AmazonSecurityTokenServiceConfig())));
+
+    public IAmazonCloudWatchLogs Logs => Once(ref _logs, () => new LogsClient(At(new AmazonCloudWatchLogsConfig())));
+
+    /// <summary>Clients with the rights of an assumed role. The caller disposes of them.</summary>
+    public RoleClients As(AWSCredentials role) => new(
+        new EcrClient(At(new AmazonECRConfig(), role)),
+        new SsmClient(At(new AmazonSimpleSystemsManagementConfig(), role)),
+        new LogsClient(At(new AmazonCloudWatchLogsConfig(), role)));
+
+    /// <summary>For a service whose SDK package a feed may lack. It has the service's address, and the caller disposes of it.</summary>
+    /// <param name="service">The first part of its host's name, which is also its name in a signature.</param>
+    internal HttpClient Signed(string service)
+    {
+        var isLocal = _settings.Cloud == CloudKind.Local;
+        var key = Role ?? (isLocal ? LocalCredentials : _user);
+        var signing = new SigningHandler(key, _settings.Region, service) { InnerHandler = new SocketsHttpHandler { UseProxy = !isLocal } };
+        return new(signing) { BaseAddress = new(isLocal ? _settings.LocalEndpoint : EndpointOnAws(service)), Timeout = SignedCallLimit };
+    }
+
+    private string EndpointOnAws(string service)
+    {
+        var region = RegionEndpoint.GetBySystemName(_settings.Region);
+        return Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL")
+            ?? $"https://{service}.{region.SystemName}.{region.PartitionDnsSuffix}";
+    }
+
+    /// <summary>The embedded AWS has a key of its own, so no real one is ever sent to it.</summary>
+    private LocalAccessKey LocalCredentials => new(_settings.LocalKeyFile);
+
+    /// <summary>Signed for the configured region, also where <c>AWS_ENDPOINT_URL</c> names a host that says none.</summary>
+    private T At<T>(T config, AWSCredentials? role = null) where T : ClientConfig
+    {
+        config.AuthenticationRegion = _settings.Region;
+        if (_settings.Cloud == CloudKind.Local)
+            (config.ServiceURL, config.DefaultAWSCredentials) = (_settings.LocalEndpoint, LocalCredentials);
+        else (config.RegionEndpoint, config.DefaultAWSCredentials) = (RegionEndpoint.GetBySystemName(_settings.Region), _user);
+        config.DefaultAWSCredentials = role ?? Role ?? config.DefaultAWSCredentials;
+        return config;
+    }
+
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            foreach (var client in _made) client.Dispose();
+            _made.Clear();
+        }
+    }
+
+    private T Once<T>(ref T? field, Func<T> make) where T : class, IDisposable
+    {
+        lock (_lock)
+        {
+            if (field is not null) return field;
+            field = make();
+            _made.Add(field);
+            return field;
+        }
+    }
+
+    // All calls that we make to EC2 and STS may be repeated.
+    private sealed class EcsClient(AmazonECSConfig config) : AmazonECSClient(config)
+    {
+        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
+        {
+            base.CustomizeRuntimePipeline(pipeline);
+            SafeRetries.AddTo(pipeline);
+        }
+    }
+
+    private sealed class EcrClient(AmazonECRConfig config) : AmazonECRClient(config)
+    {
+        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
+        {
+            base.CustomizeRuntimePipeline(pipeline);
+            SafeRetries.AddTo(pipeline);
+        }
+    }
+
+    private sealed class SsmClient(AmazonSimpleSystemsManagementConfig config) : AmazonSimpleSystemsManagementClient(config)
+    {
+        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
+        {
+            base.CustomizeRuntimePipeline(pipeline);
+            SafeRetries.AddTo(pipeline);
+        }
+    }
+
+    private sealed class LogsClient(AmazonCloudWatchLogsConfig config) : AmazonCloudWatchLogsClient(config)
+    {
+        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
+        {
+            base.CustomizeRuntimePipeline(pipeline);
+            SafeRetries.AddTo(pipeline);
+        }
+    }
+}
+
+public sealed record RoleClients(IAmazonECR Ecr, IAmazonSimpleSystemsManagement Ssm, IAmazonCloudWatchLogs Logs) : IDisposable
+{
+    public void Dispose()
+    {
+        Ecr.Dispose();
+        Ssm.Dispose();
+        Logs.Dispose();
+    }
+}

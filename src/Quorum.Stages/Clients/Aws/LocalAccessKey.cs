@@ -1,0 +1,30 @@
+using Amazon.Runtime;
+using Quorum.Clients.Aws;
+
+namespace Quorum.Aws;
+
+/// <summary>
+/// The key of the embedded AWS. Its process makes a new one at each start and writes it to a file that only this user may read, so it is
+/// read for each call.
+/// </summary>
+/// <param name="file">In the format of AWS's own tools, which take it as <c>AWS_SHARED_CREDENTIALS_FILE</c>.</param>
+public sealed class LocalAccessKey(string file) : AWSCredentials
+{
+    public override ImmutableCredentials GetCredentials()
+    {
+        // Without the file no embedded AWS runs. The call finds that out, and says so better.
+        if (!File.Exists(file)) return new("nobody", "none", null);
+        var values = File.ReadLines(file)
+            .Select(line => line.Split('=', 2, StringSplitOptions.TrimEntries))
+            .Where(pair => pair.Length == 2)
+            .ToDictionary(pair => pair[0], pair => pair[1]);
+        return new(values["aws_access_key_id"], values["aws_secret_access_key"], null);
+    }
+
+    /// <summary>Signs what no SDK client sends: Quorum's own interface, <c>/_quorum/…</c>.</summary>
+    public HttpClient Client(string region = "us-east-1", string service = "quorum") => Client(this, region, service);
+
+    /// <summary>The same with another key of the embedded AWS, e.g. a role's.</summary>
+    public static HttpClient Client(AWSCredentials key, string region, string service) =>
+        new(new SigningHandler(key, region, service) { InnerHandler = new SocketsHttpHandler { UseProxy = false } });
+}

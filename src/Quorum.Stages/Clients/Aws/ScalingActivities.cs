@@ -1,0 +1,76 @@
+using System.Xml;
+using System.Xml.Linq;
+using Amazon.Runtime;
+
+namespace Quorum.Clients.Aws;
+
+/// <summary>What an Auto Scaling group did, or tried to do.</summary>
+/// <param name="Status">AWS's name for the status, such as <c>Successful</c> or <c>Failed</c>.</param>
+/// <param name="Text">AWS's reason for a failure, and otherwise its description of the activity.</param>
+internal sealed record ScalingActivity(string Status, string Text)
+{
+    public bool HasFailed => Status is "Failed" or "Cancelled";
+
+    public override string ToString() => $"{Status}: {Text.TrimEnd('.')}";
+}
+
+/// <summary>Makes Quorum's one call to Auto Scaling, without the SDK's package, which a NuGet feed may lack.</summary>
+/// <param name="http">A client that signs for <see cref="Service"/>, and has its address.</param>
+internal sealed class ScalingActivities(HttpClient http)
+{
+    public const string Service = "autoscaling";
+
+    private const string Operation = "DescribeScalingActivities";
+    private const string ApiVersion = "2011-01-01";
+
+    /// <summary>Reads the group's last activity. It fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    /// <returns>Null when the group has done nothing in the six weeks that AWS remembers.</returns>
+    public Task<ScalingActivity?> LastAsync(string group, CancellationToken cancellation) =>
+        AwsFailures.Classify($"{Service}:{Operation}", () => AskAsync(group, cancellation), cancellation);
+
+    private async Task<ScalingActivity?> AskAsync(string group, CancellationToken cancellation)
+    {
+        using var form = new FormUrlEncodedContent(
+        [
+            new("Action", Operation),
+            new("Version", ApiVersion),
+            new("AutoScalingGroupName", group),
+            new("MaxRecords", "1"),
+        ]);
+        using var response = await http.PostAsync("", form, cancellation);
+        var answer = Parse(await response.Content.ReadAsStringAsync(cancellation));
+
+        var error = Find(answer, "Error");
+        if (error is not null)
+            throw new AmazonServiceException(Find(error, "Message")?.Value)
+            {
+                ErrorCode = Find(error, "Code")?.Value,
+                StatusCode = response.StatusCode,
+            };
+
+        // A proxy, for example, answers with a page of its own.
+        var activities = Find(answer, "Activities")
+            ?? throw new AmazonClientException($"HTTP {(int)response.StatusCode} without an answer of Auto Scaling's");
+        var last = activities.Elements().FirstOrDefault();
+        if (last is null) return null;
+
+        var status = Find(last, "StatusCode")?.Value ?? "";
+        var text = Find(last, "StatusMessage") ?? Find(last, "Description");
+        return new(status, text?.Value.ReplaceLineEndings(" ") ?? "");
+    }
+
+    private static XElement? Parse(string text)
+    {
+        try
+        {
+            return XElement.Parse(text);
+        }
+        catch (XmlException)
+        {
+            return null;
+        }
+    }
+
+    private static XElement? Find(XElement? parent, string name) =>
+        parent?.Descendants().FirstOrDefault(element => element.Name.LocalName == name);
+}

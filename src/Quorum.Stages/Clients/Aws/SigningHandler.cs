@@ -1,0 +1,38 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using Amazon.Runtime;
+using Amazon.Runtime.Internal.Auth;
+
+namespace Quorum.Clients.Aws;
+
+/// <summary>Signs what no SDK client sends, with AWS's version 4.</summary>
+internal sealed class SigningHandler(AWSCredentials key, string region, string service) : DelegatingHandler
+{
+    private const string Date = "X-Amz-Date", AmazonsOwn = "x-amz-";
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken);
+        var (now, uri, credentials) = (DateTime.UtcNow, request.RequestUri!, await key.GetCredentialsAsync());
+        request.Headers.Add(Date, now.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture));
+        if (credentials.UseToken) request.Headers.Add("X-Amz-Security-Token", credentials.Token);
+        // AWS wants all of its own headers signed.
+        var headers = request.Headers.Select(header => (Name: header.Key.ToLowerInvariant(), Value: string.Join(',', header.Value)))
+            .Where(header => header.Name.StartsWith(AmazonsOwn, StringComparison.Ordinal))
+            .Append((Name: "host", Value: request.Headers.Host ?? uri.Authority))
+            .OrderBy(header => header.Name, StringComparer.Ordinal)
+            .ToList();
+        var signed = string.Join(';', headers.Select(header => header.Name));
+        var canonical = string.Join(
+            '\n',
+            request.Method.Method,
+            uri.AbsolutePath,
+            string.Join('&', uri.Query.TrimStart('?').Split('&').Order(StringComparer.Ordinal)),
+            string.Concat(headers.Select(header => $"{header.Name}:{header.Value}\n")),
+            signed,
+            Convert.ToHexStringLower(SHA256.HashData(body)));
+        var signature = AWS4Signer.ComputeSignature(credentials, region, now, service, signed, canonical);
+        request.Headers.TryAddWithoutValidation("Authorization", signature.ForAuthorizationHeader);
+        return await base.SendAsync(request, cancellationToken);
+    }
+}

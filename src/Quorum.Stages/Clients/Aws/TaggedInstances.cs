@@ -1,0 +1,38 @@
+using Amazon.EC2;
+using Amazon.EC2.Model;
+
+namespace Quorum.Clients.Aws;
+
+/// <summary>Finds instances by the tags that infra/ gives them.</summary>
+internal static class TaggedInstances
+{
+    public const string ClusterTag = "quorum:cluster", SlotTag = "quorum:slot", RoleTag = "quorum:role";
+
+    /// <param name="states">E.g. <c>running</c>.</param>
+    /// <param name="tag">All instances that have it.</param>
+    /// <param name="values">Of the tag; any when none is given.</param>
+    public static async Task<List<Instance>> TaggedAsync(
+        this IAmazonEC2 ec2, string cluster, string tag, List<string> values, List<string> states, CancellationToken cancellation)
+    {
+        var request = new DescribeInstancesRequest
+        {
+            Filters =
+            [
+                new Filter($"tag:{ClusterTag}", [cluster]),
+                values.Count == 0 ? new Filter("tag-key", [tag]) : new Filter($"tag:{tag}", values),
+                new Filter("instance-state-name", states),
+            ],
+        };
+        var found = new List<Instance>();
+        do
+        {
+            var answer = await ec2.DescribeInstancesAsync(request, cancellation);
+            found.AddRange((answer.Reservations ?? []).SelectMany(reservation => reservation.Instances ?? []));
+            request.NextToken = answer.NextToken;
+        }
+        while (request.NextToken is { Length: > 0 });
+        return found;
+    }
+
+    public static string? Value(this List<Tag>? tags, string key) => tags?.Find(tag => tag.Key == key)?.Value;
+}

@@ -1,0 +1,81 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+
+namespace Quorum.Elasticsearch;
+
+// This part lists, creates, updates and invalidates API keys.
+public sealed partial class ElasticsearchClient
+{
+    private const string ApiKeyPath = "/_security/api_key";
+
+    /// <summary>Lists the keys of all users. Invalidated and expired ones are listed for another week.</summary>
+    internal async Task<IReadOnlyList<ApiKeyInfo>> ApiKeysAsync(CancellationToken cancellation)
+    {
+        string[] fields = ["id", "name", "username", "creation", "expiration", "invalidated", "metadata"];
+        var filter = string.Join(',', fields.Select(field => $"api_keys.{field}"));
+
+        var answer = await GetAsync<WireApiKeys>($"{ApiKeyPath}?filter_path={filter}", cancellation);
+        return answer.ApiKeys ?? [];
+    }
+
+    /// <summary>Makes a key that this client's user owns. The call is never repeated.</summary>
+    /// <param name="roles">The rights of each role, by its name. The key has no other rights.</param>
+    /// <param name="days">The key's lifetime, or null for a key that does not expire.</param>
+    internal Task<NewApiKey> CreateApiKeyAsync(
+        string name, JsonObject roles, JsonObject metadata, int? days, CancellationToken cancellation)
+    {
+        var body = ApiKeyBody(roles, metadata);
+        body["name"] = name;
+        if (days is not null) body["expiration"] = $"{days}d";
+
+        var call = new ElasticsearchCall(HttpMethod.Post, ApiKeyPath, MayRepeat: false) { Body = Json(body) };
+        return SendAsync<NewApiKey>(call, cancellation);
+    }
+
+    /// <summary>
+    /// Replaces the rights of a key that this client's user owns. Its secret stays. This needs Elasticsearch 8.4.
+    /// </summary>
+    internal Task UpdateApiKeyAsync(string id, JsonObject roles, JsonObject metadata, CancellationToken cancellation) =>
+        ChangeAsync(HttpMethod.Put, $"{ApiKeyPath}/{Escape(id)}", ApiKeyBody(roles, metadata), cancellation);
+
+    /// <summary>Ends these keys on all nodes. One that is unknown or has ended is no error.</summary>
+    internal Task InvalidateApiKeysAsync(IReadOnlyCollection<string> ids, CancellationToken cancellation)
+    {
+        if (ids.Count == 0) return Task.CompletedTask;
+
+        return InvalidateAsync(new() { ["ids"] = JsonSerializer.SerializeToNode(ids) }, cancellation);
+    }
+
+    /// <summary>Ends every key that this user owns. Disabling or deleting the user does not.</summary>
+    internal Task InvalidateApiKeysOfAsync(string user, CancellationToken cancellation) =>
+        InvalidateAsync(new() { ["username"] = user }, cancellation);
+
+    private async Task InvalidateAsync(JsonObject choice, CancellationToken cancellation)
+    {
+        var call = new ElasticsearchCall(HttpMethod.Delete, ApiKeyPath)
+        {
+            Body = Json(choice),
+            ReadsItself = [PartialAnswer.ErrorCount],
+        };
+        var answer = await _transport.SendAsync(call, cancellation);
+
+        // The keys that Elasticsearch could not end are counted inside a 200.
+        var failed = Parse<WireInvalidation>(answer).ErrorCount;
+        if (failed == 0) return;
+
+        throw new ElasticsearchException(
+            answer.Call, answer.Node, null, "not_invalidated", $"{failed} of the API keys still work");
+    }
+
+    private static JsonObject ApiKeyBody(JsonObject roles, JsonObject metadata)
+    {
+        // Elasticsearch gives a key without any role all rights of its owner.
+        var descriptors = roles.Count > 0 ? roles.DeepClone() : new JsonObject { ["nothing"] = new JsonObject() };
+        return new() { ["role_descriptors"] = descriptors, ["metadata"] = metadata.DeepClone() };
+    }
+
+    private sealed record WireApiKeys(List<ApiKeyInfo>? ApiKeys = null);
+
+    private sealed record WireInvalidation(int ErrorCount);
+}

@@ -1,0 +1,190 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+
+namespace Quorum.Elasticsearch;
+
+/// <summary>What a roll needs of one cluster state.</summary>
+/// <param name="StateUuid">Changes with every state that the master publishes.</param>
+/// <param name="Master">Name of the elected master's node.</param>
+/// <param name="Copies">The copies, sorted by index, by shard, with the primary first, and then by node.</param>
+/// <param name="Indices">
+/// The indices with only these settings: the store type, the number of copies that a write waits for, and where copies
+/// may go.
+/// </param>
+public sealed record ClusterLayout(
+    string? StateUuid,
+    string? Master,
+    Coordination Voting,
+    IReadOnlyList<ShardCopy> Copies,
+    IReadOnlyList<InSyncShard> InSync,
+    IReadOnlyList<IndexSettings> Indices)
+{
+    /// <summary>The master's node id. A node of another cluster can have the master's name, but not its id.</summary>
+    internal string? MasterId { get; init; }
+
+    internal int NumberOfNodes { get; init; }
+
+    internal IReadOnlyList<FailedCopy> Failed { get; init; } = [];
+}
+
+// This part reads the cluster state so that a large one costs the master little. _cat/shards would also collect
+// statistics from every shard.
+public sealed partial class ElasticsearchClient
+{
+    private const string EachCopy = "routing_table.indices.*.shards.*";
+    private const string EachIndex = "metadata.indices.*";
+    private const string StoreType = "index.store.type";
+    private const string WaitForActive = "index.write.wait_for_active_shards";
+    private const string Placement = "index.routing.allocation";
+    private const string MostRetries = "index.allocation.max_retries";
+    private const int DefaultRetries = 5;
+    private const string VotingFields = "cluster_uuid,metadata.cluster_uuid,metadata.cluster_coordination";
+
+    private const string LayoutPath = "/_cluster/state/version,master_node,nodes,metadata,routing_table"
+        + $"?filter_path=version,state_uuid,master_node,nodes.*.name,{VotingFields}"
+        + $",{EachIndex}.in_sync_allocations,{EachIndex}.settings.{StoreType},{EachIndex}.settings.{WaitForActive}"
+        + $",{EachIndex}.settings.{Placement},{EachIndex}.settings.{MostRetries}"
+        + $",{EachCopy}.unassigned_info.failed_attempts,{EachCopy}.unassigned_info.failed_nodes"
+        + $",{EachCopy}.unassigned_info.details"
+        + $",{EachCopy}.state,{EachCopy}.primary,{EachCopy}.node,{EachCopy}.allocation_id.id";
+
+    /// <summary>Reads the voting configuration and its exclusions.</summary>
+    public async Task<Coordination> CoordinationAsync(CancellationToken cancellation) =>
+        Voting(await GetAsync<WireState>($"/_cluster/state/metadata?filter_path={VotingFields}", cancellation));
+
+    /// <param name="known">The last answer. It is returned as long as the master has published nothing since.</param>
+    public async Task<ClusterLayout> LayoutAsync(ClusterLayout? known, CancellationToken cancellation) =>
+        (await LatestLayoutAsync(known, cancellation)).Layout;
+
+    /// <returns>
+    /// The layout, and the node that says it is the latest. From 9.2 on, that node has not asked the master.
+    /// </returns>
+    internal async Task<(ClusterLayout Layout, Uri Node)> LatestLayoutAsync(
+        ClusterLayout? known, CancellationToken cancellation)
+    {
+        if (known?.StateUuid is not null)
+        {
+            var (latest, asked) = await GetWithNodeAsync<WireState>("/_cluster/state/version", cancellation);
+            if (latest.StateUuid == known.StateUuid) return (known, asked);
+
+            // A node's own copy is tried first. The node that answers applies the filter, so the master would have to
+            // send it everything, mappings included.
+            var local = await GetAsync<WireState>($"{LayoutPath}&local=true", cancellation);
+            var isUpToDate = local.MasterNode is not null
+                && local.ClusterUuid == latest.ClusterUuid
+                && local.Version >= latest.Version;
+            if (isUpToDate) return (Layout(local), asked);
+        }
+
+        var (state, node) = await GetWithNodeAsync<WireState>(LayoutPath, cancellation);
+        return (Layout(state), node);
+    }
+
+    private static ClusterLayout Layout(WireState state)
+    {
+        var indices = state.Metadata?.Indices ?? [];
+        var settings = indices.ToDictionary(
+            index => index.Key, index => Leaves(index.Value.Settings, "").ToDictionary());
+        var routings = state.RoutingTable?.Indices ?? [];
+
+        var copies = new List<ShardCopy>();
+        var inSync = new List<InSyncShard>();
+        var failed = new List<FailedCopy>();
+        foreach (var (index, routing) in routings.OrderBy(index => index.Key, StringComparer.Ordinal))
+        {
+            var mostAttempts = MostAttempts(settings.GetValueOrDefault(index));
+            var inSyncIds = indices.GetValueOrDefault(index)?.InSyncAllocations;
+            foreach (var (key, placed) in routing.Shards.OrderBy(shard => ParseNumber(shard.Key)))
+            {
+                var shard = ParseNumber(key);
+                copies.AddRange(CopiesOf(state, index, shard, placed));
+                inSync.Add(InSyncOf(index, shard, placed, inSyncIds?.GetValueOrDefault(key) ?? []));
+                failed.AddRange(FailedCopiesOf(state, index, shard, placed, mostAttempts));
+            }
+        }
+
+        var indexSettings = settings.Select(index => new IndexSettings(index.Key, index.Value));
+        var master = NodeNameOf(state, state.MasterNode);
+        return new(state.StateUuid, master, Voting(state), copies, inSync, [.. indexSettings])
+        {
+            Failed = failed,
+            MasterId = state.MasterNode,
+            NumberOfNodes = state.Nodes?.Count ?? 0,
+        };
+    }
+
+    private static int MostAttempts(Dictionary<string, string>? settings)
+    {
+        var given = settings?.GetValueOrDefault(MostRetries);
+        var retries = given is null ? DefaultRetries : ParseNumber(given);
+        return Math.Max(1, retries);
+    }
+
+    private static IEnumerable<ShardCopy> CopiesOf(
+        WireState state, string index, int shard, IEnumerable<WireCopy> placed) => placed
+        .Select(copy => new ShardCopy(index, shard, copy.Primary, copy.State, NodeNameOf(state, copy.Node), copy.Node))
+        .OrderByDescending(copy => copy.Primary)
+        .ThenBy(copy => copy.NodeName, StringComparer.Ordinal);
+
+    private static InSyncShard InSyncOf(string index, int shard, IEnumerable<WireCopy> placed, List<string> inSyncIds)
+    {
+        var nodes = placed
+            .Where(copy => copy.AllocationId is not null && inSyncIds.Contains(copy.AllocationId.Id))
+            .Select(copy => copy.Node)
+            .OfType<string>();
+        return new(index, shard, [.. nodes]);
+    }
+
+    private static IEnumerable<FailedCopy> FailedCopiesOf(
+        WireState state, string index, int shard, IEnumerable<WireCopy> placed, int mostAttempts) =>
+        from copy in placed
+        let info = copy.UnassignedInfo ?? new()
+        where copy.State == ShardState.Unassigned && info.FailedAttempts >= mostAttempts
+        let names = (info.FailedNodes ?? []).Select(id => NodeNameOf(state, id)!)
+        select new FailedCopy(index, shard, [.. names], info.Details ?? "");
+
+    private static string? NodeNameOf(WireState state, string? id)
+    {
+        if (id is null) return null;
+
+        return state.Nodes?.GetValueOrDefault(id)?.Name ?? id;
+    }
+
+    private static int ParseNumber(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+
+    private static IEnumerable<(string Name, string Value)> Leaves(JsonNode? nested, string name) => nested switch
+    {
+        JsonObject parts => parts.SelectMany(part => Leaves(part.Value, ChildName(name, part.Key))),
+        JsonArray values => [(name, string.Join(',', values))],
+        null => [],
+        _ => [(name, $"{nested}")],
+    };
+
+    private static string ChildName(string parent, string child) => parent.Length == 0 ? child : $"{parent}.{child}";
+
+    private static Coordination Voting(WireState state)
+    {
+        var clusterUuid = state.Metadata?.ClusterUuid ?? state.ClusterUuid ?? "";
+        var voting = state.Metadata?.ClusterCoordination;
+        var voters = voting?["last_committed_config"] as JsonArray ?? [];
+        var exclusions = voting?["voting_config_exclusions"] as JsonArray ?? [];
+
+        return new(
+            clusterUuid,
+            [.. voters.Select(id => (string)id!)],
+            [.. exclusions.Select(node => (string)node!["node_name"]!)]);
+    }
+
+    private sealed record WireState(
+        string? ClusterUuid = null, long? Version = null, string? StateUuid = null, string? MasterNode = null,
+        Dictionary<string, WireNode>? Nodes = null, WireMetadata? Metadata = null, WireRouting? RoutingTable = null);
+
+    private sealed record WireMetadata(
+        string? ClusterUuid = null,
+        JsonObject? ClusterCoordination = null,
+        Dictionary<string, WireIndex>? Indices = null);
+
+    private sealed record WireIndex(
+        Dictionary<string, List<string>>? InSyncAllocations = null, JsonObject? Settings = null);
+}

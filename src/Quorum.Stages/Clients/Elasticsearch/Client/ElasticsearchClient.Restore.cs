@@ -1,0 +1,136 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+
+namespace Quorum.Elasticsearch;
+
+/// <summary>What a snapshot holds. Elasticsearch does not tell the settings of its indices.</summary>
+/// <param name="Version">
+/// The version that wrote it. From 8.11 on, this names the releases that share its format, such as
+/// <c>8.16.0-8.16.6</c>, or that format's number.
+/// </param>
+/// <param name="Indices">All its indices, including those of data streams and features.</param>
+public sealed record SnapshotContent(string Snapshot, string State, IReadOnlyList<string> Indices, string Version = "")
+{
+    public long StartTimeInMillis { get; init; }
+
+    public long EndTimeInMillis { get; init; }
+
+    public bool IncludeGlobalState { get; init; }
+
+    public IReadOnlyList<string> DataStreams { get; init; } = [];
+
+    public IReadOnlyList<FeatureState> FeatureStates { get; init; } = [];
+
+    public IReadOnlyList<SnapshotFailure> Failures { get; init; } = [];
+
+    public Dictionary<string, IndexDetail> IndexDetails { get; init; } = [];
+
+    public JsonObject? Metadata { get; init; }
+
+    public DateTimeOffset Started => DateTimeOffset.FromUnixTimeMilliseconds(StartTimeInMillis);
+}
+
+public sealed record FeatureState(string FeatureName, IReadOnlyList<string> Indices);
+
+public sealed record SnapshotFailure(string Index);
+
+/// <param name="SizeInBytes">The size of the primaries.</param>
+public sealed record IndexDetail(int ShardCount, long SizeInBytes);
+
+/// <summary>What one call restores.</summary>
+/// <param name="Names">Indices and data streams.</param>
+/// <param name="As">
+/// The new name, with <c>$1</c> for the old one. A renamed copy has no aliases and no lifecycle policy.
+/// </param>
+public sealed record RestoreOrder(IReadOnlyList<string> Names, string? As = null)
+{
+    public IReadOnlyList<string> Features { get; init; } = [];
+
+    public bool GlobalState { get; init; }
+
+    /// <summary>Index settings that are not restored.</summary>
+    internal IReadOnlyList<string> Ignored { get; init; } = [];
+}
+
+// This part restores from a snapshot.
+public sealed partial class ElasticsearchClient
+{
+    /// <param name="snapshot">A snapshot's name. Null lists all snapshots, without the sizes of their indices.</param>
+    public async Task<IReadOnlyList<SnapshotContent>> SnapshotContentsAsync(
+        string repository, string? snapshot, CancellationToken cancellation)
+    {
+        var which = snapshot is null ? "_all?ignore_unavailable=true" : $"{Escape(snapshot)}?index_details=true";
+        var path = $"/_snapshot/{Escape(repository)}/{which}";
+        var contents = await GetAsync<WireContents>(path, cancellation, RepositoryTime);
+        return contents.Snapshots;
+    }
+
+    /// <summary>Starts a restore. Elasticsearch accepts all of it or nothing.</summary>
+    public Task RestoreAsync(string repository, string snapshot, RestoreOrder order, CancellationToken cancellation)
+    {
+        // An empty list would mean all.
+        var body = new JsonObject
+        {
+            ["indices"] = JsonSerializer.SerializeToNode(order.Names.DefaultIfEmpty("-*")),
+            ["feature_states"] = JsonSerializer.SerializeToNode(order.Features.DefaultIfEmpty("none")),
+            ["include_global_state"] = order.GlobalState,
+        };
+        if (order.As is not null)
+        {
+            body["include_aliases"] = false;
+            body["rename_pattern"] = "^(.+)$";
+            body["rename_replacement"] = order.As;
+        }
+
+        string[] ignored = order.As is null ? [.. order.Ignored] : ["index.lifecycle.name", .. order.Ignored];
+        if (ignored.Length > 0) body["ignore_index_settings"] = JsonSerializer.SerializeToNode(ignored);
+
+        return StartAsync(HttpMethod.Post, repository, snapshot, "/_restore", body, cancellation);
+    }
+
+    /// <summary>Makes the cluster forget the repository. Its files stay.</summary>
+    public Task DeleteRepositoryAsync(string name, CancellationToken cancellation) =>
+        DeleteAsync($"/_snapshot/{Escape(name)}", cancellation);
+
+    /// <summary>Returns the names of all indices, aliases and data streams, including closed and hidden ones.</summary>
+    public async Task<IReadOnlySet<string>> NamesInUseAsync(CancellationToken cancellation)
+    {
+        const string path = "/_resolve/index/*?expand_wildcards=all";
+        var byKind = await GetAsync<Dictionary<string, List<WireName>>>(path, cancellation);
+        return byKind.SelectMany(kind => kind.Value).Select(each => each.Name).ToHashSet();
+    }
+
+    /// <summary>Returns the bytes that the running recoveries have copied, by index.</summary>
+    public async Task<ILookup<string, long>> RecoveredBytesAsync(CancellationToken cancellation)
+    {
+        const string path = "/_cat/recovery?format=json&active_only=true&bytes=b&h=index,bytes_recovered";
+        var recoveries = await GetAsync<List<WireRecovery>>(path, cancellation);
+        return recoveries.ToLookup(each => each.Index, each => each.BytesRecovered);
+    }
+
+    /// <summary>Tells why no node has this copy, in Elasticsearch's words.</summary>
+    public async Task<string> WhyUnassignedAsync(ShardCopy copy, CancellationToken cancellation)
+    {
+        var said = await ExplainAsync(copy.Index, copy.Shard, copy.Primary, cancellation);
+        var refusals = from node in said["node_allocation_decisions"] as JsonArray ?? []
+                       from decider in node["deciders"] as JsonArray ?? []
+                       where $"{decider["decision"]}" == "NO" && $"{decider["decider"]}" != "restore_in_progress"
+                       select decider["explanation"];
+        var reason = refusals.FirstOrDefault() ?? said["unassigned_info"]?["details"] ?? said["allocate_explanation"];
+        return $"{reason}".Split('\n')[0];
+    }
+
+    private Task<JsonObject> ExplainAsync(string index, int shard, bool primary, CancellationToken cancellation)
+    {
+        var body = new JsonObject { ["index"] = index, ["shard"] = shard, ["primary"] = primary };
+        var call = new ElasticsearchCall(HttpMethod.Post, "/_cluster/allocation/explain") { Body = Json(body) };
+        return SendAsync<JsonObject>(call, cancellation);
+    }
+
+    private sealed record WireContents(List<SnapshotContent> Snapshots);
+
+    private sealed record WireName(string Name);
+
+    private sealed record WireRecovery(string Index, long BytesRecovered);
+}

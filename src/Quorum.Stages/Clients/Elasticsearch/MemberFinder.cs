@@ -1,0 +1,148 @@
+using System.Net;
+using System.Text.Json;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Rollout.Observing;
+
+namespace Quorum.Clients.Elasticsearch;
+
+/// <summary>
+/// Finds a node that may speak for the cluster. A node that has not joined answers many calls too: with itself as the
+/// only node, or with 401.
+/// </summary>
+internal sealed class MemberFinder(ElasticsearchTransport transport, IClock clock)
+{
+    private const string OwnView =
+        "/_cluster/state/master_node,nodes?local=true&filter_path=cluster_uuid,master_node,nodes.*.name";
+
+    private readonly Lock _lock = new();
+    private Task<NodeSurvey>? _survey;
+    private DateTimeOffset _surveyedAt;
+
+    /// <summary>The member that was found last; null before the first.</summary>
+    public NodeAnswer? Last { get; private set; }
+
+    private int Count => transport.Nodes.Count;
+
+    /// <summary>
+    /// Returns a survey that calls share. One that found a member is kept for a while, or until that member is doubted.
+    /// </summary>
+    /// <param name="doubted">A node whose answer was of no use.</param>
+    public Task<NodeSurvey> FindAsync(int? doubted, CancellationToken cancellation)
+    {
+        lock (_lock)
+        {
+            var member = _survey is { IsCompletedSuccessfully: true } ? _survey.Result.Member : null;
+            var isStillGood = member is not null
+                && member.Node != doubted
+                && clock.Now - _surveyedAt < transport.AttemptTimeout;
+            if (isStillGood || _survey is { IsCompleted: false }) return _survey!.WaitAsync(cancellation);
+
+            _surveyedAt = clock.Now;
+
+            // The first node gets a head start, because in a healthy cluster its answer settles the survey.
+            _survey = SurveyAsync(doubted, transport.ShortTime / 4, CancellationToken.None);
+            return _survey.WaitAsync(cancellation);
+        }
+    }
+
+    /// <summary>Asks the nodes anew, and waits for none of them for long.</summary>
+    /// <param name="doubted">A node whose answer was of no use. It is asked last.</param>
+    /// <param name="headStart">How long the first node is the only one that is asked.</param>
+    public async Task<NodeSurvey> SurveyAsync(int? doubted, TimeSpan headStart, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(transport.ShortTime);
+
+        var first = doubted is null ? Last?.Node ?? 0 : doubted.Value + 1;
+        List<Task<NodeAnswer>> asked = [AskAsync(first % Count, limit.Token)];
+        await Task.WhenAny(asked[0], Task.Delay(headStart, limit.Token));
+
+        if (!IsSettled())
+        {
+            var others = Enumerable.Range(first + 1, Count - 1);
+            asked.AddRange(others.Select(node => AskAsync(node % Count, limit.Token)));
+        }
+
+        try
+        {
+            await foreach (var answer in Task.WhenEach(asked))
+            {
+                await answer;
+                if (IsSettled()) break;
+            }
+            cancellation.ThrowIfCancellationRequested();
+
+            var survey = Answered();
+            Last = survey.Member ?? Last;
+            KeepForRunCommand(survey);
+            return survey;
+        }
+        finally
+        {
+            await limit.CancelAsync();
+        }
+
+        bool IsSettled()
+        {
+            var survey = Answered();
+            return survey.IsSettled && survey.Member is not null && survey.Member.Node != doubted;
+        }
+
+        NodeSurvey Answered()
+        {
+            var answers = asked.Where(each => each.IsCompletedSuccessfully).Select(each => each.Result);
+            return new(Count, [.. answers]);
+        }
+    }
+
+    /// <summary>Makes the exception for a survey that says <see cref="NodeSurvey.RefusesLogin"/>.</summary>
+    public ElasticsearchException Refusal(string call, NodeSurvey survey)
+    {
+        var refusing = survey.Answers.Where(answer => answer.RefusesLogin).ToList();
+        return new(
+            call, transport.Nodes[refusing[0].Node], HttpStatusCode.Unauthorized, "security_exception",
+            $"unable to authenticate on {refusing.Count} of {Count} nodes");
+    }
+
+    /// <summary>Keeps the survey, because by RunCommand another one would cost the next call a second or two.</summary>
+    private void KeepForRunCommand(NodeSurvey survey)
+    {
+        lock (_lock)
+        {
+            if (!transport.Way.IsUsed || _survey is { IsCompleted: false }) return;
+
+            _survey = Task.FromResult(survey);
+            _surveyedAt = clock.Now;
+        }
+    }
+
+    private async Task<NodeAnswer> AskAsync(int node, CancellationToken limit)
+    {
+        var address = transport.Nodes[node];
+        try
+        {
+            var call = new ElasticsearchCall(HttpMethod.Get, OwnView, MayRepeat: Count == 1);
+            var answer = await transport.Only(address).SendAsync(call, limit);
+
+            var view = JsonSerializer.Deserialize<WireView>(answer.Bytes, ElasticsearchClient.Format);
+            var hasMaster = !string.IsNullOrEmpty(view?.MasterNode);
+            return new(node, view?.ClusterUuid, hasMaster, view?.Nodes?.Count ?? 0);
+        }
+        catch (ElasticsearchException e)
+        {
+            return new(node) { Trouble = e.Message, RefusesLogin = e.Status == HttpStatusCode.Unauthorized };
+        }
+        catch (JsonException)
+        {
+            return new(node) { Trouble = $"{address.Authority} does not answer as Elasticsearch does" };
+        }
+        catch (OperationCanceledException)
+        {
+            return new(node) { Trouble = $"{address.Authority} does not answer in time" };
+        }
+    }
+
+    private sealed record WireView(
+        string? ClusterUuid = null, string? MasterNode = null, Dictionary<string, JsonElement>? Nodes = null);
+}

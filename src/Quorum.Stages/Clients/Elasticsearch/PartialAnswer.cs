@@ -1,0 +1,109 @@
+using System.Text.Json;
+
+namespace Quorum.Clients.Elasticsearch;
+
+/// <summary>
+/// Elasticsearch answers 200 also when some nodes or shards did not take part, and says so only in a field of the body.
+/// This class knows those fields. The transport asks it about every answer.
+/// </summary>
+internal static class PartialAnswer
+{
+    public const string Shards = "_shards";
+    public const string TimedOut = "timed_out";
+    public const string Errors = "errors";
+    public const string ErrorCount = "error_count";
+
+    /// <summary>Maps a top-level field to a function that tells from its value what is missing, if anything.</summary>
+    private static readonly Dictionary<string, Func<JsonElement, string?>> Fields = new(StringComparer.Ordinal)
+    {
+        ["_nodes"] = FailedNodes,
+        ["nodes_credentials"] = value => FailedNodes(Child(value, "_nodes")),
+        [Shards] = FailedShards,
+        [TimedOut] = When(JsonValueKind.True, "its time ran out"),
+        ["terminated_early"] = When(JsonValueKind.True, "it was ended early"),
+        ["acknowledged"] = When(JsonValueKind.False, "not every node confirmed the change in time"),
+        [Errors] = When(JsonValueKind.True, "some of its items failed"),
+        [ErrorCount] = value => Number(value) > 0 ? $"{Number(value)} of its items failed" : null,
+        ["failures"] = value => CountFailures(value, "items"),
+        ["node_failures"] = value => CountFailures(value, "nodes"),
+        ["task_failures"] = value => CountFailures(value, "tasks"),
+    };
+
+    /// <param name="readByCaller">Fields that the caller judges by itself.</param>
+    /// <returns>What the answer lacks; null when it is whole, or is no JSON object.</returns>
+    public static string? WhatIsMissing(ReadOnlySpan<byte> answer, IReadOnlyList<string> readByCaller)
+    {
+        try
+        {
+            return Scan(answer, readByCaller);
+        }
+        catch (Exception unreadable) when (unreadable is JsonException or InvalidOperationException)
+        {
+            // Whoever needs the body reports that it cannot be read.
+            return null;
+        }
+    }
+
+    /// <summary>Skips all other fields, because a cluster state can have many megabytes.</summary>
+    private static string? Scan(ReadOnlySpan<byte> answer, IReadOnlyList<string> readByCaller)
+    {
+        // Mappings and documents can be nested deeper than the reader's default allows.
+        var reader = new Utf8JsonReader(answer, new JsonReaderOptions { MaxDepth = int.MaxValue });
+        if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) return null;
+
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var name = reader.GetString()!;
+            if (readByCaller.Contains(name) || !Fields.TryGetValue(name, out var judge))
+            {
+                reader.Skip();
+                continue;
+            }
+
+            var missing = judge(JsonElement.ParseValue(ref reader));
+            if (missing is not null) return missing;
+        }
+        return null;
+    }
+
+    private static Func<JsonElement, string?> When(JsonValueKind kind, string missing) =>
+        value => value.ValueKind == kind ? missing : null;
+
+    private static string? FailedNodes(JsonElement header)
+    {
+        var failed = Number(Child(header, "failed"));
+        if (failed == 0) return null;
+
+        var count = $"{failed} of {Number(Child(header, "total"))} nodes failed";
+        var failures = Child(header, "failures");
+        if (Length(failures) == 0) return count;
+
+        var cause = failures[0];
+        while (Child(cause, "caused_by").ValueKind == JsonValueKind.Object) cause = Child(cause, "caused_by");
+        return $"{count}: {Child(cause, "type")}: {Child(cause, "reason")}";
+    }
+
+    /// <summary>The shards' reasons are left out, because they may quote a document.</summary>
+    private static string? FailedShards(JsonElement header)
+    {
+        var total = Number(Child(header, "total"));
+        var failed = Number(Child(header, "failed"));
+
+        // A search counts shards, and each must answer. Other calls count copies, of which some may have no node.
+        var isSearch = Child(header, "skipped").ValueKind == JsonValueKind.Number;
+        if (isSearch) failed = Math.Max(failed, total - Number(Child(header, "successful")));
+
+        return failed > 0 ? $"{failed} of {total} shards failed" : null;
+    }
+
+    private static string? CountFailures(JsonElement failures, string what) =>
+        Length(failures) > 0 ? $"{Length(failures)} of its {what} failed" : null;
+
+    private static JsonElement Child(JsonElement parent, string name) =>
+        parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out var child) ? child : default;
+
+    private static long Number(JsonElement value) =>
+        value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out var number) ? number : 0;
+
+    private static int Length(JsonElement list) => list.ValueKind == JsonValueKind.Array ? list.GetArrayLength() : 0;
+}

@@ -1,0 +1,151 @@
+using System.Diagnostics;
+using Quorum.Foundation;
+using Quorum.Settings;
+
+namespace Quorum.Clients.Local;
+
+/// <summary>The folder of the embedded AWS, and which processes have a claim on it.</summary>
+internal sealed class LocalCloudFolder(QuorumSettings settings)
+{
+    private const string Processes = "/proc";
+    private const string Mounts = "/proc/self/mounts";
+
+    /// <summary>
+    /// Tells whether an embedded AWS holds the folder's lock. The lock follows a folder that is moved, but not a copy.
+    /// </summary>
+    public bool IsLocked()
+    {
+        try
+        {
+            File.OpenRead(Path.Combine(settings.LocalFolder, "lock")).Dispose();
+            return false;
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            return refused is IOException and not (FileNotFoundException or DirectoryNotFoundException);
+        }
+    }
+
+    /// <summary>Returns the runtime that wrote the volumes. It reads the same signs as the embedded AWS does.</summary>
+    /// <returns>Null when no node has written anything yet.</returns>
+    public string? KeptRuntime()
+    {
+        var volumes = Path.Combine(settings.LocalFolder, "volumes");
+        if (!Directory.Exists(volumes)) return null;
+
+        var slots = Directory.GetDirectories(volumes);
+        if (slots.Any(IsContainerVolume)) return "containers";
+
+        var hasData = slots.Any(slot => Directory.EnumerateFileSystemEntries(slot).Any());
+        return hasData ? "simulated" : null;
+    }
+
+    public bool IsAt(string path) => Path.GetFullPath(settings.LocalFolder) == path;
+
+    /// <summary>
+    /// Tells whether this folder is a copy. A copy has the key of the original's process, which must be left alone.
+    /// </summary>
+    public bool IsCopyOf(string original)
+    {
+        if (IsAt(original) || IsLocked()) return false;
+
+        try
+        {
+            var theirs = Path.Combine(original, Path.GetFileName(settings.LocalKeyFile));
+            return File.ReadAllText(theirs) == File.ReadAllText(settings.LocalKeyFile);
+        }
+        catch (Exception unread) when (unread is IOException or UnauthorizedAccessException)
+        {
+            return unread is not (FileNotFoundException or DirectoryNotFoundException);
+        }
+    }
+
+    /// <summary>
+    /// Finds the processes that served an earlier folder at this path, and still hold its nodes' addresses. Their key
+    /// was deleted with that folder, so they cannot be asked. This works only on Linux.
+    /// </summary>
+    public IReadOnlyList<int> Orphans()
+    {
+        if (!OperatingSystem.IsLinux() || IsLocked()) return [];
+
+        using var marker = Marker();
+        var ids = Directory.EnumerateDirectories(Processes)
+            .Select(entry => int.TryParse(Path.GetFileName(entry), out var pid) ? pid : 0)
+            .Where(pid => pid > 0);
+        return [.. ids.Where(pid => IsOrphan(pid, marker.Name))];
+    }
+
+    /// <exception cref="StageException">The folder cannot be created or written.</exception>
+    public void RequireWritable() => Marker().Dispose();
+
+    // A killed process leaves its volumes mounted, and nothing below a mount point can be deleted.
+    public async Task DeleteAsync(CancellationToken cancellation)
+    {
+        if (!Directory.Exists(settings.LocalFolder)) return;
+
+        foreach (var point in MountPoints())
+        {
+            using var umount = Process.Start("umount", [point]);
+            await umount.WaitForExitAsync(cancellation);
+        }
+
+        Directory.Delete(settings.LocalFolder, recursive: true);
+    }
+
+    private static bool IsContainerVolume(string slot) =>
+        File.Exists($"{slot}.img") || File.Exists(Path.Combine(slot, ".quorum-slot"));
+
+    private List<string> MountPoints()
+    {
+        if (!File.Exists(Mounts)) return [];
+
+        var below = Path.GetFullPath(settings.LocalFolder).TrimEnd('/') + "/";
+        var points = File.ReadLines(Mounts)
+            .Select(line => line.Split(' ')[1].Replace("\\040", " ", StringComparison.Ordinal));
+        return [.. points.Where(point => point.StartsWith(below, StringComparison.Ordinal))];
+    }
+
+    private bool IsOrphan(int pid, string marker)
+    {
+        if (!WasStartedForThisPath(pid)) return false;
+
+        // In a container, the same path may be another folder.
+        var seesThisFolder = File.Exists($"{Processes}/{pid}/root{marker}");
+        if (!seesThisFolder) return false;
+
+        var worksInThisFolder = File.Exists($"{Processes}/{pid}/cwd/{Path.GetFileName(marker)}");
+        return !worksInThisFolder;
+    }
+
+    private bool WasStartedForThisPath(int pid)
+    {
+        try
+        {
+            var arguments = File.ReadAllText($"{Processes}/{pid}/cmdline").Split('\0');
+            if (arguments is not [_, var program, "serve", "--folder", var folder, ..]) return false;
+
+            return Path.GetFileName(program) == LocalCloudProgram.FileName && folder == settings.LocalFolder;
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Creates a file that only this folder has. The file is deleted when it is closed.</summary>
+    private FileStream Marker()
+    {
+        try
+        {
+            Directory.CreateDirectory(settings.LocalFolder);
+            var path = Path.Combine(settings.LocalFolder, $".{Guid.NewGuid():n}");
+            return File.Create(path, bufferSize: 1, FileOptions.DeleteOnClose);
+        }
+        catch (Exception denied) when (denied is UnauthorizedAccessException or IOException)
+        {
+            throw new StageException(
+                $"The folder of the embedded AWS cannot be written: {denied.Message}",
+                $"Make {settings.LocalFolder} writable for this user, or free disk space");
+        }
+    }
+}

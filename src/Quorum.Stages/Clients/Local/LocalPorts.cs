@@ -1,0 +1,72 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using Quorum.Foundation;
+using Quorum.Settings;
+
+namespace Quorum.Clients.Local;
+
+/// <summary>Chooses the port of the embedded AWS. It sends nothing to the programs that have the other ports.</summary>
+internal sealed class LocalPorts(QuorumSettings settings)
+{
+    private const int PortsTried = 20;
+
+    // The file has two lines: the configured port, and the port that was taken in its place.
+    private string Note => Path.Combine(settings.LocalFolder, "port");
+
+    /// <summary>The port of the last start, unless <c>LocalPort</c> has changed since.</summary>
+    public int Remembered => ReadNote() ?? settings.LocalPort;
+
+    /// <summary>Returns the remembered port if it is free, or else the first free one from <c>LocalPort</c>.</summary>
+    /// <exception cref="StageException">None of them is free.</exception>
+    public int FirstFree()
+    {
+        var last = Math.Min(settings.LocalPort + PortsTried - 1, Limits.MaxPort);
+        var range = Enumerable.Range(settings.LocalPort, last - settings.LocalPort + 1);
+        foreach (var port in range.Prepend(Remembered))
+        {
+            if (IsFree(port)) return port;
+        }
+
+        var suggested = last < Limits.MaxPort ? last + 1 : settings.LocalPort - PortsTried;
+        throw new StageException(
+            $"LocalPort = {settings.LocalPort}: no port from {settings.LocalPort} to {last} is free on 127.0.0.1.",
+            Advice.Again.With("--local-port", suggested));
+    }
+
+    public void Remember(int port)
+    {
+        if (port != Remembered) File.WriteAllText(Note, $"{settings.LocalPort}\n{port}\n");
+    }
+
+    public static bool IsFree(int port)
+    {
+        try
+        {
+            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+
+        if (OperatingSystem.IsLinux()) return true;
+
+        // macOS and Windows let us bind 127.0.0.1 beside a program that listens on all addresses. We would get its
+        // local traffic.
+        var listeners = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
+        return listeners.All(listener => listener.Port != port);
+    }
+
+    private int? ReadNote()
+    {
+        if (!File.Exists(Note)) return null;
+
+        var lines = File.ReadAllLines(Note);
+        if (lines is not [var configured, var taken]) return null;
+        if (configured != $"{settings.LocalPort}") return null;
+
+        return ushort.TryParse(taken, out var port) && port > 0 ? port : null;
+    }
+}

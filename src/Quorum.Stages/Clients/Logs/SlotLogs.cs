@@ -1,0 +1,76 @@
+using Amazon.CloudWatchLogs;
+using Amazon.CloudWatchLogs.Model;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+
+namespace Quorum.Logs;
+
+/// <param name="Stream">E.g. <c>es-a1/elasticsearch/…</c>: slot, container, task.</param>
+public sealed record LogLine(DateTimeOffset At, string Stream, string Text)
+{
+    public string Slot => Stream.Split('/')[0];
+}
+
+/// <summary>Reads the slots' latest log lines from CloudWatch Logs.</summary>
+public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock clock)
+{
+    private const int MaxPages = 50, TailLines = 200;
+    private static readonly TimeSpan Since = TimeSpan.FromHours(1);
+
+    /// <summary>The last lines of one task, the oldest first.</summary>
+    internal async Task<IReadOnlyList<string>> TailAsync(string stream, CancellationToken cancellation)
+    {
+        var lines = new List<string>();
+        var request = new GetLogEventsRequest { LogGroupName = group, LogStreamName = stream, Limit = TailLines };
+        for (var page = 0; page < MaxPages && lines.Count < TailLines; page++)
+        {
+            var answer = await AwsFailures.Classify("logs:GetLogEvents", () => logs.GetLogEventsAsync(request, cancellation), cancellation);
+            lines.InsertRange(0, (answer.Events ?? []).Select(each => each.Message));
+            // Any page may be empty. At the stream's beginning the token stays the same.
+            if (answer.NextBackwardToken == request.NextToken) break;
+            request.NextToken = answer.NextBackwardToken;
+        }
+        return lines;
+    }
+
+    /// <param name="slot">Null for all slots.</param>
+    /// <param name="lines">Number of newest lines to return at most.</param>
+    /// <exception cref="StageException">The log group cannot be read.</exception>
+    public async Task<IReadOnlyList<LogLine>> LastAsync(string? slot, int lines, CancellationToken cancellation)
+    {
+        var found = new Queue<LogLine>();
+        var request = new FilterLogEventsRequest
+        {
+            LogGroupName = group,
+            LogStreamNamePrefix = slot is null ? null : $"{slot}/",
+            StartTime = (clock.Now - Since).ToUnixTimeMilliseconds(),
+        };
+        try
+        {
+            // An empty page with a token is not the end: CloudWatch searches the group piece by piece.
+            for (var page = 0; page < MaxPages; page++)
+            {
+                var answer = await logs.FilterLogEventsAsync(request, cancellation);
+                foreach (var each in answer.Events ?? [])
+                {
+                    found.Enqueue(
+                        new LogLine(
+                            DateTimeOffset.FromUnixTimeMilliseconds(each.Timestamp ?? 0),
+                            each.LogStreamName ?? "",
+                            (each.Message ?? "").TrimEnd()));
+                    if (found.Count > lines) found.Dequeue();
+                }
+                if (string.IsNullOrEmpty(answer.NextToken)) break;
+                request.NextToken = answer.NextToken;
+            }
+        }
+        catch (AmazonCloudWatchLogsException refused)
+        {
+            throw new StageException(
+                $"The log group {group} could not be read: {refused.Message}",
+                $"check the rights (logs:FilterLogEvents); if the group does not exist: {Advice.ProvisionInfra}",
+                refused);
+        }
+        return [.. found];
+    }
+}

@@ -1,0 +1,54 @@
+using System.Text.Json;
+
+namespace Quorum.Clients.Pricing;
+
+/// <summary>
+/// Stores the prices that the Price List gave for one region. A file that cannot be read or written is no error,
+/// because it only costs new requests.
+/// </summary>
+internal sealed class PriceCache(string root, string region)
+{
+    public static readonly TimeSpan AgeLimit = TimeSpan.FromDays(7);
+
+    private static readonly JsonSerializerOptions Json = new() { RespectRequiredConstructorParameters = true };
+
+    private readonly string _file = Path.Combine(root, ".nuke", "temp", "prices", $"{region}.json");
+
+    /// <returns>The prices that have not expired, by usage type.</returns>
+    public Dictionary<string, ListedPrice> Read(DateTimeOffset now)
+    {
+        try
+        {
+            var bytes = File.ReadAllBytes(_file);
+            var stored = JsonSerializer.Deserialize<Dictionary<string, ListedPrice>>(bytes, Json) ?? [];
+            return stored.Where(each => IsUsable(each.Value, now)).ToDictionary();
+        }
+        catch (Exception unread) when (unread is JsonException or IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
+    public void Write(Dictionary<string, ListedPrice> prices)
+    {
+        try
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(_file)!);
+            File.WriteAllText(_file, JsonSerializer.Serialize(prices, Json));
+        }
+        catch (Exception unwritten) when (unwritten is IOException or UnauthorizedAccessException)
+        {
+            // The next run asks again.
+        }
+    }
+
+    private static bool IsUsable(ListedPrice? price, DateTimeOffset now)
+    {
+        if (price is null || price.Month <= 0) return false;
+
+        return price.Read <= now && now - price.Read < AgeLimit;
+    }
+}
+
+/// <param name="Month">Null when the list had no price.</param>
+internal sealed record ListedPrice(decimal? Month, DateTimeOffset Read);

@@ -1,0 +1,171 @@
+using System.Globalization;
+using System.Net.Http.Headers;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Amazon;
+using Amazon.Runtime;
+using Quorum.Clients.Aws;
+using Quorum.Settings;
+
+namespace Quorum.Clients.Pricing;
+
+/// <summary>
+/// Calls AWS's Price List API. It needs only one call, so it avoids the SDK's package, which a NuGet feed may lack.
+/// </summary>
+internal sealed class PriceList(HttpClient http, string region) : IDisposable
+{
+    public const string Service = "pricing";
+    public const string Right = $"{Service}:GetProducts";
+
+    private const int PageSize = 100;
+    private const int MiBInAGiB = 1024;
+
+    /// <summary>Products with the same filters share an answer.</summary>
+    private readonly Dictionary<(string Service, string Filters), List<string>> _found = [];
+
+    /// <summary>Returns null where there is no list: in the embedded AWS, and outside the standard partition.</summary>
+    /// <param name="wire">A handler that replaces request signing and the network.</param>
+    public static PriceList? Open(QuorumSettings settings, HttpMessageHandler? wire = null)
+    {
+        if (settings.Cloud == CloudKind.Local) return null;
+
+        var home = Home(settings.Region);
+        if (home is null) return null;
+
+        wire ??= new SigningHandler(new UserCredentials(), home, Service) { InnerHandler = new SocketsHttpHandler() };
+        var endpoint = settings.AwsEndpoint ?? new($"https://api.pricing.{home}.amazonaws.com");
+        return new(new HttpClient(wire) { BaseAddress = endpoint }, settings.Region);
+    }
+
+    /// <summary>
+    /// Returns the region to ask. Three regions serve the whole list, and none accepts the keys of China or GovCloud.
+    /// </summary>
+    private static string? Home(string region)
+    {
+        if (RegionEndpoint.GetBySystemName(region).PartitionName != "aws") return null;
+
+        return region.Split('-')[0] switch
+        {
+            "eu" => "eu-central-1",
+            "ap" => "ap-south-1",
+            _ => "us-east-1",
+        };
+    }
+
+    /// <returns>The monthly price of one unit, or null when the list has no price for it, or several.</returns>
+    /// <exception cref="AmazonServiceException">AWS refused.</exception>
+    /// <exception cref="AmazonClientException">The answer is not the Price List's.</exception>
+    public async Task<decimal?> ReadAsync(Product product, CancellationToken cancellation)
+    {
+        try
+        {
+            var offers = await OffersAsync(product, cancellation);
+            var usage = UsagePattern(product);
+            var prices = offers
+                .Select(text => JsonElement.Parse(text))
+                .Where(offer => usage.IsMatch(UsageType(offer)))
+                .Select(FirstPaidTier)
+                .OfType<decimal>()
+                .Distinct()
+                .ToList();
+            return prices.Count == 1 ? product.ForAMonth(prices[0]) : null;
+        }
+        catch (Exception odd) when (odd is JsonException or InvalidOperationException or KeyNotFoundException
+            or FormatException or OverflowException or ArgumentException)
+        {
+            throw new AmazonClientException("the answer is not a price list", odd);
+        }
+    }
+
+    public void Dispose() => http.Dispose();
+
+    // The filters also find Outposts, Windows and the like. Their usage types have more than a region's prefix.
+    private Regex UsagePattern(Product product) =>
+        new($@"^(([A-Z]{{3,4}}\d|EU|Global|{Regex.Escape(region)})-)?{Regex.Escape(product.Usage)}$");
+
+    private static string UsageType(JsonElement offer) =>
+        offer.GetProperty("product").GetProperty("attributes").GetProperty("usagetype").ToString();
+
+    private async Task<List<string>> OffersAsync(Product product, CancellationToken cancellation)
+    {
+        var key = (product.Service, product.Filters);
+        if (_found.TryGetValue(key, out var known)) return known;
+
+        var offers = await FindAsync(product, cancellation);
+        _found[key] = offers;
+        return offers;
+    }
+
+    private async Task<List<string>> FindAsync(Product product, CancellationToken cancellation)
+    {
+        var pairs = product.IsGlobal ? product.Filters : $"regionCode={region};{product.Filters}";
+        var filters = pairs.Split(';')
+            .Select(pair => pair.Split('='))
+            .Select(pair => new JsonObject { ["Type"] = "TERM_MATCH", ["Field"] = pair[0], ["Value"] = pair[1] });
+        var asked = new JsonObject
+        {
+            ["ServiceCode"] = product.Service,
+            ["Filters"] = new JsonArray([.. filters]),
+            ["FormatVersion"] = "aws_v1",
+            ["MaxResults"] = PageSize,
+        };
+
+        List<string> found = [];
+        while (true)
+        {
+            var page = await AskAsync(asked, cancellation);
+            found.AddRange(page.GetProperty("PriceList").EnumerateArray().Select(offer => $"{offer}"));
+
+            var next = Text(page, "NextToken");
+            if (string.IsNullOrEmpty(next)) return found;
+
+            asked["NextToken"] = next;
+        }
+    }
+
+    private async Task<JsonElement> AskAsync(JsonObject asked, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, "")
+        {
+            Content = new StringContent(asked.ToJsonString(), new MediaTypeHeaderValue("application/x-amz-json-1.1")),
+        };
+        request.Headers.Add("X-Amz-Target", "AWSPriceListService.GetProducts");
+
+        using var answer = await http.SendAsync(request, cancellation);
+        var json = JsonElement.Parse(await answer.Content.ReadAsByteArrayAsync(cancellation));
+        if (answer.IsSuccessStatusCode) return json;
+
+        var message = Text(json, "Message") ?? Text(json, "message") ?? $"HTTP {(int)answer.StatusCode}";
+        throw new AmazonServiceException(message)
+        {
+            ErrorCode = Text(json, "__type")?.Split('#')[^1],
+            StatusCode = answer.StatusCode,
+        };
+    }
+
+    // The first paid tier counts: the whole account shares a free tier, and later tiers begin far beyond one cluster.
+    private static decimal? FirstPaidTier(JsonElement offer)
+    {
+        var paidPrices =
+            from term in offer.GetProperty("terms").GetProperty("OnDemand").EnumerateObject()
+            from tier in term.Value.GetProperty("priceDimensions").EnumerateObject().Select(each => each.Value)
+            let price = Number(tier.GetProperty("pricePerUnit"), "USD")
+            where price > 0
+            orderby Number(tier, "beginRange")
+            select IsPerGiBps(tier) ? price / MiBInAGiB : price;
+        return paidPrices.FirstOrDefault();
+    }
+
+    private static bool IsPerGiBps(JsonElement tier)
+    {
+        var unit = Text(tier, "unit") ?? "";
+        return unit.StartsWith("GiBps", StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static string? Text(JsonElement json, string name) =>
+        json.TryGetProperty(name, out var value) ? value.GetString() : null;
+
+    private static decimal? Number(JsonElement json, string name) =>
+        Text(json, name) is { } text ? decimal.Parse(text, CultureInfo.InvariantCulture) : null;
+}

@@ -1,0 +1,94 @@
+using Quorum.Infra;
+
+namespace Quorum.Clients.Pricing;
+
+/// <summary>
+/// Something that AWS sells: how to find it in the Price List, and its price in the table. The table holds AWS's prices
+/// for us-east-1 in USD, as Karpenter (instances) and Infracost (the rest) publish them.
+/// </summary>
+/// <param name="Usage">
+/// The usage type without a region's prefix. It tells the product from the others that the filters find.
+/// </param>
+/// <param name="Filters">Pairs of <c>field=value</c>, joined by semicolons.</param>
+/// <param name="InTable">
+/// The price for an hour or a month, as <paramref name="IsHourly"/> says. It is null when the table lacks the product.
+/// </param>
+/// <param name="IsGlobal">True when the product belongs to no region.</param>
+internal sealed record Product(
+    string Service, string Usage, string Filters, decimal? InTable, bool IsHourly = false, bool IsGlobal = false)
+{
+    public const string TableRegion = "us-east-1";
+    public const string TableDate = "2026-07-20";
+
+    private const string Ec2 = "AmazonEC2";
+    private const string Ecs = "AmazonECS";
+    private const string Vpc = "AmazonVPC";
+    private const string CloudWatch = "AmazonCloudWatch";
+    private const string Gp3 = "volumeApiName=gp3";
+
+    /// <summary>AWS counts a month as this many hours in its own estimates.</summary>
+    private const int HoursAMonth = 730;
+
+    public static readonly Product
+        VolumeGiB = new(Ec2, "EBS:VolumeUsage.gp3", Gp3, 0.08m),
+        VolumeIops = new(Ec2, "EBS:VolumeP-IOPS.gp3", Gp3, 0.005m),
+        VolumeMiBs = new(Ec2, "EBS:VolumeP-Throughput.gp3", Gp3, 0.04m),
+        NatGateway = new(Ec2, "NatGateway-Hours", "productFamily=NAT Gateway", 0.045m, IsHourly: true),
+        PublicAddress = new(Vpc, "PublicIPv4:InUseAddress", "group=VPCPublicIPv4Address", 0.005m, IsHourly: true),
+        LoadBalancer = new(
+            "AWSELB", "LoadBalancerUsage", "productFamily=Load Balancer-Network", 0.0225m, IsHourly: true),
+        Endpoint = new(Vpc, "VpcEndpoint-Hours", "productFamily=VpcEndpoint", 0.01m, IsHourly: true),
+        Key = new("awskms", "KMS-Keys", "productFamily=Encryption Key", 1m),
+        HostedZone = new("AmazonRoute53", "HostedZone", "productFamily=DNS Zone", 0.5m, IsGlobal: true),
+        Alarm = new(CloudWatch, "CW:AlarmMonitorUsage", "productFamily=Alarm", 0.1m),
+        Metric = new(CloudWatch, "CW:MetricMonitorUsage", "productFamily=Metric", 0.3m),
+        Dashboard = new(CloudWatch, "DashboardsUsageHour", "productFamily=Dashboard", 3m, IsGlobal: true),
+        FargateCpu = new(Ecs, "Fargate-vCPU-Hours:perCPU", "productFamily=Compute", 0.04048m, IsHourly: true),
+        FargateGB = new(Ecs, "Fargate-GB-Hours", "productFamily=Compute", 0.004445m, IsHourly: true),
+        FargateArmCpu = new(Ecs, "Fargate-ARM-vCPU-Hours:perCPU", "productFamily=Compute", 0.03238m, IsHourly: true),
+        FargateArmGB = new(Ecs, "Fargate-ARM-GB-Hours", "productFamily=Compute", 0.00356m, IsHourly: true);
+
+    // These are the hourly prices of the size large. Within a family, the price grows with the memory.
+    private static readonly Dictionary<string, decimal> Families = new()
+    {
+        ["c5"] = 0.085m,
+        ["c6g"] = 0.068m,
+        ["c6i"] = 0.085m,
+        ["c7g"] = 0.0725m,
+        ["c7i"] = 0.08925m,
+        ["i3en"] = 0.226m,
+        ["i4i"] = 0.1716m,
+        ["m5"] = 0.096m,
+        ["m5a"] = 0.086m,
+        ["m6a"] = 0.0864m,
+        ["m6g"] = 0.077m,
+        ["m6i"] = 0.096m,
+        ["m7g"] = 0.0816m,
+        ["m7i"] = 0.1008m,
+        ["m8g"] = 0.08976m,
+        ["r5"] = 0.126m,
+        ["r6g"] = 0.1008m,
+        ["r6i"] = 0.126m,
+        ["r7g"] = 0.1071m,
+        ["r7i"] = 0.1323m,
+        ["r8g"] = 0.11782m,
+        ["t3"] = 0.0832m,
+        ["t3a"] = 0.0752m,
+        ["t4g"] = 0.0672m,
+    };
+
+    /// <summary>Returns the product for an on-demand Linux instance.</summary>
+    public static Product Instance(string type)
+    {
+        var family = type.Split('.')[0];
+        decimal? memory = InstanceTypes.Find(type)?.MemoryMiB;
+        var timesLarge = memory / InstanceTypes.Find($"{family}.large")?.MemoryMiB;
+        var hourly = Families.TryGetValue(family, out var large) ? large * timesLarge : null;
+
+        var filters = $"instanceType={type};operatingSystem=Linux;tenancy=Shared;preInstalledSw=NA;"
+            + "capacitystatus=Used;marketoption=OnDemand";
+        return new(Ec2, $"BoxUsage:{type}", filters, hourly, IsHourly: true);
+    }
+
+    public decimal? ForAMonth(decimal? listed) => IsHourly ? listed * HoursAMonth : listed;
+}

@@ -1,0 +1,109 @@
+using Quorum.Elasticsearch;
+using Quorum.Features.Declarations;
+using Quorum.Features.Secrets;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+
+namespace Quorum.Cluster.Declarations;
+
+/// <summary>Applies <c>cluster/</c> to a provisioned cluster, and reports the changes in the stage's outcome.</summary>
+internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<Definition> declared)
+{
+    public const string Title = ClusterFolder.Name + "/";
+
+    /// <returns>The changes to make, or null if nothing is declared and no earlier run left a receipt.</returns>
+    /// <exception cref="StageException">A change cannot be made.</exception>
+    public async Task<ChangeSet?> CheckedChangesAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
+        if (content is null) return null;
+
+        var set = ChangeSet.Between(content, declared, ProfileNames.Of(context.Settings));
+
+        var users = await UsersAsync(cluster, cancellation);
+        await users.RequirePasswordsAsync(set, cancellation);
+        await users.RequireTunnelForKeysAsync(set, cancellation);
+        return set;
+    }
+
+    public async Task<StageOutcome> ApplyFolderAsync(
+        ProvisionedCluster cluster,
+        StageOutcome outcome,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation)
+    {
+        ChangeSet? set;
+        try
+        {
+            set = await CheckedChangesAsync(cluster, cancellation);
+        }
+        catch (ElasticsearchException) when (!Directory.Exists(Path.Combine(context.Settings.Root, ClusterFolder.Name)))
+        {
+            // Without the folder there are at most leftovers, and the next run removes them.
+            return outcome;
+        }
+
+        if (set is null) return outcome;
+
+        var warnings = set.Acts ? await ApplyChangesAsync(cluster, set, cancellation) : [];
+
+        var done = set.Changes.Where(change => change.Acts).ToList();
+        foreach (var change in done) progress.Report(new(Title, $"{change}"));
+        return WithChanges(outcome, set, done, warnings);
+    }
+
+    /// <summary>Gives each API key the rights that its login has.</summary>
+    public async Task<StageOutcome> AlignKeysAsync(
+        ProvisionedCluster cluster, StageOutcome outcome, CancellationToken cancellation)
+    {
+        var logins = await cluster.Secrets.Store.NamesAsync(cluster.Secrets.Names.Logins, cancellation);
+        if (logins.Count == 0) return outcome;
+
+        var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
+        var keys = new AccountKeys(cluster.Secrets.Store, cluster.Secrets.Names, superuser, context.Clock);
+        var usesKeys = declared.Any(DeclaredUsers.HasKey) || logins.Any(PublishedKeys.IsAboutAKey);
+        try
+        {
+            await keys.AlignAllAsync(cancellation);
+        }
+        catch (ElasticsearchException away) when (away.IsTemporary && !usesKeys)
+        {
+            // The superuser cannot log in while the bastion is down. A team with no key from Quorum can still deploy.
+            return outcome.With(StageOutcome.Warning, $"the API keys were not looked at: {away.Message}");
+        }
+
+        return keys.AddTo(outcome);
+    }
+
+    private static async Task<IEnumerable<string>> ApplyChangesAsync(
+        ProvisionedCluster cluster, ChangeSet set, CancellationToken cancellation)
+    {
+        var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
+        var users = await UsersAsync(cluster, cancellation);
+        return await new Applier(deploy, superuser, users).ApplyAsync(set, cancellation);
+    }
+
+    private static StageOutcome WithChanges(
+        StageOutcome outcome, ChangeSet set, List<Change> done, IEnumerable<string> warnings)
+    {
+        outcome = outcome.With(Title, done.Count == 0 ? "nothing to change" : string.Join("; ", done));
+        if (set.ByHand.Count > 0) outcome = outcome.With("Made by hand, left alone", string.Join(", ", set.ByHand));
+
+        var notDone = set.Changes.Except(done).Select(change => $"{change}");
+        foreach (var warning in notDone.Concat(warnings)) outcome = outcome.With(StageOutcome.Warning, warning);
+
+        outcome = outcome.Advising(DeclaredUsers.HowToDelete(set));
+        if (done.Count == 0) return outcome;
+
+        var summary = $"{outcome.Summary}; {Words.Count(done.Count, "change")} from {Title}{set.Losses}";
+        return outcome with { Result = StageResult.Changed, Summary = summary };
+    }
+
+    private static async Task<DeclaredUsers> UsersAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
+        return new(cluster.Secrets.Store, cluster.Secrets.Names, superuser);
+    }
+}

@@ -1,0 +1,99 @@
+using Quorum.Elasticsearch;
+using Quorum.Features.Declarations;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Cluster.Declarations;
+
+/// <summary>Writes the part of a plan that tells what applying <c>cluster/</c> would change.</summary>
+internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList<Definition> declared)
+{
+    private const string WarningPrefix = "warning: ";
+    private const string NoCluster = "there is no cluster to ask";
+
+    public static string Text(IEnumerable<string> lines) => string.Concat(lines.Select(line => $"{line}\n"));
+
+    public static IEnumerable<string> WarningsIn(string plan) => plan.Split('\n')
+        .Where(line => line.StartsWith(WarningPrefix, StringComparison.Ordinal))
+        .Select(line => line[WarningPrefix.Length..]);
+
+    /// <param name="keepsImage">Whether the nodes will keep the image that they run.</param>
+    /// <exception cref="StageException">A file is refused.</exception>
+    public async Task<(string Text, bool Changes)> PlanAsync(
+        ProvisionedCluster? cluster, bool isNew, bool keepsImage, CancellationToken cancellation)
+    {
+        if (cluster is null) return PlanWithoutCluster(NoCluster, isNew);
+
+        var (content, whyUnread) = await TryReadAsync(cluster, cancellation);
+        if (whyUnread is not null) return PlanWithoutCluster(whyUnread, isNew && whyUnread == NoCluster);
+        if (content is null) return ("", false);
+
+        var set = ChangeSet.Between(content, declared, ProfileNames.Of(settings));
+        var simulationWarnings = await SimulateAsync(cluster, content, keepsImage, cancellation);
+        return (Text([.. set.Lines(), .. Warnings(content), .. simulationWarnings]), set.Acts);
+    }
+
+    /// <summary>
+    /// Checks the files without asking a cluster. A new cluster has the Basic licence, unless it asks for a trial.
+    /// </summary>
+    /// <exception cref="StageException">A file is refused.</exception>
+    public IEnumerable<string> WarningsWithoutCluster(bool isNew)
+    {
+        var config = Path.Combine(settings.Root, "images/elasticsearch/config/elasticsearch.yml");
+        var asksForTrial = File.Exists(config) && File.ReadAllText(config).Contains("self_generated");
+        return Warnings(new ClusterContent { IsKnown = isNew, IsBasic = !asksForTrial });
+    }
+
+    private async Task<(ClusterContent? Content, string? WhyUnread)> TryReadAsync(
+        ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        try
+        {
+            if (!await cluster.HasFormedAsync(cancellation)) return (null, NoCluster);
+
+            var nodes = await cluster.NodesAsync(cancellation);
+            if (nodes is []) return (null, "no slot has an instance");
+
+            var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Smoke, declared, cancellation);
+            return (content, null);
+        }
+        catch (Exception unread) when (unread is ElasticsearchException or StageException)
+        {
+            return (null, unread.Message);
+        }
+    }
+
+    private (string Text, bool Changes) PlanWithoutCluster(string why, bool isNew)
+    {
+        if (declared.Count == 0) return ("", false);
+
+        var steps = declared.Select(definition => $"apply {definition.Id}");
+        return (Text([.. steps, $"not compared: {why}", .. WarningsWithoutCluster(isNew)]), true);
+    }
+
+    private IEnumerable<string> Warnings(ClusterContent content)
+    {
+        var objections = new Objections(content, declared);
+        if (objections.Refusals.Count > 0) throw ClusterFolder.Refused(objections.Refusals);
+
+        return ClusterFolder.Warnings(settings).Concat(objections.Warnings).Select(warning => WarningPrefix + warning);
+    }
+
+    /// <summary>
+    /// Lets the cluster try the changed definitions. A refusal is only a warning if the image or a setting changes,
+    /// because that change may bring what the cluster lacks.
+    /// </summary>
+    private async Task<IEnumerable<string>> SimulateAsync(
+        ProvisionedCluster cluster, ClusterContent content, bool keepsImage, CancellationToken cancellation)
+    {
+        var changed = declared.Where(definition => !content.Has(definition)).ToList();
+        var refusals = await DeclarationsSimulation.RefusalsAsync(cluster, changed, cancellation);
+
+        var clusterWillChange = !keepsImage || changed.Exists(definition => definition.Id.Kind == Kind.Setting);
+        if (refusals.Count > 0 && !clusterWillChange) throw ClusterFolder.Refused(refusals);
+
+        return refusals.Select(refusal => $"{WarningPrefix}as it runs now, {refusal}");
+    }
+}

@@ -1,0 +1,129 @@
+using Amazon.EC2.Model;
+using Quorum.Clients.Aws;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Secrets;
+
+namespace Quorum.Pipeline;
+
+/// <summary>
+/// Checks a plan against the volumes and the cluster as they are now, by the rules of <see cref="SlotChange"/>.
+/// </summary>
+public sealed class SlotGuard(StageContext context)
+{
+    /// <summary>Slots that the checked plan removes and does not replace.</summary>
+    private IReadOnlyList<string> _removed = [];
+
+    /// <summary>Slots of a running cluster whose volumes the checked plan takes away.</summary>
+    public IReadOnlyList<string> Gone { get; private set; } = [];
+
+    /// <summary>Checks the plan. It only reads, and it reads nothing when the plan leaves the volumes alone.</summary>
+    /// <exception cref="StageException">
+    /// The plan would shrink a volume, lose a shard or cost the masters their quorum.
+    /// </exception>
+    public async Task RequireAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
+    {
+        if (!DriftGuard.ChangesVolumes(plan)) return;
+
+        var (sizes, formed) = await AwsFailures.Explain(
+            "The slots' volumes could not be checked", "ec2:DescribeVolumes, ssm:GetParameter",
+            async () => (await SizesAsync(cancellation), await HasFormedAsync(cancellation)));
+
+        var change = new SlotChange(context.Settings.Infra, sizes, DriftGuard.SlotsLosingData(plan));
+        change.RequireNoSmallerVolume();
+        _removed = [.. change.Leaving.Except(change.Wanted.Slots.Select(slot => slot.Name))];
+        if (!formed || change.Leaving.Count == 0) return;
+
+        var (nodes, voting, copies) = await AskAsync(change, cancellation);
+        change.RequireQuorum(nodes, voting);
+        change.RequireCopies(nodes, copies);
+        Gone = change.Leaving;
+    }
+
+    /// <summary>
+    /// Deletes the services of removed slots after the plan was applied. A service left behind would count as a slot
+    /// that still runs its old image.
+    /// </summary>
+    public async Task DeleteServicesAsync(CancellationToken cancellation)
+    {
+        if (_removed.Count == 0) return;
+        try
+        {
+            var services = await context.EcsCluster.ServicesAsync(cancellation);
+            var active = services.Where(service => service.Status == "ACTIVE").Select(service => service.ServiceName);
+            foreach (var name in active.Intersect(_removed)) await DeleteServiceAsync(context, name, cancellation);
+        }
+        catch (Exception e) when (e is Rollout.TransientPortException or Rollout.RefusedPortException)
+        {
+            throw new StageException(
+                $"{string.Join(", ", _removed)} were removed, but not their ECS services: {e.Message}",
+                $"delete these services of {context.Settings.EcsClusterName} in the ECS console, then {Advice.Again}",
+                e);
+        }
+    }
+
+    internal static Task DeleteServiceAsync(StageContext context, string slot, CancellationToken cancellation)
+    {
+        var request = new Amazon.ECS.Model.DeleteServiceRequest
+        {
+            Cluster = context.Settings.EcsClusterName,
+            Service = slot,
+            Force = true,
+        };
+        return AwsFailures.Classify(
+            $"ecs:DeleteService {slot}", () => context.Aws.Ecs.DeleteServiceAsync(request, cancellation), cancellation);
+    }
+
+    /// <summary>Lifts a person's exclusion of slots that are gone, which would halt the next roll.</summary>
+    public static async Task LiftExclusionAsync(
+        ProvisionedCluster cluster, IReadOnlyList<string> gone, CancellationToken cancellation)
+    {
+        if (gone.Count == 0) return;
+        var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        await client.ChangeExcludedNamesAsync(names => names.Except(gone), cancellation);
+    }
+
+    private async Task<(IReadOnlyList<NodeInfo>, Coordination, IReadOnlyList<ShardCopy>)> AskAsync(
+        SlotChange change, CancellationToken cancellation)
+    {
+        try
+        {
+            var cluster = await context.ReadClusterAsync(cancellation);
+            var addresses = await cluster.NodesAsync(cancellation);
+            if (addresses.Count == 0) throw new StageException("no slot has an instance", "");
+
+            var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            var voting = await client.CoordinationAsync(cancellation);
+            var copies = await client.ShardsAsync(cancellation);
+
+            // The nodes are read last, so that one that left after the shards were read counts as absent.
+            var nodes = await client.NodesAsync(cancellation);
+            return (nodes, voting, copies);
+        }
+        catch (Exception silent) when (silent is ElasticsearchException or StageException)
+        {
+            throw change.Unanswered(silent);
+        }
+    }
+
+    private async Task<bool> HasFormedAsync(CancellationToken cancellation) =>
+        await context.Store.ReadBootstrappedAsync(cancellation) is not null;
+
+    private async Task<Dictionary<string, int>> SizesAsync(CancellationToken cancellation)
+    {
+        var request = new DescribeVolumesRequest
+        {
+            Filters =
+            [
+                new($"tag:{TaggedInstances.ClusterTag}", [context.Settings.ClusterName]),
+                new("tag-key", [TaggedInstances.SlotTag]),
+            ],
+        };
+        var answer = await AwsFailures.Classify(
+            "ec2:DescribeVolumes", () => context.Aws.Ec2.DescribeVolumesAsync(request, cancellation), cancellation);
+        return (answer.Volumes ?? [])
+            .GroupBy(volume => volume.Tags.Value(TaggedInstances.SlotTag)!)
+            .ToDictionary(slot => slot.Key, slot => slot.Max(volume => (int?)volume.Size) ?? 0);
+    }
+}

@@ -1,0 +1,180 @@
+using Quorum.Cluster;
+using Quorum.Cluster.Declarations;
+using Quorum.Commands.Local;
+using Quorum.Elasticsearch;
+using Quorum.Features.Kibana;
+using Quorum.Features.Verification;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Registry;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Secrets;
+using Quorum.Verification;
+
+namespace Quorum.Commands.Deploy;
+
+/// <summary>
+/// Brings the cluster to the image and the declared slots, under a write proof. A second run goes on where the first
+/// one stopped.
+/// </summary>
+internal sealed record RollServiceCommand : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = run.Results.Infra?.Cluster ?? throw RunResults.Skipped(Advice.ProvisionInfra);
+        var image = run.Results.Pushed ?? throw RunResults.Skipped(Advice.To("PushToEcr"));
+        var declarations = new ClusterDeclarations(run.Context);
+        var users = new OwnUsers(cluster, run.Progress);
+        var snapshots = new UpgradeSnapshot(run.Context, cluster);
+
+        // Refuse what can be known before a slot is touched.
+        await run.Context.Upgrade.RequireAsync(run.Cancellation);
+        var conditions = await RequireConditionsAsync(run, cluster, image);
+        await cluster.Status.RequireOwnDataAsync(run.Cancellation);
+        await PrepareClusterAsync(run, cluster, users, declarations);
+        var data = await run.Context.Upgrade.RequireDataAsync(cluster, ClusterUse.Deploy, run.Cancellation);
+
+        // Save the data before an upgrade, and roll.
+        var snapshot = await snapshots.TakeAsync(run.Progress, run.Cancellation);
+        var (outcome, rolled) = await RollAsync(run, cluster, image);
+
+        // A new cluster gets its users and its nightly snapshots only now.
+        await users.TryAsync(run.Cancellation);
+        outcome = outcome.With([conditions, .. snapshot, await snapshots.SetUpAsync(run.Progress, run.Cancellation)]);
+        if (data is not null) outcome = outcome.With("Data before the upgrade", data);
+
+        // The rest follows the nodes.
+        outcome = await AfterRollAsync(rolled, users.RequireAsync(outcome, run.Cancellation));
+        outcome = await AfterRollAsync(
+            rolled, declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation));
+        var after = await RemoveLeavingSlotsAsync(run, cluster);
+        outcome = await AfterRollAsync(rolled, DeployKibanaAsync(run, after, image, outcome));
+        outcome = await AdviseAsync(run, after, outcome);
+
+        run.Results.Rolled = rolled with { After = after };
+        return outcome;
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var context = run.Context;
+        var declarations = new ClusterDeclarations(context);
+        if (await context.IsLocalCloudDownAsync(run.Cancellation))
+            return StageOutcome.Planned(
+                Name, $"would roll what does not run its revision: {LocalUpCommand.NotRunning}");
+
+        var (text, rolls, cluster, refusal) = await RollPreview.MakeAsync(context, run.Image, run.Cancellation);
+        if (refusal is not null) throw refusal;
+        if (cluster is not null) await context.Upgrade.RequireDataAsync(cluster, ClusterUse.Smoke, run.Cancellation);
+
+        var (declared, changes) = await declarations.PlanAsync(cluster, run.Cancellation);
+        if (declared.Length > 0) text = $"{text.TrimEnd()}\ncluster/:\n{declared}";
+
+        var kibana = await ClusterKibana.PlanAsync(context, cluster, run.Image, run.Cancellation);
+        if (kibana is not null) text = $"{text.TrimEnd()}\nKibana: {kibana}";
+
+        return rolls || changes || kibana is not null
+            ? StageOutcome.Planned(Name, text.TrimEnd())
+            : StageOutcome.Unchanged(Name, text.TrimEnd());
+    }
+
+    /// <summary>Checks what the slots' tasks need, with the rights of the task execution role.</summary>
+    private static async Task<KeyValuePair<string, string>> RequireConditionsAsync(
+        CommandRun run, ProvisionedCluster cluster, PushedImage image)
+    {
+        var skipped = RollPolicies.For(run.Settings).SkipRules;
+        if (cluster.ThroughSsm && !skipped.Contains("bastion"))
+        {
+            var isNew = !await cluster.HasFormedAsync(run.Cancellation);
+            await cluster.Connections.Bastion.AwaitAsync(isNew, run.Progress, run.Cancellation);
+        }
+
+        using var downloads = new HttpClient(new SocketsHttpHandler());
+        var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, downloads, run.Context.Clock);
+        var facts = await reader.ReadForARollAsync(image.ByDigest, run.Cancellation);
+        return Preflight.Require(facts, Preflight.BeforeTheRoll, skipped, run.Progress);
+    }
+
+    /// <summary>A cluster that does not answer is not prepared, because the roll may be what mends it.</summary>
+    private static async Task PrepareClusterAsync(
+        CommandRun run, ProvisionedCluster cluster, OwnUsers users, ClusterDeclarations declarations)
+    {
+        var whyAway = await cluster.WhyAwayAsync(run.Cancellation);
+        if (whyAway is not null)
+        {
+            run.Progress.Report(new("cluster", $"does not answer: {whyAway}"));
+            return;
+        }
+
+        await users.EnsureBeforeRollAsync(run.Cancellation);
+        if (cluster.Kibana is { } kibana) await kibana.RequireWayAsync(run.Cancellation);
+        await declarations.RequireAsync(cluster, run.Cancellation);
+    }
+
+    private async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, ProvisionedCluster cluster, PushedImage image)
+    {
+        var shape = new ShapeChange(run.Context, cluster).To(await GoalAsync(run, cluster, image));
+        var afterwards = NewInstancesAsync(run, cluster, image);
+        var roll = new ProvedRoll(run.Context, cluster);
+        return await roll.ReshapeAsync(Name, shape, afterwards, run.Progress, run.Cancellation);
+    }
+
+    /// <summary>
+    /// Moves the groups to their instance types. A slot gets more memory only on its larger instance.
+    /// </summary>
+    private static async IAsyncEnumerable<Goal> NewInstancesAsync(
+        CommandRun run, ProvisionedCluster cluster, PushedImage image)
+    {
+        var types = new NewInstanceTypes(run.Context, cluster);
+        foreach (var group in await types.FindAsync(run.Cancellation))
+        {
+            run.Progress.Report(new("reshape", NewInstanceTypes.Describe(group)));
+            yield return await types.GoalAsync(group, run.Cancellation);
+            yield return await GoalAsync(run, cluster, image);
+        }
+    }
+
+    private static async Task<Goal> GoalAsync(CommandRun run, ProvisionedCluster cluster, PushedImage image) =>
+        await cluster.Site.GoalAsync(image, run.Settings.ElasticsearchVersion, register: true, run.Cancellation);
+
+    private static async Task<ProvisionedCluster> RemoveLeavingSlotsAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        if (!LeavingSlots.AreIn(cluster.Infra)) return cluster;
+
+        return await new LeavingSlots(run.Context).RemoveAsync(cluster, run.Progress, run.Cancellation);
+    }
+
+    private static async Task<StageOutcome> DeployKibanaAsync(
+        CommandRun run, ProvisionedCluster cluster, PushedImage image, StageOutcome outcome)
+    {
+        var kibana = cluster.Kibana;
+        if (kibana is null || image.Kibana is null) return outcome;
+
+        var task = KibanaTask.Of(image.Kibana.ByDigest, run.Settings);
+        return outcome.WithKibana(await kibana.DeployAsync(task, run.Progress, run.Cancellation));
+    }
+
+    private static async Task<StageOutcome> AdviseAsync(
+        CommandRun run, ProvisionedCluster cluster, StageOutcome outcome)
+    {
+        var oldInstances = await cluster.Site.OnOldInstancesAsync(run.Cancellation);
+        var keptVolumes = LeavingSlots.HowToDeleteVolumes(cluster.Infra);
+        return outcome.Advising(oldInstances).Advising(keptVolumes);
+    }
+
+    /// <summary>Marks a failure as one after the roll, so that the smoke test still runs.</summary>
+    private static async Task<StageOutcome> AfterRollAsync(RolledCluster rolled, Task<StageOutcome> step)
+    {
+        try
+        {
+            return await step;
+        }
+        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        {
+            throw new AfterRollException(failure) { Evidence = rolled };
+        }
+    }
+}

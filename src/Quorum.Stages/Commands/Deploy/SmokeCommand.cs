@@ -1,0 +1,128 @@
+using Quorum.Cluster;
+using Quorum.Elasticsearch;
+using Quorum.Features.Room;
+using Quorum.Features.Smoke;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+using Quorum.Smoke;
+
+namespace Quorum.Commands.Deploy;
+
+/// <summary>Proves that the running cluster is what was asked for.</summary>
+internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Command
+{
+    /// <summary>The write probe makes an index. So with it, only a dry run may run beside a roll.</summary>
+    public override Effect Effect => WriteProbe ? Effect.ChangesCluster : Effect.Reads;
+
+    protected virtual bool ForecastsRoom => true;
+
+    public override void Check() => EarlierResult.OfSmoke(Root, Since);
+
+    /// <exception cref="StageException">A check has failed. The evidence is the <see cref="SmokeResult"/>.</exception>
+    public override Task<StageOutcome> RunAsync(CommandRun run) => TestAndReportAsync(run, WriteProbe);
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => TestAndReportAsync(run, writes: false);
+
+    /// <summary>Returns the digest of the image that must run, or null when any may.</summary>
+    protected virtual string? ExpectedDigest(CommandRun run) => run.Results.Pushed?.Digest;
+
+    /// <summary>Returns an earlier result to compare with, or null.</summary>
+    protected virtual SmokeResult? Earlier() => EarlierResult.OfSmoke(Root, Since);
+
+    private async Task<StageOutcome> TestAndReportAsync(CommandRun run, bool writes)
+    {
+        var cluster = await run.ClusterAsync();
+        var earlier = Earlier();
+        try
+        {
+            var outcome = await TestAsync(run, cluster, earlier, writes);
+            if (!ForecastsRoom) return outcome;
+
+            run.Results.Room = new RoomReport(await cluster.Status.RoomAsync(run.Cancellation));
+            return outcome.With([.. run.Results.Room.Facts]);
+        }
+        finally
+        {
+            // The report shows the cluster before and after a roll.
+            var hasRolled = run.Results.Rolled?.Report is { Sets.Count: > 0 } or { Created.Count: > 0 };
+            if (hasRolled) run.Results.StatusAfterRoll = await cluster.StatusOrNullAsync(run.Cancellation);
+        }
+    }
+
+    private async Task<StageOutcome> TestAsync(
+        CommandRun run, ProvisionedCluster cluster, SmokeResult? earlier, bool writes)
+    {
+        var digest = ExpectedDigest(run);
+        var (client, expected) = await cluster.Status.ExpectationAsync(digest, run.Cancellation);
+        var writer = writes && run.Settings.WriteProbe
+            ? cluster.Connect(await cluster.LoginAsync(ClusterUse.Deploy, run.Cancellation), client.Nodes)
+            : null;
+
+        // The keys are read together with the checks, so that both share one command of the bastion.
+        var keyWarnings = KeyWarningsAsync(run, cluster, client);
+        var stage = new SmokeStage(client, run.Context.Clock, writer) { LooksOnce = LeavingSlots.AreIn(cluster.Infra) };
+        var result = await stage.TestAsync(expected, ExpectAgainAsync, run.Progress, run.Cancellation);
+        if (cluster.Kibana is { } kibana)
+            result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(run.Cancellation)] };
+
+        // An alarm speaks of the minutes before. So it is only a warning, and is not read after a roll.
+        var alarms = digest is null ? await cluster.Status.AlarmsAsync(run.Cancellation) : [];
+        var doubts = run.Settings.KnownVersions.Doubts(run.Settings.ElasticsearchVersion, run.Context.Clock.Now);
+
+        var outcome = await JudgeAsync(run, cluster, result, earlier);
+        string[] warnings = [.. doubts, .. alarms.Select(alarm => $"alarm: {alarm}"), .. await keyWarnings];
+        foreach (var warning in warnings) outcome = outcome.With(StageOutcome.Warning, warning);
+        if (alarms.Count > 0)
+            outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
+
+        run.Results.Smoke = result;
+        return outcome with { Next = (Remedy)Advice.ListNodes };
+
+        async Task<SmokeExpectation> ExpectAgainAsync()
+        {
+            var (_, now) = await cluster.Status.ExpectationAsync(digest, run.Cancellation);
+            return now;
+        }
+    }
+
+    private static async Task<IEnumerable<string>> KeyWarningsAsync(
+        CommandRun run, ProvisionedCluster cluster, ElasticsearchClient client)
+    {
+        var hasSecurity = await cluster.LoginAsync(ClusterUse.Smoke, run.Cancellation) is not null;
+        return hasSecurity ? await KeyExpiry.WarningsAsync(client, run.Context.Clock.Now, run.Cancellation) : [];
+    }
+
+    private static async Task<StageOutcome> JudgeAsync(
+        CommandRun run, ProvisionedCluster cluster, SmokeResult result, SmokeResult? earlier)
+    {
+        try
+        {
+            var outcome = result.Outcome(earlier);
+            var unfinished = new ShapeChange(run.Context, cluster).Unfinished([]);
+            return unfinished is null ? outcome : outcome.With(StageOutcome.Warning, $"being reshaped: {unfinished}");
+        }
+        catch (StageException failed)
+        {
+            var cause = await FindCauseAsync(cluster, run.Cancellation);
+            if (cause is null) throw;
+
+            var message = $"{cause}.{Environment.NewLine}{failed.Message}";
+            throw new StageException(message, cause.Remedy) { Evidence = result };
+        }
+    }
+
+    /// <summary>
+    /// Returns a cause whose remedy replaces those of the checks. During a reshaping theirs would do harm: they clear
+    /// the settings that keep copies and votes off a leaving slot.
+    /// </summary>
+    private static async Task<Problem?> FindCauseAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var lasting = await cluster.Status.LastingProblemAsync(cancellation);
+        if (lasting is not null) return lasting;
+
+        var status = await cluster.StatusOrNullAsync(cancellation);
+        if (status is not { Reshaping: [var what] }) return null;
+        return new($"The cluster is being reshaped: {what}", ShapeChange.FinishIt);
+    }
+}

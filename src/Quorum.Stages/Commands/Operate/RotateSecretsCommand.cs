@@ -1,0 +1,115 @@
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Registry;
+using Quorum.Roll;
+using Quorum.Secrets;
+
+namespace Quorum.Commands.Operate;
+
+/// <summary>
+/// Gives the cluster new passwords, and then new certificates of a new CA in three rolls. A second run goes on where
+/// the first one stopped.
+/// </summary>
+internal sealed record RotateSecretsCommand : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var started = run.Context.Clock.Now;
+        await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
+        var (image, version) = await run.Context.DeployedImages.SingleAsync(run.Cancellation);
+        await cluster.Secrets.Material.RequireCertificatesAsync(run.Cancellation);
+
+        var nodes = await cluster.NodesAsync(run.Cancellation);
+        var users = cluster.Secrets.Users(login => cluster.Connect(login, nodes));
+        var kibana = cluster.Kibana;
+        if (kibana is not null) await kibana.AddTokenAsync(run.Cancellation);
+
+        run.Progress.Report(new("passwords", "rotating"));
+        var rotated = Words.List(await users.RotateAsync(run.Cancellation));
+        run.Progress.Report(new("passwords", "rotated", Detail: rotated));
+
+        var (until, lastRoll) = await RotateCertificatesAsync(run, cluster, image, version);
+
+        // Whoever read the former users' passwords has had at least a roll's time to finish.
+        await users.RetireAsync(run.Cancellation);
+        cluster.ForgetLogins();
+        if (kibana is not null) await kibana.RenewAsync(run.Progress, run.Cancellation);
+
+        var outcome = until is null ? WaitsForClients(rotated) : Finished(rotated, until.Value);
+        if (kibana is not null) outcome = outcome.With("Kibana", "a new service token; its encryption keys stay");
+
+        run.Results.Rolled = lastRoll;
+        return outcome with { Started = started };
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var state = await cluster.Secrets.Material.StateAsync(run.Cancellation);
+        if (state is null)
+            throw new StageException(
+                "This cluster has no certificates to rotate.", $"{Advice.Deploy} forms it, with them");
+
+        await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
+
+        const string lastRoll = "roll to trust only the new CA";
+        var certificates = state.Step switch
+        {
+            null => $"make a new CA, roll to trust both, roll to new certificates, {lastRoll}",
+            RotationStep.Trust => $"resume: finish the roll to trust both CAs, roll to new certificates, {lastRoll}",
+            RotationStep.Certificates => $"resume: finish the roll to new certificates, {lastRoll}",
+            _ => $"resume: finish the {lastRoll}",
+        };
+        var users = $"{LoginReader.Superuser} and {Words.List(ClusterRoles.All.Select(each => each.Role.Name))}";
+        var summary = $"would give new passwords to {users}; would {certificates}; would drop the former users";
+        return StageOutcome.Planned(Name, summary);
+    }
+
+    /// <returns>The end of the new certificates' life, or null while applications must restart first.</returns>
+    private static async Task<(DateTimeOffset? Until, RolledCluster LastRoll)> RotateCertificatesAsync(
+        CommandRun run, ProvisionedCluster cluster, PushedImage image, string version)
+    {
+        var lastRoll = new RolledCluster(Report: null, Before: null, Proof: null);
+        var secrets = cluster.Secrets;
+        var rotation = new CertificateRotation(
+            secrets.Store, secrets.Names, cluster.Infra, secrets.Material, RollAsync, run.Context.Clock)
+        {
+            ClientsRestarted = run.Settings.ClientsRestarted,
+        };
+
+        var until = await rotation.RunAsync(run.Cancellation);
+        return (until, lastRoll);
+
+        async Task RollAsync(string what, CancellationToken cancellation)
+        {
+            run.Progress.Report(new("certificates", what));
+            cluster.ForgetLogins();
+
+            var goal = await cluster.Site.GoalAsync(image, version, register: true, cancellation);
+            var policy = RollPolicies.For(run.Settings);
+            var roll = new ProvedRoll(run.Context, cluster);
+            (_, lastRoll) = await roll.RunAsync(Advice.RollService.Target, goal, policy, run.Progress, cancellation);
+
+            // Kibana must trust the new CA before the second roll, and forgets the old one after the third.
+            if (cluster.Kibana is { } kibana) await kibana.RenewAsync(run.Progress, cancellation);
+        }
+    }
+
+    private StageOutcome Finished(string rotated, DateTimeOffset until) => StageOutcome.Changed(
+        Name,
+        $"new passwords of {rotated}; new certificates until {until:yyyy-MM-dd}",
+        ("Passwords", rotated),
+        ("Rescue login", "new, on every node"),
+        ("Certificates", $"of a new CA, until {until:yyyy-MM-dd}"),
+        ("Former CA", "no node trusts it"),
+        ("Rolls", "trust both CAs, new certificates, trust only the new CA"));
+
+    private StageOutcome WaitsForClients(string rotated) => StageOutcome
+        .Changed(Name, $"new passwords of {rotated}; the new CA is published", ("Passwords", rotated))
+        .With(StageOutcome.Warning, "the certificates are not renewed yet: running applications know only the old CA")
+        .Advising($"restart the applications, then {Advice.RotateSecrets.With("--clients-restarted")}");
+}

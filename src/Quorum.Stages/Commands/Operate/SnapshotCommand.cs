@@ -1,0 +1,45 @@
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Commands.Operate;
+
+/// <summary>Takes a snapshot of everything now, and waits until it is complete.</summary>
+/// <param name="SnapshotChecksums">Notes checksums in the snapshot, for a restore to compare with.</param>
+internal sealed record SnapshotCommand(bool SnapshotChecksums) : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, run.Cancellation);
+        var repository = await snapshots.EnsureAsync(run.Progress, run.Cancellation);
+
+        // A red index cannot be read for a checksum, and must not keep the others from being saved.
+        var reader = SnapshotChecksums ? await cluster.ClientAsync(ClusterUse.Drill, run.Cancellation) : null;
+        var canNote = reader is not null && (await reader.HealthAsync(run.Cancellation)).Status != HealthStatus.Red;
+        var (taken, noted) = canNote
+            ? await Quorum.Snapshots.SnapshotChecksums.TakeAsync(snapshots, reader!, run.Progress, run.Cancellation)
+            : (await snapshots.TakeAsync("manual", null, run.Progress, run.Cancellation),
+                "no index, because the cluster was red");
+
+        var counts = $"{taken.Shards} shards, {taken.FailedShards} failed, {taken.Indices.Count} indices";
+        if (SnapshotChecksums) counts += $"; checksums of {noted}";
+        return StageOutcome.Changed(
+            Name,
+            $"{taken.Repository}/{taken.Snapshot}: {taken.State}, {counts}",
+            ("Repository", $"{repository.Name} ({repository.Type}), verified by {repository.Nodes.Count} nodes"),
+            ("Policy", repository.Policy),
+            ("Snapshot", taken.Snapshot),
+            ("Version", taken.Version));
+    }
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview(run.Settings));
+
+    public StageOutcome Preview(QuorumSettings settings) => StageOutcome.Planned(
+        Name,
+        "would register the snapshot repository unless it is there, take a snapshot of everything and verify it, "
+            + $"on {settings.ClusterName}");
+}

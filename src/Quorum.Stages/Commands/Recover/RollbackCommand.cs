@@ -1,0 +1,58 @@
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Secrets;
+
+namespace Quorum.Commands.Recover;
+
+/// <summary>Takes every slot back to what it ran before the last roll, under the same rules and write proof.</summary>
+/// <param name="EcsAlone">Goes on while Elasticsearch does not answer. It is only for a cluster that is down.</param>
+internal sealed record RollbackCommand(bool EcsAlone) : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+
+        // A cluster that is down must come back first, whatever its shape.
+        var isDown = EcsAlone && await cluster.WhyAwayAsync(run.Cancellation) is not null;
+        if (!isDown) await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
+
+        var goal = await GoalAsync(cluster, register: true, run.Cancellation);
+        var policy = PolicyOf(run) with { EcsAlone = EcsAlone, AutomaticRollback = !EcsAlone };
+        var roll = new ProvedRoll(run.Context, cluster);
+        var (outcome, rolled) = await roll.RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
+
+        run.Results.Rolled = rolled;
+        return outcome with
+        {
+            Next = ["the next Deploy brings the rejected change back: revert it in the repository first"],
+        };
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
+        var goal = await GoalAsync(cluster, register: false, run.Cancellation);
+
+        // A preview looks only once, so copies that do not move now count as stuck.
+        var seen = await cluster.ObserveAsync(goal, ClusterUse.Deploy, run.Cancellation);
+        seen = seen with { Memory = seen.Memory with { StuckSince = DateTimeOffset.MinValue } };
+
+        var plan = Planner.PlanRoll(seen, goal, PolicyOf(run));
+        var text = $"{plan}".TrimEnd();
+        return plan.NothingToDo ? StageOutcome.Unchanged(Name, text) : StageOutcome.Planned(Name, text);
+    }
+
+    private static Policy PolicyOf(CommandRun run) => RollPolicies.For(run.Settings) with { TakesBack = true };
+
+    private static async Task<Goal> GoalAsync(ProvisionedCluster cluster, bool register, CancellationToken cancellation)
+    {
+        var earlier = await cluster.Site.EarlierGoalAsync(cancellation);
+        return await cluster.Site.WithActiveRevisionsAsync(earlier, register, cancellation);
+    }
+}

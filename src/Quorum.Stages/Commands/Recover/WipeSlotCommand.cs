@@ -1,0 +1,138 @@
+using Quorum.Clients.Aws;
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Secrets;
+
+namespace Quorum.Commands.Recover;
+
+/// <summary>
+/// Empties the volume of a slot that cannot join, and starts it as a new node, which gets its copies from the others.
+/// It refuses unless every shard has a started copy elsewhere. No option overrides that.
+/// </summary>
+internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
+{
+    private const string Rights = "ecs:UpdateService, ecs:RegisterTaskDefinition, ecs:StartTask, ssm:PutParameter";
+
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override string Example => "--slot-to-wipe es-a1";
+
+    // The name itself is checked later. Only the stack knows all names, because it also has the slots that are leaving.
+    public override void Check()
+    {
+        if (SlotToWipe is null)
+            throw new InputException([new(nameof(SlotToWipe), "", "expected a slot's name, e.g. es-a1")]);
+    }
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var goal = await AwsFailures.Explain($"{SlotToWipe} could not be wiped", Rights, () => WipeAsync(run, cluster));
+
+        var policy = RollPolicies.For(run.Settings) with { AutomaticRollback = false };
+        var roll = new ProvedRoll(run.Context, cluster);
+        var (outcome, rolled) = await roll.RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
+        run.Results.Rolled = rolled;
+
+        var version = $"{SlotIn(goal).Version}";
+        var configured = run.Settings.ElasticsearchVersion;
+        Remedy remedy = $"{Advice.Deploy} continues a roll that has halted";
+        if (version != configured)
+            remedy = $"the next Deploy tries {configured} again: fix the cause, or configure {version}";
+
+        var summary = $"{SlotToWipe} was emptied and has joined with {version}; the cluster is green";
+        return outcome with { Summary = summary, Next = remedy };
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var present = cluster.PresentGoal;
+        var slot = IndexIn(present);
+
+        var seen = await RequireSafeAsync(cluster, slot, run.Cancellation);
+        var record = await cluster.Site.Store.ReadRecordAsync(present, run.Cancellation);
+        var version = SlotIn(new WipeDecision(present, slot).GoalOf(seen, record)).Version;
+
+        var what = $"would empty the volume of {SlotToWipe} and start it with {version}";
+        return StageOutcome.Planned(Name, $"{what}; every shard has a started copy elsewhere");
+    }
+
+    /// <returns>The goal with which the slot starts again.</returns>
+    private async Task<Goal> WipeAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        var present = cluster.PresentGoal;
+        var slot = IndexIn(present);
+        var wipe = new VolumeWipe(run.Context.Aws.Ecs, run.Settings.EcsClusterName, run.Context.Clock);
+
+        await RequireSafeAsync(cluster, slot, run.Cancellation);
+        await StopAsync(run, cluster, slot, wipe);
+
+        // Another node may have failed meanwhile.
+        var seen = await RequireSafeAsync(cluster, slot, run.Cancellation);
+        var record = await cluster.Site.Store.ReadRecordAsync(present, run.Cancellation);
+        var goal = new WipeDecision(present, slot).GoalOf(seen, record);
+
+        var instance = seen.Ecs.Slots[slot].ReadyInstance!;
+        await wipe.RunAsync(present.ClusterName, SlotToWipe!, instance, SlotIn(goal).Target!, run.Cancellation);
+        run.Progress.Report(new(SlotToWipe!, "emptied"));
+        if (record is null) return goal;
+
+        // The rule same-node must not expect the former node. A rollback that failed on the former data must not go on.
+        record = record with { Nodes = [.. record.Nodes.Select((node, index) => index == slot ? null : node)] };
+        if (RollRecords.GoesOn(record, goal)) record = record.TurnForward();
+        await cluster.Site.Store.WriteRecordAsync(present, record, run.Cancellation);
+        return goal;
+    }
+
+    private async Task StopAsync(CommandRun run, ProvisionedCluster cluster, int slot, VolumeWipe wipe)
+    {
+        var present = cluster.PresentGoal;
+        var policy = RollPolicies.For(run.Settings);
+        run.Progress.Report(new(SlotToWipe!, "stopping"));
+        await cluster.Site.Ecs.StopAsync(slot, run.Cancellation);
+
+        // ECS may not show a task yet that it started just before.
+        await run.Context.Clock.Delay(policy.StaleReadWindow, run.Cancellation);
+
+        var limit = policy.StopTimeout + policy.StopGrace;
+        var wait = new Wait($"the task of {SlotToWipe} to end", limit, policy.Poll.Longest, run.Context.Clock);
+        if (await wait.UntilAsync(IsIdleAsync, run.Cancellation)) return;
+
+        var decision = new WipeDecision(present, slot);
+        throw decision.Refused("a task that may use its volume does not end", $"when it has ended: {Advice.Again}");
+
+        async Task<bool> IsIdleAsync()
+        {
+            var ecs = await cluster.Site.Ecs.ReadAsync(present, run.Cancellation);
+            if (ecs.Slots[slot] is not { Desired: 0, LiveTasks: 0 }) return false;
+            return !await wipe.IsUnderWayAsync(present.ClusterName, run.Cancellation);
+        }
+    }
+
+    private static async Task<Observation> RequireSafeAsync(
+        ProvisionedCluster cluster, int slot, CancellationToken cancellation)
+    {
+        var present = cluster.PresentGoal;
+        var seen = await cluster.ObserveAsync(cancellation);
+        var nodes = cluster.Site.Elasticsearch(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation));
+        var belongsTo = await nodes.ClusterOfAsync(present, slot, cancellation);
+
+        new WipeDecision(present, slot).RequireSafe(seen, belongsTo);
+        return seen;
+    }
+
+    private int IndexIn(Goal goal)
+    {
+        var index = goal.Slots.Select(slot => slot.Name).ToList().IndexOf(SlotToWipe ?? "");
+        if (index >= 0) return index;
+
+        var expected = $"expected one of {goal.Names(goal.All)}";
+        throw new InputException([new(nameof(SlotToWipe), SlotToWipe ?? "", expected)]);
+    }
+
+    private RollSlot SlotIn(Goal goal) => goal.Slots.Single(slot => slot.Name == SlotToWipe);
+}

@@ -1,0 +1,60 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Input.Settings;
+
+namespace Quorum.Reporting;
+
+/// <summary>Makes suggested commands fit this run, so that they can be copied as they are.</summary>
+public static partial class NextCommand
+{
+    /// <summary>
+    /// For a text that was written without knowing the run: adds the profile and the settings of the command line, so that each command
+    /// means the same cluster. Writes out <see cref="StageException.SameCommand"/>. The build does not need this: it has
+    /// <see cref="Advice"/>.
+    /// </summary>
+    /// <param name="text">Any text, with or without <c>./build.sh Target</c>.</param>
+    /// <param name="profile">Profile of this run.</param>
+    /// <param name="arguments">What this run was started with.</param>
+    public static string For(string text, string profile, IEnumerable<string> arguments)
+    {
+        var run = Setting.Run(profile, [.. arguments]);
+        text = Target().Replace(text, match => string.Join(' ', [match.Value, .. run.Carried(Read(match.Groups["target"].Value, match))]));
+        return Same().Replace(text, match => run.Write(Read(Advice.Again.Target, match)));
+    }
+
+    private static Advice Read(string target, Match command) => command.Groups["option"].Captures
+        .Select(option => option.Value.Split(' ', 2))
+        .Aggregate(Advice.To(target), (advice, words) => advice.With(words[0], words.ElementAtOrDefault(1)));
+
+    /// <summary>Returns a step in parts. Its words are searched too, because released types carry their commands as text.</summary>
+    internal static IEnumerable<(bool IsCommand, string Text)> Parts(RemedyStep step) =>
+        step.Parts.SelectMany(part => part.Command is null ? Parts(part.Words) : [(true, part.Command.ToString())]);
+
+    /// <summary>The text in parts: what a person can copy into a terminal, and the words around it.</summary>
+    internal static IEnumerable<(bool IsCommand, string Text)> Parts(string text)
+    {
+        var at = 0;
+        foreach (Match command in Command().Matches(text))
+        {
+            if (command.Index > at) yield return (false, text[at..command.Index]);
+            yield return (true, command.Value);
+            at = command.Index + command.Length;
+        }
+        if (at < text.Length) yield return (false, text[at..]);
+    }
+
+    // Targets and the path of Curl; looks ahead for the command's own options. The documentation is the same for all clusters.
+    [GeneratedRegex(
+        @"\./build\.sh(?! Docs\b)(?: (?<target>[A-Z][A-Za-z]+))+(?: /[^\s,;]+)?"
+        + @"(?=(?: (?<option>--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;')]*))?))*)")]
+    private static partial Regex Target();
+
+    [GeneratedRegex(@"\./build\.sh \(again\)(?: (?<option>--[a-z-]+ [^\s,;]+))*")]
+    private static partial Regex Same();
+
+    // Targets, parameters with their values, the page of Docs and the path of Curl.
+    [GeneratedRegex(
+        @"\./build\.sh(?: (?:Docs [a-z][a-z-]*|[A-Z][A-Za-z]+\b|/[^\s,;]+|--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;']*))?))*"
+        + @"|(?<=^|\s)(?:docker pull|curl) \S.*")]
+    private static partial Regex Command();
+}

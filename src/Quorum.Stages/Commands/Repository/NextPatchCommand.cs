@@ -1,0 +1,17 @@
+using Quorum.Foundation;
+using Quorum.Images;
+
+namespace Quorum.Commands.Repository;
+
+/// <summary>Configures the newest patch of the present minor version.</summary>
+internal sealed record NextPatchCommand : Command
+{
+    public override Effect Effect => Effect.ChangesThisMachine;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => PinAsync(run, write: false);
+
+    public override Task<StageOutcome> RunAsync(CommandRun run) => PinAsync(run, write: true);
+
+    private static Task<StageOutcome> PinAsync(CommandRun run, bool write) =>
+        new BasePinner(new HttpClient(), run.Context.Clock).NextPatchAsync(run.Settings, run.Cancellation, write);
+}

@@ -1,0 +1,61 @@
+using Quorum.Cluster;
+using Quorum.Drills;
+using Quorum.Features.Room;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Registry;
+using Quorum.Settings;
+using Quorum.Smoke;
+using Quorum.Verification;
+
+namespace Quorum.Commands;
+
+/// <summary>
+/// What the commands of a run have made, for later commands and for the report. Each is null until then.
+/// </summary>
+internal sealed class RunResults
+{
+    /// <summary>The settings for all later commands, with what only the embedded AWS knows.</summary>
+    public QuorumSettings? Settings { get; set; }
+
+    public PlannedImage? Image { get; set; }
+
+    public BuiltImage? Built { get; set; }
+
+    public PushedImage? Pushed { get; set; }
+
+    public ProvisionedInfra? Infra { get; set; }
+
+    /// <summary>What a dry run would change of the infrastructure.</summary>
+    public IReadOnlyList<InfraChange>? PlannedChanges { get; set; }
+
+    /// <summary>The cluster that an earlier run has provisioned, once a command has read it.</summary>
+    public ProvisionedCluster? Found { get; set; }
+
+    public RolledCluster? Rolled { get; set; }
+
+    public ClusterStatus? StatusAfterRoll { get; set; }
+
+    public SmokeResult? Smoke { get; set; }
+
+    public RoomReport? Room { get; set; }
+
+    public VerifyResult? Verified { get; set; }
+
+    public DrillResult? Drill { get; set; }
+
+    /// <summary>Keeps what a failed command had found out, because the report shows it.</summary>
+    public void KeepEvidenceOf(Exception failure)
+    {
+        var evidence = (failure as StageException)?.Evidence;
+        Rolled = evidence as RolledCluster ?? Rolled;
+        Smoke = evidence as SmokeResult ?? Smoke;
+        Verified = evidence as VerifyResult ?? Verified;
+    }
+
+    /// <summary>Returns the failure for a command that needs the result of a target that was skipped.</summary>
+    public static StageException Skipped(Advice target) =>
+        new($"{target.Target} has not run in this build.", $"run it without --skip: {target}");
+}

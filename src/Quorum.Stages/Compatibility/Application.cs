@@ -1,0 +1,21 @@
+using System.ComponentModel;
+using Quorum.Applications;
+using Quorum.Commands;
+using Quorum.Commands.Operate;
+using Quorum.Foundation;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>Application</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class Application(
+    StageContext context, ProvisionedCluster cluster, AccountRequest request, Action<string> say)
+{
+    public const string Example = "./build.sh Application --application-name shop";
+
+    public static StageOutcome Preview(AccountRequest request) => LoginCommand.Preview(request);
+
+    public Task<StageOutcome> RunAsync(CancellationToken cancellation) =>
+        new SingleRun(context, cluster) { Display = new() { WhenSaid = say } }
+            .RunAsync(LoginCommand.For(request), cancellation);
+}

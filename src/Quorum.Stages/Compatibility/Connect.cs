@@ -1,0 +1,17 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Inspect;
+using Quorum.Foundation;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>Connect</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class Connect(
+    StageContext context, ProvisionedCluster cluster, string? port, string? account, Action<string> say)
+{
+    private readonly ConnectCommand _command = new($"{ConnectOptions.ReadPort(port, account)}", account);
+
+    public Task<StageOutcome> RunAsync(CancellationToken cancellation) =>
+        new SingleRun(context, cluster) { Display = new() { WhenSaid = say } }.RunAsync(_command, cancellation);
+}

@@ -1,0 +1,33 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Local;
+using Quorum.Foundation;
+using Quorum.Settings;
+
+namespace Quorum.Pipeline;
+
+/// <summary>
+/// Runs the stages of <c>Deploy</c> on the embedded AWS, for a program that was written against a release.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class Deployment(QuorumSettings settings, IClock clock, Action<StageOutcome> stageEnded)
+{
+    public async Task<RolledCluster> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        Command[] stages =
+        [
+            new LocalUpCommand(),
+            new BuildImageCommand(),
+            new PushToEcrCommand(),
+            new ProvisionInfraCommand(),
+            new RollServiceCommand(),
+            new SmokeTestClusterCommand(settings.Root, Since: null, settings.WriteProbe),
+        ];
+        var display = new ProgramDisplay(progress) { WhenEnded = stageEnded };
+
+        await using var runner = new CommandRunner(settings, clock, stages, display);
+        foreach (var stage in stages) await runner.RunAsync(stage, cancellation);
+        return runner.Results.Rolled!;
+    }
+}

@@ -1,0 +1,39 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Operate;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>Destroy</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
+{
+    private readonly string _named = string.Join('+', named);
+
+    public async Task<StageOutcome> RunAsync(
+        Func<DestroyPlan, bool> confirmed, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        await context.RequireLocalCloudAsync(cancellation);
+        var run = new SingleRun(context) { Display = new(progress) };
+        return await run.RunAsync(new Given(_named, confirmed), cancellation);
+    }
+
+    public Task<StageOutcome> PreviewAsync() =>
+        new SingleRun(context) { DryRun = true }.RunAsync(new DestroyCommand(_named, null), CancellationToken.None);
+
+    public bool Confirmed(DestroyPlan plan, string? given)
+    {
+        var output = new ProgramDisplay { WhenSaid = line => Console.WriteLine(line) };
+        return new DestroyCommand(_named, given).IsConfirmed(plan, context.Settings.ClusterName, output);
+    }
+
+    /// <summary>This class leaves the question to its caller.</summary>
+    private sealed record Given(string DeleteData, Func<DestroyPlan, bool> Confirms) : DestroyCommand(DeleteData, null)
+    {
+        public override string Name => nameof(Destroy);
+
+        public override bool IsConfirmed(DestroyPlan plan, string clusterName, IOutput output) => Confirms(plan);
+    }
+}

@@ -1,0 +1,27 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Operate;
+using Quorum.Drills;
+using Quorum.Foundation;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>Drill</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class Drill(StageContext context, string? kind, string? slot)
+{
+    private readonly DrillCommand _command = Checked(new(kind, slot, context.Settings.WriteProbe));
+
+    public Task<StageRun<DrillResult>> RunAsync(
+        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        new SingleRun(context, cluster) { Display = new(progress) }
+            .RunAsync(_command, results => results.Drill, cancellation);
+
+    public StageOutcome Preview() => _command.Preview(context.Settings);
+
+    private static DrillCommand Checked(DrillCommand command)
+    {
+        command.Check();
+        return command;
+    }
+}

@@ -1,0 +1,27 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Local;
+using Quorum.Foundation;
+using Quorum.Settings;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>LocalUp</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class LocalUp(QuorumSettings settings, IClock clock)
+{
+    public Task<StageRun<QuorumSettings>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        StartAsync(dryRun: false, progress, cancellation);
+
+    public Task<StageRun<QuorumSettings>> PreviewAsync(
+        IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        StartAsync(dryRun: true, progress, cancellation);
+
+    private async Task<StageRun<QuorumSettings>> StartAsync(
+        bool dryRun, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        using var context = new StageContext(settings, clock);
+        return await new SingleRun(context) { Display = new(progress), DryRun = dryRun }
+            .RunAsync(new LocalUpCommand(), results => results.Settings, cancellation);
+    }
+}

@@ -1,0 +1,22 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>ProvisionInfra</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class ProvisionInfra(StageContext context)
+{
+    public Task<StageRun<ProvisionedInfra>> RunAsync(
+        IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        new SingleRun(context) { Display = new(progress) }
+            .RunAsync(new ProvisionInfraCommand(), results => results.Infra, cancellation);
+
+    public Task<StageRun<IReadOnlyList<InfraChange>>> PreviewAsync(
+        IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        new SingleRun(context) { Display = new(progress), DryRun = true }
+            .RunAsync(new ProvisionInfraCommand(), results => results.PlannedChanges, cancellation);
+}

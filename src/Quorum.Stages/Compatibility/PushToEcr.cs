@@ -1,0 +1,22 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Registry;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>PushToEcr</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class PushToEcr(StageContext context, BuiltImage built)
+{
+    public static Task<StageOutcome> PreviewAsync(
+        StageContext context, BuildImage build, CancellationToken cancellation) =>
+        new SingleRun(context) { DryRun = true, Results = { Image = build.Image } }
+            .RunAsync(new PushToEcrCommand(), cancellation);
+
+    public Task<StageRun<PushedImage>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        new SingleRun(context) { Display = new(progress), Results = { Built = built } }
+            .RunAsync(new PushToEcrCommand(), results => results.Pushed, cancellation);
+}

@@ -1,0 +1,18 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Operate;
+using Quorum.Foundation;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>RefreshInstances</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class RefreshInstances(StageContext context, ProvisionedCluster cluster)
+{
+    public Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        new SingleRun(context, cluster) { Display = new(progress) }
+            .RunAsync(new RefreshInstancesCommand(), results => results.Rolled, cancellation);
+
+    public Task<StageOutcome> PreviewAsync(CancellationToken cancellation) =>
+        new SingleRun(context, cluster) { DryRun = true }.RunAsync(new RefreshInstancesCommand(), cancellation);
+}

@@ -1,0 +1,23 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Recover;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>RestoreData</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class RestoreData(
+    StageContext context, ProvisionedCluster cluster, RestoreRequest request, Action<string> say)
+{
+    private readonly RestoreDataCommand _command = RestoreDataCommand.For(request);
+
+    public Task<StageOutcome> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        new SingleRun(context, cluster) { Display = new(progress) { WhenSaid = say } }
+            .RunAsync(_command, cancellation);
+
+    public Task<StageOutcome> PreviewAsync(CancellationToken cancellation) =>
+        new SingleRun(context, cluster) { Display = new() { WhenSaid = say }, DryRun = true }
+            .RunAsync(_command, cancellation);
+}

@@ -1,0 +1,43 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Recover;
+using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Restore;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>RestoreDrill</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class RestoreDrill(StageContext context, ProvisionedCluster cluster, string? index)
+{
+    public const string Prefix = RestoreComparison.Prefix;
+
+    public static StageOutcome Preview(StageContext context) => new RestoreDrillCommand(null).Preview(context.Settings);
+
+    public Task<StageOutcome> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        new SingleRun(context, cluster) { Display = new(progress) }
+            .RunAsync(new RestoreDrillCommand(index), cancellation);
+
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public sealed class Comparison(
+        ElasticsearchClient client, ClusterSnapshots snapshots, RepositoryGoal goal, IClock clock)
+    {
+        private readonly RestoreComparison _comparison = new(client, snapshots, goal, clock);
+
+        public Task<bool> HasDocumentsAsync(CancellationToken cancellation) =>
+            _comparison.HasDocumentsAsync(cancellation);
+
+        public async Task<Result> RunAsync(
+            string? wanted, IProgress<StageProgress> progress, CancellationToken cancellation)
+        {
+            var result = await _comparison.RunAsync(wanted, progress, cancellation);
+            return new(result.Snapshot, result.Index, result.Digest, result.Took, result.DiffersFrom);
+        }
+    }
+
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public sealed record Result(
+        string Snapshot, string Index, IndexDigest Digest, TimeSpan Took, string? DiffersFrom = null);
+}

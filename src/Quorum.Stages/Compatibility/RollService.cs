@@ -1,0 +1,21 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
+using Quorum.Foundation;
+using Quorum.Registry;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>RollService</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class RollService(StageContext context, ProvisionedCluster cluster, PushedImage image)
+{
+    public static Task<StageOutcome> PreviewAsync(
+        StageContext context, BuildImage build, CancellationToken cancellation) =>
+        new SingleRun(context) { DryRun = true, Results = { Image = build.Image } }
+            .RunAsync(new RollServiceCommand(), cancellation);
+
+    public Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        new SingleRun(context, cluster) { Display = new(progress), Results = { Pushed = image } }
+            .RunAsync(new RollServiceCommand(), results => results.Rolled, cancellation);
+}

@@ -1,0 +1,35 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
+using Quorum.Foundation;
+using Quorum.Smoke;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>SmokeTestCluster</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class SmokeTestCluster(
+    StageContext context, ProvisionedCluster cluster, string? digest = null, SmokeResult? since = null)
+{
+    public static StageOutcome Preview() => SmokeTestClusterCommand.Preview;
+
+    public Task<StageRun<SmokeResult>> RunAsync(
+        IProgress<StageProgress> progress, CancellationToken cancellation, bool writeProbe = true) =>
+        new SingleRun(context, cluster) { Display = new(progress) }
+            .RunAsync(new Given(digest, since, writeProbe), results => results.Smoke, cancellation);
+
+    /// <summary>This class takes its expectations as values. It takes no lock, so it may run beside a roll.</summary>
+    private sealed record Given(string? Digest, SmokeResult? Result, bool WriteProbe)
+        : SmokeCommand("", null, WriteProbe)
+    {
+        public override string Name => nameof(SmokeTestCluster);
+
+        public override Effect Effect => Effect.Reads;
+
+        protected override bool ForecastsRoom => false;
+
+        protected override string? ExpectedDigest(CommandRun run) => Digest;
+
+        protected override SmokeResult? Earlier() => Result;
+    }
+}

@@ -1,0 +1,17 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Operate;
+using Quorum.Foundation;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>Snapshot</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class Snapshot(StageContext context, ProvisionedCluster cluster, bool checksums = false)
+{
+    public static StageOutcome Preview(StageContext context) => new SnapshotCommand(false).Preview(context.Settings);
+
+    public Task<StageOutcome> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        new SingleRun(context, cluster) { Display = new(progress) }
+            .RunAsync(new SnapshotCommand(checksums), cancellation);
+}

@@ -1,0 +1,17 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Inspect;
+using Quorum.Foundation;
+using Quorum.Verification;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>Verify</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class Verify(StageContext context, ProvisionedCluster cluster)
+{
+    public Task<StageRun<VerifyResult>> RunAsync(
+        bool write, IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        new SingleRun(context, cluster) { Display = new(progress), DryRun = !write }
+            .RunAsync(new VerifyCommand(), results => results.Verified, cancellation);
+}

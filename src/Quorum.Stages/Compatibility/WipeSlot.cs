@@ -1,0 +1,18 @@
+using System.ComponentModel;
+using Quorum.Commands;
+using Quorum.Commands.Recover;
+using Quorum.Foundation;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Runs the command <c>WipeSlot</c> for a program that was written against a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class WipeSlot(StageContext context, ProvisionedCluster cluster, string? name)
+{
+    public Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        new SingleRun(context, cluster) { Display = new(progress) }
+            .RunAsync(new WipeSlotCommand(name), results => results.Rolled, cancellation);
+
+    public Task<StageOutcome> PreviewAsync(CancellationToken cancellation) =>
+        new SingleRun(context, cluster) { DryRun = true }.RunAsync(new WipeSlotCommand(name), cancellation);
+}

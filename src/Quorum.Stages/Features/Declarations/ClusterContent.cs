@@ -1,0 +1,125 @@
+using System.Text.RegularExpressions;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Features.Declarations;
+
+/// <summary>What a cluster has of the things that <c>cluster/</c> can declare.</summary>
+internal sealed partial class ClusterContent
+{
+    public Dictionary<Id, Definition> Stored { get; } = [];
+
+    public Dictionary<Id, Receipt> Receipts { get; } = [];
+
+    /// <summary>The kinds for which this Elasticsearch has no API, such as roles without security.</summary>
+    public HashSet<Kind> Unsupported { get; } = [];
+
+    public List<IndexSettings> Indices { get; } = [];
+
+    /// <summary>False when the cluster could not be asked.</summary>
+    public bool IsKnown { get; init; } = true;
+
+    public SortedSet<string> Repositories { get; } = ["quorum"];
+
+    public bool IsBasic { get; set; } = true;
+
+    /// <summary>Returns why a definition is too large for the connection to the cluster, or null if it fits.</summary>
+    public Func<Definition, string?> TooLarge { get; set; } = _ => null;
+
+    /// <summary>Whether exactly this definition was applied, and nobody has changed it in the cluster since.</summary>
+    public bool Has(Definition wanted)
+    {
+        var receipt = Receipts.GetValueOrDefault(wanted.Id);
+        if (receipt is null || receipt.Declared != wanted.Hash) return false;
+
+        return receipt.Stored == Stored.GetValueOrDefault(wanted.Id)?.Hash;
+    }
+
+    /// <returns>Null if nothing is declared and no earlier run left a receipt.</returns>
+    public static async Task<ClusterContent?> ReadAsync(
+        ElasticsearchClient client,
+        IReadOnlyList<Definition> declared,
+        CancellationToken cancellation,
+        bool always = false)
+    {
+        var content = new ClusterContent();
+        await content.ReadSettingsAndReceiptsAsync(client, cancellation);
+        if (declared.Count == 0 && content.Receipts.Count == 0 && !always) return null;
+
+        foreach (var kind in Kind.InOrder.Except([Kind.Setting]))
+            await content.ReadDefinitionsAsync(client, kind, cancellation);
+
+        var mayRemove = content.Receipts.Keys.Except(declared.Select(definition => definition.Id)).Any();
+        if (mayRemove) content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
+
+        var changedKinds = declared.Where(each => !content.Has(each)).Select(each => each.Id.Kind).ToList();
+        if (changedKinds.Contains(Kind.Slm)) await content.ReadRepositoriesAsync(client, cancellation);
+
+        var mayNeedLicence = changedKinds.Intersect([Kind.Role, Kind.Ilm, Kind.Pipeline]).Any();
+        if (mayNeedLicence) await content.ReadLicenceAsync(client, cancellation);
+
+        return content;
+    }
+
+    /// <param name="others">The definitions that stay.</param>
+    /// <returns>One index or definition that uses the definition, or null if none does.</returns>
+    public string? UserOf(Definition definition, IReadOnlyCollection<Definition> others)
+    {
+        foreach (var (index, settings) in Indices)
+        {
+            var isInSettings = settings.Any(pair => Definition.UsedBySetting(pair.Key, pair.Value) == definition.Id);
+            if (isInSettings || IsTemplateOf(index, definition, others)) return $"index {index}";
+        }
+
+        var user = others.FirstOrDefault(other => other.Id != definition.Id && other.Uses.Contains(definition.Id));
+        return user?.Id.ToString();
+    }
+
+    /// <summary>Whether the template matches the index or its data stream, and no other template outranks it.</summary>
+    private static bool IsTemplateOf(string index, Definition template, IReadOnlyCollection<Definition> others)
+    {
+        var backing = BackingIndex().Match(index);
+        var name = backing.Success ? backing.Groups["stream"].Value : index;
+        if (!template.Matches(name)) return false;
+
+        return !others.Any(other => other.Matches(name) && other.Priority > template.Priority);
+    }
+
+    private async Task ReadSettingsAndReceiptsAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        foreach (var (name, value) in await client.PersistentSettingsAsync(cancellation))
+        {
+            var setting = new Definition(new(Kind.Setting, name), value!);
+            if (!name.StartsWith(Receipt.Prefix, StringComparison.Ordinal)) Stored[setting.Id] = setting;
+            else if (Receipt.Parse($"{setting.Body}") is { } receipt) Receipts[receipt.Id] = receipt;
+        }
+    }
+
+    private async Task ReadDefinitionsAsync(ElasticsearchClient client, Kind kind, CancellationToken cancellation)
+    {
+        var answer = await client.DefinitionsAsync(kind.Api, cancellation);
+        if (answer is null)
+        {
+            Unsupported.Add(kind);
+            return;
+        }
+
+        var definitions = kind.Read(answer);
+        if (kind == Kind.User) definitions = DeclaredUsers.Join(definitions, Stored);
+        foreach (var definition in definitions) Stored[definition.Id] = definition;
+    }
+
+    private async Task ReadRepositoriesAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        var repositories = await client.RepositoriesAsync(cancellation);
+        Repositories.UnionWith(repositories.Select(repository => repository.Name));
+    }
+
+    private async Task ReadLicenceAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        var answer = await client.DefinitionsAsync("/_license", cancellation);
+        IsBasic = answer?["license"]?["type"]?.ToString() is null or "basic";
+    }
+
+    [GeneratedRegex(@"\.ds-(?<stream>.+?)(-\d{4}\.\d\d\.\d\d)?-\d{6}\z")]
+    private static partial Regex BackingIndex();
+}

@@ -1,0 +1,25 @@
+namespace Quorum.Drills;
+
+/// <summary>What a drill does to the cluster.</summary>
+public enum DrillKind
+{
+    /// <summary>SIGKILL to one node's process.</summary>
+    Node,
+
+    /// <summary>
+    /// One slot's instance is terminated. Its group starts another, which attaches the slot's volume.
+    /// </summary>
+    Instance,
+
+    /// <summary>All instances of one zone are terminated at once.</summary>
+    Zone,
+
+    /// <summary>One node is paused and later resumed.</summary>
+    Pause,
+
+    /// <summary>One slot's disk fills up beyond the flood stage and is freed again.</summary>
+    Disk,
+
+    /// <summary>One node is cut off from the others and reconnected.</summary>
+    Cut,
+}

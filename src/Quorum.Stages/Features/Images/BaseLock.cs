@@ -1,0 +1,55 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Input.Settings;
+
+namespace Quorum.Images;
+
+/// <summary>The digest that each base image is built from, so that a tag that moves upstream changes nothing here.</summary>
+/// <param name="Images">By reference; one that ends with <c>*</c> is for all that begin so.</param>
+public sealed partial record BaseLock(Dictionary<string, LockedBase> Images)
+{
+    private const string FileName = "images/elasticsearch/base.lock.json", Pin = "PinBaseImage";
+
+    /// <exception cref="StageException">The file is not JSON, or holds something that is not a digest.</exception>
+    public static BaseLock Read(string root) => LockFile.Read<BaseLock>(root, FileName, Flaw, Pin) ?? new([]);
+
+    /// <summary>The digest to build from, or null when the file says that there is none.</summary>
+    /// <param name="requirePinned">
+    /// True for an AWS account: an unpinned base image is refused. The embedded AWS accepts it, so that a fresh clone works offline.
+    /// </param>
+    /// <exception cref="StageException">It must be pinned and is not.</exception>
+    public string? DigestOf(string reference, bool requirePinned)
+    {
+        var locked = Images.GetValueOrDefault(reference)
+            ?? Images.FirstOrDefault(pair => pair.Key.EndsWith('*') && reference.StartsWith(pair.Key[..^1], StringComparison.Ordinal))
+                .Value;
+        return locked?.Digest is null && requirePinned
+            ? throw new StageException(
+                $"BaseImage {reference} has no digest in {FileName} ({locked?.Why ?? "it is not there"}).",
+                Advice.To(Pin).With("--base-image", reference))
+            : locked?.Digest;
+    }
+
+    /// <summary>Replaces one entry and keeps the file sorted, so that a refresh changes few lines.</summary>
+    public static void Write(string root, string reference, string digest, DateTimeOffset now)
+    {
+        var images = new SortedDictionary<string, LockedBase>(Read(root).Images, StringComparer.Ordinal)
+        {
+            [reference] = new(digest, $"{now:yyyy-MM-dd}", null),
+        };
+        LockFile.Write(root, FileName, new BaseLock(new Dictionary<string, LockedBase>(images)));
+    }
+
+    private static string? Flaw(BaseLock read) => read.Images is null ? "it has no \"images\"" : read.Images
+        .Where(image => image.Value?.Digest is { } digest ? !Digest().IsMatch(digest) : string.IsNullOrWhiteSpace(image.Value?.Why))
+        .Select(image => $"{image.Key} needs sha256: and 64 hexadecimal digits, or a \"why\"")
+        .FirstOrDefault();
+
+    [GeneratedRegex(@"^sha256:[0-9a-f]{64}\z")]
+    internal static partial Regex Digest();
+}
+
+/// <param name="Digest"><c>sha256:…</c> of the index or manifest, or null when nothing can be pinned.</param>
+/// <param name="Pinned">Day of the lookup, yyyy-MM-dd.</param>
+/// <param name="Why">Required when there is no digest.</param>
+public sealed record LockedBase(string? Digest, string? Pinned, string? Why);

@@ -1,0 +1,73 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Input.Text;
+
+namespace Quorum.Features.Images;
+
+/// <summary>
+/// Keeps only the files that COPY or ADD takes. Any other file would change the tag, and so roll the cluster to an
+/// identical image.
+/// </summary>
+internal static partial class CopiedFiles
+{
+    public static BuildContext Select(BuildContext context, Dockerfile dockerfile, Findings findings)
+    {
+        // A COPY may reach any file through a link.
+        if (context.Entries.Any(entry => entry.Kind == ContextKind.Link)) return context;
+
+        var taken = context.Entries
+            .Select(entry => entry.Path)
+            .Where(dockerfile.Copies)
+            .SelectMany(WithParents)
+            .ToHashSet();
+        var left = context.Entries
+            .Where(entry => entry.Kind == ContextKind.File && !taken.Contains(entry.Path))
+            .ToList();
+        WarnOfFilesLeftOut(context.Folder, left, taken, findings);
+
+        var uncopiedDockerfile = left.Where(entry => entry.Path == BuildContext.DockerfileName);
+        return context with
+        {
+            Entries = [.. context.Entries.Where(entry => taken.Contains(entry.Path))],
+            ControlFiles = [.. context.ControlFiles, .. uncopiedDockerfile],
+        };
+    }
+
+    /// <summary>Returns <c>a</c>, <c>a/b</c> and <c>a/b/c</c> for <c>a/b/c</c>.</summary>
+    public static IEnumerable<string> WithParents(string path)
+    {
+        var slashes = path.Index().Where(each => each.Item == '/');
+        return slashes.Select(slash => path[..slash.Index]).Append(path);
+    }
+
+    private static void WarnOfFilesLeftOut(
+        string folder, List<ContextEntry> left, HashSet<string> taken, Findings findings)
+    {
+        var ignored = IgnoredWholesale(folder).Except(taken);
+        var missed = left.Select(entry => entry.Path).Concat(ignored).Where(path => !NotForTheImage().IsMatch(path));
+
+        // A folder from which nothing is copied gets one warning for all its files.
+        var outermost = missed.Select(path => WithParents(path).First(part => !taken.Contains(part)));
+        foreach (var path in outermost.Distinct().Order(StringComparer.Ordinal))
+        {
+            Remedy remedy = path.Split('/')[0] == "config"
+                ? "add to the Dockerfile: COPY --chown=1000:0 config/ /usr/share/elasticsearch/config/"
+                : "move it into config/, or add a COPY to the Dockerfile";
+            findings.Warn(path, null, "no COPY takes it, so it is not in the image", remedy);
+        }
+    }
+
+    // A .dockerignore with the line * also hides files that nobody meant to leave out.
+    private static IEnumerable<string> IgnoredWholesale(string folder)
+    {
+        var ignoresEverything = DockerIgnore.Read(folder).Ignores("any file");
+        if (!ignoresEverything) return [];
+
+        return new DirectoryInfo(folder).GetFileSystemInfos().Select(item => item.Name);
+    }
+
+    // This matches the files that the pipeline reads itself, notes, and the files of editors and tools.
+    [GeneratedRegex(@"^(Dockerfile|plugins\.txt|base\.lock\.json|scan-exceptions\.json)\z|(^|/)\.|(\.md|~)\z")]
+    private static partial Regex NotForTheImage();
+}

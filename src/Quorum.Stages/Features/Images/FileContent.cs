@@ -1,0 +1,88 @@
+using System.Security.Cryptography;
+using System.Text;
+using Quorum.Input.Text;
+
+namespace Quorum.Images;
+
+/// <summary>Bytes that can be read any number of times and need not be in memory.</summary>
+/// <param name="open">Returns a seekable stream. The content begins at its position.</param>
+public sealed class FileContent(Func<Stream> open)
+{
+    private const long MaxScratchInMemory = 1 << 20;
+
+    private (long Length, byte[] Sha256)? _measured;
+
+    public FileContent(byte[] bytes) : this(() => new MemoryStream(bytes, writable: false))
+    {
+    }
+
+    public long Length => (_measured ??= Measure()).Length;
+
+    public byte[] Sha256 => (_measured ??= Measure()).Sha256;
+
+    /// <summary>The hash in the form that a registry uses.</summary>
+    public string Digest => "sha256:" + Convert.ToHexStringLower(Sha256);
+
+    public Stream Open() => open();
+
+    internal bool HasMark => StartsWith(Encoding.UTF8.Preamble);
+
+    internal bool StartsWith(ReadOnlySpan<byte> start) => start.SequenceEqual(Head(start.Length));
+
+    /// <summary>Returns the first bytes. It returns fewer when the content is shorter.</summary>
+    internal byte[] Head(int count)
+    {
+        using var reader = new BinaryReader(Open());
+        return reader.ReadBytes((int)Math.Min(count, reader.BaseStream.Length));
+    }
+
+    /// <inheritdoc cref="TextFile.WithoutMark"/>
+    internal FileContent WithoutMark() => HasMark ? new(OpenAfterMark) : this;
+
+    internal Utf8Check CheckUtf8()
+    {
+        using var stream = Open();
+        return Utf8Check.Of(stream);
+    }
+
+    /// <summary>
+    /// Returns a stream with what <paramref name="write"/> writes, ready to be read. Large content goes to a temporary
+    /// file.
+    /// </summary>
+    internal static Stream Spool(long expectedBytes, Action<Stream> write)
+    {
+        Stream scratch = expectedBytes <= MaxScratchInMemory ? new MemoryStream((int)expectedBytes) : NamelessFile();
+        try
+        {
+            write(scratch);
+            scratch.Position = 0;
+            return scratch;
+        }
+        catch
+        {
+            scratch.Dispose();
+            throw;
+        }
+    }
+
+    private Stream OpenAfterMark()
+    {
+        var stream = Open();
+        stream.Position += Encoding.UTF8.Preamble.Length;
+        return stream;
+    }
+
+    // The file is deleted while it is open, so that even a killed run leaves nothing behind.
+    private static FileStream NamelessFile()
+    {
+        var file = new FileStream(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.Delete);
+        File.Delete(file.Name);
+        return file;
+    }
+
+    private (long, byte[]) Measure()
+    {
+        using var stream = Open();
+        return (stream.Length - stream.Position, SHA256.HashData(stream));
+    }
+}

@@ -1,0 +1,70 @@
+using Docker.DotNet.Models;
+using Quorum.Features.Images;
+using Quorum.Foundation;
+
+namespace Quorum.Images;
+
+/// <summary>Builds on the engine's classic builder through its API, and with <see cref="BuildKit"/> what that one cannot.</summary>
+/// <param name="dockerCommand">Starts BuildKit.</param>
+public sealed class ImageBuilder(DockerEngine engine, BuildContext context, string dockerCommand = "docker")
+{
+    /// <summary>Installing packages is silent for a few minutes at most.</summary>
+    private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(20);
+
+    /// <param name="arguments">Build arguments.</param>
+    /// <exception cref="StageException">The build failed; the message names the step and shows its last lines.</exception>
+    /// <exception cref="OperationCanceledException">The caller cancelled; the engine stops the step and removes its container.</exception>
+    public async Task<IReadOnlyList<BuildStep>> BuildAsync(
+        ImagePart part, IReadOnlyDictionary<string, string> arguments, IReadOnlyDictionary<string, string> labels,
+        IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var parameters = new ImageBuildParameters
+        {
+            Dockerfile = BuildContext.DockerfileName,
+            Tags = [part.Name],
+            BuildArgs = arguments.ToDictionary(),
+            Labels = labels.ToDictionary(),
+            Platform = part.Platform,
+            Remove = true,
+            ForceRemove = true,
+        };
+        var steps = await OnceAsync(parameters, progress, cancellation);
+        if (await ArchitectureAsync() == part.Architecture) return steps;
+        // The classic builder's cache ignores the platform: when both start from the same image, the second would get the steps of the
+        // first.
+        parameters.NoCache = true;
+        steps = await OnceAsync(parameters, progress, cancellation);
+        var built = await ArchitectureAsync();
+        return built == part.Architecture
+            ? steps
+            : throw new StageException(
+                $"The {engine.Name} was asked for {part.Platform} and built {built}: the base image has no other, or the engine "
+                    + "ignores the platform.",
+                "Give a BaseImage that has the platform, or build on a machine of that platform.");
+
+        async Task<string> ArchitectureAsync() => (await engine.Client.Images.InspectImageAsync(part.Name, cancellation)).Architecture;
+    }
+
+    private async Task<IReadOnlyList<BuildStep>> OnceAsync(
+        ImageBuildParameters parameters, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var messages = new BuildMessages(progress);
+        var failure = await messages.ReadAsync(
+            SilenceLimit,
+            async (sink, limit) =>
+            {
+                if (await BuildKit.IsNeededAsync(engine, parameters.Platform!, limit))
+                {
+                    await new BuildKit(dockerCommand).BuildAsync(parameters, context, sink, limit);
+                    return;
+                }
+
+                await using var archive = context.OpenTar();
+                await engine.Client.Images.BuildImageFromDockerfileAsync(
+                    parameters, archive, [], new Dictionary<string, string>(), sink, limit);
+            },
+            cancellation);
+        messages.Finish(engine.Name, failure);
+        return messages.Steps;
+    }
+}

@@ -1,0 +1,70 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Settings;
+
+namespace Quorum.Features.Provisioning;
+
+/// <summary>
+/// The graph that was last applied to the embedded AWS. It is stored beside the embedded AWS's state, so that both are deleted together.
+/// </summary>
+/// <param name="Identity">Identity of the input (<see cref="Infra.GraphIdentity"/>); null when unknown.</param>
+internal sealed record AppliedGraph(string Json, string? Identity)
+{
+    private const string FileName = "applied-graph.json", IdentityFileName = "applied-graph.identity";
+
+    /// <summary>Null when nothing was applied yet.</summary>
+    public static async Task<AppliedGraph?> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
+    {
+        var file = Path.Combine(settings.LocalFolder, FileName);
+        if (!File.Exists(file)) return null;
+        var json = await File.ReadAllTextAsync(file, cancellation);
+        var known = Path.Combine(settings.LocalFolder, IdentityFileName);
+        // The identity does not match when the graph was changed by hand, or when a run was killed between writing the two files.
+        return new(
+            json,
+            File.Exists(known)
+            && (await File.ReadAllTextAsync(known, cancellation)).Split('\n') is [var identity, var digest, ..]
+            && digest == DigestOf(json)
+                ? identity
+                : null);
+    }
+
+    /// <summary>Null on AWS, before the first apply, and for an unreadable file, which LocalDown must still be able to delete.</summary>
+    public static string? ClusterName(QuorumSettings settings)
+    {
+        var file = Path.Combine(settings.LocalFolder, FileName);
+        if (settings.Cloud != CloudKind.Local || !File.Exists(file)) return null;
+        try
+        {
+            return (string?)JsonNode.Parse(File.ReadAllBytes(file))?["outputs"]?["clusterName"];
+        }
+        catch (Exception unread) when (unread is JsonException or InvalidOperationException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    public static async Task SaveAsync(QuorumSettings settings, AppliedGraph graph, CancellationToken cancellation)
+    {
+        Directory.CreateDirectory(settings.LocalFolder);
+        await WriteAsync(FileName, graph.Json);
+        await WriteAsync(IdentityFileName, $"{graph.Identity}\n{DigestOf(graph.Json)}\n");
+
+        // Written under another name and then renamed, so that a killed run never leaves half a file.
+        async Task WriteAsync(string name, string text)
+        {
+            var file = Path.Combine(settings.LocalFolder, name);
+            await File.WriteAllTextAsync(file + ".new", text, cancellation);
+            File.Move(file + ".new", file, overwrite: true);
+        }
+    }
+
+    public static void Forget(QuorumSettings settings)
+    {
+        foreach (var name in (string[])[FileName, IdentityFileName]) File.Delete(Path.Combine(settings.LocalFolder, name));
+    }
+
+    private static string DigestOf(string json) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(json)));
+}

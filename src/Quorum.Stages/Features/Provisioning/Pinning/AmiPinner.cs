@@ -1,0 +1,84 @@
+using Amazon.Runtime;
+using Amazon.SimpleSystemsManagement;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Settings;
+
+namespace Quorum.Provisioning.Pinning;
+
+/// <summary>
+/// PinAmi: asks AWS which ECS-optimised image it recommends for the slots now, and writes it into <see cref="AmiLock.FileName"/>.
+/// </summary>
+public sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock)
+{
+    public const string Stage = "PinAmi";
+
+    private const string ByHand =
+        $"set amiId=ami-… in {InfraOptions.Parameter}; aws ec2 describe-images --owners amazon lists the ids";
+
+    /// <param name="write">False in a dry run: only says what would be written.</param>
+    /// <exception cref="StageException">
+    /// AWS has no such parameter or refuses it, or the file cannot be used; the file is unchanged.
+    /// </exception>
+    public async Task<StageOutcome> RunAsync(QuorumSettings settings, CancellationToken cancellation, bool write = true)
+    {
+        ArgumentNullException.ThrowIfNull(settings);
+        var started = clock.Now;
+        // Bad input is reported before AWS is asked.
+        var architecture = AmiLock.ArchitectureOf(settings.Infra.AmiInstanceType)
+            ?? throw new InputException([new("SlotInstanceType", settings.InstanceType, InstanceTypes.Instead(settings.InstanceType))]);
+        var chosen = settings.Infra.AmiId;
+        var before = AmiLock.AmiFor(settings);
+
+        var ami = await RecommendedAsync(settings.Region, architecture == "arm64", cancellation);
+
+        (string, string)[] facts =
+            [
+                ("ami", ami),
+                ("before", before ?? "none"),
+                ("region", settings.Region),
+                ("architecture", architecture),
+                ("file", AmiLock.FileName),
+            ];
+        return Outcome() with { Started = started, Duration = clock.Now - started };
+
+        StageOutcome Outcome()
+        {
+            var note = chosen == "" ? "" : $"; {InfraOptions.Parameter} has amiId={chosen}, which is used instead";
+            if (before == ami) return StageOutcome.Unchanged(Stage, $"{ami} is pinned and recommended{note}", facts);
+            var change = $"{ami} instead of {before ?? "none"} into {AmiLock.FileName}";
+            if (!write) return StageOutcome.Planned(Stage, $"would write {change}{note}", facts);
+            AmiLock.Write(settings.Root, settings.Profile, new(settings.Region, architecture, ami, $"{started:yyyy-MM-dd}"));
+            // The embedded AWS's AMI means nothing to anybody else.
+            var next = settings.Cloud == CloudKind.Local ? "" : "; commit it";
+            return StageOutcome.Changed(Stage, $"wrote {change}{next}{note}", facts);
+        }
+    }
+
+    private async Task<string> RecommendedAsync(string region, bool arm, CancellationToken cancellation)
+    {
+        var name = EcsAmi.Parameter(arm);
+        try
+        {
+            var answer = await ssm.GetParameterAsync(new GetParameterRequest { Name = name }, cancellation);
+            return EcsAmi.IsId(answer.Parameter.Value) ? answer.Parameter.Value
+                : throw new StageException(
+                    $"The parameter {name} in {region} holds \"{answer.Parameter.Value}\", which is no AMI id.", ByHand);
+        }
+        catch (ParameterNotFoundException error)
+        {
+            throw new StageException($"There is no parameter {name} in {region}.", $"is DeployRegion right? If it is, {ByHand}", error);
+        }
+        // The pipeline reports lost connections and throttling, as for every stage.
+        catch (AmazonServiceException error) when (!AwsFailures.IsTransient(error))
+        {
+            throw new StageException(
+                $"The parameter {name} in {region} may not be read: {error.ErrorCode}: {error.Message}",
+                $"give the role ssm:GetParameter on {EcsAmi.ParameterArn(region, arm)} (the stack's deploy and nightly roles have it "
+                    + $"once a person has run {Advice.ProvisionInfra}), then {Advice.To("PinAmi")}",
+                error);
+        }
+    }
+}

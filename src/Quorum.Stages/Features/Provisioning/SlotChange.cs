@@ -1,0 +1,138 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Config;
+
+namespace Quorum.Provisioning;
+
+/// <summary>What a plan does to the slots' volumes, and the rules that no flag overrides.</summary>
+/// <param name="Present">The size of each slot's volume in GiB, before the change.</param>
+/// <param name="Leaving">Slots whose volume is deleted or replaced.</param>
+public sealed record SlotChange(
+    InfraConfig Wanted, IReadOnlyDictionary<string, int> Present, IReadOnlyList<string> Leaving)
+{
+    private const string KeepThem =
+        "keep the volumes: do not name them, and undo any change of zones or of the encryption key";
+
+    private const string Stopped = "The plan was stopped before anything changed.";
+    private const int ShardsNamed = 20;
+
+    private string Names => string.Join(", ", Leaving);
+
+    /// <exception cref="StageException">A volume would get smaller.</exception>
+    public void RequireNoSmallerVolume()
+    {
+        var smaller = Wanted.Slots
+            .Where(slot => !Leaving.Contains(slot.Name) && slot.VolumeSize < Present.GetValueOrDefault(slot.Name))
+            .ToList();
+        if (smaller.Count == 0) return;
+
+        var reasons = smaller.Select(
+            slot => $"{slot.Name} has {Present[slot.Name]} GiB, the settings ask for {slot.VolumeSize}");
+        var remedies = smaller
+            .GroupBy(slot => slot.Group, slot => Present[slot.Name])
+            .Select(sizes => KeepSize(sizes.Key, sizes.Max()));
+        throw new StageException($"{Stopped} A volume cannot shrink:{Lines(reasons)}", Remedy.Join(remedies));
+    }
+
+    /// <exception cref="StageException">Half of the voting configuration or more would be gone.</exception>
+    public void RequireQuorum(IReadOnlyList<NodeInfo> nodes, Coordination voting)
+    {
+        var voters = nodes.Where(node => voting.LastCommitted.Contains(node.Id)).Select(node => node.Name).ToList();
+        var staying = voters.Except(Leaving).Count();
+        var all = voting.LastCommitted.Count;
+        if (staying > all / 2) return;
+
+        var leavingVoters = Words.List(voters.Intersect(Leaving));
+        throw new StageException(
+            $"{Stopped} The masters would lose their quorum: {leavingVoters} would no longer vote. "
+                + $"That leaves {staying} of {all} votes, and an election needs {all / 2 + 1}.",
+            KeepThem);
+    }
+
+    /// <exception cref="StageException">A shard would lose its last copy.</exception>
+    public void RequireCopies(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<ShardCopy> copies)
+    {
+        var running = Leaving.Intersect(nodes.Select(node => node.Name)).ToList();
+        var lost = LostShards(copies, running);
+        if (lost.Count == 0) return;
+
+        var more = lost.Count > ShardsNamed ? Lines([$"and {lost.Count - ShardsNamed} more"]) : "";
+        var message = $"{Stopped} It would delete the volumes of {Names}, "
+            + $"and with them the only copies of {Words.Count(lost.Count, "shard")}:"
+            + Lines(lost.Take(ShardsNamed))
+            + more;
+        Remedy remedy = running.Count == 0
+            ? "to get the copies back, declare these slots again and deploy"
+            : MoveShardsAway();
+        throw new StageException(message, $"{KeepThem}\n{remedy}");
+    }
+
+    /// <summary>Without an answer from the cluster, the change counts as unsafe.</summary>
+    public StageException Unanswered(Exception why) => new(
+        $"{Stopped} It would delete the volumes of {Names}, "
+            + $"and the cluster cannot say whether that is safe: {why.Message}",
+        $"{KeepThem}\nmake the change when the cluster answers again",
+        why);
+
+    /// <summary>Describes each shard that would lose its last copy.</summary>
+    /// <param name="running">The leaving slots that are in the cluster.</param>
+    private List<string> LostShards(IReadOnlyList<ShardCopy> copies, List<string> running)
+    {
+        var absent = Words.List(Leaving.Except(running));
+        List<string> lost = [];
+        foreach (var shard in copies.GroupBy(copy => copy.ShardName))
+        {
+            if (shard.Any(Survives)) continue;
+
+            var places = shard.Where(copy => copy.NodeName is not null).Select(Place).ToList();
+            if (places.Count > 0)
+                lost.Add($"{shard.Key} on {Words.List(places)}");
+            else if (absent.Length > 0)
+                lost.Add($"{shard.Key} is unassigned and may be on {absent} (not in the cluster)");
+        }
+
+        return lost;
+
+        bool Survives(ShardCopy copy)
+        {
+            // A relocating copy does not count while it may be on its way to a slot that leaves.
+            var counts = running.Count == 0 ? copy.Serves : copy.State == ShardState.Started;
+            return counts && !Leaving.Contains(copy.NodeName);
+        }
+    }
+
+    private Remedy MoveShardsAway()
+    {
+        var names = string.Join(',', Leaving);
+        var exclusion = $$$"""{"persistent":{"{{{ElasticsearchClient.ExcludedNames}}}":"{{{names}}}"}}""";
+        var exclude = Advice.To("Curl", "/_cluster/settings")
+            .With("--curl-method", "PUT")
+            .With("--curl-body", exclusion)
+            .With("--curl-as", "elastic");
+        return $"or move the shards away: {exclude}\n"
+            + $"then run again when they have moved: {Advice.To("Curl", "/_cat/shards")}";
+    }
+
+    private Remedy KeepSize(string group, int size)
+    {
+        if (Wanted.NodeGroups.Length > 0)
+            return $"set NodeGroups.{group}.VolumeSize to {size}, "
+                + $"or rename the group: its data then moves to new slots";
+
+        if (group == NodeGroup.Master) return $"set masterVolumeSize={size} in InfraOptions and run again";
+
+        return $"set VolumeSize to {size} in the profile, or for this run: {Advice.Again.With("--volume-size", size)}";
+    }
+
+    private static string Place(ShardCopy copy)
+    {
+        if (copy.State == ShardState.Started) return copy.NodeName!;
+
+        var state = $"{copy.State}".ToLowerInvariant();
+        return $"{copy.NodeName} ({state})";
+    }
+
+    private static string Lines(IEnumerable<string> lines) =>
+        string.Concat(lines.Select(line => $"{Environment.NewLine}  {line}"));
+}

@@ -1,0 +1,41 @@
+using System.Globalization;
+using System.Net;
+using System.Text.RegularExpressions;
+using Quorum.Clients.Local;
+
+namespace Quorum.Provisioning;
+
+/// <summary>
+/// The holder of the stack's lock, from the state backend's message: <c>created by root@host (pid 4711) at 2026-11-20T10:00:00Z</c>.
+/// </summary>
+public sealed partial record StackLock(string User, string Host, int Pid, DateTimeOffset? Since)
+{
+    /// <summary>Every holder that the message names.</summary>
+    public static IReadOnlyList<StackLock> FindAll(string message) =>
+    [
+        .. Pattern().Matches(message).Select(match => new StackLock(
+            match.Groups["user"].Value,
+            match.Groups["host"].Value,
+            int.Parse(match.Groups["pid"].Value, CultureInfo.InvariantCulture),
+            DateTimeOffset.TryParse(match.Groups["since"].Value, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at)
+                ? at
+                : null)),
+    ];
+
+    /// <summary>False also when the message counts a lock whose holder cannot be read.</summary>
+    public static bool AreAllOwnAndStale(string message)
+    {
+        // The names as Pulumi writes them. Environment.MachineName ends at the first dot.
+        var user = OperatingSystem.IsWindows() ? $@"{Environment.UserDomainName}\{Environment.UserName}" : Environment.UserName;
+        var own = FindAll(message).Count(held => held.IsOwnAndStale(user, Dns.GetHostName(), Processes.IsAlive));
+        return own > 0 && message.Contains($"locked by {own} lock(s)", StringComparison.Ordinal);
+    }
+
+    /// <summary>True when the lock has the name of this user and machine, and no process here has its id.</summary>
+    public bool IsOwnAndStale(string user, string host, Func<int, bool> isAlive) => User == user && Host == host && !isAlive(Pid);
+
+    public override string ToString() => $"{User}@{Host} (pid {Pid}){(Since is { } since ? $" since {since:u}" : "")}";
+
+    [GeneratedRegex(@"created by (?<user>.+?)@(?<host>[^@\s]+) \(pid (?<pid>[0-9]{1,9})\)(?: at (?<since>\S+))?")]
+    private static partial Regex Pattern();
+}

@@ -1,0 +1,33 @@
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+
+namespace Quorum.Features.Roll;
+
+/// <summary>Implements <see cref="IReshapePort"/> with Elasticsearch and ECS.</summary>
+internal sealed class ReshapeAdapter(ElasticsearchAdapter elasticsearch, EcsAdapter ecs) : IReshapePort
+{
+    public ValueTask PutRemoveRecordAsync(string nodeId, string reason, CancellationToken cancellation) =>
+        elasticsearch.Sorted(client => client.PutRemovalAsync(nodeId, reason, cancellation));
+
+    public ValueTask SetExcludedNamesAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
+        elasticsearch.Sorted(client => client.ChangeExcludedNamesAsync(_ => names, cancellation));
+
+    public ValueTask ExcludeFromVotingAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
+        elasticsearch.Sorted(client => client.ExcludeFromVotingAsync(names, cancellation));
+
+    public ValueTask ClearVotingExclusionsAsync(CancellationToken cancellation) =>
+        elasticsearch.Sorted(client => client.ClearVotingExclusionsAsync(cancellation));
+
+    public ValueTask DeleteServiceAsync(string slot, CancellationToken cancellation) =>
+        ecs.DeleteAsync(slot, cancellation);
+
+    public async ValueTask<string> ExplainAsync(
+        ShardView shard, bool primary, string node, CancellationToken cancellation)
+    {
+        var why = "";
+        await elasticsearch.Sorted(
+            async client => why = await client.WhyStuckAsync(shard.Index, shard.Number, primary, node, cancellation));
+        return why;
+    }
+}

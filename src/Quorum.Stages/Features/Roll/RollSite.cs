@@ -1,0 +1,325 @@
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Registry;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+using Quorum.Rollout.Versions;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Features.Roll;
+
+/// <summary>What a roll needs from AWS: where the slots are, and which revision each should have.</summary>
+/// <param name="named">Gives the slots whose names may be looked up.</param>
+internal sealed class RollSite(
+    AwsClients aws, QuorumSettings settings, InfraOutputs infra, IClock clock,
+    Func<CancellationToken, Task<IReadOnlyList<SlotOutputs>>> named)
+{
+    private const string DeployItAgain =
+        "deploy the version or configuration that you want back: a deployment uses the present certificates";
+
+    /// <summary>Addresses change only when an instance is replaced, so they are cached for this long.</summary>
+    private static readonly TimeSpan AddressLife = TimeSpan.FromSeconds(30);
+
+    private readonly EcsClusterReader _cluster = new(aws.Ecs, settings.EcsClusterName);
+    private readonly TaskDefinitions _definitions = new(aws.Ecs, new(aws.Ecs, settings.EcsClusterName));
+    private Dictionary<string, string> _addresses = [];
+    private DateTimeOffset _addressesAt = DateTimeOffset.MinValue;
+    private bool? _tls;
+
+    public EcsAdapter Ecs { get; } = new(aws.Ecs, settings.EcsClusterName, new(aws.Logs, infra.LogGroup, clock), clock);
+
+    public Ec2Instances Instances { get; } = new(aws.Ec2, infra.ClusterName, clock);
+
+    public SsmRollStore Store { get; } = new(aws.Ssm, infra.ParameterPath);
+
+    /// <param name="shape">Null for a plain roll.</param>
+    public ElasticsearchAdapter Elasticsearch(Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, Shape? shape = null) =>
+        new(NodesAsync, connect, clock)
+        {
+            Needs = shape is null ? null : new(shape),
+            AddressOf = async (name, cancellation) =>
+                (await NodesAsync(infra.Slots.Where(slot => slot.Name == name), cancellation)).SingleOrDefault(),
+        };
+
+    /// <param name="version">Of Elasticsearch, in the image.</param>
+    /// <param name="register">False: writes nothing; a slot that needs a new revision gets a placeholder as its target.</param>
+    public Task<Goal> GoalAsync(PushedImage image, string version, bool register, CancellationToken cancellation) => AwsFailures.Explain(
+        "The task definitions could not be registered", "ecs:*TaskDefinition, ssm:*Parameter, iam:PassRole", async () =>
+    {
+        if (register) await Store.EnsureBootstrappedExistsAsync(cancellation);
+        var tls = await Store.ReadTlsAsync(cancellation);
+        _tls = tls is not null;
+        var parsed = ElasticsearchVersion.Parse(version);
+        var names = new SecretNames(infra.ParameterPath, infra.ClusterName);
+        var keystore = await SecureSettings.ReadAsync(new SecretStore(aws.Ssm, Redaction.Shared), names, parsed, cancellation);
+        var spec = new TaskDefinitionSpec(
+            settings with { ElasticsearchVersion = version }, infra, image, new TaskSecrets(infra, tls) { Keystore = keystore });
+        var current = await CurrentAsync(cancellation);
+        var addresses = settings.Cloud == CloudKind.Local ? await AddressesAsync(cancellation) : [];
+        var instances = await TypesAsync(cancellation);
+        var revisions = await SideBySide.ReadAsync(infra.Slots.Where(slot => !slot.Leaving), async slot =>
+        {
+            // A changed instance type comes with the next instance: until then the task must fit the present one, afterwards the next.
+            var type = TaskDefinitionSpec.Smallest(instances[slot.Name].Append(slot.InstanceType));
+            var wanted = spec.For(slot with { InstanceType = type }, slot.Address ?? addresses.GetValueOrDefault(slot.Name));
+            return (slot, wanted, await _definitions.FindAsync(wanted, current.GetValueOrDefault(slot.Name), cancellation));
+        }, cancellation);
+        var slots = new List<RollSlot>();
+        foreach (var (slot, wanted, found) in revisions)
+        {
+            var arn = found ?? (register ? await _definitions.RegisterAsync(wanted, cancellation) : $"{wanted.Family}:(new revision)");
+            slots.Add(
+                new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), arn, image.Digest, parsed) { IsBalanced = slot.Balanced });
+        }
+        return new Goal(infra.ClusterName, slots);
+    });
+
+    /// <summary>A goal that changes nothing, for observing the cluster.</summary>
+    public Goal Present { get; } = new(
+        infra.ClusterName,
+        infra.Slots.Select(slot => new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), null, "", ElasticsearchVersion.Unknown)
+        {
+            IsBalanced = slot.Balanced,
+        }));
+
+    /// <summary>What every slot ran before the last roll.</summary>
+    /// <exception cref="StageException">There is no earlier revision, or an older version would get a newer data path.</exception>
+    public Task<Goal> EarlierGoalAsync(CancellationToken cancellation) => AwsFailures.Explain(
+        "The last roll could not be read", "ssm:GetParameter, ecs:Describe*", async () =>
+    {
+        var record = await Store.ReadRecordAsync(Present, cancellation);
+        if (record is null || record.TouchedSlots.IsEmpty)
+            throw new StageException("There is no roll to take back", $"{Advice.Plan} shows what runs and what would change");
+        await RequireCertificatesAsync(
+            record.Previous.Select(previous => previous?.TaskDefinition).OfType<string>().Distinct(), cancellation);
+        var now = (await Ecs.ReadAsync(Present, cancellation)).Slots;
+        foreach (var slot in record.TouchedSlots)
+            await RequireSameRolesAsync(Present.Slots[slot].Name, now[slot], record.PreviousOf(slot), cancellation);
+        await RequireMoreThanARotationAsync(record, cancellation);
+        var started = Present.All.Where(index => now[index].Exists) | record.TouchedSlots;
+        return new Goal(infra.ClusterName, started.AsEnumerable().Select(index =>
+        {
+            var slot = Present.Slots[index];
+            var present = new RollSlot(slot.Name, slot.Zone, now[index].Roles ?? slot.Roles, null, "", now[index].Version)
+            {
+                IsBalanced = slot.IsBalanced,
+            };
+            if (!record.TouchedSlots.Contains(index) || record.PreviousOf(index) is not { } previous) return present;
+            var former = present with { Target = previous.TaskDefinition, Version = previous.Version };
+            if (previous.Version.IsKnown && previous.Version == present.Version) return former;
+            // A slot that came up with the new version stays there. One that did not may try its former one.
+            if (settings.AllowVersions.Contains(KnownVersions.Downgrade))
+                return now[index].Task is { Health: TaskHealth.Healthy } ? present : former;
+            throw new StageException(
+                $"{slot.Name} ran Elasticsearch {previous.Version} before and runs {present.Version} now: an older version cannot use its "
+                    + "data path",
+                "deploy a fixed newer version; or, for slots that did not come up with it, "
+                    + $"{Advice.Rollback.With("--allow-versions", KnownVersions.Downgrade)}: Elasticsearch refuses data that is too new");
+        }));
+    });
+
+    /// <inheritdoc cref="TaskDefinitions.WithActiveRevisionsAsync"/>
+    public Task<Goal> WithActiveRevisionsAsync(Goal goal, bool register, CancellationToken cancellation) => AwsFailures.Explain(
+        "The earlier task definitions could not be registered again", "ecs:*TaskDefinition, iam:PassRole",
+        () => _definitions.WithActiveRevisionsAsync(goal, register, cancellation));
+
+    /// <summary>Every slot with its present revision, on an instance of its launch template's newest version.</summary>
+    /// <exception cref="StageException">Nothing is deployed.</exception>
+    public Task<Goal> RefreshGoalAsync(CancellationToken cancellation) => AwsFailures.Explain(
+        "The slots' instances could not be read",
+        "ec2:DescribeInstances, ec2:DescribeLaunchTemplates, ecs:Describe*, ssm:GetParameter", async () =>
+    {
+        var now = (await Ecs.ReadAsync(Present, cancellation)).Slots;
+        if (await Store.ReadBootstrappedAsync(cancellation) is null || !now.Any(slot => slot.Exists))
+            throw new StageException(
+                $"{infra.ClusterName} is not deployed: there is no slot whose instance could be replaced",
+                $"{Advice.Deploy}; it starts on instances of the present launch template");
+        var templates = await Instances.TemplatesAsync(cancellation);
+        var without = Present.Slots.Select(slot => slot.Name).Where(slot => !templates.ContainsKey(slot)).ToList();
+        if (without.Count > 0)
+            throw new StageException(
+                $"No launch template is tagged {TaggedInstances.SlotTag} = {string.Join(", ", without)}", Advice.ProvisionInfra);
+        return new Goal(
+            infra.ClusterName,
+            Present.Slots.Select((slot, index) => slot with { Launch = templates[slot.Name], Version = now[index].Version }));
+    });
+
+    /// <summary>Slots whose task was made for a smaller instance than the present one. Best effort: empty when it cannot be read.</summary>
+    public Task<List<string>> WithSpareMemoryAsync(CancellationToken cancellation) => AwsFailures.OrElse(_ => [], async () =>
+    {
+        var types = await TypesAsync(cancellation);
+        var slots = new List<string>();
+        foreach (var (slot, revision) in await CurrentAsync(cancellation))
+        {
+            var memory = TaskDefinitionSpec.ContainerOf(await _cluster.DefinitionAsync(revision, cancellation))?.Memory;
+            if (types[slot].Any() && memory < TaskDefinitionSpec.MemoryMiB(TaskDefinitionSpec.Smallest(types[slot]))) slots.Add(slot);
+        }
+        return slots;
+    });
+
+    /// <summary>
+    /// One line about instances that a roll does not replace, because they are older than their launch template. Best effort: empty when
+    /// there are none, or they cannot be read.
+    /// </summary>
+    public Task<string> OnOldInstancesAsync(CancellationToken cancellation) => AwsFailures.OrElse(_ => "", async () =>
+    {
+        var templates = await Instances.TemplatesAsync(cancellation);
+        var goal = new Goal(infra.ClusterName, Present.Slots.Select(slot => slot with { Launch = templates.GetValueOrDefault(slot.Name) }));
+        var seen = await Instances.ReadAsync(goal, cancellation);
+        var behind = goal.All.Where(slot => seen.BehindOf(slot, goal) is not null);
+        return behind.IsEmpty ? ""
+            : $"{Words.Count(behind.Count, "slot")} on an instance from before the last change of AMI, type or user data "
+                + $"({goal.Names(behind)}); {Advice.RefreshInstances} replaces them";
+    });
+
+    private async Task RequireSameRolesAsync(string slot, SlotService now, PreviousRevision? previous, CancellationToken cancellation)
+    {
+        if (previous is null) return;
+        if (RoleChanges.Differ(now.Roles, RoleChanges.RolesOf(await _cluster.DefinitionAsync(previous.TaskDefinition, cancellation))))
+            throw new StageException(
+                $"The last roll changed the roles of {slot}, and a rollback moves neither copies nor votes.",
+                $"declare the slots as they were, then {Advice.Deploy}");
+    }
+
+    // Taking back a rotation's last roll would restart every slot, change nothing, and look like a success.
+    private async Task RequireMoreThanARotationAsync(RollRecord record, CancellationToken cancellation)
+    {
+        if (await Store.ReadTlsAsync(cancellation) is not { Certificates: > 1 } tls) return;
+
+        var current = await CurrentAsync(cancellation);
+        foreach (var index in record.TouchedSlots)
+        {
+            var slot = Present.Slots[index].Name;
+            if (record.PreviousOf(index) is not { } previous || !current.TryGetValue(slot, out var revision)) continue;
+
+            var before = await _cluster.DefinitionAsync(previous.TaskDefinition, cancellation);
+            var after = await _cluster.DefinitionAsync(revision, cancellation);
+            if (before is null || after is null || !TaskDefinitionContent.OnlyDropsACa(before, after)) continue;
+
+            throw new StageException(
+                $"The last roll only finished a rotation. Before that, {slot} ran with certificates that have been rotated since "
+                    + $"(/tls/{tls.Certificates - 1}/{slot}/certificate)",
+                DeployItAgain);
+        }
+    }
+
+    // A rotation deletes the previous certificates, and a revision that names them can no longer start.
+    private async Task RequireCertificatesAsync(IEnumerable<string> revisions, CancellationToken cancellation)
+    {
+        if (await Store.ReadTlsAsync(cancellation) is not { } tls) return;
+        var present = $"/tls/{tls.Certificates}/";
+        foreach (var revision in revisions)
+        {
+            var secrets = TaskDefinitionSpec.ContainerOf(await _cluster.DefinitionAsync(revision, cancellation))?.Secrets ?? [];
+            var named = secrets.Find(secret => secret.Name == TaskSecrets.CertificateVariable)?.ValueFrom;
+            if (named is not null && !named.Contains(present, StringComparison.Ordinal))
+                throw new StageException(
+                    $"{revision[(revision.LastIndexOf('/') + 1)..]} ran with certificates that have been rotated since "
+                        + $"({named[named.IndexOf("/tls/", StringComparison.Ordinal)..]})",
+                    DeployItAgain);
+        }
+    }
+
+    /// <summary>
+    /// The last roll in one line, e.g. <c>completed, begun 2026-11-27 06:12:00 UTC, 6 slots in 4 sets</c>; empty when there was none. And
+    /// whether somebody changes the cluster now.
+    /// </summary>
+    public Task<(string Said, bool IsUnderWay)> LastRollAsync(CancellationToken cancellation) => AwsFailures.OrElse(
+        e => ($"not known: {e.Message}", false), async () =>
+    {
+        var holder = await Store.HolderAsync(clock.Now, cancellation);
+        if (await Store.ReadRecordAsync(Present, cancellation) is not { } record) return ("", holder is not null);
+        var end = record.End switch
+        {
+            RollEnd.Running when holder is null => "interrupted (run the same command to continue)",
+            RollEnd.Running => $"under way by {holder}{(record.Direction == RollDirection.Back ? ", on its way back" : "")}",
+            RollEnd.RolledBack => "rolled back",
+            var other => other.ToString().ToLowerInvariant(),
+        };
+        var slots = record.TouchedSlots.IsEmpty
+            ? "no slot restarted"
+            : $"{Words.Count(record.TouchedSlots.Count, "slot")} in {Words.Count(record.LastSet, "set")}";
+        var reason = record.EndReason.Length > 0 ? $": {record.EndReason}" : "";
+        return ($"{end}, begun {Durations.Day(record.Since)}, {slots}{reason}", holder is not null);
+    });
+
+    /// <summary>Observes the cluster once, without taking the lock or writing anything.</summary>
+    public Task<Observation> ObserveAsync(
+        Goal goal, Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, CancellationToken cancellation) => AwsFailures.Explain(
+        "The cluster's state could not be read", "ecs:Describe*, ecs:List*, ssm:GetParameter", async () =>
+    {
+        var ecs = await Ecs.ReadAsync(goal, cancellation);
+        var cluster = await Elasticsearch(connect).ReadAsync(goal, ecs, cancellation);
+        var now = clock.Now;
+        var record = RollRecords.For(await Store.ReadRecordAsync(goal, cancellation), goal, ecs, cluster, now, 0);
+        return new Observation(
+            now, ecs, cluster, record, await Store.ReadBootstrappedAsync(cancellation),
+            new RollMemory { StartedAt = now, LastActionAt = now })
+        {
+            Instances = goal.Refreshes ? await Instances.ReadAsync(goal, cancellation) : null,
+        };
+    });
+
+    /// <summary>The endpoint that clients use; null without a load balancer.</summary>
+    public async ValueTask<Uri?> EndpointAsync(CancellationToken cancellation)
+    {
+        var (scheme, byName) = await WayAsync(cancellation);
+        // The name that AWS gave the balancer is in older certificates as well.
+        var host = settings.Cloud == CloudKind.Aws ? infra.LoadBalancerDnsName
+            : byName ? infra.EndpointName
+            : infra.BalancerAddress ?? infra.EndpointName;
+        return host is null ? null : new Uri($"{scheme}://{host}:{TaskDefinitionSpec.HttpPort}");
+    }
+
+    private async ValueTask<(string Scheme, bool ByName)> WayAsync(CancellationToken cancellation)
+    {
+        _tls ??= await Store.ReadTlsAsync(cancellation) is not null;
+        return (_tls == true ? "https" : "http", settings.Access == "ssm" || (_tls == true && settings.Cloud == CloudKind.Aws));
+    }
+
+    public ValueTask<IReadOnlyList<Uri>> NodesAsync(CancellationToken cancellation) => NodesAsync(infra.Slots, cancellation);
+
+    private async ValueTask<IReadOnlyList<Uri>> NodesAsync(IEnumerable<SlotOutputs> slots, CancellationToken cancellation)
+    {
+        var addresses = await AddressesAsync(cancellation);
+        var (scheme, byName) = await WayAsync(cancellation);
+        if (byName) slots = slots.Intersect(await named(cancellation));
+        // Certificates contain the slot's name. They contain its address only where that is known beforehand (embedded AWS). The bastion
+        // knows the names.
+        return
+        [
+            .. slots.Select(slot => (slot.HostName, Address: slot.Address ?? addresses.GetValueOrDefault(slot.Name)))
+                .Where(slot => slot.Address is not null)
+                .Select(slot => new Uri(
+                    $"{scheme}://{(byName ? slot.HostName : slot.Address)}:{TaskDefinitionSpec.HttpPort}")),
+        ];
+    }
+
+    /// <summary>Slot → the revision that its service has.</summary>
+    private async Task<Dictionary<string, string>> CurrentAsync(CancellationToken cancellation)
+    {
+        var services = await _cluster.ServicesAsync(infra.Slots.Select(slot => slot.Name), cancellation);
+        return services.Where(service => service.Status == "ACTIVE")
+            .ToDictionary(service => service.ServiceName, service => service.TaskDefinition, StringComparer.Ordinal);
+    }
+
+    /// <summary>Slot → types of the instances that are registered for it.</summary>
+    public async Task<ILookup<string, string>> TypesAsync(CancellationToken cancellation) =>
+        (await _cluster.InstancesAsync(cancellation)).ToLookup(
+            instance => EcsClusterReader.SlotOf(instance) ?? "", EcsClusterReader.TypeOf, StringComparer.Ordinal);
+
+    /// <summary>Slot → private address of its running instance.</summary>
+    private async Task<Dictionary<string, string>> AddressesAsync(CancellationToken cancellation)
+    {
+        if (clock.Now - _addressesAt < AddressLife && _addresses.Count == infra.Slots.Count) return _addresses;
+        var found = await Instances.AddressesAsync(cancellation);
+        (_addresses, _addressesAt) = (found, clock.Now);
+        return found;
+    }
+}

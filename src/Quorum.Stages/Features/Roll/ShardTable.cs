@@ -1,0 +1,111 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Rollout;
+using Quorum.Rollout.Observing;
+
+namespace Quorum.Roll;
+
+/// <summary>Builds the shard table: every copy of every shard, with its node and whether it is in sync.</summary>
+public sealed class ShardTable
+{
+    /// <summary>With <c>index.</c> or <c>cluster.</c> before it.</summary>
+    internal const string MostPerNode = "routing.allocation.total_shards_per_node";
+
+    private const int LongestReason = 240;
+
+    private Built? _last;
+
+    /// <summary>Reads and builds the table again only when the cluster state or the goal has changed.</summary>
+    internal async Task<(ClusterLayout Layout, ImmutableArray<ShardView> Shards, Uri Node)> ReadAsync(
+        ElasticsearchClient client, Goal goal, CancellationToken cancellation)
+    {
+        var built = _last;
+        var (layout, node) = await client.LatestLayoutAsync(built?.Layout, cancellation);
+        if (built is null || built.Layout != layout || built.Goal != goal)
+            _last = built = new(layout, goal, Of(goal, layout));
+        return (layout, built.Shards, node);
+    }
+
+    /// <returns>Null for no limit.</returns>
+    internal static int? Limit(string? text) => int.TryParse(text, CultureInfo.InvariantCulture, out var most) && most > 0 ? most : null;
+
+    private static ImmutableArray<ShardView> Of(Goal goal, ClusterLayout layout)
+    {
+        var failed = layout.Failed.ToLookup(copy => (copy.Index, copy.Shard));
+        var indices = layout.Indices.ToDictionary(index => index.Name, index => (
+            Filter: AllocationFilter.Of(index.All.Select(setting => $"{setting.Key}={setting.Value}")),
+            Most: Limit(index[$"index.{MostPerNode}"])));
+        return
+        [
+            .. from shard in Of(goal, layout.Copies, layout.InSync, layout.Indices)
+               let index = indices.GetValueOrDefault(shard.Index)
+               select shard with
+               {
+                   Filter = index.Filter,
+                   MostPerNode = index.Most,
+                   Failure = Failure(goal, [.. failed[(shard.Index, shard.Number)]]),
+               },
+        ];
+    }
+
+    private static CopyFailure? Failure(Goal goal, List<FailedCopy> copies)
+    {
+        if (copies.Count == 0) return null;
+        var slots = copies.SelectMany(copy => copy.Nodes).Select(goal.IndexOf).Where(slot => slot >= 0);
+        // Only the outermost exception: one below it may quote a document.
+        var first = copies[0].Details.Split(["\n", "; nested:"], 2, StringSplitOptions.None)[0].Split("]: ", 2)[^1];
+        var reason = SlotFailure.Cause(first.Replace(", failure ", ": ", StringComparison.Ordinal));
+        return new(SlotSet.Of(slots), reason.Length > LongestReason ? reason[..LongestReason] + "…" : reason);
+    }
+
+    public static ImmutableArray<ShardView> Of(
+        Goal goal, IReadOnlyList<ShardCopy> copies, IReadOnlyList<InSyncShard> inSync, IReadOnlyList<IndexSettings> indices)
+    {
+        var sets = inSync.ToDictionary(shard => (shard.Index, shard.Shard), shard => shard.NodeIds);
+        var byName = indices.ToDictionary(index => index.Name);
+        var slots = copies.Select(copy => copy.NodeName).Distinct().ToDictionary(node => node ?? "", node => SlotOf(goal, node));
+        return
+        [
+            .. from copy in copies
+               group copy by (copy.Index, copy.Shard) into shard
+               let set = sets.GetValueOrDefault(shard.Key)
+               let views = shard.Select(copy => View(slots[copy.NodeName ?? ""], copy, set)).ToImmutableArray()
+               let index = byName.GetValueOrDefault(shard.Key.Index)
+               let wait = Wait(index?["index.write.wait_for_active_shards"], views.Length)
+               select index is { IsMounted: true }
+                   // Nobody writes to it, whatever its settings demand of a write.
+                   ? new ShardView(shard.Key.Index, shard.Key.Shard, views) { IsMounted = true }
+                   : new ShardView(shard.Key.Index, shard.Key.Shard, views, wait),
+        ];
+    }
+
+    /// <param name="node">Null: nowhere.</param>
+    public static int SlotOf(Goal goal, string? node) =>
+        node is null ? ClusterSnapshot.Nowhere
+        : goal.IndexOf(node) is >= 0 and var found ? found
+        : ClusterSnapshot.Foreign;
+
+    private static CopyView View(int slot, ShardCopy copy, IReadOnlyList<string>? inSync)
+    {
+        var state = copy.State switch
+        {
+            ShardState.Started => CopyState.Started,
+            ShardState.Initializing => CopyState.Initializing,
+            ShardState.Relocating => CopyState.Relocating,
+            _ => CopyState.Unassigned,
+        };
+        // The cluster state tells exactly which copies are in sync. Where it does not, assume it of every started copy.
+        return new CopyView(slot, copy.Primary, state, inSync?.Contains(copy.NodeId) ?? copy.Serves);
+    }
+
+    private static int Wait(string? text, int copies) => text switch
+    {
+        null => 1,
+        "all" => copies,
+        _ => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 1,
+    };
+
+    private sealed record Built(ClusterLayout Layout, Goal Goal, ImmutableArray<ShardView> Shards);
+}

@@ -1,0 +1,83 @@
+using Amazon.ECS;
+using Amazon.ECS.Model;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Rollout;
+
+namespace Quorum.Roll;
+
+/// <summary>Finds the revision with the wanted content, and registers a new one only when there is none.</summary>
+public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
+{
+    /// <param name="current">The revision that the service has now; null when there is none.</param>
+    /// <returns>ARN of the matching revision, or null when there is none.</returns>
+    public async Task<string?> FindAsync(RegisterTaskDefinitionRequest wanted, string? current, CancellationToken cancellation)
+    {
+        var content = TaskDefinitionContent.Of(wanted);
+        // The service's own first: after a rollback the newest revision of the family is the bad one.
+        foreach (var candidate in new[] { current, wanted.Family }.OfType<string>())
+        {
+            var found = await cluster.FreshDefinitionAsync(candidate, cancellation);
+            if (found is not null && found.Status?.Value == TaskDefinitionStatus.ACTIVE.Value && TaskDefinitionContent.Of(found) == content)
+                return found.TaskDefinitionArn;
+        }
+        return null;
+    }
+
+    public async Task<string> RegisterAsync(RegisterTaskDefinitionRequest wanted, CancellationToken cancellation)
+    {
+        try
+        {
+            return await SendAsync(wanted, cancellation);
+        }
+        catch (TransientPortException)
+        {
+            // Each call makes a revision, and perhaps only the answer was lost.
+            return await FindAsync(wanted, null, cancellation) ?? await SendAsync(wanted, cancellation);
+        }
+    }
+
+    /// <summary>ECS gives no service a revision that somebody has deregistered, so the goal gets a copy in its place.</summary>
+    /// <param name="register">False: writes nothing, and leaves such a revision in the goal.</param>
+    internal async Task<Goal> WithActiveRevisionsAsync(Goal goal, bool register, CancellationToken cancellation)
+    {
+        var slots = new List<RollSlot>();
+        foreach (var slot in goal.Slots)
+        {
+            var revision = slot.Target is null ? null : await cluster.FreshDefinitionAsync(slot.Target, cancellation);
+            if (slot.Target is not null && revision is null)
+                throw new StageException($"{slot.Target} does not exist any more", "deploy the version or configuration you want back");
+            if (revision is null || revision.Status?.Value == TaskDefinitionStatus.ACTIVE.Value)
+            {
+                slots.Add(slot);
+                continue;
+            }
+            var copy = CopyOf(revision, goal.ClusterName, slot.Name);
+            var found = await FindAsync(copy, null, cancellation);
+            slots.Add(slot with { Target = found ?? (register ? await RegisterAsync(copy, cancellation) : slot.Target) });
+        }
+        return new(goal.ClusterName, slots);
+    }
+
+    /// <summary>All that <see cref="TaskDefinitionSpec"/> sets.</summary>
+    private static RegisterTaskDefinitionRequest CopyOf(TaskDefinition revision, string clusterName, string slot) => new()
+    {
+        Family = revision.Family,
+        TaskRoleArn = revision.TaskRoleArn,
+        ExecutionRoleArn = revision.ExecutionRoleArn,
+        NetworkMode = revision.NetworkMode,
+        RequiresCompatibilities = revision.RequiresCompatibilities,
+        ContainerDefinitions = revision.ContainerDefinitions,
+        Volumes = revision.Volumes,
+        PlacementConstraints = revision.PlacementConstraints,
+        Tags = [new Tag { Key = "quorum:cluster", Value = clusterName }, new Tag { Key = "quorum:slot", Value = slot }],
+    };
+
+    private async Task<string> SendAsync(RegisterTaskDefinitionRequest wanted, CancellationToken cancellation)
+    {
+        var answer = await AwsFailures.Classify(
+            $"ecs:RegisterTaskDefinition {wanted.Family}", () => ecs.RegisterTaskDefinitionAsync(wanted, cancellation), cancellation);
+        return answer.TaskDefinition.TaskDefinitionArn;
+    }
+}

@@ -1,0 +1,42 @@
+using Quorum.Features.Smoke.Checks;
+
+namespace Quorum.Smoke;
+
+/// <summary>One named property of a healthy cluster. Pure: it only judges an observation.</summary>
+/// <param name="Name">Name in reports and <c>--since</c> comparisons. Must keep its meaning.</param>
+/// <param name="Remedy">What to do when it fails, with the command.</param>
+public sealed record SmokeCheck(string Name, string Remedy, Func<SmokeObservation, SmokeExpectation, Finding> Judge)
+{
+    /// <summary>
+    /// Whether a failure may disappear by itself after a roll, so that checking again makes sense; false when only a person can fix it.
+    /// </summary>
+    public Func<SmokeObservation, bool> Settles { get; init; } = _ => true;
+
+    /// <summary>A remedy that fits this observation better than <see cref="Remedy"/>; null when there is none.</summary>
+    internal Func<SmokeObservation, string?> BetterRemedy { get; init; } = _ => null;
+
+    internal string RemedyFor(SmokeObservation seen) => BetterRemedy(seen) ?? Remedy;
+}
+
+/// <summary>All read-only checks in the order of the report.</summary>
+public static class SmokeChecks
+{
+    public const string WriteProbe = "write-probe";
+
+    public static IReadOnlyList<SmokeCheck> All { get; } =
+        [.. MembershipChecks.All, .. CoordinationChecks.All, .. DataChecks.All, .. HostChecks.All];
+
+    /// <summary>One finding for each check. When no node answers, only the first check fails and the others are skipped.</summary>
+    public static IEnumerable<(SmokeCheck Check, Finding Finding)> Judge(SmokeObservation seen, SmokeExpectation expected)
+    {
+        var reached = All[0].Judge(seen, expected);
+        return All.Select(check => (check,
+            check == All[0] ? reached
+            : reached.Verdict == Verdict.Fail ? Finding.Skip("no node answers")
+            : check.Judge(seen, expected)));
+    }
+
+    /// <summary>Whether checking again makes sense: a failure may disappear by itself.</summary>
+    public static bool MayPass(IEnumerable<(SmokeCheck Check, Finding Finding)> judged, SmokeObservation seen) =>
+        judged.Any(each => each.Finding.Verdict == Verdict.Fail && each.Check.Settles(seen));
+}

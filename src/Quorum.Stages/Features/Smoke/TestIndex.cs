@@ -1,0 +1,58 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Rollout;
+
+namespace Quorum.Features.Smoke;
+
+/// <summary>
+/// Creates an index for the write proof or the write probe: one shard, with a replica in another zone.
+/// </summary>
+internal static class TestIndex
+{
+    private const string ExcludedNames = "index.routing.allocation.exclude._name";
+
+    /// <param name="nodes">The cluster's nodes. In the middle of an upgrade they have different versions.</param>
+    public static async Task CreateAsync(
+        ElasticsearchClient client, string index, IReadOnlyList<NodeInfo> nodes, CancellationToken cancellation)
+    {
+        var tooNew = TooNewForPrimary(nodes);
+        if (tooNew is [])
+        {
+            await client.CreateIndexAsync(index, shards: 1, replicas: 1, cancellation);
+            return;
+        }
+
+        var settings = new JsonObject
+        {
+            ["index.number_of_shards"] = 1,
+            ["index.number_of_replicas"] = 1,
+            [ExcludedNames] = string.Join(',', tooNew),
+        };
+        await client.DefineAsync($"/{index}", new JsonObject { ["settings"] = settings }, cancellation);
+
+        // The primary has started by now. Its replica may go to any node.
+        await client.DefineAsync($"/{index}/_settings", new JsonObject { [ExcludedNames] = null }, cancellation);
+    }
+
+    /// <summary>
+    /// Returns the names of the nodes that are newer than all nodes of the other zones. Elasticsearch puts no replica
+    /// on a node that is older than the primary's. So with its primary on one of these, a new index would never become
+    /// green.
+    /// </summary>
+    public static IReadOnlyList<string> TooNewForPrimary(IReadOnlyList<NodeInfo> nodes)
+    {
+        var holders = nodes.Where(TakesNewIndices).ToList();
+        return [.. holders.Where(IsTooNew).Select(node => node.Name)];
+
+        bool IsTooNew(NodeInfo node)
+        {
+            var elsewhere = holders.Where(other => other.Zone != node.Zone).ToList();
+            return elsewhere.Count > 0 && elsewhere.All(other => VersionOf(other) < VersionOf(node));
+        }
+    }
+
+    private static bool TakesNewIndices(NodeInfo node) =>
+        node.Roles.Contains("data") || node.Roles.Contains("data_content");
+
+    private static ElasticsearchVersion VersionOf(NodeInfo node) => ElasticsearchVersion.Parse(node.Version);
+}

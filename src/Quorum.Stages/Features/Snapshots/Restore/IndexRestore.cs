@@ -1,0 +1,83 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Features.Snapshots.Restore;
+
+/// <summary>Restores the indices of a plan, and waits for their primaries.</summary>
+internal sealed class IndexRestore(
+    ElasticsearchClient client, string repository, RestoreWatch watch, Action<string> warn)
+{
+    /// <exception cref="StageException">A shard cannot be restored.</exception>
+    public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
+    {
+        await StartPendingAsync(plan, cancellation);
+        await RestartUnplaceableAsync(plan, cancellation);
+
+        try
+        {
+            await watch.PrimariesAsync(plan.Indices.Select(index => index.As), cancellation);
+        }
+        catch (StageException)
+        {
+            // An index that never started would keep the cluster red, and so keep Deploy from adding nodes.
+            foreach (var index in await NeverStartedAsync(plan, cancellation))
+                await client.DeleteIndexAsync(index.As, cancellation);
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Makes one call for each set of dead filters, because a call ignores a setting in all its indices.
+    /// </summary>
+    private async Task StartPendingAsync(RestorePlan plan, CancellationToken cancellation)
+    {
+        var byName = plan.Pending.GroupBy(RestoreSelection.NameOf);
+        var byFilters = byName.GroupBy(indices => string.Join(' ', plan.DeadFilters(indices)));
+        foreach (var group in byFilters)
+        {
+            var names = group.Select(indices => indices.Key).ToArray();
+            await StartAsync(plan, names, plan.DeadFilters(group.First()), cancellation);
+        }
+    }
+
+    /// <summary>
+    /// Deletes and restores again each index whose filters match no node. The snapshot's settings show only after a
+    /// restore has begun, and by then Elasticsearch has given it up, whatever is changed afterwards.
+    /// </summary>
+    private async Task RestartUnplaceableAsync(RestorePlan plan, CancellationToken cancellation)
+    {
+        var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
+        foreach (var index in await NeverStartedAsync(plan, cancellation))
+        {
+            var dead = plan.Site.DeadFilters(settings.GetValueOrDefault(index.As));
+            if (dead.Length == 0) continue;
+
+            await client.DeleteIndexAsync(index.As, cancellation);
+            await StartAsync(plan, [index.Name], [.. dead.Union(plan.DeadFilters([index]))], cancellation);
+        }
+    }
+
+    private async Task StartAsync(RestorePlan plan, string[] names, string[] dead, CancellationToken cancellation)
+    {
+        var order = plan.Order with { Names = names, Ignored = dead };
+        await client.RestoreAsync(repository, plan.Snapshot.Snapshot, order, cancellation);
+        if (dead.Length == 0) return;
+
+        var filters = RestoreSelection.Listed(dead);
+        warn($"{RestoreSelection.Listed(names)} came back without {filters}, which no node matches");
+    }
+
+    /// <summary>
+    /// Returns the indices of which no shard ever started. They hold nothing, so they are safe to delete.
+    /// </summary>
+    private async Task<List<RestoredIndex>> NeverStartedAsync(RestorePlan plan, CancellationToken cancellation)
+    {
+        var shards = await client.ShardsAsync(cancellation);
+        var primaries = shards.Where(copy => copy.Primary).ToLookup(copy => copy.Index);
+        return [.. plan.Indices.Where(index => index.Stream is null && primaries[index.As].All(HasNeverStarted))];
+
+        static bool HasNeverStarted(ShardCopy copy) =>
+            copy is { State: ShardState.Unassigned, UnassignedReason: "NEW_INDEX_RESTORED" };
+    }
+}

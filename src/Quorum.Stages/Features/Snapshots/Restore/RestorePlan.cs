@@ -1,0 +1,282 @@
+using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Restore;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using static Quorum.Snapshots.RestoreRequest;
+using static Quorum.Snapshots.RestoreSelection;
+
+namespace Quorum.Snapshots;
+
+/// <summary>
+/// Describes what a restore will do. It is made from what was already read, and makes no call itself.
+/// </summary>
+public sealed class RestorePlan
+{
+    /// <summary>These settings keep documents from being copied into an index unchanged.</summary>
+    private static readonly string[] Hindrances =
+    [
+        "index.blocks.write", "index.blocks.read_only", "index.blocks.read_only_allow_delete", "index.final_pipeline",
+    ];
+
+    private readonly RestoreSite _site;
+    private readonly bool _resumes;
+
+    /// <param name="resumes">An interrupted run of the same request may have restored a part.</param>
+    /// <exception cref="StageException">The restore is not possible. The message lists every obstacle.</exception>
+    public RestorePlan(RestoreRequest request, SnapshotContent snapshot, RestoreSite site, bool resumes = false)
+    {
+        Request = request;
+        Snapshot = snapshot;
+        _site = site;
+        _resumes = resumes;
+
+        var asked = RestoreSelection.Indices(snapshot, request).Where(index => !IsClustersOwn(index)).ToList();
+        Damaged = [.. asked.Select(DamageOf).OfType<DamagedIndex>()];
+        Indices = [.. asked.Where(index => !Refilled.Any(damaged => damaged.Name == index.As))];
+        Pending = [.. Indices.Where(index => !IsRestored(index))];
+        Features = request.IsWholeCluster
+            ? [.. RestoreSelection.Features(snapshot).Except([Security])]
+            : request.Features;
+
+        RequireNoObstacles();
+    }
+
+    public RestoreRequest Request { get; }
+
+    public SnapshotContent Snapshot { get; }
+
+    public IReadOnlyList<RestoredIndex> Indices { get; }
+
+    /// <summary>The <see cref="Indices"/> whose restore has not begun.</summary>
+    public IReadOnlyList<RestoredIndex> Pending { get; }
+
+    /// <summary>The features to restore. The global state counts as a feature.</summary>
+    public IReadOnlyList<string> Features { get; }
+
+    /// <summary>The red indices. One that has surviving shards stays, and is not among <see cref="Indices"/>.</summary>
+    internal IReadOnlyList<DamagedIndex> Damaged { get; }
+
+    internal RestoreSite Site => _site;
+
+    /// <summary>
+    /// Returns the allocation filters to leave out. They are read from the original indices, because a snapshot does
+    /// not show its settings.
+    /// </summary>
+    internal string[] DeadFilters(IEnumerable<RestoredIndex> indices)
+    {
+        var originals = indices.Select(index => _site.Indices.GetValueOrDefault(index.Name));
+        return [.. originals.SelectMany(_site.DeadFilters).Distinct()];
+    }
+
+    public RestoreOrder Order =>
+        new([.. Pending.Select(NameOf).Distinct()], Request.Prefix == "" ? null : $"{Request.Prefix}$1");
+
+    /// <summary>Returns a text such as <c>books, kibana from quorum-manual-…</c>.</summary>
+    public override string ToString()
+    {
+        var restored = Indices.Select(index => Request.Prefix + NameOf(index));
+        var refilled = Refilled.Select(index => $"{index}");
+        return $"{Listed([.. restored, .. refilled, .. Features])} from {Snapshot.Snapshot}";
+    }
+
+    internal IEnumerable<DamagedIndex> Refilled => Damaged.Where(index => !index.IsAllLost);
+
+    public IEnumerable<string> Lines()
+    {
+        var day = Durations.Day(Snapshot.Started);
+        yield return $"Snapshot {Snapshot.Snapshot}, taken {day} by Elasticsearch {Snapshot.Version}";
+
+        foreach (var indices in Indices.GroupBy(NameOf))
+        {
+            yield return RestoreLine(indices);
+
+            var dead = DeadFilters(indices);
+            if (dead.Length > 0) yield return $"          without {Listed(dead)}, which no node matches";
+        }
+
+        foreach (var index in Damaged) yield return DamageLine(index);
+        foreach (var feature in Features) yield return $"  replace {ContentOf(feature)}";
+
+        if (Request.IsWholeCluster)
+        {
+            var leftOut = LeftOut().ToList();
+            if (leftOut.Count > 0) yield return $"  skip    {Listed(leftOut)}";
+        }
+
+        if (Pending.Count > 0)
+            yield return $"  needs   {RestoreSite.Size(_site.Needed(Snapshot, Pending))} with replicas, "
+                + $"of {RestoreSite.Size(_site.RoomOf(null))} below the low watermark";
+    }
+
+    private string RestoreLine(IGrouping<string, RestoredIndex> indices)
+    {
+        var verb = indices.Any(Pending.Contains) ? "restore" : "resume ";
+        var kind = indices.First().Stream is null ? "index" : "data stream";
+        var newName = Request.Prefix == "" ? "" : $" as {Request.Prefix}{indices.Key}";
+        return $"  {verb} {kind} {indices.Key}{newName}: {SizeOf(indices)}";
+    }
+
+    private string SizeOf(IEnumerable<RestoredIndex> indices)
+    {
+        var details = indices
+            .Select(index => Snapshot.IndexDetails.GetValueOrDefault(index.Name))
+            .OfType<IndexDetail>()
+            .ToList();
+        if (details.Count == 0) return "size unknown";
+
+        var shards = details.Sum(detail => detail.ShardCount);
+        var bytes = details.Sum(detail => detail.SizeInBytes);
+        return $"{Words.Count(shards, "shard")}, {RestoreSite.Size(bytes)}";
+    }
+
+    private static string DamageLine(DamagedIndex index) => index.IsAllLost
+        ? $"  delete  the red {index.Name}, which has no shard left, once a copy from the snapshot is proved"
+        : $"  refill  {index}, once a copy from the snapshot is proved; the other shards stay as they are";
+
+    private static string ContentOf(string feature) => feature switch
+    {
+        GlobalState =>
+            "persistent settings, templates, pipelines and lifecycle policies; cluster/ is then applied again",
+        Security => "users, roles and API keys; the logins in this cluster's SSM keep working",
+        _ => $"the system indices of {feature}",
+    };
+
+    private IEnumerable<string> LeftOut()
+    {
+        var features = RestoreSelection.Features(Snapshot)
+            .Except(Features)
+            .Select(feature => $"{feature} (restored only by --restore-features {feature})");
+        var inSnapshot = Snapshot.DataStreams.Concat(RestoreSelection.Indices(Snapshot, Request).Select(NameOf));
+        return features.Concat(inSnapshot.Except(Indices.Select(NameOf)));
+    }
+
+    /// <summary>
+    /// Even an empty cluster has hidden indices of its own. A restore of the whole cluster skips them.
+    /// </summary>
+    private bool IsClustersOwn(RestoredIndex index) =>
+        Request.IsWholeCluster && !IsUserData(NameOf(index)) && _site.Names.Contains(index.As) && !IsRestored(index);
+
+    private bool IsRestored(RestoredIndex index) =>
+        _resumes && PredatesSnapshot(index.As) && !_site.Lost.ContainsKey(index.As);
+
+    /// <summary>
+    /// A restored index keeps the creation date of its original. An index that a client has made meanwhile is younger
+    /// than the snapshot.
+    /// </summary>
+    private bool PredatesSnapshot(string index)
+    {
+        var creationDate = _site.Indices.GetValueOrDefault(index)?["index.creation_date"];
+        return long.TryParse(creationDate, out var created) && created <= Snapshot.EndTimeInMillis;
+    }
+
+    /// <returns>Null unless the index has lost shards, and the snapshot can mend it in place.</returns>
+    private DamagedIndex? DamageOf(RestoredIndex index)
+    {
+        var isAskedUnderOwnName = Request is { Prefix: "", Indices: not [], From: null };
+        if (!isAskedUnderOwnName || !IsUserData(index.Name)) return null;
+
+        // A backing index cannot be refilled, because it takes documents only through its data stream.
+        if (index.Stream is not null) return null;
+        if (!_site.Lost.TryGetValue(index.Name, out var lost) || !PredatesSnapshot(index.Name)) return null;
+
+        var saved = Snapshot.IndexDetails.GetValueOrDefault(index.Name);
+        if (saved is null) return null;
+
+        var hasSameShards = _site.Indices[index.Name]["index.number_of_shards"] == $"{saved.ShardCount}";
+        return hasSameShards ? new(index.Name, saved.ShardCount, lost) : null;
+    }
+
+    private void RequireNoObstacles()
+    {
+        List<Problem> obstacles =
+        [
+            .. ContentProblems(),
+            .. RefillProblems(),
+            .. VersionProblems(),
+            .. NameProblems(),
+            .. RoomProblems(),
+        ];
+        if (obstacles.Count == 0) return;
+
+        var lines = string.Concat(obstacles.Select(obstacle => $"{Environment.NewLine}  {obstacle.What}"));
+        var remedies = obstacles.Select(obstacle => obstacle.Remedy).DistinctBy(remedy => remedy.ToString());
+        throw new StageException(
+            $"Snapshot {Snapshot.Snapshot} cannot be restored, and nothing was changed:{lines}", Remedy.Join(remedies));
+    }
+
+    private IEnumerable<Problem> ContentProblems()
+    {
+        Remedy chooseAnother =
+            $"choose another snapshot with --restore-snapshot, or other names: {Advice.Docs("restore")}";
+        if (Snapshot.State is not ("SUCCESS" or "PARTIAL"))
+            yield return new($"its state is {Snapshot.State}", chooseAnother);
+
+        foreach (var feature in Snapshot.FeatureStates)
+        {
+            var asked = feature.Indices.Intersect(Request.Indices).ToList();
+            if (asked.Count == 0) continue;
+
+            yield return new(
+                $"{Listed(asked)} comes only with the feature {feature.FeatureName}",
+                Advice.To("RestoreData").With("--restore-features", feature.FeatureName));
+        }
+
+        foreach (var absent in Absent(Snapshot, Request)) yield return new(absent, chooseAnother);
+    }
+
+    private IEnumerable<Problem> RefillProblems()
+    {
+        foreach (var index in Refilled)
+        {
+            var settings = _site.Indices[index.Name];
+            foreach (var setting in Hindrances.Where(name => settings[name] is not (null or "false" or "_none")))
+                yield return new(
+                    $"{index.Name} has the setting {setting}, so documents cannot be copied into it unchanged",
+                    $"set it to null for now, or restore beside it: {Advice.Docs("red")}");
+        }
+    }
+
+    private IEnumerable<Problem> VersionProblems()
+    {
+        var version = ElasticsearchVersion.Parse(Snapshot.Version);
+        var isTooNew = version > _site.Oldest;
+        var isTooOld = version.IsKnown && version.Major < _site.Oldest.Major - 1;
+        if (isTooNew || isTooOld)
+            yield return new(
+                $"Elasticsearch {Snapshot.Version} took it, and this cluster has nodes of {_site.Oldest}",
+                $"restore it into a cluster of {version} or later, up to {version.Major + 1}.x");
+    }
+
+    private IEnumerable<Problem> NameProblems()
+    {
+        // Elasticsearch itself would overwrite a closed index, and a data stream's list of indices.
+        var taken = Pending
+            .Select(index => Request.Prefix + NameOf(index))
+            .Concat(Pending.Select(index => index.As))
+            .Where(_site.Names.Contains)
+            .Except(Damaged.Select(index => index.Name))
+            .ToList();
+        if (taken.Count > 0)
+        {
+            yield return new(
+                $"a restore overwrites nothing, and these exist: {Listed(taken)}",
+                $"restore under new names: {Advice.Again.With("--restore-prefix", $"restored-{Request.Prefix}")}");
+            yield break;
+        }
+
+        var hasBegun = Pending.Count != Indices.Count;
+        if (!Request.IsWholeCluster || hasBegun) yield break;
+
+        var present = _site.Names.Where(IsUserData).Order().ToList();
+        if (present.Count > 0)
+            yield return new(
+                $"a whole cluster is restored only into an empty one, and this one has {Listed(present)}",
+                $"restore only the data: {Advice.Again.With("--restore-indices", "*")}");
+    }
+
+    private IEnumerable<Problem> RoomProblems()
+    {
+        Remedy remedy = $"add nodes or larger volumes and {Advice.Deploy}, or choose less with --restore-indices";
+        return _site.Lacks(Snapshot, Pending).Select(lack => new Problem(lack, remedy));
+    }
+}

@@ -1,0 +1,242 @@
+using Quorum.Foundation;
+using Quorum.Settings;
+
+namespace Quorum.Input.Settings;
+
+/// <summary>Gives each word of the command line a meaning, or refuses it. No word is dropped.</summary>
+internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> arguments, List<InputProblem> problems)
+{
+    /// <summary>People choose these values freely, so one may look like a target. <c>test</c> is common.</summary>
+    private static readonly string[] FreelyNamed = [BuildShape.Profile, "ClusterName", "RepositoryName"];
+
+    private readonly Queue<string> _rest = new(arguments);
+    private readonly List<string> _targets = [];
+    private readonly List<GivenValue> _values = [];
+
+    /// <inheritdoc cref="BuildInput.WantsAllHelp"/>
+    public bool WantsAllHelp { get; private set; }
+
+    /// <summary>The next word, unless it is an option.</summary>
+    private string? NextWord
+    {
+        get
+        {
+            if (!_rest.TryPeek(out var next)) return null;
+
+            var word = TypedText.Trim(next);
+            return IsOption(word) ? null : word;
+        }
+    }
+
+    /// <summary>The parameter whose value the last target still waits for.</summary>
+    private BuildParameter? Awaited
+    {
+        get
+        {
+            if (_targets.Count == 0) return null;
+
+            var given = _values.Select(value => value.Parameter);
+            return build.Parameters.Except(given).FirstOrDefault(parameter => parameter.Follows == _targets[^1]);
+        }
+    }
+
+    /// <returns>The values as they were written. The targets are the value of the parameter <c>Target</c>.</returns>
+    public IReadOnlyList<GivenValue> Read()
+    {
+        while (_rest.TryDequeue(out var next)) ReadWord(TypedText.Trim(next));
+
+        SettleTargets();
+        return _values;
+    }
+
+    // A negative number is a value: -x is an option, and -1 is not.
+    private static bool IsOption(string word)
+    {
+        var startsWithDash = word.Length > 0 && TypedText.IsDash(word[0]);
+        var digitFollows = word.Length > 1 && char.IsAsciiDigit(word[1]);
+        return startsWithDash && !digitFollows;
+    }
+
+    private bool IsTarget(string word) =>
+        word.Split('+').All(name => !IsOption(name) && build.FindTarget(name) is not null);
+
+    private bool IsExactTarget(string word) => word.Split('+').All(build.Targets.Contains);
+
+    private void ReadWord(string word)
+    {
+        if (IsOption(word)) ReadOption(word is "-h" or "-?" ? "--help" : word);
+        else if (Awaited is { } parameter) _values.Add(new(parameter, [word], InputPlace.CommandLine));
+        else ReadTarget(word);
+    }
+
+    /// <summary>Makes the bare targets the value of <c>--target</c>, unless that option was given too.</summary>
+    private void SettleTargets()
+    {
+        var named = _values.Find(value => value.Parameter.Name == BuildShape.Target);
+        if (named is not null)
+        {
+            var other = _targets.Except(named.Normalized(build).Items).FirstOrDefault();
+            if (other is not null) Refuse(other, "put all targets after --target, or all without it");
+        }
+        else if (_targets.Count > 0)
+        {
+            _values.Add(new(build.FindParameter(BuildShape.Target)!, _targets, InputPlace.CommandLine));
+        }
+        else
+        {
+            RefuseSwallowedTargets();
+        }
+    }
+
+    private void ReadTarget(string word)
+    {
+        if (!IsTarget(word))
+        {
+            var followsSecret = _values.Count > 0 && _values[^1].Parameter.IsSecret;
+            Refuse(followsSecret ? InputProblem.Secret : word, build.NoTarget(word));
+            return;
+        }
+
+        if (_targets.Count > 0 && _values.Count > 0 && !IsExactTarget(word))
+        {
+            Refuse(
+                word, "a second target, or the rest of a value? Put targets first, and a value with spaces in quotes");
+            return;
+        }
+
+        _targets.AddRange(word.Split('+').Select(name => build.FindTarget(name)!));
+    }
+
+    private void ReadOption(string option)
+    {
+        var parameter = build.FindParameter(option);
+        if (parameter is null)
+        {
+            RefuseUnknown(option);
+            while (NextWord is { } word && !IsTarget(word)) _rest.Dequeue();
+            return;
+        }
+
+        if (parameter.Name == BuildShape.Help && "all".Equals(NextWord, StringComparison.OrdinalIgnoreCase))
+        {
+            _rest.Dequeue();
+            WantsAllHelp = true;
+        }
+
+        var words = TakeWords(parameter);
+        AddValue(option, parameter, words);
+    }
+
+    private List<string> TakeWords(BuildParameter parameter)
+    {
+        var words = new List<string>();
+        while (NextWord is { } word && Takes(parameter, word, first: words.Count == 0)) words.Add(_rest.Dequeue());
+
+        if (words.Count == 0 && parameter.Kind == ParameterKind.Switch) words.Add("true");
+        return words;
+    }
+
+    private void AddValue(string option, BuildParameter parameter, List<string> words)
+    {
+        if (_values.Exists(value => value.Parameter == parameter))
+        {
+            Refuse(option, "give it only once");
+            return;
+        }
+
+        // --skip without a value leaves out all dependencies.
+        if (words.Count == 0 && parameter.Name != BuildShape.Skip)
+        {
+            Refuse(option, $"expected a value after it: {option} VALUE");
+            return;
+        }
+
+        if (words.Find(HidesWord) is { } joined)
+        {
+            const string right = "a pasted space joins two arguments; type it again";
+            problems.Add(parameter.Problem(joined, right, InputPlace.CommandLine));
+            return;
+        }
+
+        _values.Add(new(parameter, words, InputPlace.CommandLine));
+    }
+
+    private bool Takes(BuildParameter parameter, string word, bool first) => parameter.Kind switch
+    {
+        ParameterKind.Switch => first && IsValueOfSwitch(word),
+        ParameterKind.Text or ParameterKind.Json => first,
+        _ => first || parameter.Name is BuildShape.Target or BuildShape.Skip || ContinuesList(word),
+    };
+
+    private bool IsValueOfSwitch(string word) =>
+        TypedText.Truth(word) is not null || (!IsTarget(word) && Awaited is null);
+
+    private bool ContinuesList(string word)
+    {
+        // A target ends a list only if it is spelled as in --help: "Bench --bench-points roll deploy" must not deploy.
+        if (IsExactTarget(word)) return false;
+
+        return IsTarget(word) || build.FindParameter(word)?.Kind != ParameterKind.Switch;
+    }
+
+    /// <summary>
+    /// A shell does not split at a non-breaking space, so an option or a target behind one ends up in the value.
+    /// </summary>
+    private bool HidesWord(string value)
+    {
+        char[] pastedSpaces = ['\u00a0', .. value.Where(ch => char.IsWhiteSpace(ch) && !char.IsAscii(ch))];
+        var laterWords = TypedText.Trim(value).Split(pastedSpaces).Skip(1);
+        return laterWords.Any(word => IsOption(word) || IsExactTarget(word));
+    }
+
+    /// <summary><c>--since $FILE Plan</c> with an empty variable must not run the default target.</summary>
+    private void RefuseSwallowedTargets()
+    {
+        foreach (var value in _values)
+        {
+            var parameter = value.Parameter;
+            if (parameter.Kind == ParameterKind.Switch || parameter.Name == BuildShape.Skip) continue;
+
+            foreach (var word in value.Items.Select(TypedText.Trim))
+            {
+                var mayBeTarget = FreelyNamed.Contains(parameter.Name) ? IsExactTarget(word) : IsTarget(word);
+                if (!mayBeTarget) continue;
+
+                var right = $"a target, or the value of {parameter.Option}? Put the target first";
+                problems.Add(parameter.Problem(word, right, value.Place));
+            }
+        }
+    }
+
+    private void RefuseUnknown(string option)
+    {
+        var parts = option.Split(['=', ':'], 2);
+        var name = string.Concat(parts[0].Where(ch => !TypedText.IsDash(ch)));
+        var parameter = build.FindParameter(name);
+
+        var holdsSecret = parts.Length > 1 && (parameter?.IsSecret ?? SecretVariables.IsSecret(name));
+        if (holdsSecret)
+        {
+            option = $"{parts[0]}={InputProblem.Secret}";
+            parts[1] = "VALUE";
+        }
+
+        if (parameter is null)
+        {
+            var near = build.NearestParameter(name);
+            var hint = near is null ? "" : $"did you mean --{InputProblem.Kebab(near)}? ";
+            Refuse(option, $"no parameter of this build; {hint}{Advice.Help} lists them");
+        }
+        else if (parts[0].All(char.IsAscii))
+        {
+            Refuse(option, $"expected a space between name and value: {string.Join(' ', parts)}");
+        }
+        else
+        {
+            Refuse(option, $"this has a typographic dash; type plain hyphens: {parameter.Option}");
+        }
+    }
+
+    private void Refuse(string word, string right) =>
+        problems.Add(new("Argument", word, right) { Place = InputPlace.CommandLine });
+}

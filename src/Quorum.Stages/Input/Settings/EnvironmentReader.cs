@@ -1,0 +1,72 @@
+using Quorum.Foundation;
+using Quorum.Settings;
+
+namespace Quorum.Input.Settings;
+
+/// <summary>Finds a parameter's value among the environment variables, most of which are for other programs.</summary>
+internal sealed class EnvironmentReader(BuildShape build, InputSources sources, List<InputProblem> problems)
+{
+    private const string Prefix = "nuke";
+
+    /// <summary>
+    /// Shells and other tools export these names too, so a wrong value is ignored. <c>Profile</c> is not listed,
+    /// because ignoring it would send the run to another cluster.
+    /// </summary>
+    private static readonly string[] SharedNames =
+    [
+        "Continue", "Help", "Host", "Json", "Partition", "Plan",
+        "Root", "Skip", "Strict", "Target", "Verbosity", "Watch",
+    ];
+
+    private readonly ILookup<string, string> _names =
+        sources.Variables.Keys.Order(StringComparer.Ordinal).ToLookup(Letters);
+
+    /// <summary>Returns the variables that belong to no parameter.</summary>
+    public Dictionary<string, string> Others()
+    {
+        var taken = build.Parameters.SelectMany(each => NamesOf(each, "").Concat(NamesOf(each, Prefix)));
+        return sources.Variables.ExceptBy(taken, variable => variable.Key).ToDictionary();
+    }
+
+    /// <summary>Reads <c>DryRun</c> from <c>NUKE_DRY_RUN</c> or <c>DRY_RUN</c>. An empty variable is not set.</summary>
+    public GivenValue? Read(BuildParameter parameter)
+    {
+        var values = ValuesOf(parameter, Prefix).ToList();
+        if (values.Count == 0 || !parameter.OfEngine)
+            values.AddRange(ValuesOf(parameter, "").Where(value => !IsForeign(value)));
+        if (values.Count == 0) return null;
+
+        var first = values[0];
+        foreach (var other in values.Where(value => value.Text != first.Text))
+        {
+            var right = $"the {first.Place} has another value; unset one of them";
+            problems.Add(parameter.Problem(other.Text, right, other.Place));
+        }
+
+        return first;
+    }
+
+    private IEnumerable<GivenValue> ValuesOf(BuildParameter parameter, string prefix) =>
+        from name in NamesOf(parameter, prefix)
+        let text = sources.Variables[name]
+        where TypedText.Trim(text).Length > 0
+        select new GivenValue(parameter, [text], new($"environment variable {name}")).Normalized(build);
+
+    private IEnumerable<string> NamesOf(BuildParameter parameter, string prefix) =>
+        _names[prefix + Letters(parameter.Name)];
+
+    /// <summary>
+    /// Says whether a variable is meant for another program, as <c>TARGET=x86_64</c> is for a compiler. The typo
+    /// <c>TARGET=Stauts</c> is meant for this build, and must not run the default target.
+    /// </summary>
+    private bool IsForeign(GivenValue value) => value.Parameter.Name switch
+    {
+        BuildShape.Root => !sources.IsRoot(value.Text),
+        BuildShape.Target or BuildShape.Skip => !value.Items.Any(ResemblesTarget),
+        var name => SharedNames.Contains(name) && value.Problems(build).Any(),
+    };
+
+    private bool ResemblesTarget(string word) => TypedText.Closest(word, build.Targets).Length > 0;
+
+    private static string Letters(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToLowerInvariant();
+}

@@ -1,0 +1,119 @@
+using Quorum.Foundation;
+using Quorum.Input.Settings;
+
+namespace Quorum.Settings;
+
+/// <summary>
+/// Reads the command line, the environment and the parameters files, in this order of precedence. The build engine
+/// only gets the result, because its own reader drops what it does not understand and runs anyway.
+/// </summary>
+public static class InputReader
+{
+    public static BuildInput Read(BuildShape build, InputSources sources)
+    {
+        var problems = new List<InputProblem>();
+        var values = new List<GivenValue>();
+
+        var commandLine = new CommandLineReader(build, sources.Arguments, problems);
+        foreach (var value in commandLine.Read()) Take(value);
+
+        var environment = new EnvironmentReader(build, sources, problems);
+        foreach (var parameter in build.Parameters.Where(IsOpen))
+        {
+            if (environment.Read(parameter) is { } value) Take(value);
+        }
+
+        var root = RootOf(Given(BuildShape.Root), sources, problems);
+        var files = root is null ? [] : FilesOf(root, Given(BuildShape.Profile), sources, problems);
+        foreach (var value in files.SelectMany(file => file.Read(build, problems)))
+        {
+            if (IsOpen(value.Parameter)) TakeFromFile(value);
+        }
+
+        return new(root ?? sources.WorkingFolder, values, environment.Others(), problems)
+        {
+            WantsAllHelp = commandLine.WantsAllHelp,
+        };
+
+        GivenValue? Given(string name) => values.Find(value => value.Parameter.Name == name);
+
+        // A value that a stronger source overrides does no harm, so it is not checked.
+        bool IsOpen(BuildParameter parameter) =>
+            parameter.Kind == ParameterKind.Pairs || !values.Exists(value => value.Parameter == parameter);
+
+        void TakeFromFile(GivenValue value)
+        {
+            var parameter = value.Parameter;
+            if (parameter.Name is not (BuildShape.Profile or BuildShape.Root))
+            {
+                Take(value);
+            }
+            else if (value.Items.Count > 0)
+            {
+                var right = $"has no effect in a file; use {parameter.Option}";
+                problems.Add(parameter.Problem(value.Text, right, value.Place));
+            }
+        }
+
+        void Take(GivenValue value)
+        {
+            var normalized = value.Normalized(build);
+            values.Add(normalized);
+            problems.AddRange(normalized.Problems(build));
+        }
+    }
+
+    private static string? RootOf(GivenValue? given, InputSources sources, List<InputProblem> problems)
+    {
+        const string right = "expected a repository with a .nuke folder";
+        if (given is not null)
+        {
+            if (sources.IsRoot(given.Text))
+                return Path.TrimEndingDirectorySeparator(Path.GetFullPath(given.Text, sources.WorkingFolder));
+
+            problems.Add(given.Parameter.Problem(given.Text, right, given.Place));
+            return null;
+        }
+
+        for (var folder = sources.WorkingFolder; folder is not null; folder = Path.GetDirectoryName(folder))
+        {
+            if (sources.IsRoot(folder)) return folder;
+        }
+
+        problems.Add(new(BuildShape.Root, sources.WorkingFolder, $"{right}; name it with --root")
+        {
+            Place = new("working folder"),
+        });
+        return null;
+    }
+
+    /// <returns>The last profile's file first, the common one last.</returns>
+    private static List<ParameterFile> FilesOf(
+        string root, GivenValue? profiles, InputSources sources, List<InputProblem> problems)
+    {
+        var files = new List<ParameterFile>();
+        foreach (var profile in (profiles?.Items ?? []).Reverse().Append(null))
+        {
+            var name = profile is null ? ParameterFile.Common : ParameterFile.NameOf(profile);
+            try
+            {
+                var text = sources.ReadFile(Path.Combine(root, name));
+                if (text is not null)
+                {
+                    files.Add(new(name, text));
+                }
+                else if (profile is not null && ParameterFile.For(profile) != ParameterFile.Common)
+                {
+                    var right = $"no such profile: {name} does not exist";
+                    problems.Add(profiles!.Parameter.Problem(profile, right, profiles.Place));
+                }
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                problems.Add(new(name, "(unreadable)", error.Message));
+            }
+        }
+
+        return files;
+    }
+}

@@ -1,0 +1,197 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Config;
+using Quorum.Input.Settings;
+
+namespace Quorum.Settings;
+
+/// <summary>
+/// The JSON schema of the parameters files. It keeps the layout of Nuke 8, in which shell completion looks for names.
+/// </summary>
+public static partial class ParameterSchema
+{
+    public const string FileName = ".nuke/build.schema.json";
+
+    /// <summary>Writes the file when it is missing or differs.</summary>
+    public static void Update(string root, string schema)
+    {
+        var file = Path.Combine(root, FileName);
+        try
+        {
+            var isCurrent = File.Exists(file) && File.ReadAllText(file).ReplaceLineEndings("\n") == schema;
+            if (!isCurrent) File.WriteAllText(file, schema);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // No run depends on the file, and the next one tries again.
+        }
+    }
+
+    /// <param name="rules">What <c>SkipRules</c> may name.</param>
+    internal static string Of(BuildShape build, IReadOnlyList<string> rules)
+    {
+        var listed = new JsonObject();
+        var unlisted = new JsonObject { [@"^\$schema$"] = true };
+        foreach (var parameter in build.Parameters.OrderBy(parameter => parameter.Name, StringComparer.Ordinal))
+        {
+            if (parameter.IsListed) listed[parameter.Name] = Describe(parameter, build, rules);
+            else unlisted[$"^{Regex.Escape(parameter.Name)}$"] = true;
+        }
+
+        var file = new JsonObject
+        {
+            ["type"] = "object",
+            ["additionalProperties"] = false,
+            ["patternProperties"] = unlisted,
+            ["properties"] = listed,
+        };
+        var schema = new JsonObject
+        {
+            ["$schema"] = "http://json-schema.org/draft-07/schema#",
+            ["$ref"] = "#/definitions/build",
+            ["title"] = "Parameters of this build. Each run keeps this file up to date.",
+            ["allowComments"] = true,
+            ["allowTrailingCommas"] = true,
+            ["definitions"] = new JsonObject { ["build"] = file },
+        };
+
+        var json = schema.ToJsonString(JsonFormats.Readable);
+        return OneLineList().Replace(json, OnOneLine) + "\n";
+    }
+
+    private static string OnOneLine(Match list) =>
+        string.Join(' ', list.Value.Split('\n', StringSplitOptions.TrimEntries));
+
+    private static JsonObject Describe(BuildParameter parameter, BuildShape build, IReadOnlyList<string> rules)
+    {
+        var form = Setting.All.FirstOrDefault(setting => setting.Parameter == parameter.Name)?.Form ?? parameter.Form;
+        var schema = parameter switch
+        {
+            // Nuke's own schema marks a secret with a default.
+            { IsSecret: true } =>
+                new() { ["type"] = Array("string", "array", "null"), ["default"] = "Enter it with nuke :secrets" },
+            { Name: BuildShape.Target or BuildShape.Skip } => Names([.. build.Targets.Order(StringComparer.Ordinal)]),
+            { Name: nameof(QuorumSettings.SkipRules) } => Names(rules),
+            { Name: InfraOptions.Parameter } => Options(),
+            { Name: nameof(QuorumSettings.NodeGroups) } => Groups(),
+            { Kind: ParameterKind.Names } => Names(form.Choices),
+            { Kind: ParameterKind.Array } => new()
+            {
+                ["items"] = Value(parameter.Name, form),
+                ["type"] = Array("array", "string", "number", "null"),
+            },
+            _ => Value(parameter.Name, form),
+        };
+
+        if (parameter.Description is { } description) schema["description"] = description;
+        return schema;
+    }
+
+    private static JsonObject Options()
+    {
+        var keys = new JsonObject();
+        foreach (var key in InfraOptions.Keys) keys[key] = Value(key, InfraOptions.FormOf(key)!);
+
+        return new()
+        {
+            ["type"] = Array("object", "array", "string", "null"),
+            ["additionalProperties"] = false,
+            ["properties"] = keys,
+        };
+    }
+
+    private static JsonObject Groups()
+    {
+        var keys = new JsonObject();
+        foreach (var key in NodeGroup.Keys)
+        {
+            keys[key.Name] = key.Name switch
+            {
+                nameof(NodeGroup.Roles) => Names([.. NodeRole.All, SlotSpec.CoordinatingOnly]),
+                nameof(NodeGroup.Heap) => Matching(Whole(NodeGroup.HeapPattern), "string", "null"),
+                nameof(NodeGroup.Attributes) => new() { ["type"] = Array("object", "null") },
+                nameof(NodeGroup.LoadBalancer) => Matching(AnyCase("true|false"), "boolean", "string", "null"),
+                _ => Value(key.Name, ValueForm.Of(key)),
+            };
+        }
+
+        var group = new JsonObject { ["type"] = "object", ["additionalProperties"] = false, ["properties"] = keys };
+        return new()
+        {
+            ["type"] = Array("object", "string", "null"),
+            ["additionalProperties"] = false,
+            ["patternProperties"] = new JsonObject { [$"^{NodeGroup.NamePattern}$"] = group },
+        };
+    }
+
+    // Completion in bash takes the first list below "Skip" for the targets.
+    private static JsonObject Names(IReadOnlyList<string>? choices)
+    {
+        if (choices is null) return new() { ["type"] = Array("array", "string", "null") };
+
+        return new()
+        {
+            ["items"] = new JsonObject { ["enum"] = Array(choices) },
+            ["type"] = Array("array", "string", "null"),
+            ["examples"] = Array(choices),
+        };
+    }
+
+    private static JsonObject Value(string name, ValueForm form)
+    {
+        if (form.IsList) return Names(form.Choices);
+        if (form.Choices is { } choices) return Choice(choices, form.Type);
+        if (form.Range is { } range) return Between(range.Min, range.Max);
+
+        if (form.Type == typeof(int) || form.Type == typeof(long))
+            return Matching(Whole("-?[0-9]+"), "integer", "string", "null");
+
+        if (form.Type == typeof(bool))
+            return Matching(AnyCase("true|false|yes|no|on|off|1|0"), "boolean", "string", "integer", "null");
+
+        if (name.EndsWith(nameof(InfraConfig.InstanceType), StringComparison.Ordinal))
+            return new() { ["type"] = Array("string", "null"), ["examples"] = Array(InstanceTypes.Names) };
+
+        return new() { ["type"] = Array("string", "number", "null") };
+    }
+
+    private static JsonObject Between(int min, int max) => new()
+    {
+        ["type"] = Array("integer", "string", "null"),
+        ["minimum"] = min,
+        ["maximum"] = max,
+        ["pattern"] = Whole("[0-9]+"),
+    };
+
+    /// <summary>
+    /// Describes a choice in two ways. An editor offers the list. The pattern accepts the other spellings that the
+    /// build reads: a number as text, and an enum in any case.
+    /// </summary>
+    private static JsonObject Choice(IReadOnlyList<string> choices, Type type)
+    {
+        var values = choices.Select(choice => type == typeof(int) ? JsonNode.Parse(choice) : (JsonNode)choice);
+        var offered = new JsonObject { ["enum"] = new JsonArray([.. values]) };
+
+        var any = string.Join('|', choices.Select(Regex.Escape));
+        var pattern = type == typeof(string) ? Whole(any) : AnyCase(any);
+        return new() { ["anyOf"] = new JsonArray(offered, Matching(pattern, "string", "null")) };
+    }
+
+    private static JsonObject Matching(string pattern, params IEnumerable<string> types) =>
+        new() { ["type"] = Array(types), ["pattern"] = pattern };
+
+    private static string Whole(string pattern) => $@"^\s*({pattern})\s*$";
+
+    // A pattern in a schema has no flag that ignores case.
+    private static string AnyCase(string words) => Whole(string.Concat(words.Select(BothCases)));
+
+    private static string BothCases(char ch) =>
+        char.IsLetter(ch) ? $"[{char.ToUpperInvariant(ch)}{char.ToLowerInvariant(ch)}]" : $"{ch}";
+
+    private static JsonArray Array(params IEnumerable<string> words) => new([.. words.Select(word => (JsonNode)word)]);
+
+    [GeneratedRegex("""\"(type|examples)": \[[^\]]*\]""")]
+    private static partial Regex OneLineList();
+}

@@ -1,0 +1,61 @@
+using System.ComponentModel.DataAnnotations;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Settings;
+
+namespace Quorum.Input.Settings;
+
+/// <summary>
+/// Fills a property of <see cref="QuorumSettings"/> from the parameter of the same name, or from the named one.
+/// </summary>
+/// <param name="carry">Whether the commands that a run suggests repeat the parameter.</param>
+[AttributeUsage(AttributeTargets.Property)]
+internal sealed class SettingAttribute(Carry carry, string? parameter = null) : Attribute
+{
+    public Carry Carry { get; } = carry;
+
+    public string? Parameter { get; } = parameter;
+}
+
+/// <summary>A parameter and the property that it fills.</summary>
+internal sealed record Setting(string Parameter, PropertyInfo Property, Carry Carry)
+{
+    public static IReadOnlyList<Setting> All { get; } =
+    [
+        .. from property in typeof(QuorumSettings).GetProperties()
+           from attribute in property.GetCustomAttributes<SettingAttribute>()
+           select new Setting(attribute.Parameter ?? property.Name, property, attribute.Carry),
+    ];
+
+    /// <summary>
+    /// The options of all settings, as they are typed. <c>--infra-options</c> is part of the address, because it names
+    /// the state backend and so the cluster.
+    /// </summary>
+    public static IReadOnlyList<(string Name, Carry Carry)> Options { get; } =
+    [
+        .. All.Select(setting => ($"--{InputProblem.Kebab(setting.Parameter)}", setting.Carry)),
+        ($"--{InputProblem.Kebab(InfraOptions.Parameter)}", Carry.Address),
+    ];
+
+    /// <summary>Describes a run that was started with these words.</summary>
+    public static Invocation Run(string profile, IReadOnlyList<string> typed)
+    {
+        var switches = All.Zip(Options)
+            .Where(each => each.First.Form.Type == typeof(bool))
+            .Select(each => each.Second.Name);
+        return new(profile, typed, Options) { Switches = [.. switches] };
+    }
+
+    /// <summary>The infrastructure's key for this setting. It is null unless that key holds and checks it.</summary>
+    public InfraConfigKey? Key { get; } =
+        InfraConfigKeys.All.FirstOrDefault(key => key.Property.Name == Property.Name || key.Property.Name == Parameter);
+
+    public bool IsRequired =>
+        Property.IsDefined(typeof(RequiredMemberAttribute)) || Property.IsDefined(typeof(RequiredAttribute));
+
+    public ValueForm Form => ValueForm.Of(Key?.Property ?? Property);
+
+    public static Setting? OfKey(string key) => All.FirstOrDefault(setting => setting.Key?.Name == key);
+}

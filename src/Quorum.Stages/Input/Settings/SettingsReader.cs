@@ -1,0 +1,56 @@
+using System.Globalization;
+using Quorum.Foundation;
+using Quorum.Input.Settings;
+
+namespace Quorum.Settings;
+
+/// <summary>Converts the build's parameters from text to settings and reports every wrong value.</summary>
+public static class SettingsReader
+{
+    /// <param name="value">Returns a parameter's text by name; null when it is not set.</param>
+    /// <param name="check">Finds what only others can know to be wrong.</param>
+    /// <exception cref="InputException">At least one value is missing or wrong; the message has a line for each.</exception>
+    public static QuorumSettings Read(
+        string root, string profile, Func<string, string?> value, Func<QuorumSettings, IEnumerable<InputProblem>>? check = null)
+    {
+        var problems = new List<InputProblem>();
+        var settings = Activator.CreateInstance<QuorumSettings>() with
+        {
+            Root = root,
+            Profile = profile,
+            AwsEndpoint = Uri.TryCreate(Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL"), UriKind.Absolute, out var at) ? at : null,
+            KnownVersions = KnownVersionsFile.OrBuiltIn(root),
+        };
+        foreach (var setting in Setting.All)
+        {
+            var (name, text) = (setting.Parameter, value(setting.Parameter) ?? "");
+            if (text.Length == 0 && !setting.IsRequired) continue;
+            var (read, right) = Parse(setting.Form, text);
+            if (read is not null) setting.Property.SetValue(settings, read);
+            if (text.Length == 0 && !setting.Form.Type.IsEnum)
+                problems.Add(new(name, "", $"must be set with --{InputProblem.Kebab(name)} or in {ParameterFile.For(profile)}"));
+            else if (read is null) problems.Add(new(name, text, $"expected {right}"));
+        }
+
+        settings = InfraOptions.Apply(settings, value(InfraOptions.Parameter), problems);
+        // A value is reported once: an unreadable one not again as out of range. InfraOptions and NodeGroups hold many values.
+        foreach (var problem in SettingsValidator.Problems(settings))
+            if (problem.Parameter is InfraOptions.Parameter or nameof(settings.NodeGroups)
+                || problems.All(told => told.Parameter != problem.Parameter))
+                problems.Add(problem);
+        problems.AddRange(check?.Invoke(settings) ?? []);
+        return problems.Count == 0 ? settings : throw new InputException(problems);
+    }
+
+    /// <returns>The value, or null and what a readable text looks like.</returns>
+    private static (object? Value, string Right) Parse(ValueForm form, string text) => form.Type switch
+    {
+        var type when type == typeof(int) =>
+            (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var whole) ? whole : null, "a whole number in digits"),
+        var type when type == typeof(bool) => (bool.TryParse(text, out var flag) ? flag : null, "true or false"),
+        { IsEnum: true } type => (
+            form.Choices!.Contains(text, StringComparer.OrdinalIgnoreCase) ? Enum.Parse(type, text, ignoreCase: true) : null,
+            string.Join(" or ", form.Choices!)),
+        _ => (form.IsList ? TypedText.Items(text) : text, "text"),
+    };
+}

@@ -1,0 +1,132 @@
+using System.Text.RegularExpressions;
+using Amazon;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Config;
+using Quorum.Settings;
+
+namespace Quorum.Input.Settings;
+
+/// <summary>The rules that only the pipeline has. Those of the infrastructure stand in <see cref="InfraConfigValidator"/>.</summary>
+internal static class SettingsValidator
+{
+    private const string LocalAccount = "000000000000";
+
+    private const string Version = @"^[1-9][0-9]?(\.(0|[1-9][0-9]{0,2})){2}\z";
+
+    private const string RepositoryUri =
+        @"^(https?://)?([0-9]+\.dkr[.-]ecr[^/]*|public\.ecr\.aws/[^/]+|127\.0\.0\.1:[0-9]+)(/(?<name>[a-z0-9._/-]+))?";
+
+    /// <returns>Of several problems of one parameter, the most helpful comes first.</returns>
+    public static IEnumerable<InputProblem> Problems(QuorumSettings settings) => new[] { Repository(settings), Zones(settings) }
+        .Concat(settings.Infra.Validate().Select(problem => ByParameter(problem, settings)))
+        .Concat(Setting.All.Where(setting => setting.Key is null).Select(setting => Declared(setting, settings)))
+        .Concat([Region(settings), Account(settings), Security(settings), .. Image(settings), Architecture(settings), .. Roles(settings)])
+        .OfType<InputProblem>();
+
+    private static InputProblem ByParameter(ConfigProblem problem, QuorumSettings settings) => Setting.OfKey(problem.Key) is { } setting
+        ? new(setting.Parameter, problem.Value, problem.Right) { Instead = setting.Form.Clamped(setting.Property.GetValue(settings)) }
+        : new(InfraOptions.Parameter, $"{problem.Key}={problem.Value}", problem.Right);
+
+    private static InputProblem? Declared(Setting setting, QuorumSettings settings) =>
+        (setting.Form, setting.Property.GetValue(settings)) switch
+        {
+            ({ Range: var (min, max) } form, int number) when number < min || number > max =>
+                new(setting.Parameter, $"{number}", $"expected a whole number from {min} to {max}") { Instead = form.Clamped(number) },
+            ({ Choices: { } choices }, (string or int) and var value) when !choices.Contains($"{value}") =>
+                TypedText.OneOf(setting.Parameter, $"{value}", choices),
+            _ => null,
+        };
+
+    private static InputProblem? Zones(QuorumSettings settings)
+    {
+        const int zones = InfraConfigValidator.ZoneCount;
+        const string why = "one master-eligible node in each of three zones survives the loss of a zone; fewer cannot, more add none";
+        return settings.ZoneCount == zones
+            ? null
+            : new("ZoneCount", $"{settings.ZoneCount}", $"expected {zones}: {why}") { Instead = $"{zones}" };
+    }
+
+    private static InputProblem? Region(QuorumSettings settings)
+    {
+        var region = settings.Region;
+        // Not EnumerableAllRegions: that also has every name that the SDK was ever asked for.
+        var known = typeof(RegionEndpoint).GetFields().Where(field => field.IsStatic).Select(field => field.GetValue(null))
+            .OfType<RegionEndpoint>().Select(each => each.SystemName).Distinct().ToList();
+        if (known.Contains(region) || region == settings.NewRegion) return null;
+        var hint = TypedText.Nearest(region, known) is { } near ? $"; did you mean {near}?" : ".";
+        return new("DeployRegion", region, $"no known AWS region{hint} For one that AWS has just opened, add --new-region {region}");
+    }
+
+    private static InputProblem? Account(QuorumSettings settings) => settings is { OnThisMachine: false, AccountId: LocalAccount }
+        ? new(
+            "DeployAccount",
+            LocalAccount,
+            $"expected the account to deploy into ({LocalAccount} is the embedded AWS); set it in {ParameterFile.NameOf(settings.Profile)}")
+        : null;
+
+    private static InputProblem? Security(QuorumSettings settings) => settings is { Cloud: CloudKind.Aws, Security: "off" }
+        ? new("ClusterSecurity", "off", "expected on: a cluster on AWS has TLS and passwords")
+        : null;
+
+    // The URI is a valid name too: ECR would make a second repository of it.
+    private static InputProblem? Repository(QuorumSettings settings)
+    {
+        if (Regex.Match(settings.RepositoryName, RepositoryUri) is not { Success: true } uri) return null;
+        var name = uri.Groups["name"] is { Success: true } found ? found.Value : null;
+        return new("RepositoryName", settings.RepositoryName, "expected the repository's name without the registry's address")
+        {
+            Instead = name,
+        };
+    }
+
+    private static IEnumerable<InputProblem> Image(QuorumSettings settings)
+    {
+        var (image, version) = (settings.BaseImage, settings.ElasticsearchVersion);
+        var isVersion = Regex.IsMatch(version, Version);
+        if (!isVersion) yield return new("ElasticsearchVersion", version, "expected major.minor.patch without leading zeros, e.g. 8.19.26");
+        // An image that follows the version is wrong only when the version is.
+        if (image == QuorumSettings.OfficialImages + version) yield break;
+        var colon = image.LastIndexOf(':');
+        var tag = colon > image.LastIndexOf('/') ? image[(colon + 1)..] : "";
+        if (image.Contains('@') || tag.Length == 0)
+            yield return new(
+                "BaseImage", image, "expected repository:tag without a digest (the digest is kept in images/elasticsearch/base.lock.json)");
+        else if (isVersion && tag != version)
+            yield return new(
+                "BaseImage", image, $"expected the tag {version}, like ElasticsearchVersion; or leave it out, for Elastic's own image");
+    }
+
+    // A Graviton instance cannot run an amd64 image: ECS would place the task and the container would die with "exec format error".
+    private static InputProblem? Architecture(QuorumSettings settings)
+    {
+        // On the embedded AWS every slot runs on this machine's processor, whatever its type.
+        if (settings.Cloud == CloudKind.Local) return null;
+        if (settings.NodeGroups != "") return ArchitectureOfGroups(settings);
+        if (InstanceTypes.Find(settings.InstanceType) is not { } type) return null;
+        var (needed, processors) = type.Arm ? ("linux/arm64", "Graviton (arm64)") : ("linux/amd64", "x86-64");
+        return settings.Platforms.Contains(needed) ? null : new(
+            "ImagePlatform",
+            settings.Platform,
+            $"expected {needed}, alone or in linux/amd64+linux/arm64, "
+                + $"because SlotInstanceType {settings.InstanceType} has {processors} processors");
+    }
+
+    private static InputProblem? ArchitectureOfGroups(QuorumSettings settings)
+    {
+        var needed = settings.Infra.Slots.ToLookup(slot => QuorumSettings.PlatformOf(slot.InstanceType));
+        var missing = needed.FirstOrDefault(slots => !settings.Platforms.Contains(slots.Key))?.First();
+        if (missing is null) return null;
+        var all = string.Join('+', needed.Select(slots => slots.Key).Order(StringComparer.Ordinal));
+        return new("ImagePlatform", settings.Platform, $"expected {all}, because the group {missing.Group} runs on {missing.InstanceType}");
+    }
+
+    private static IEnumerable<InputProblem> Roles(QuorumSettings settings) =>
+        from each in settings.Infra.Groups
+        from role in each.Roles ?? []
+        where System.Version.TryParse(settings.ElasticsearchVersion, out var version) && version < NodeRole.Since(role)
+        select new InputProblem(
+            nameof(settings.NodeGroups),
+            $"{each.Name}.Roles={role}",
+            $"expected a role that Elasticsearch {settings.ElasticsearchVersion} knows; this one needs {NodeRole.Since(role)}");
+}

@@ -1,0 +1,65 @@
+using System.Globalization;
+using Quorum.Foundation;
+using Quorum.Input.Settings;
+
+namespace Quorum.Settings;
+
+/// <summary>Names and values as people type and paste them.</summary>
+public static class TypedText
+{
+    private const int MostTypos = 2;
+
+    /// <summary>Refuses a value that is none of the choices, and suggests one that is a typo or two away.</summary>
+    public static InputProblem OneOf(string parameter, string value, IReadOnlyList<string> choices) =>
+        new(parameter, value, $"expected one of {Words.List(choices)}")
+        {
+            Instead = value.Length == 0 ? null : Nearest(value, choices),
+        };
+
+    /// <summary>Returns the name with the fewest typos, or null when none is close or two are equally close.</summary>
+    internal static string? Nearest(string name, IEnumerable<string> known)
+    {
+        var closest = Closest(name, known);
+        return closest.Length == 1 ? closest[0] : null;
+    }
+
+    internal static string[] Closest(string name, IEnumerable<string> known)
+    {
+        var byTypos = known.GroupBy(each => Distance(Plain(each), Plain(name)));
+        var closest = byTypos.MinBy(names => names.Key);
+        if (closest is null || closest.Key > MostTypos) return [];
+
+        return [.. closest];
+    }
+
+    /// <inheritdoc cref="Invocation.Bare"/>
+    internal static string Plain(string name) => Invocation.Bare(name);
+
+    /// <summary>Trims the spaces, line ends and invisible characters that come along when text is copied.</summary>
+    internal static string Trim(string text) => text.Trim([' ', .. text.Distinct().Where(IsInvisible)]);
+
+    /// <summary>Splits a list of names at plus signs, commas, semicolons and spaces.</summary>
+    internal static string[] Items(string text)
+    {
+        char[] separators = ['+', ',', ';', .. text.Distinct().Where(char.IsWhiteSpace)];
+        return [.. text.Split(separators).Select(Trim).Where(item => item.Length > 0)];
+    }
+
+    /// <returns>Null when the text says neither yes nor no.</returns>
+    internal static bool? Truth(string text) => text.ToLowerInvariant() switch
+    {
+        "true" or "yes" or "on" or "1" => true,
+        "false" or "no" or "off" or "0" => false,
+        _ => null,
+    };
+
+    /// <summary>Matches a hyphen, and what a word processor or a chat program makes of one.</summary>
+    internal static bool IsDash(char ch) =>
+        ch == '\u2212' || char.GetUnicodeCategory(ch) == UnicodeCategory.DashPunctuation;
+
+    private static bool IsInvisible(char ch) =>
+        char.IsWhiteSpace(ch) || char.GetUnicodeCategory(ch) == UnicodeCategory.Format;
+
+    private static int Distance(string a, string b) =>
+        Math.Abs(a.Length - b.Length) > MostTypos ? int.MaxValue : Spelling.Distance(a, b);
+}

@@ -1,0 +1,46 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+
+namespace Quorum.Input.Text;
+
+/// <summary>Collects the errors and warnings of a folder, so that all of them are reported at once.</summary>
+internal sealed partial class Findings(string folder = "images/elasticsearch")
+{
+    private readonly List<string> _refusals = [];
+    private readonly List<string> _warnings = [];
+
+    public IReadOnlyList<string> Warnings => StageException.Few(_warnings);
+
+    /// <param name="line">The line number, counted from 1. Null means the whole file.</param>
+    public void Refuse(string file, int? line, string problem, Remedy remedy) =>
+        _refusals.Add(Text(file, line, problem, remedy));
+
+    /// <param name="finding">A complete text with the file, the line, the problem and the remedy.</param>
+    public void Refuse(string finding) => _refusals.Add($"{folder}/{finding}");
+
+    public void Warn(string file, int? line, string problem, Remedy remedy) =>
+        _warnings.Add(Text(file, line, problem, remedy));
+
+    /// <exception cref="StageException">
+    /// Something was refused. The message lists the warnings too, so that one edit can fix everything.
+    /// </exception>
+    public void Require()
+    {
+        if (_refusals.Count == 0) return;
+
+        var warnings = _warnings.Select(warning => $"warning: {warning}");
+        var message = string.Join(Environment.NewLine, _refusals.Concat(warnings));
+        throw new StageException(message, $"correct {folder} and run again; nothing was built or stopped");
+    }
+
+    public string Place(string file, int? line) => line is null ? $"{folder}/{file}" : $"{folder}/{file} line {line}";
+
+    private string Text(string file, int? line, string problem, Remedy remedy)
+    {
+        var text = $"{Place(file, line)}: {problem} → {remedy}";
+        return Invisible().Replace(text, found => $"<U+{(int)found.Value[0]:X4}>");
+    }
+
+    [GeneratedRegex(@"[\p{C}\p{Z}-[ ]]")]
+    private static partial Regex Invisible();
+}

@@ -1,0 +1,41 @@
+using System.Text;
+
+namespace Quorum.Input.Text;
+
+/// <summary>A configuration file as text. Elasticsearch reads UTF-8 only.</summary>
+/// <param name="Path">The path relative to the image's folder.</param>
+internal sealed record TextFile(string Path, string Text)
+{
+    public const int MaxBytes = 256 << 10;
+
+    public IEnumerable<(int Number, string Text)> Lines => Text.Split('\n').Select((line, index) => (index + 1, line));
+
+    /// <returns>Null when the file is refused.</returns>
+    public static TextFile? Read(string path, byte[] bytes, Findings findings)
+    {
+        if (bytes.Length > MaxBytes)
+        {
+            var tooLarge = $"the file is larger than {MaxBytes >> 10} KiB";
+            findings.Refuse(path, null, tooLarge, "check that it is the file you meant");
+            return null;
+        }
+
+        var wrongEncoding = WrongEncoding(bytes);
+        if (wrongEncoding is { } wrong)
+        {
+            findings.Refuse(path, wrong.Line, wrong.Problem, "save the file as UTF-8");
+            return null;
+        }
+
+        var text = Encoding.UTF8.GetString(WithoutMark(bytes));
+        return new(path, text.Replace("\r\n", "\n").Replace('\r', '\n'));
+    }
+
+    /// <summary>Removes the byte order mark, which Java and the kernel take for a part of the first line.</summary>
+    public static byte[] WithoutMark(byte[] bytes) =>
+        bytes.AsSpan().StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes;
+
+    /// <summary>Returns the first line that is not UTF-8, or null when there is none.</summary>
+    public static (int Line, string Problem)? WrongEncoding(byte[] bytes) =>
+        Utf8Check.Of(new MemoryStream(bytes)).Problem;
+}

@@ -1,0 +1,56 @@
+using System.Buffers;
+using System.Text.Unicode;
+
+namespace Quorum.Input.Text;
+
+/// <summary>Finds where a file is not UTF-8 text. It reads in blocks, so the file can have any size.</summary>
+/// <param name="ZeroLine">The first line with a NUL byte.</param>
+/// <param name="Invalid">The first byte that is not UTF-8.</param>
+internal readonly record struct Utf8Check(int? ZeroLine, (int Line, byte Value)? Invalid)
+{
+    private const int BlockBytes = 4096;
+
+    /// <summary>
+    /// The line and what is wrong on it, or null for valid text. A NUL byte takes precedence, because Windows
+    /// PowerShell's >> appends UTF-16 to a UTF-8 file.
+    /// </summary>
+    public (int Line, string Problem)? Problem
+    {
+        get
+        {
+            if (ZeroLine is { } zeroLine) return (zeroLine, "the text is UTF-16 or binary");
+            if (Invalid is { } invalid) return (invalid.Line, $"byte 0x{invalid.Value:X2} is not UTF-8");
+            return null;
+        }
+    }
+
+    /// <param name="stream">The stream must be seekable.</param>
+    public static Utf8Check Of(Stream stream)
+    {
+        Span<byte> buffer = stackalloc byte[BlockBytes];
+        Span<char> decoded = stackalloc char[BlockBytes];
+        int? zeroLine = null;
+        (int Line, byte Value)? invalid = null;
+        var line = 1;
+        while (true)
+        {
+            var length = stream.ReadAtLeast(buffer, BlockBytes, throwOnEndOfStream: false);
+            if (length == 0) return new(zeroLine, invalid);
+
+            var block = buffer[..length];
+            var zero = block.IndexOf((byte)0);
+            if (zero >= 0) zeroLine ??= line + Breaks(block[..zero]);
+
+            var isLast = length < BlockBytes;
+            var status = Utf8.ToUtf16(
+                block, decoded, out var read, out _, replaceInvalidSequences: false, isFinalBlock: isLast);
+            if (status == OperationStatus.InvalidData) invalid ??= (line + Breaks(block[..read]), block[read]);
+
+            // If the block ends within a character, the next block must begin with that character.
+            if (status == OperationStatus.NeedMoreData) stream.Position -= length - read;
+            line += Breaks(block);
+        }
+    }
+
+    private static int Breaks(ReadOnlySpan<byte> bytes) => bytes.Count((byte)'\n');
+}

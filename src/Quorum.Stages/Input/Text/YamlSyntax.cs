@@ -1,0 +1,92 @@
+using System.Text.RegularExpressions;
+using Quorum.Input.Settings;
+using YamlDotNet.Core;
+
+namespace Quorum.Input.Text;
+
+/// <summary>Makes YamlDotNet accept what Elasticsearch accepts, and finds the line of a syntax error.</summary>
+internal static partial class YamlSyntax
+{
+    public const string Form =
+        "write name: value, with a space after the colon; indent with spaces; put values such as * in quotes";
+
+    /// <returns>A parser that reads to the end without an error; null when the file is refused.</returns>
+    public static Parser? Open(TextFile file, Findings findings)
+    {
+        var firstError = FirstError(file.Text);
+        if (firstError is not { } first) return Parse(file.Text);
+
+        if (first.Problem == JsonText.TooDeep)
+        {
+            findings.Refuse(file.Path, (int)first.Line, first.Problem, "check that it is the file you meant");
+            return null;
+        }
+
+        var indented = IndentEnclosedValues(file.Text);
+        var remainingError = FirstError(indented);
+        if (remainingError is not { } remaining) return Parse(indented);
+
+        var (line, problem) = FirstWrongSpace(file) ?? remaining;
+        findings.Refuse(file.Path, Math.Min((int)line, file.Lines.Count()), $"not valid YAML ({problem})", Form);
+        return null;
+    }
+
+    // Elasticsearch accepts any indentation on the later lines of a value in brackets or quotes. YamlDotNet does not.
+    private static string IndentEnclosedValues(string text) =>
+        EnclosedValue().Replace(text, found => found.Value.Replace("\n", $"\n{found.Groups["indent"]}  "));
+
+    // The parser blames the wrong line for a tab or a non-breaking space, so they are searched for here.
+    private static (long Line, string Problem)? FirstWrongSpace(TextFile file)
+    {
+        foreach (var (number, text) in file.Lines)
+        {
+            if (WrongSpace().IsMatch(text))
+                return (number, "a tab or a non-breaking space stands where a space belongs");
+        }
+
+        return null;
+    }
+
+    private static Parser Parse(string text) => new(new StringReader(text.EndsWith('\n') ? text : text + "\n"));
+
+    /// <summary>
+    /// Returns the first syntax error, or null. It stops as soon as the text is nested too deeply, because the parser
+    /// gets slower with each level.
+    /// </summary>
+    public static (long Line, string Problem)? FirstError(string text)
+    {
+        var parser = Parse(text);
+        try
+        {
+            var depth = 0;
+            while (parser.MoveNext())
+            {
+                // The stream and the document count as two levels.
+                depth += parser.Current!.NestingIncrease;
+                if (depth > JsonText.MaxDepth + 2) return (parser.Current.Start.Line, JsonText.TooDeep);
+            }
+
+            return null;
+        }
+        catch (YamlException error)
+        {
+            return (error.Start.Line, error.Message.TrimEnd('.'));
+        }
+        catch (ArgumentException)
+        {
+            return (parser.Current?.Start.Line ?? 1, @"a \u escape is half a character");
+        }
+        catch (InvalidOperationException)
+        {
+            return (parser.Current?.Start.Line ?? 1, "a bracket may not be closed");
+        }
+    }
+
+    [GeneratedRegex(
+        """^(?<indent> {0,80})[\w.-]+: +([\[{](?>"[^"]*"|'[^']*'|\s#.*|[^][{}])*[]}]|"(\\[\s\S]|[^"\\])*"|'(''|[^'])*')""",
+        RegexOptions.Multiline)]
+    private static partial Regex EnclosedValue();
+
+    [GeneratedRegex(@"^ *\t\s*[^\s#]|^[^#]*:\u00A0")]
+    private static partial Regex WrongSpace();
+}

@@ -1,0 +1,43 @@
+using Quorum.Tests.Images;
+
+namespace Quorum.Tests.Architecture;
+
+/// <summary>A type has the namespace of its folder, unless a release has published it in another one.</summary>
+public sealed class NamespaceTests
+{
+    private const string List = "tests/Quorum.Tests/Architecture/released-namespaces.txt";
+
+    private static readonly string[] Projects =
+        [.. Directory.EnumerateDirectories(Path.Combine(Repository.Root, "src")).Select(folder => Path.GetFileName(folder))];
+
+    private static string[] Listed =>
+        [.. File.ReadLines(Path.Combine(Repository.Root, List)).Where(line => !line.StartsWith('#'))];
+
+    [Fact]
+    public void Types_OutsideTheNamespaceOfTheirFolder_AreExactlyThoseOfTheList()
+    {
+        var misplaced = Projects.SelectMany(Misplaced).ToList();
+
+        Assert.NotEmpty(misplaced);
+        Assert.Empty(misplaced.Where(type => !type.IsPublic).Select(type => type.FullName));
+        Assert.Empty(misplaced.Select(type => type.FullName).Except(Listed));
+        Assert.Empty(Listed.Except(misplaced.Select(type => type.FullName)));
+    }
+
+    /// <summary>So the list can only shrink: a new type cannot be added to it.</summary>
+    [Fact]
+    public void Types_OfTheList_AreAllReleased()
+    {
+        var released = from project in Projects
+                       from line in File.ReadLines(Path.Combine(Repository.Root, "src", project, "PublicAPI.Shipped.txt"))
+                       select line.Split('<')[0];
+
+        Assert.Empty(Listed.Except(released));
+    }
+
+    private static IEnumerable<DeclaredType> Misplaced(string project) =>
+        from type in SourceTree.TypesOf(project)
+        let expected = $"{SourceTree.RootNamespaceOf(project)}.{type.Folder.Replace('/', '.')}".TrimEnd('.')
+        where type.Namespace != expected
+        select type;
+}

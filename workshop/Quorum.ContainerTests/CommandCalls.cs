@@ -1,0 +1,142 @@
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Inspect;
+using Quorum.Commands.Local;
+using Quorum.Commands.Operate;
+using Quorum.Drills;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Registry;
+using Quorum.Settings;
+using Quorum.Smoke;
+using Quorum.Verification;
+
+namespace Quorum.Testing;
+
+/// <summary>Runs commands through the runner, for tests that look at what a command has made.</summary>
+internal static class CommandCalls
+{
+    /// <summary>Runs the stages of Deploy with one runner, as the build does.</summary>
+    public static async Task<RolledCluster> DeployAsync(
+        QuorumSettings settings,
+        IClock clock,
+        Action<StageOutcome> ended,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation = default)
+    {
+        var stages = StagesOfDeploy(settings);
+        var display = new ProgramDisplay(progress) { WhenEnded = ended };
+
+        await using var runner = new CommandRunner(settings, clock, stages, display);
+        foreach (var stage in stages) await runner.RunAsync(stage, cancellation);
+        return runner.Results.Rolled!;
+    }
+
+    public static Command[] StagesOfDeploy(QuorumSettings settings) =>
+    [
+        new LocalUpCommand(),
+        new BuildImageCommand(),
+        new PushToEcrCommand(),
+        new ProvisionInfraCommand(),
+        new RollServiceCommand(),
+        new SmokeTestClusterCommand(settings.Root, Since: null, settings.WriteProbe),
+    ];
+
+    public static Task<StageOutcome> RunOnAsync(
+        this Command command,
+        StageContext context,
+        ProvisionedCluster? cluster = null,
+        IProgress<StageProgress>? progress = null,
+        Action<string>? say = null,
+        CancellationToken cancellation = default) =>
+        Run(context, cluster, progress, say).RunAsync(command, cancellation);
+
+    public static Task<StageOutcome> PreviewOnAsync(this Command command, StageContext context, ProvisionedCluster? cluster = null) =>
+        new SingleRun(context, cluster) { DryRun = true }.RunAsync(command, default);
+
+    /// <summary>Runs a command that rolls the slots as they are.</summary>
+    public static Task<StageRun<RolledCluster>> RollOnAsync(
+        this Command command,
+        StageContext context,
+        ProvisionedCluster cluster,
+        IProgress<StageProgress>? progress = null,
+        CancellationToken cancellation = default) =>
+        Run(context, cluster, progress).RunAsync(command, results => results.Rolled, cancellation);
+
+    public static async Task<StageRun<QuorumSettings>> RunOnAsync(this LocalUpCommand command, QuorumSettings settings)
+    {
+        using var context = new StageContext(settings, SystemClock.Instance);
+        return await Run(context).RunAsync(command, results => results.Settings, default);
+    }
+
+    public static async Task<StageOutcome> RunOnAsync(this LocalDownCommand command, QuorumSettings settings)
+    {
+        using var context = new StageContext(settings, SystemClock.Instance);
+        return await Run(context).RunAsync(command, default);
+    }
+
+    public static Task<StageRun<BuiltImage>> RunOnAsync(
+        this BuildImageCommand command,
+        StageContext context,
+        IProgress<StageProgress>? progress = null,
+        CancellationToken cancellation = default) =>
+        Run(context, progress: progress).RunAsync(command, results => results.Built, cancellation);
+
+    public static Task<StageRun<PushedImage>> RunOnAsync(
+        this PushToEcrCommand command,
+        StageContext context,
+        BuiltImage built,
+        IProgress<StageProgress>? progress = null,
+        CancellationToken cancellation = default)
+    {
+        var run = Run(context, progress: progress);
+        run.Results.Built = built;
+        return run.RunAsync(command, results => results.Pushed, cancellation);
+    }
+
+    public static Task<StageRun<ProvisionedInfra>> RunOnAsync(this ProvisionInfraCommand command, StageContext context) =>
+        Run(context).RunAsync(command, results => results.Infra, default);
+
+    public static Task<StageRun<RolledCluster>> RunOnAsync(
+        this RollServiceCommand command,
+        StageContext context,
+        ProvisionedCluster cluster,
+        PushedImage image,
+        IProgress<StageProgress>? progress = null,
+        CancellationToken cancellation = default)
+    {
+        var run = Run(context, cluster, progress);
+        run.Results.Pushed = image;
+        return run.RunAsync(command, results => results.Rolled, cancellation);
+    }
+
+    /// <param name="image">The image that must run, or null when any may.</param>
+    public static Task<StageRun<SmokeResult>> SmokeAsync(StageContext context, ProvisionedCluster cluster, PushedImage? image = null)
+    {
+        var command = new SmokeTestClusterCommand(context.Settings.Root, Since: null, context.Settings.WriteProbe);
+        var run = Run(context, cluster);
+        run.Results.Pushed = image;
+        return run.RunAsync(command, results => results.Smoke, default);
+    }
+
+    public static Task<StageRun<VerifyResult>> RunOnAsync(this VerifyCommand command, StageContext context, ProvisionedCluster cluster) =>
+        Run(context, cluster).RunAsync(command, results => results.Verified, default);
+
+    public static Task<StageRun<DrillResult>> RunOnAsync(
+        this DrillCommand command, StageContext context, ProvisionedCluster cluster, CancellationToken cancellation = default) =>
+        Run(context, cluster).RunAsync(command, results => results.Drill, cancellation);
+
+    /// <summary>Returns what <c>Curl PATH</c> prints.</summary>
+    public static async Task<string> CurlAsync(ProvisionedCluster cluster, string path)
+    {
+        var printed = "";
+        var run = new SingleRun(cluster.Context, cluster) { Display = new() { WhenPrinted = text => printed = text } };
+        await run.RunAsync(new CurlCommand(path, null, null, null, null), default);
+        return printed;
+    }
+
+    private static SingleRun Run(
+        StageContext context, ProvisionedCluster? cluster = null, IProgress<StageProgress>? progress = null, Action<string>? say = null) =>
+        new(context, cluster) { Display = new(progress) { WhenSaid = say ?? (_ => { }) } };
+}
