@@ -20,8 +20,8 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
 
         // Without security, so that the test needs no login to write documents.
         Assert.Contains(Green, await desk.TimeAsync("from a folder feed to a green cluster", ".", $"""
-            dotnet new install Quorum.Templates@{first} --debug:custom-hive "$PWD/hive"
-            dotnet new quorum -n search --no-update-check --debug:custom-hive "$PWD/hive" && cd search
+            DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1 dotnet new install Quorum.Templates@{first} --debug:custom-hive "$PWD/hive"
+            DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1 dotnet new quorum -n search --no-update-check --debug:custom-hive "$PWD/hive" && cd search
             find . -type f >../files
             ./build.sh Deploy --cluster-security off
             """));

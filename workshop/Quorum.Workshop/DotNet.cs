@@ -36,6 +36,8 @@ internal static class DotNet
         start.Environment["NO_COLOR"] = "1";
         // The SDK's tools end before profiling their own code pays.
         start.Environment["DOTNET_TieredPGO"] = "0";
+        // On a busy machine, dotnet new can fail on a lock of its own packages.json. We give it a hive that nobody shares.
+        if (start.ArgumentList.FirstOrDefault() == "new") start.Environment["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1";
         using var process = Process.Start(start) ?? throw new StageException("dotnet could not be started.", "Is the .NET SDK on PATH?");
         process.StandardInput.Close();
         var output = new StringBuilder();

@@ -133,7 +133,10 @@ public sealed class TeamWorkflowTests : IDisposable
         foreach (var command in (string[][])[["install", _folder.At("template")], ["quorum", "-n", "search", .. options]])
         {
             string[] arguments = ["new", .. command, "--debug:custom-hive", _folder.At("hive")];
-            var run = await ProcessRun.RunAsync(ProcessRun.Start(ProcessRun.OnPath("dotnet")!, _folder.Path, arguments, null));
+            var start = ProcessRun.Start(ProcessRun.OnPath("dotnet")!, _folder.Path, arguments, null);
+            // On a busy machine, dotnet new can fail on a lock of its own packages.json. Nobody else uses this hive.
+            start.Environment["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1";
+            var run = await ProcessRun.RunAsync(start);
             Assert.True(run.ExitCode == 0, run.All);
         }
     }
