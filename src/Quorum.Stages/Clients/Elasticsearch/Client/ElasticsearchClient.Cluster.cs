@@ -209,9 +209,11 @@ public sealed partial class ElasticsearchClient
     public Task FlushAsync(CancellationToken cancellation) =>
         _transport.SendAsync(new(HttpMethod.Post, "/_flush", MayRepeat: false), cancellation);
 
-    /// <summary>Without the filter, versions before 9 answer with the whole cluster state.</summary>
-    internal Task RetryFailedCopiesAsync(CancellationToken cancellation) =>
-        ChangeAsync(HttpMethod.Post, "/_cluster/reroute?retry_failed=true&filter_path=acknowledged", null, cancellation);
+    internal async Task RetryFailedCopiesAsync(CancellationToken cancellation)
+    {
+        var path = await ReroutePathAsync(cancellation);
+        await ChangeAsync(HttpMethod.Post, $"{path}&retry_failed=true", null, cancellation);
+    }
 
     private sealed record WireNodes<T>(Dictionary<string, T> Nodes, [property: JsonPropertyName("_nodes")] WireCount? Header = null);
 

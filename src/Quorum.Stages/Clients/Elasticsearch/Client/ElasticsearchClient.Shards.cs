@@ -32,7 +32,7 @@ public sealed partial class ElasticsearchClient
         store?["allocation_id"] is not null && store["store_exception"] is null;
 
     /// <summary>Starts a lost shard again without documents. A copy that comes back afterwards is deleted.</summary>
-    internal Task AllocateEmptyPrimaryAsync(string index, int shard, string node, CancellationToken cancellation)
+    internal async Task AllocateEmptyPrimaryAsync(string index, int shard, string node, CancellationToken cancellation)
     {
         var allocation = new JsonObject
         {
@@ -44,8 +44,20 @@ public sealed partial class ElasticsearchClient
         var command = new JsonObject { ["allocate_empty_primary"] = allocation };
         var body = new JsonObject { ["commands"] = new JsonArray(command) };
 
+        var path = await ReroutePathAsync(cancellation);
+        await _transport.SendAsync(new(HttpMethod.Post, path, MayRepeat: false) { Body = Json(body) }, cancellation);
+    }
+
+    /// <summary>
+    /// Versions before 9 answer a reroute with the whole cluster state, which the filter leaves out. Version 8 also
+    /// logs the request as deprecated unless it has <c>metric=none</c>, a parameter that version 9 no longer needs.
+    /// </summary>
+    private async Task<string> ReroutePathAsync(CancellationToken cancellation)
+    {
         const string path = "/_cluster/reroute?filter_path=acknowledged";
-        return _transport.SendAsync(new(HttpMethod.Post, path, MayRepeat: false) { Body = Json(body) }, cancellation);
+        var root = await GetAsync<JsonObject>("/", cancellation);
+        var isVersion8 = $"{root["version"]?["number"]}".StartsWith("8.", StringComparison.Ordinal);
+        return isVersion8 ? $"{path}&metric=none" : path;
     }
 
     internal async Task<long> CountInAsync(string index, IEnumerable<int> shards, CancellationToken cancellation)
