@@ -213,8 +213,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.WhyUnassignedAsync(homeless, default));
         await Call(() => Client.WhyNotLostAsync("crowded", 0, default));
         // The shard is not lost, so this shows the request and a refusal.
-        await Call(() => Assert.ThrowsAsync<ElasticsearchException>(
-            () => Client.AllocateEmptyPrimaryAsync("crowded", 0, node.Name, default)));
+        await Call(() => RequireRefusalAsync(Client.AllocateEmptyPrimaryAsync("crowded", 0, node.Name, default)));
         await Call(() => Client.RetryFailedCopiesAsync(default));
         var settings = new Dictionary<string, string?> { ["cluster.routing.allocation.enable"] = "all" };
         await Call(() => Client.PutSettingsAsync(settings, default));
@@ -225,6 +224,21 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.ShutdownsAsync(default));
         await Call(() => Client.PutRemovalAsync(node.Id, "test", default));
         await Call(() => Client.DeleteShutdownAsync(node.Id, default));
+    }
+
+    /// <summary>Accepts only the node's refusal. Any other failure of the call, such as a partial answer, is passed on.</summary>
+    private static async Task RequireRefusalAsync(Task call)
+    {
+        try
+        {
+            await call;
+        }
+        catch (ElasticsearchException refused) when ((int?)refused.Status == 400)
+        {
+            return;
+        }
+
+        Assert.Fail("The node did not refuse the call.");
     }
 
     private static JsonObject Json(string text) => JsonNode.Parse(text)!.AsObject();

@@ -89,6 +89,8 @@ internal static class RollDays
         var run = await lab.RunAsync("RollService --skip-rules green");
         Require(run.Output.Contains("3 slots rolled", StringComparison.Ordinal), "the roll did not end");
         await lab.SendAsync("DELETE", "/nowhere");
+        // No smoke test follows this roll, so nothing has waited for ECS to see the last node as healthy.
+        await lab.UntilAsync(status => status.Deployments is []);
     }
 
     private static async Task TakeDrainBackAsync(DayLab lab)
