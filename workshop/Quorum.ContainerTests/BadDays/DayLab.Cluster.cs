@@ -29,7 +29,7 @@ internal sealed partial class DayLab
 
     public async Task<T> OnClusterAsync<T>(Func<ProvisionedCluster, Task<T>> work)
     {
-        using var context = new StageContext(Settings, SystemClock.Instance);
+        using var context = new StageContext(Settings, Clock);
         return await work(await context.ReadClusterAsync(Cancellation));
     }
 
@@ -37,7 +37,7 @@ internal sealed partial class DayLab
 
     public async Task UntilAsync(Func<Task<bool>> holds)
     {
-        while (!await holds()) await Task.Delay(Pause, Cancellation);
+        while (!await holds()) await Clock.Delay(Pause, Cancellation);
     }
 
     public Task UntilAsync(Func<ClusterStatus, bool> holds) =>
@@ -51,7 +51,7 @@ internal sealed partial class DayLab
     {
         var login = await cluster.LoginAsync(ClusterUse.Admin, Cancellation);
         using var http = new HttpMessageInvoker(cluster.Connections.Reach(login));
-        var transport = new ElasticsearchTransport(http, await cluster.NodesAsync(Cancellation), new(), SystemClock.Instance);
+        var transport = new ElasticsearchTransport(http, await cluster.NodesAsync(Cancellation), new(), Clock);
         var call = new ElasticsearchCall(new(method), path) { Body = json is null ? null : System.Text.Encoding.UTF8.GetBytes(json) };
         var answer = await DeprecationWatch.IgnoringAsync(() => transport.SendAsync(call, Cancellation));
         return System.Text.Encoding.UTF8.GetString(answer.Bytes);

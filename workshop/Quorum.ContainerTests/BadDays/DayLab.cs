@@ -41,6 +41,9 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
 
     public string Root { get; } = Directory.CreateTempSubdirectory("quorum-day-").FullName;
 
+    /// <summary>Every wait of the lab goes by this clock, so that it can run in virtual time.</summary>
+    public IClock Clock { get; init; } = SystemClock.Instance;
+
     public bool IsReal => runtime != "simulated";
 
     public bool IsUp => File.Exists(Path.Combine(Settings.LocalFolder, "pid"));
@@ -119,7 +122,7 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
         foreach (var profile in clouds.Exists ? clouds.GetDirectories() : [])
         {
             Profile = profile.Name;
-            await new LocalCloudProcess(Settings, SystemClock.Instance).StopAsync(forget: true, CancellationToken.None);
+            await new LocalCloudProcess(Settings, Clock).StopAsync(forget: true, CancellationToken.None);
         }
         Directory.Delete(Root, recursive: true);
         _end.Dispose();
@@ -128,14 +131,14 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
     private static QuorumSettings SettingsOf(BuildInput input) =>
         input.Problems.Count > 0 ? throw new InputException(input.Problems) : LocalCloudProcess.Locate(GivenSettings.Read(input));
 
-    private static async Task<bool> RunAsync(BuildInput input, TextWriter screen, CancellationToken interrupt)
+    private async Task<bool> RunAsync(BuildInput input, TextWriter screen, CancellationToken interrupt)
     {
         var console = Terminal.Create(screen, redirected: true, _ => null);
         var targets = input.Targets.SelectMany(target => Plans.GetValueOrDefault(target, target).Split(' ')).Distinct();
         var plan = new TargetCommands(input).Of(targets);
         if (CommandRunner.Problems(plan).ToList() is [_, ..] problems) throw new InputException(problems);
         var display = new ConsoleDisplay(console, console) { ShowsEverything = true };
-        await using var runner = new CommandRunner(SettingsOf(input), SystemClock.Instance, plan, display)
+        await using var runner = new CommandRunner(SettingsOf(input), Clock, plan, display)
         {
             DryRun = input.IsOn("DryRun"),
         };

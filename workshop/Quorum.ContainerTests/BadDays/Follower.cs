@@ -47,7 +47,7 @@ internal sealed class Follower(DayLab lab, BadDay day)
     private async Task<DayRun> RunAsync(string command)
     {
         // Status advises itself while only time helps.
-        if (IsStatus(command) && _followed is [.., var last] && IsStatus(last)) await Task.Delay(DayLab.Pause, lab.Cancellation);
+        if (IsStatus(command) && _followed is [.., var last] && IsStatus(last)) await lab.Clock.Delay(DayLab.Pause, lab.Cancellation);
         else _followed.Add(command);
         Require(IsStatus(command) || _followed.Count(each => each == command) <= MostTries, $"the advice goes round in circles: {command}");
         return await lab.RunAsync(command);
