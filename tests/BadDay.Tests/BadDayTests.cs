@@ -36,6 +36,9 @@ public sealed class BadDayTests(BadDayTests.Days days) : IClassFixture<BadDayTes
     [InlineData("  → ./build.sh Deploy starts it; its log: ./build.sh Logs --logs-of es-a1", "Deploy")]
     [InlineData("  → see ./build.sh Docs red\n  → ./build.sh WipeSlot --slot-to-wipe es-a1.", "WipeSlot --slot-to-wipe es-a1")]
     [InlineData("  → ./build.sh Deploy --profile b, then ./build.sh Smoke --profile b", "Deploy --profile b|Smoke --profile b")]
+    [InlineData(
+        "Nothing was changed.\n  → to go on: ./build.sh RestoreData --restore-indices a+.ds-b-1 --confirm days.",
+        "RestoreData --restore-indices a+.ds-b-1 --confirm days")]
     [InlineData("./build.sh Deploy stands in no advice", "")]
     public void Advice_AsPrinted_IsReadAsAPersonCopiesIt(string printed, string commands) =>
         Assert.Equal(commands, string.Join('|', PrintedAdvice.First(printed)?.Commands ?? []));

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Quorum.ContainerTests.BadDays;
+using Quorum.ContainerTests.BadDays.Lab;
 using Quorum.ContainerTests.Parity;
 using Quorum.ContainerTests.Roles;
 using Quorum.Foundation;
@@ -37,10 +37,10 @@ public static class ContainerTestRunner
             ParityTests.SameAnswers,
         ],
         RoleTests.OnNextMajor,
-        .. BadDay.All.Where(day => day.OnRealNodes).Select(day => (ContainerTest[])[OnItsOwnCluster(day)]),
     ];
 
-    public static IEnumerable<string> Names => Sequences.SelectMany(sequence => sequence).Select(test => test.Name);
+    public static IEnumerable<string> Names =>
+        [.. Sequences.SelectMany(sequence => sequence).Select(test => test.Name), .. DayTrials.Names];
 
     /// <param name="kept">Told all rows so far after each: a run of an hour that is ended has not been for nothing.</param>
     public static async Task<IReadOnlyList<ContainerTestRow>> RunAsync(
@@ -50,7 +50,8 @@ public static class ContainerTestRunner
         CancellationToken cancellation)
     {
         var rows = new List<ContainerTestRow>();
-        foreach (var sequence in Sequences)
+        await using var days = new DayTrials(options);
+        foreach (var sequence in Sequences.Concat(days.Sequences))
         {
             var named = sequence.Where(test => options.Only.Contains(test.Name)).ToList();
             var chosen = options.Only.Count > 0 ? named : sequence.Where(test => !options.Short || test.Short).ToList();
@@ -70,13 +71,6 @@ public static class ContainerTestRunner
         }
         return rows;
     }
-
-    private static ContainerTest OnItsOwnCluster(BadDay day) => new(
-        $"day-{day.Name}", $"{day.Story}: the printed commands lead to a green cluster", async (lab, cancellation) =>
-    {
-        await using var clusters = new SettledClusters(lab.Repository, lab.Runtime);
-        return new Sight(await day.PlayAsync(clusters, cancellation));
-    });
 
     private static ContainerTestRow NotRun(ContainerTest test, string why) => new(test.Name, test.Promise, Verdict.NotRun, 0, why);
 

@@ -246,7 +246,7 @@ public sealed partial class Rest
     }
 
     private UpdateOutcome Reroute(RestCall call, ClusterState state) =>
-        call.Flag("retry_failed") ? model.RetryFailed(call.Node) : AllocateEmptyPrimary(call, state);
+        call.Flag("retry_failed") ? model.RetryFailed(call.Node) : RunCommands(call, state);
 
     private object OnCopies(RestCall call, Action<StoredCopy> act)
     {

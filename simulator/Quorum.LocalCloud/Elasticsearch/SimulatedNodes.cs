@@ -90,7 +90,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
             Volume volume;
             try
             {
-                if (!_volumes.TryGetValue(launch.VolumeId, out volume!) || _store.WasEmptied(volume))
+                if (!_volumes.TryGetValue(launch.VolumeId, out volume!) || _store.WasReplaced(volume))
                     _volumes[launch.VolumeId] = volume = _store.Open(launch.VolumeId, launch.VolumePath);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or System.Text.Json.JsonException)

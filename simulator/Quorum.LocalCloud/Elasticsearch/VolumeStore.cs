@@ -60,11 +60,15 @@ internal sealed class VolumeStore : IDisposable
         return volume;
     }
 
-    /// <summary>Somebody deleted its files while no node had it.</summary>
-    public bool WasEmptied(Volume volume) =>
-        volume is { IsEmpty: false, LockedBy: null }
-        && _folders.TryGetValue(volume, out var folder)
-        && !File.Exists(Path.Combine(folder, NodeFile));
+    /// <summary>Somebody deleted its files, or put another volume's there, while no node had it.</summary>
+    public bool WasReplaced(Volume volume)
+    {
+        if (volume.IsEmpty || volume.LockedBy is not null || !_folders.TryGetValue(volume, out var folder)) return false;
+
+        var file = Path.Combine(folder, NodeFile);
+        return !File.Exists(file)
+            || JsonSerializer.Deserialize<NodeImage>(File.ReadAllText(file), Json)?.NodeId != volume.NodeId;
+    }
 
     public void Dispose()
     {

@@ -131,6 +131,8 @@ public enum UnassignedReason
     ManualAllocation,
     NewIndexRestored,
     AllocationFailed,
+    RerouteCancelled,
+    ExistingIndexRestored,
 }
 
 public enum RecoveryKind { EmptyStore, ExistingStore, Peer }

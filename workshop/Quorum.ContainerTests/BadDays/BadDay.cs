@@ -38,6 +38,12 @@ internal sealed record BadDay(string Name, string Story, Func<DayLab, Task> SetU
     /// <summary>What a person does by hand, once, when the advice that is followed has these words.</summary>
     public (string Words, Func<DayLab, Task> Do)[] ByHand { get; init; } = [];
 
+    /// <summary>Advice with these words is for another case than this day's, so the next line is followed.</summary>
+    public string[] PassesOver { get; init; } = [];
+
+    /// <summary>Is told each command before the follower runs it, for example to look before a confirmation.</summary>
+    public Func<DayLab, string, Task>? BeforeEach { get; init; }
+
     /// <summary>Regular expressions. Each must match what was printed, the set-up's commands included.</summary>
     public string[] Prints { get; init; } = [];
 
@@ -52,10 +58,13 @@ internal sealed record BadDay(string Name, string Story, Func<DayLab, Task> SetU
 
     /// <returns>The commands that were followed, and how it ended.</returns>
     /// <exception cref="PromiseBrokenException">With all that was printed.</exception>
-    public async Task<string> PlayAsync(SettledClusters clusters, CancellationToken cancellation)
+    public Task<string> PlayAsync(SettledClusters clusters, CancellationToken cancellation) =>
+        clusters.LendAsync(Parameters, lab => PlayAsync(lab, clusters.Repository, cancellation), cancellation);
+
+    /// <param name="repository">What was printed is kept in its <c>artifacts/bad-days</c>.</param>
+    public async Task<string> PlayAsync(DayLab lab, string repository, CancellationToken cancellation)
     {
-        await using var lab = await clusters.OpenAsync(Parameters, cancellation);
-        lab.EndAfter(Limit);
+        lab.Begin(Limit);
         try
         {
             await SetUp(lab);
@@ -69,7 +78,7 @@ internal sealed record BadDay(string Name, string Story, Func<DayLab, Task> SetU
         }
         finally
         {
-            var folder = Directory.CreateDirectory(Path.Combine(clusters.Repository, "artifacts", "bad-days"));
+            var folder = Directory.CreateDirectory(Path.Combine(repository, "artifacts", "bad-days"));
             await File.WriteAllTextAsync(Path.Combine(folder.FullName, $"{Name}.txt"), lab.Printed, CancellationToken.None);
         }
     }

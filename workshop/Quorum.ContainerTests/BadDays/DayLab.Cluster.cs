@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Quorum.Aws;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
@@ -57,6 +58,8 @@ internal sealed partial class DayLab
         return System.Text.Encoding.UTF8.GetString(answer.Bytes);
     });
 
+    public async Task<JsonNode> GetAsync(string path) => JsonNode.Parse(await SendAsync("GET", path))!;
+
     /// <summary>Makes an index of <see cref="Shards"/> shards.</summary>
     public async Task FillAsync(string index, int documents, int replicas)
     {
@@ -101,10 +104,12 @@ internal sealed partial class DayLab
     }
 
     /// <summary>Deletes what a stopped slot's volume holds.</summary>
-    public void Empty(string slot)
+    public void Empty(string slot) => EmptyFolder(VolumeOf(slot));
+
+    public static void EmptyFolder(string path)
     {
-        foreach (var folder in Directory.GetDirectories(VolumeOf(slot))) Directory.Delete(folder, recursive: true);
-        foreach (var file in Directory.GetFiles(VolumeOf(slot))) File.Delete(file);
+        foreach (var folder in Directory.GetDirectories(path)) Directory.Delete(folder, recursive: true);
+        foreach (var file in Directory.GetFiles(path)) File.Delete(file);
     }
 
     private async Task WantAsync(int tasks, string[] slots)

@@ -21,7 +21,7 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
     public const string ClusterName = "quorum-days", ParameterFile = ".nuke/parameters.json";
     public const string ConfigFile = "images/elasticsearch/config/elasticsearch.yml";
 
-    private const string DefaultProfile = "local";
+    public const string DefaultProfile = "local";
 
     private static readonly BuildShape Shape = BuildMembers.ShapeOf(typeof(QuorumBuild));
 
@@ -35,8 +35,8 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
         ["Rollback"] = "Rollback Smoke",
     };
 
-    private readonly CancellationTokenSource _end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
     private readonly StringBuilder _printed = new();
+    private CancellationTokenSource _end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
     private DayRun? _last;
 
     public string Root { get; } = Directory.CreateTempSubdirectory("quorum-day-").FullName;
@@ -70,9 +70,20 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
 
     public string At(string relative) => Path.Combine(Root, relative);
 
-    public void EndAfter(TimeSpan limit) => _end.CancelAfter(limit);
+    /// <summary>Begins a piece of work with a limit of its own, even if the last one ran into its limit.</summary>
+    public void Begin(TimeSpan limit)
+    {
+        _end.Dispose();
+        _end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        _end.CancelAfter(limit);
+        ForgetPrinted();
+    }
 
-    public void ForgetPrinted() => _printed.Clear();
+    public void ForgetPrinted()
+    {
+        _printed.Clear();
+        _last = null;
+    }
 
     /// <summary>Sets a parameter in a file.</summary>
     public void Set(string name, string value, string file = ParameterFile)

@@ -23,7 +23,7 @@ internal sealed class Follower(DayLab lab, BadDay day)
         while (true)
         {
             if (run.Succeeded && !IsStatus(run.Command)) run = await RunAsync(Status);
-            if (PrintedAdvice.First(run.Output) is not { } advice)
+            if (PrintedAdvice.First(run.Output, day.PassesOver) is not { } advice)
             {
                 Require(run.Succeeded, $"{run.Command} failed, and printed no command");
                 return _followed;
@@ -50,6 +50,7 @@ internal sealed class Follower(DayLab lab, BadDay day)
         if (IsStatus(command) && _followed is [.., var last] && IsStatus(last)) await lab.Clock.Delay(DayLab.Pause, lab.Cancellation);
         else _followed.Add(command);
         Require(IsStatus(command) || _followed.Count(each => each == command) <= MostTries, $"the advice goes round in circles: {command}");
+        if (day.BeforeEach is not null) await day.BeforeEach(lab, command);
         return await lab.RunAsync(command);
     }
 }

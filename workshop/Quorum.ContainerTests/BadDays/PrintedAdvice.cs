@@ -7,8 +7,10 @@ namespace Quorum.ContainerTests.BadDays;
 internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> Commands)
 {
     /// <returns>The first line behind an arrow that has a command; null when there is none. Showing a page does not count.</returns>
-    public static PrintedAdvice? First(string printed) => printed.Split('\n')
+    /// <param name="passedOver">A line with any of these words does not count either.</param>
+    public static PrintedAdvice? First(string printed, params string[] passedOver) => printed.Split('\n')
         .Where(line => line.TrimStart().StartsWith('→'))
+        .Where(line => !passedOver.Any(words => line.Contains(words, StringComparison.Ordinal)))
         .Select(line => new PrintedAdvice(line,
         [
             .. Command.Matches(line).Where((match, place) => place == 0 || match.Groups["then"].Success)
