@@ -79,13 +79,13 @@ internal sealed class SettledContent(DayLab lab)
         {
             var answer = (await lab.GetAsync($"/{kind}")).AsObject();
             var isList = kind.EndsWith("_template", StringComparison.Ordinal);
-            var definitions = isList
-                ? answer.Single().Value!.AsArray().Select(each => KeyValuePair.Create($"{each!["name"]}", each))!
-                : answer.AsEnumerable();
+            var definitions = isList ? answer.Single().Value!.AsArray().Select(ByName) : answer;
             foreach (var (name, definition) in definitions)
                 named[$"/{kind}/{name}"] = (definition!["policy"] ?? definition).ToJsonString();
         }
         return named;
+
+        static KeyValuePair<string, JsonNode?> ByName(JsonNode? template) => new($"{template!["name"]}", template);
     }
 
     private async Task PutNamedBackAsync()

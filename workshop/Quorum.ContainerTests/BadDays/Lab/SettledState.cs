@@ -128,6 +128,6 @@ internal sealed class SettledState(DayLab lab)
         if (!wasBroken || added is []) return;
 
         foreach (var name in added) await aws.Ssm.DeleteParameterAsync(new() { Name = name }, lab.Cancellation);
-        await lab.Clock.DelayAsync(NameRests, lab.Cancellation);
+        await lab.Clock.Delay(NameRests, lab.Cancellation);
     }
 }
