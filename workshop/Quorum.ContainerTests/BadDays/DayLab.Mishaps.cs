@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Reflection;
+using System.Text.Json.Nodes;
 using static Quorum.ContainerTests.PromiseBrokenException;
 
 namespace Quorum.ContainerTests.BadDays;
@@ -6,7 +8,9 @@ namespace Quorum.ContainerTests.BadDays;
 // Mishaps that take several steps.
 internal sealed partial class DayLab
 {
-    private const string Detached = ".nuke/temp/detached";
+    private const string Detached = ".nuke/temp/detached", SecurityIndex = ".security-7";
+    private const string Allocation = "index.routing.allocation.enable";
+    private const string Delay = "index.unassigned.node_left.delayed_timeout";
 
     /// <summary>The slot runs on an empty volume, and its own waits for <see cref="AttachVolumeAsync"/>.</summary>
     public async Task DetachVolumeAsync(string slot)
@@ -45,7 +49,7 @@ internal sealed partial class DayLab
     public async Task<string> LeaveOutdatedCopyAsync(string index, Func<Task> write)
     {
         await SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green&timeout=60s");
-        await AllocateAsync(index, "\"primaries\"");
+        await SetAsync(index, Allocation, "primaries");
         var primary = await SlotOfAsync(index);
         var replica = (await CopiesAsync(index)).Single(copy => copy is { Shard: 0, IsPrimary: false }).Slot!;
 
@@ -57,25 +61,35 @@ internal sealed partial class DayLab
 
         await LoseVolumesAsync(primary);
         await UntilAsync(status => Slots(status).All(slot => slot.InCluster));
-        await AllocateAsync(index, "null");
+        await SetAsync(index, Allocation, null);
         await UntilCalmAsync();
         return replica;
     }
 
-    /// <summary>Waits until every slot is in the cluster, and every copy that can start has started.</summary>
+    /// <summary>
+    /// Waits until every slot is in the cluster, and every copy that can start has started. Replicas do not wait their
+    /// minute for a node that has lost its volume.
+    /// </summary>
     public async Task UntilCalmAsync()
     {
         await UntilAsync(status => Slots(status).All(slot => slot.InCluster));
+        var waiting = await LackingReplicasAsync();
+        if (waiting.Remove(SecurityIndex) && IsReal)
+        {
+            // Nobody may set its delay. A replica that is added anew has none.
+            const string none = """{"security":{"index.auto_expand_replicas":"false","index.number_of_replicas":0}}""";
+            await SendAsync("PUT", "/_security/settings", none);
+            await SendAsync("PUT", "/_security/settings", """{"security":{"index.auto_expand_replicas":"0-1"}}""");
+        }
+
+        foreach (var index in waiting) await SetAsync(index, Delay, "0s");
         await UntilAsync(async () =>
         {
             var health = await GetAsync("/_cluster/health");
             string[] busy = ["initializing_shards", "relocating_shards", "number_of_in_flight_fetch"];
-            if (busy.Any(count => (int)health[count]! > 0)) return false;
-
-            var copies = await CopiesAsync("*");
-            return copies.GroupBy(copy => (copy.Index, copy.Shard))
-                .All(shard => shard.All(copy => copy.Slot is null) || shard.All(copy => copy.Slot is not null));
+            return busy.All(count => (int)health[count]! == 0) && await LackingReplicasAsync() is [];
         });
+        foreach (var index in waiting) await SetAsync(index, Delay, null);
     }
 
     /// <summary>
@@ -131,15 +145,24 @@ internal sealed partial class DayLab
         Require(move.ExitCode == 0, $"{from} could not be moved");
     }
 
-    private Task<string> AllocateAsync(string index, string json) =>
-        SendAsync("PUT", $"/{index}/_settings", $$"""{"index.routing.allocation.enable":{{json}}}""");
+    private Task<string> SetAsync(string index, string setting, string? value) =>
+        SendAsync("PUT", $"/{index}/_settings", new JsonObject { [setting] = value }.ToJsonString());
+
+    /// <summary>The indices in which a shard has its primary, and lacks a replica.</summary>
+    private async Task<List<string>> LackingReplicasAsync() =>
+    [
+        .. (await CopiesAsync("*")).GroupBy(copy => (copy.Index, copy.Shard))
+            .Where(shard => shard.Any(copy => copy.Slot is null) && shard.Any(copy => copy.Slot is not null))
+            .Select(shard => shard.Key.Index)
+            .Distinct(),
+    ];
 
     private async Task<List<PlacedCopy>> CopiesAsync(string indices)
     {
         var rows = await GetAsync($"/_cat/shards/{indices}?format=json&h=index,shard,prirep,node");
         return [.. rows.AsArray().Select(row => new PlacedCopy(
             $"{row!["index"]}",
-            int.Parse($"{row["shard"]}", System.Globalization.CultureInfo.InvariantCulture),
+            int.Parse($"{row["shard"]}", CultureInfo.InvariantCulture),
             $"{row["prirep"]}" == "p",
             (string?)row["node"]))];
     }
