@@ -55,6 +55,9 @@ public sealed partial class Redaction
         return UserInfo().Replace(text, match => $"{match.Groups["before"].Value}{Mark}{match.Groups["at"].Value}");
     }
 
+    /// <summary>For a process that plays one cluster after the other, and would get slower with each.</summary>
+    internal void Forget() => _forms = [];
+
     private static IEnumerable<string> Forms(string secret)
     {
         yield return secret;

@@ -40,6 +40,12 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
             var listener = _open[node] = new Listener();
             // Asked now: a node that ends at once must not be served without its certificate.
             var security = securities.Find(node);
+            if (world.Options.Machine is { } machine)
+            {
+                listener.Route = machine.OpenNode(
+                    node.Address, security?.Own, call => ServeAsync(node, listener, call));
+                return;
+            }
             listener.Port = Task.Run(() => StartAsync(node, security, listener));
             try
             {
@@ -135,7 +141,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
             using var reader = new StreamReader(context.Request.Body, Encoding.UTF8);
             var body = await reader.ReadToEndAsync(cancel.Token);
             // A stalled process does not answer, but the kernel still accepts connections.
-            while (node.Paused) await Task.Delay(PausedLook, cancel.Token);
+            while (node.Paused) await Task.Delay(PausedLook, world.Time, cancel.Token);
             var call = new RestCall(node, context.Request, body, cancel.Token);
             var reply = await rest.HandleAsync(call);
             if (!node.HttpOpen) { context.Abort(); return; }

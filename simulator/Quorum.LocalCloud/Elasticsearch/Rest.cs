@@ -79,15 +79,16 @@ public sealed partial class Rest(World world, ClusterModel model, NodeSecurities
     /// <summary>Asks again after every change until there is an answer or the time is over; null then.</summary>
     private async Task<T?> UntilAsync<T>(RestCall call, Func<T?> attempt, TimeSpan limit) where T : class
     {
-        var until = DateTime.UtcNow + (limit < TimeSpan.Zero ? TimeSpan.FromDays(1) : limit);
+        var until = world.Time.GetUtcNow() + (limit < TimeSpan.Zero ? TimeSpan.FromDays(1) : limit);
         while (true)
         {
             var (answer, change) = world.Do(() => (attempt(), _change.Task));
             if (answer is not null) return answer;
-            var left = until - DateTime.UtcNow;
+            var left = until - world.Time.GetUtcNow();
             if (left <= TimeSpan.Zero) return null;
             // A delay ends without a change of state, so this checks again now and then.
-            await Task.WhenAny(change, Task.Delay(left < LookInterval ? left : LookInterval, call.Cancellation));
+            var pause = left < LookInterval ? left : LookInterval;
+            await Task.WhenAny(change, Task.Delay(pause, world.Time, call.Cancellation));
             call.Cancellation.ThrowIfCancellationRequested();
         }
     }

@@ -15,6 +15,9 @@ public sealed record HostOptions(string Folder, int Port, string Runtime, TimeSp
     /// <summary>Why a new cluster cannot have real nodes, as the caller has found: too little memory, or a failed pull.</summary>
     public string? Obstacle { get; init; }
 
+    /// <summary>Null for the real machine.</summary>
+    internal IMachine? Machine { get; init; }
+
     public const int DefaultPort = 4571;
     public static readonly TimeSpan DefaultIdleTimeout = TimeSpan.FromHours(8);
     private static readonly string[] Runtimes = ["auto", "containers", "simulated"];

@@ -16,11 +16,13 @@ public sealed class World : IStatePart, IDisposable
     /// <summary>Folder whose folders play buckets.</summary>
     public const string Buckets = "buckets";
 
+    private static readonly TimeSpan Never = Timeout.InfiniteTimeSpan;
+
     private readonly Lock _gate = new();
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private readonly Timer _timer;
+    private readonly ITimer _timer;
     private readonly ConcurrentDictionary<Type, object> _parts = [];
-    private readonly DateTimeOffset _epoch = DateTimeOffset.UtcNow;
+    private readonly DateTimeOffset _epoch;
+    private long _startedAt;
     private long _lastRequest;
     private TimeSpan? _armed;
     private bool _inside;
@@ -31,11 +33,14 @@ public sealed class World : IStatePart, IDisposable
     {
         Options = options;
         Log = log;
+        Time = options.Machine?.Time ?? TimeProvider.System;
+        _epoch = Time.GetUtcNow();
+        _startedAt = Time.GetTimestamp();
         var chance = new SeededRandom(options.Seed);
         // Ids come from these numbers and are kept. Each later start has its own, so that nothing new gets the id of something kept.
         Random = Directory.Exists(Path.Combine(options.Folder, StateStore.FolderName)) ? chance.Fork($"start {_epoch.UtcTicks}") : chance;
         State = new StateStore(this);
-        _timer = new Timer(_ => Pump(), null, Timeout.Infinite, Timeout.Infinite);
+        _timer = Time.CreateTimer(_ => Pump(), null, Never, Never);
     }
 
     public HostOptions Options { get; }
@@ -46,6 +51,9 @@ public sealed class World : IStatePart, IDisposable
 
     /// <summary>Virtual time; starts at zero with the process and follows the real clock.</summary>
     public EventQueue Queue { get; } = new();
+
+    /// <summary>The clock that drives the queue. Whatever waits outside the queue waits by it.</summary>
+    internal TimeProvider Time { get; }
 
     public SeededRandom Random { get; }
 
@@ -146,7 +154,7 @@ public sealed class World : IStatePart, IDisposable
         lock (_gate)
         {
             _started = true;
-            _clock.Restart();
+            _startedAt = Time.GetTimestamp();
             State.Started();
         }
         Do(static () => true);
@@ -157,7 +165,7 @@ public sealed class World : IStatePart, IDisposable
         if (!_started) return;
         try
         {
-            Queue.RunUntil(_clock.Elapsed);
+            Queue.RunUntil(Time.GetElapsedTime(_startedAt));
         }
         catch (Exception e)
         {
@@ -172,15 +180,16 @@ public sealed class World : IStatePart, IDisposable
         State.SaveSoonIfDirty();
         if (Queue.NextDue is not { } due)
         {
-            if (_armed is not null) _timer.Change(Timeout.Infinite, Timeout.Infinite);
+            if (_armed is not null) _timer.Change(Never, Never);
             _armed = null;
             return;
         }
         // Setting a timer is expensive, and most calls do not change what is due next.
         if (_armed == due) return;
         _armed = due;
-        var wait = due - _clock.Elapsed;
-        _timer.Change((long)Math.Ceiling(Math.Clamp(wait.TotalMilliseconds, 0, MaxTimerMilliseconds)), Timeout.Infinite);
+        var wait = due - Time.GetElapsedTime(_startedAt);
+        var milliseconds = Math.Ceiling(Math.Clamp(wait.TotalMilliseconds, 0, MaxTimerMilliseconds));
+        _timer.Change(TimeSpan.FromMilliseconds(milliseconds), Never);
     }
 
     private const double MaxTimerMilliseconds = 60_000;

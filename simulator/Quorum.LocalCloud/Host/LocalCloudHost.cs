@@ -18,7 +18,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
     private readonly FileStream _folderLock;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Callers _callers;
-    private Timer? _folderWatch;
+    private ITimer? _folderWatch;
     private bool _forget;
     private int _disposed;
 
@@ -58,6 +58,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
                 kestrel.AllowSynchronousIO = false;
             });
             builder.Services.AddRoutingCore();
+            options.Machine?.AddServer(builder.Services);
             app = builder.Build();
             world = new World(options, new HostLog(Path.Combine(options.Folder, "log.txt"))) { Port = options.Port };
             world.Hold();
@@ -77,7 +78,8 @@ public sealed class LocalCloudHost : IAsyncDisposable
             await File.WriteAllTextAsync(Path.Combine(options.Folder, "pid"), $"{Environment.ProcessId}\n{world.Port}\n");
             world.Do(host.WatchIdle);
             world.Start();
-            host._folderWatch = new Timer(_ => host.WatchFolder(), null, FolderCheckInterval, FolderCheckInterval);
+            host._folderWatch = world.Time.CreateTimer(
+                _ => host.WatchFolder(), null, FolderCheckInterval, FolderCheckInterval);
             world.Log.Write($"listening on {host.Address}, pid {Environment.ProcessId}");
             return host;
         }

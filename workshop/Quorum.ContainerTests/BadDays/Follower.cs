@@ -16,6 +16,9 @@ internal sealed class Follower(DayLab lab, BadDay day)
     private readonly List<string> _followed = [];
     private readonly List<(string Words, Func<DayLab, Task> Do)> _byHand = [.. day.ByHand];
 
+    /// <summary>A line of advice that is not followed, because the work is done when it comes.</summary>
+    public string? EndsAt { get; init; }
+
     /// <returns>The commands that were run.</returns>
     public async Task<IReadOnlyList<string>> FollowAsync()
     {
@@ -28,6 +31,7 @@ internal sealed class Follower(DayLab lab, BadDay day)
                 Require(run.Succeeded, $"{run.Command} failed, and printed no command");
                 return _followed;
             }
+            if (advice.Line == EndsAt) return _followed;
             advice.Edit(lab);
             foreach (var work in _byHand.FindAll(work => advice.Line.Contains(work.Words, StringComparison.Ordinal)))
             {

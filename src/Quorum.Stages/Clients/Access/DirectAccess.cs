@@ -45,7 +45,8 @@ public static class DirectAccess
             UseProxy = false,
         };
         if (caPem is not null) handler.SslOptions.RemoteCertificateValidationCallback = TrustOnly(Read(caPem));
-        var once = new SendsWritesOnce { InnerHandler = new UnresolvedNames { InnerHandler = handler } };
+        var named = new UnresolvedNames { InnerHandler = Wire.Through(handler, caPem) };
+        var once = new SendsWritesOnce { InnerHandler = named };
         return credentials is null ? once : new CredentialsHandler(credentials, redaction) { InnerHandler = once };
     }
 

@@ -8,6 +8,7 @@ using Amazon.Runtime.Internal;
 using Amazon.SecurityToken;
 using Amazon.SimpleSystemsManagement;
 using Quorum.Clients.Aws;
+using Quorum.Foundation;
 using Quorum.Settings;
 
 namespace Quorum.Aws;
@@ -62,7 +63,8 @@ public sealed class AwsClients : IDisposable
     {
         var isLocal = _settings.Cloud == CloudKind.Local;
         var key = Role ?? (isLocal ? LocalCredentials : _user);
-        var signing = new SigningHandler(key, _settings.Region, service) { InnerHandler = new SocketsHttpHandler { UseProxy = !isLocal } };
+        var wire = Wire.Through(new SocketsHttpHandler { UseProxy = !isLocal });
+        var signing = new SigningHandler(key, _settings.Region, service) { InnerHandler = wire };
         return new(signing) { BaseAddress = new(isLocal ? _settings.LocalEndpoint : EndpointOnAws(service)), Timeout = SignedCallLimit };
     }
 

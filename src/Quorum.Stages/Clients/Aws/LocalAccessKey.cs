@@ -1,5 +1,6 @@
 using Amazon.Runtime;
 using Quorum.Clients.Aws;
+using Quorum.Foundation;
 
 namespace Quorum.Aws;
 
@@ -25,6 +26,9 @@ public sealed class LocalAccessKey(string file) : AWSCredentials
     public HttpClient Client(string region = "us-east-1", string service = "quorum") => Client(this, region, service);
 
     /// <summary>The same with another key of the embedded AWS, e.g. a role's.</summary>
-    public static HttpClient Client(AWSCredentials key, string region, string service) =>
-        new(new SigningHandler(key, region, service) { InnerHandler = new SocketsHttpHandler { UseProxy = false } });
+    public static HttpClient Client(AWSCredentials key, string region, string service)
+    {
+        var wire = Wire.Through(new SocketsHttpHandler { UseProxy = false });
+        return new(new SigningHandler(key, region, service) { InnerHandler = wire });
+    }
 }

@@ -94,8 +94,8 @@ internal sealed class ElasticsearchTransport(
 
     private async Task<ElasticsearchAnswer> AttemptAsync(ElasticsearchCall call, Uri node, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(options.AttemptTimeout + call.Waits);
+        using var timeout = new CancellationTokenSource(options.AttemptTimeout + call.Waits, clock.Timers());
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         using var request = new HttpRequestMessage(call.Method, new Uri(node, call.Path));
         request.Headers.Accept.ParseAdd(AcceptHeader.For(call.Path));
         request.Options.Set(CommandWay.Call, call);

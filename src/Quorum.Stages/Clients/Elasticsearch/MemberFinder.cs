@@ -51,12 +51,12 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
     /// <param name="headStart">How long the first node is the only one that is asked.</param>
     public async Task<NodeSurvey> SurveyAsync(int? doubted, TimeSpan headStart, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(transport.ShortTime);
+        using var timeout = new CancellationTokenSource(transport.ShortTime, clock.Timers());
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
 
         var first = doubted is null ? Last?.Node ?? 0 : doubted.Value + 1;
         List<Task<NodeAnswer>> asked = [AskAsync(first % Count, limit.Token)];
-        await Task.WhenAny(asked[0], Task.Delay(headStart, limit.Token));
+        await Task.WhenAny(asked[0], Task.Delay(headStart, clock.Timers(), limit.Token));
 
         if (!IsSettled())
         {

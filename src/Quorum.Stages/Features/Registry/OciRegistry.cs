@@ -39,7 +39,8 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
         })
         .Build();
 
-    private readonly HttpClient _http = new() { BaseAddress = Endpoint(repository), Timeout = CallLimit };
+    private readonly HttpClient _http =
+        new(Wire.Through(new HttpClientHandler())) { BaseAddress = Endpoint(repository), Timeout = CallLimit };
 
     /// <summary>For one call.</summary>
     internal TimeSpan Limit { init => _http.Timeout = value; }

@@ -1,0 +1,11 @@
+namespace Quorum.Foundation;
+
+/// <summary>The last handler of a client. A rehearsal puts its own there, so that it needs no sockets.</summary>
+internal static class Wire
+{
+    /// <summary>Gets the CAs that the client trusts, as PEM. It is null except in a rehearsal's own process.</summary>
+    public static Func<string?, HttpMessageHandler>? Rehearsed { get; set; }
+
+    public static HttpMessageHandler Through(HttpMessageHandler sockets, string? caPem = null) =>
+        Rehearsed?.Invoke(caPem) ?? sockets;
+}
