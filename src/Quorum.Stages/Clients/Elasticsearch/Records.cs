@@ -161,6 +161,11 @@ public sealed record SnapshotInfo(string Repository, string Snapshot, string Sta
     /// <summary>The indices of the failed shards.</summary>
     internal IReadOnlyList<string> Incomplete { get; init; } = [];
 
+    internal bool LacksGlobalState { get; init; }
+
+    /// <summary>The snapshot lifecycle policy that took it, or null.</summary>
+    internal string? Policy { get; init; }
+
     /// <summary>The snapshot holds everything it should.</summary>
     public bool Complete => State == "SUCCESS" && FailedShards == 0;
 }
@@ -177,6 +182,9 @@ public sealed record SlmPolicyInfo(
 {
     /// <summary>It saves the other shards when one has no primary.</summary>
     internal bool Partial { get; init; }
+
+    /// <summary>It names indices, or leaves the global state out.</summary>
+    internal bool IsNarrowed { get; init; }
 }
 
 /// <summary>A document read back.</summary>

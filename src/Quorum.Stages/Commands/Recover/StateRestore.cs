@@ -1,26 +1,74 @@
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
+using Quorum.Infra.Kibana;
+using Quorum.Rollout;
 using Quorum.Snapshots;
 
 namespace Quorum.Commands.Recover;
 
+/// <summary>What replacing the cluster's state will cost.</summary>
+/// <param name="Lines">For the plan.</param>
+/// <param name="NeedsConfirm">No snapshot can keep what is replaced.</param>
+internal sealed record StateOutlook(IReadOnlyList<string> Lines, bool NeedsConfirm);
+
 /// <summary>Restores the global state and the feature states, and keeps Quorum's logins working afterwards.</summary>
 internal sealed class StateRestore(RestoreSession session)
 {
+    private const string KibanaFeature = "kibana", Allocation = "cluster.routing.allocation.enable";
+
     private IProgress<StageProgress> Progress => session.Run.Progress;
 
     private CancellationToken Cancellation => session.Run.Cancellation;
 
+    /// <summary>Checks what could fail after the state is replaced, and says what will be gone.</summary>
+    /// <exception cref="StageException">The restore could not be finished, and nothing was changed.</exception>
+    public async Task<StateOutlook> LookAsync(RestorePlan plan)
+    {
+        var lines = new List<string>();
+        if (plan.Site.Placeholders.Count > 0)
+            lines.Add($"  delete  the empty {RestoreSelection.Listed(plan.Site.Placeholders)}, for the snapshot's");
+        if (plan.Features.Count == 0 || session.Record is { HasState: true }) return new(lines, NeedsConfirm: false);
+
+        await RequireFinishableAsync(plan);
+
+        var isRed = (await session.Client.HealthAsync(Cancellation)).Status == HealthStatus.Red;
+        var isKept = session.Record is null ? !isRed : session.Record.Undo is not null;
+        var changes = $"what was made or changed in {Words.List(plan.Features)} since the snapshot";
+        lines.Add(isKept
+            ? $"  gone    {changes}; the snapshot quorum-{RestoreSelection.Undo}-… keeps it"
+            : $"  gone    for good: {changes}, because no snapshot of a red cluster can keep it");
+
+        if (LacksKibanasKeys(plan)) lines.Add($"  note    {KibanasKeys}");
+        return new(lines, NeedsConfirm: !isKept && session.Record is null);
+    }
+
+    /// <summary>Does the work, and lets Kibana start again if the work fails or is interrupted.</summary>
+    public async Task<T> WithKibanaBackAsync<T>(RestorePlan plan, Func<Task<T>> work)
+    {
+        try
+        {
+            return await work();
+        }
+        catch (Exception) when (session.Cluster.Kibana is not null && StopsKibana(plan))
+        {
+            await ResumeKibanaAsync();
+            throw;
+        }
+    }
+
     /// <returns>The record, which says afterwards that the state is restored.</returns>
     public async Task<RestoreRecord> RunAsync(RestorePlan plan, RestoreRecord record)
     {
+        // Kibana must not write while its indices are replaced.
+        var kibana = session.Cluster.Kibana;
+        if (kibana is not null && StopsKibana(plan)) await kibana.Service.StopAsync(Cancellation);
+        await HiddenIndices.DeleteAsync(session.Client, plan.Site, Cancellation);
+        if (LacksKibanasKeys(plan)) session.Warn(KibanasKeys);
+
         if (plan.Features.Count > 0 && !record.HasState)
         {
-            // Kibana must not write while its indices are replaced.
-            var kibana = session.Cluster.Kibana;
-            if (kibana is not null && plan.Features.Contains("kibana")) await kibana.Service.StopAsync(Cancellation);
-
             if (plan.Features.Contains(RestoreRequest.GlobalState)) await RestoreGlobalStateAsync(record);
             await RestoreFeaturesAsync(plan, record);
 
@@ -30,6 +78,46 @@ internal sealed class StateRestore(RestoreSession session)
 
         if (session.Logins is not null) await session.Logins.ForgetFormerAsync(Cancellation);
         return record;
+    }
+
+    private string KibanasKeys =>
+        "Kibana can read the restored connectors, rules and reports only with the other cluster's keys. "
+        + $"Copy its parameters {KibanaComponent.Name}/*-key to {session.Cluster.Infra.ParameterPath}/ first";
+
+    private bool LacksKibanasKeys(RestorePlan plan) =>
+        !session.IsFromOwnRepository && plan.Features.Contains(KibanaFeature);
+
+    private static bool StopsKibana(RestorePlan plan) =>
+        plan.Features.Contains(KibanaFeature) || plan.Site.Placeholders.Count > 0;
+
+    private async Task ResumeKibanaAsync()
+    {
+        try
+        {
+            await session.Cluster.Kibana!.Service.ResumeAsync(CancellationToken.None);
+        }
+        catch (Exception e) when (e is StageException or TransientPortException or RefusedPortException)
+        {
+            // The failure of the restore is the one to tell, and the same command starts Kibana at its end.
+            session.Run.Output.Say($"Kibana stays stopped until the restore is finished: {e.Message}");
+        }
+    }
+
+    private async Task RequireFinishableAsync(RestorePlan plan)
+    {
+        var needsShards = plan.Pending.Count > 0 || plan.Features.Any(name => name != RestoreRequest.GlobalState);
+        var settings = await session.Client.SettingsAsync(Cancellation);
+        if (needsShards && settings.Given(Allocation) == "none")
+            throw new StageException(
+                $"Nothing was changed: {Allocation} is none, so no restored shard would start.",
+                $"{Advice.Status} shows how to clear the setting; then {Advice.Again}");
+
+        var losesKibanasToken = !session.IsFromOwnRepository && plan.Features.Contains(RestoreRequest.Security);
+        if (losesKibanasToken && session.Cluster.Kibana is not null && session.Client.ByCommands)
+            throw new StageException(
+                "Nothing was changed: Kibana would need a new service token, "
+                    + "and RunCommand would keep it in its history.",
+                $"install session-manager-plugin, then {Advice.Again}");
     }
 
     /// <summary>

@@ -80,6 +80,13 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         }
     }
 
+    /// <summary>Lets a stopped service start again with the revision that it has, and does not wait for it.</summary>
+    public async Task ResumeAsync(CancellationToken cancellation)
+    {
+        var now = await ReadAsync(cancellation);
+        if (now.Service?.DesiredCount == 0) await UpdateAsync(new() { DesiredCount = 1 }, cancellation);
+    }
+
     /// <summary>
     /// Stops the tasks first and then deletes the service, because AWS deletes no security group that a task uses.
     /// </summary>

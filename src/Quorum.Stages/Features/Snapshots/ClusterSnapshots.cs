@@ -1,5 +1,6 @@
 using System.Globalization;
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 
 namespace Quorum.Snapshots;
@@ -83,14 +84,18 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         return (text, true);
     }
 
-    /// <summary>Newest complete snapshot; null when there is none, or no repository.</summary>
+    /// <summary>Newest complete snapshot of the whole cluster; null when there is none, or no repository.</summary>
     public async Task<SnapshotInfo?> NewestAsync(CancellationToken cancellation)
     {
         var listing = client.SnapshotsAsync(goal.Name, cancellation);
         if ((await client.RepositoriesAsync(cancellation)).All(each => each.Name != goal.Name)) return null;
-        return (await listing)
-            .Where(each => each is { Complete: true, Ended: not null })
-            .MaxBy(each => each.Ended);
+
+        var all = await listing;
+        var newest = all.Where(WholeSnapshots.MayBeWhole).MaxBy(each => each.Ended);
+        if (newest is null || WholeSnapshots.IsOwn(newest)) return newest;
+
+        var shards = await client.ShardsAsync(cancellation);
+        return WholeSnapshots.Newest(all, shards.Select(copy => copy.Index));
     }
 
     /// <summary>Takes a snapshot and waits for its success: state SUCCESS and no failed shard.</summary>

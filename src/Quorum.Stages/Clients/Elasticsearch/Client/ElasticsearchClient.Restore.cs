@@ -51,6 +51,9 @@ public sealed record RestoreOrder(IReadOnlyList<string> Names, string? As = null
 
     /// <summary>Index settings that are not restored.</summary>
     internal IReadOnlyList<string> Ignored { get; init; } = [];
+
+    /// <summary>False leaves the snapshot's aliases out. A closed index that is overwritten keeps its own.</summary>
+    internal bool Aliases { get; init; } = true;
 }
 
 // This part restores from a snapshot.
@@ -76,9 +79,9 @@ public sealed partial class ElasticsearchClient
             ["feature_states"] = JsonSerializer.SerializeToNode(order.Features.DefaultIfEmpty("none")),
             ["include_global_state"] = order.GlobalState,
         };
+        if (order.As is not null || !order.Aliases) body["include_aliases"] = false;
         if (order.As is not null)
         {
-            body["include_aliases"] = false;
             body["rename_pattern"] = "^(.+)$";
             body["rename_replacement"] = order.As;
         }
@@ -96,8 +99,7 @@ public sealed partial class ElasticsearchClient
     /// <summary>Returns the names of all indices, aliases and data streams, including closed and hidden ones.</summary>
     public async Task<IReadOnlySet<string>> NamesInUseAsync(CancellationToken cancellation)
     {
-        const string path = "/_resolve/index/*?expand_wildcards=all";
-        var byKind = await GetAsync<Dictionary<string, List<WireName>>>(path, cancellation);
+        var byKind = await GetAsync<Dictionary<string, List<WireName>>>(AllNamesPath, cancellation);
         return byKind.SelectMany(kind => kind.Value).Select(each => each.Name).ToHashSet();
     }
 

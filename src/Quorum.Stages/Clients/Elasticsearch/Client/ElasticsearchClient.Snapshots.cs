@@ -36,6 +36,8 @@ public sealed partial class ElasticsearchClient
                 Shards = each.Shards?.Total ?? 0,
                 FailedShards = each.Shards?.Failed ?? 0,
                 Incomplete = [.. (each.Failures ?? []).Select(failure => failure.Index).Distinct()],
+                LacksGlobalState = each.IncludeGlobalState == false,
+                Policy = each.Metadata?["policy"]?.ToString(),
             }),
         ];
     }
@@ -95,6 +97,8 @@ public sealed partial class ElasticsearchClient
             (int?)retention?["min_count"] ?? 0, (int?)retention?["max_count"] ?? 0, (string?)found["last_failure"]?["details"])
         {
             Partial = $"{policy["config"]?["partial"]}" == "true",
+            IsNarrowed = policy["config"] is JsonObject config
+                && (config.ContainsKey("indices") || $"{config["include_global_state"]}" == "false"),
         };
     }
 
@@ -122,5 +126,6 @@ public sealed partial class ElasticsearchClient
 
     private sealed record WireSnapshot(
         string Snapshot, string State, long? EndTimeInMillis = null, List<string>? Indices = null, string? Version = null,
-        WireSearched? Shards = null, List<SnapshotFailure>? Failures = null);
+        WireSearched? Shards = null, List<SnapshotFailure>? Failures = null, bool? IncludeGlobalState = null,
+        JsonObject? Metadata = null);
 }

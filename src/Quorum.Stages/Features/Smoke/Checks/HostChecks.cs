@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Smoke;
@@ -46,7 +47,7 @@ internal static class HostChecks
             $"{Advice.Snapshot} registers the repository, takes and verifies one now; GET /_slm/policy says why the scheduled one failed",
             (seen, _) => seen.Repositories.Judge(repositories => repositories.Count == 0
                 ? Fail("no snapshot repository is registered")
-                : seen.Snapshots.Judge(snapshots => SnapshotAge(snapshots, repositories, seen.At))))
+                : seen.Snapshots.Judge(snapshots => SnapshotAge(snapshots, repositories, seen))))
         {
             Settles = seen => seen.Repositories.Error is not null || seen.Snapshots.Error is not null,
         },
@@ -117,14 +118,21 @@ internal static class HostChecks
     }
 
     private static Finding SnapshotAge(
-        IReadOnlyList<SnapshotInfo> snapshots, IReadOnlyList<SnapshotRepository> repositories, DateTimeOffset now)
+        IReadOnlyList<SnapshotInfo> snapshots, IReadOnlyList<SnapshotRepository> repositories, SmokeObservation seen)
     {
-        var newest = snapshots.Where(snapshot => snapshot is { Complete: true, Ended: not null }).MaxBy(snapshot => snapshot.Ended);
-        if (newest is null)
-            return Fail($"no successful snapshot in {string.Join(", ", repositories.Select(repository => repository.Name))}");
-        var age = now - newest.Ended!.Value;
+        // The snapshots in a repository that is only read are another cluster's.
+        var foreign = repositories.Where(each => each.Settings.GetValueOrDefault("readonly") == "true");
+        var own = snapshots.Where(snapshot => foreign.All(each => each.Name != snapshot.Repository));
+        var newest = seen.Shards.Value is null
+            ? own.Where(WholeSnapshots.IsOwn).MaxBy(snapshot => snapshot.Ended)
+            : WholeSnapshots.Newest(own, seen.Shards.Value.Select(copy => copy.Index));
+        var places = Words.List(repositories.Select(repository => repository.Name));
+        if (newest is null) return Fail($"no successful snapshot in {places} holds the whole cluster");
+
+        var age = seen.At - newest.Ended!.Value;
         var text = string.Create(CultureInfo.InvariantCulture, $"{newest.Repository}/{newest.Snapshot} is {age.TotalHours:0.#} h old");
-        return age <= MaxSnapshotAge ? Pass(text) : Fail($"{text}, allowed {MaxSnapshotAge.TotalHours:0} h");
+        var newer = own.Any(other => other.Ended > newest.Ended) ? "; no newer one holds the whole cluster" : "";
+        return age <= MaxSnapshotAge ? Pass(text) : Fail($"{text}, allowed {MaxSnapshotAge.TotalHours:0} h{newer}");
     }
 
     // An indicator is unknown when it has nothing to check, e.g. without a repository.

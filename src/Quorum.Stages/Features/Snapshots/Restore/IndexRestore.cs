@@ -1,18 +1,27 @@
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using Quorum.Snapshots;
 
 namespace Quorum.Features.Snapshots.Restore;
 
-/// <summary>Restores the indices of a plan, and waits for their primaries.</summary>
+/// <summary>Restores indices that the cluster lacks, and waits for their primaries.</summary>
 internal sealed class IndexRestore(
     ElasticsearchClient client, string repository, RestoreWatch watch, Action<string> warn)
 {
     /// <exception cref="StageException">A shard cannot be restored.</exception>
     public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
     {
+        // An interrupted run may have ended between the start of a restore and the correction of its aliases.
+        var begun = plan.Indices.Except(plan.Pending).Select(RestoreSelection.NameOf).Distinct();
+        await AliasesOf(plan).SettleAsync([.. begun], cancellation);
+
         await StartPendingAsync(plan, cancellation);
-        await RestartUnplaceableAsync(plan, cancellation);
+        var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
+        await RestartUnplaceableAsync(plan, settings, cancellation);
+
+        var restored = plan.Indices.Select(index => settings.GetValueOrDefault(index.As)).OfType<IndexSettings>();
+        await new RestoredLifecycles(client, watch.Clock, warn).SettleAsync(restored, cancellation);
 
         try
         {
@@ -45,9 +54,9 @@ internal sealed class IndexRestore(
     /// Deletes and restores again each index whose filters match no node. The snapshot's settings show only after a
     /// restore has begun, and by then Elasticsearch has given it up, whatever is changed afterwards.
     /// </summary>
-    private async Task RestartUnplaceableAsync(RestorePlan plan, CancellationToken cancellation)
+    private async Task RestartUnplaceableAsync(
+        RestorePlan plan, Dictionary<string, IndexSettings> settings, CancellationToken cancellation)
     {
-        var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
         foreach (var index in await NeverStartedAsync(plan, cancellation))
         {
             var dead = plan.Site.DeadFilters(settings.GetValueOrDefault(index.As));
@@ -61,12 +70,14 @@ internal sealed class IndexRestore(
     private async Task StartAsync(RestorePlan plan, string[] names, string[] dead, CancellationToken cancellation)
     {
         var order = plan.Order with { Names = names, Ignored = dead };
-        await client.RestoreAsync(repository, plan.Snapshot.Snapshot, order, cancellation);
+        await AliasesOf(plan).StartAsync(order, cancellation);
         if (dead.Length == 0) return;
 
         var filters = RestoreSelection.Listed(dead);
         warn($"{RestoreSelection.Listed(names)} came back without {filters}, which no node matches");
     }
+
+    private RestoredAliases AliasesOf(RestorePlan plan) => new(client, repository, plan, warn);
 
     /// <summary>
     /// Returns the indices of which no shard ever started. They hold nothing, so they are safe to delete.

@@ -1,6 +1,7 @@
 using System.IO.Enumeration;
 using System.Text.RegularExpressions;
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using Quorum.Rollout;
 
@@ -28,12 +29,17 @@ public static partial class RestoreSelection
         var named = newestFirst.Find(each => each.Snapshot == request.Snapshot);
         if (named is not null) return named;
 
-        // When no snapshot fits, the closest is chosen, and the plan says what is wrong with it. An older snapshot
-        // stands in for one that is too new only when the request gives a name.
-        var closest = newestFirst
-            .Where(each => IsUsable(each, request) && IsMeant(each.Snapshot, request))
+        // When no snapshot fits, the closest is chosen, and the plan says what is wrong with it.
+        var candidates = Candidates(all, request, oldest)
+            .Where(each => request.Snapshot is not null || !WholeSnapshots.IsScratch(each.Snapshot))
+            .ToList();
+        var whole = request.IsWholeCluster ? candidates.Find(each => WholeSnapshots.IsWhole(each, all)) : null;
+        if (whole is not null) return whole;
+        if (request is { IsWholeCluster: true, Snapshot: null }) RequireNoData(candidates);
+
+        var closest = candidates
+            .Where(each => IsUsable(each, request))
             .OrderBy(each => Absent(each, request).Any())
-            .ThenBy(each => request.Snapshot is not null && ElasticsearchVersion.Parse(each.Version) > oldest)
             .FirstOrDefault();
         if (closest is not null) return closest;
 
@@ -42,6 +48,25 @@ public static partial class RestoreSelection
         throw new StageException(
             $"The repository has no complete snapshot{withName}. Newest first, it has: {present}.",
             $"name one with --restore-snapshot, or another repository with --restore-from: {Advice.Docs("restore")}");
+    }
+
+    /// <summary>
+    /// Returns the snapshots that the request may mean, the best first. An older snapshot stands in for one that is too
+    /// new only when the request gives a name.
+    /// </summary>
+    internal static List<SnapshotContent> Candidates(
+        IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
+    {
+        var named = all.Where(each => each.Snapshot == request.Snapshot).ToList();
+        var meant = named.Count > 0 ? named : all.Where(each => IsMeant(each.Snapshot, request));
+        return
+        [
+            .. meant
+                .Where(each => each.State is "SUCCESS" or "PARTIAL")
+                .OrderBy(each => request.Snapshot is not null && ElasticsearchVersion.Parse(each.Version) > oldest)
+                .ThenBy(each => WholeSnapshots.IsScratch(each.Snapshot))
+                .ThenByDescending(each => each.StartTimeInMillis),
+        ];
     }
 
     /// <summary>Returns a sentence for each thing that the request asks for and the snapshot lacks.</summary>
@@ -79,6 +104,13 @@ public static partial class RestoreSelection
     /// <summary>Returns false for an index that Elasticsearch, Kibana or Quorum keeps for itself.</summary>
     public static bool IsUserData(string name) => name[0] != '.' && !Scratch().IsMatch(name);
 
+    /// <returns>Null unless the name is that of a backing index.</returns>
+    internal static string? StreamOf(string index)
+    {
+        var stream = Backing().Match(index).Groups["stream"];
+        return stream.Success ? stream.Value : null;
+    }
+
     public static string Listed(IEnumerable<string> names) => Words.List(names.Distinct(), MostListed, none: "none");
 
     /// <summary>
@@ -90,12 +122,22 @@ public static partial class RestoreSelection
     private static bool IsMeant(string snapshot, RestoreRequest request)
     {
         var start = request.Snapshot;
-        if (start is null) return !Matches("quorum-drill-*", snapshot) && !Matches($"quorum-{Undo}-*", snapshot);
-
-        return Matches($"{start.TrimEnd('-')}-*", snapshot) || Matches(start, snapshot);
+        return start is null || Matches($"{start.TrimEnd('-')}-*", snapshot) || Matches(start, snapshot);
     }
 
-    private static string[] Patterns(RestoreRequest request) =>
+    /// <summary>Refuses to pass off snapshots of a part as the whole cluster.</summary>
+    private static void RequireNoData(List<SnapshotContent> partial)
+    {
+        var held = WholeSnapshots.UserNames(partial.SelectMany(each => each.Indices));
+        if (held.Count == 0) return;
+
+        throw new StageException(
+            "Nothing was changed: no snapshot holds the whole cluster with its data. "
+                + $"Snapshots of a part hold {Listed(held.Order(StringComparer.Ordinal))}.",
+            $"restore each from the newest snapshot that holds it: {Advice.Again.With("--restore-indices", "*")}");
+    }
+
+    internal static string[] Patterns(RestoreRequest request) =>
         request is { Indices: [], Features: [] } ? ["*"] : request.Indices;
 
     private static IEnumerable<RestoredIndex> Select(SnapshotContent snapshot, string[] patterns, string prefix)

@@ -21,6 +21,12 @@ public sealed record RestoreSite(
     /// <summary>The shards that had a primary once and have lost it, by index.</summary>
     internal IReadOnlyDictionary<string, int[]> Lost { get; init; } = new Dictionary<string, int[]>();
 
+    /// <summary>The indices and data streams of each alias.</summary>
+    internal IReadOnlyDictionary<string, string[]> Aliases { get; init; } = new Dictionary<string, string[]>();
+
+    /// <summary>Empty hidden indices that are deleted for the snapshot's. The other properties leave them out.</summary>
+    internal IReadOnlyList<string> Placeholders { get; init; } = [];
+
     public static async Task<RestoreSite> ReadAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
         var low = DiskWatermark.Low(await client.SettingsAsync(cancellation));
@@ -43,7 +49,8 @@ public sealed record RestoreSite(
             .GroupBy(copy => copy.Index, copy => copy.Shard)
             .ToDictionary(index => index.Key, index => index.ToArray());
 
-        return new(nodes, indices, names, room) { Lost = lost };
+        var aliases = await client.AliasesAsync(cancellation);
+        return new(nodes, indices, names, room) { Lost = lost, Aliases = aliases };
     }
 
     /// <summary>

@@ -15,6 +15,8 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
     private static readonly TimeSpan ShortestLook = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LongestLook = TimeSpan.FromSeconds(10);
 
+    internal IClock Clock => clock;
+
     /// <exception cref="StageException">A shard cannot be restored, or nothing moves.</exception>
     public async Task PrimariesAsync(IEnumerable<string> indices, CancellationToken cancellation)
     {

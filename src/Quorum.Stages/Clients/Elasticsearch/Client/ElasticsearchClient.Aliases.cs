@@ -1,0 +1,50 @@
+using System.Text.Json.Nodes;
+
+namespace Quorum.Elasticsearch;
+
+// This part reads and changes the names that stand for indices.
+public sealed partial class ElasticsearchClient
+{
+    private const string AllNamesPath = "/_resolve/index/*?expand_wildcards=all";
+
+    /// <summary>Returns the indices and data streams of each alias.</summary>
+    internal async Task<IReadOnlyDictionary<string, string[]>> AliasesAsync(CancellationToken cancellation)
+    {
+        var wire = await GetAsync<WireResolved>(AllNamesPath, cancellation);
+
+        // Elasticsearch lists a data stream's backing indices in its place.
+        var streamOf = new Dictionary<string, string>();
+        foreach (var stream in wire.DataStreams)
+        {
+            foreach (var index in stream.BackingIndices) streamOf[index] = stream.Name;
+        }
+
+        return wire.Aliases.ToDictionary(
+            alias => alias.Name,
+            alias => alias.Indices.Select(index => streamOf.GetValueOrDefault(index, index)).Distinct().ToArray());
+    }
+
+    /// <summary>Returns the backing indices of each data stream, with its write index last.</summary>
+    internal async Task<IReadOnlyDictionary<string, string[]>> DataStreamsAsync(CancellationToken cancellation)
+    {
+        var wire = await GetAsync<WireResolved>(AllNamesPath, cancellation);
+        return wire.DataStreams.ToDictionary(stream => stream.Name, stream => stream.BackingIndices);
+    }
+
+    /// <summary>Takes the aliases off an index or a data stream, in one step.</summary>
+    internal Task RemoveAliasesAsync(string index, IEnumerable<string> aliases, CancellationToken cancellation)
+    {
+        var actions = aliases.Select(alias => new JsonObject
+        {
+            ["remove"] = new JsonObject { ["index"] = index, ["alias"] = alias },
+        });
+        var body = new JsonObject { ["actions"] = new JsonArray([.. actions]) };
+        return ChangeAsync(HttpMethod.Post, "/_aliases", body, cancellation);
+    }
+
+    private sealed record WireResolved(List<WireAlias> Aliases, List<WireStream> DataStreams);
+
+    private sealed record WireAlias(string Name, string[] Indices);
+
+    private sealed record WireStream(string Name, string[] BackingIndices);
+}
