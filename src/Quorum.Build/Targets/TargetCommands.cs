@@ -100,7 +100,8 @@ internal sealed class TargetCommands(BuildInput input)
         RestoreIndices: Text(nameof(IRecover.RestoreIndices)),
         RestoreFeatures: Text(nameof(IRecover.RestoreFeatures)),
         RestorePrefix: Text(nameof(IRecover.RestorePrefix)),
-        RestoreFrom: Text(nameof(IRecover.RestoreFrom)));
+        RestoreFrom: Text(nameof(IRecover.RestoreFrom)),
+        Confirm: Text(nameof(IDestroy.Confirm)));
 
     public WipeSlotCommand WipeSlot => new(SlotToWipe: Text(nameof(IRecover.SlotToWipe)));
 

@@ -116,7 +116,8 @@ public sealed class SmokeCheckTests
         new("a snapshot 3 days old", "snapshot-age", "s3/old is 72 h old, allowed 26 h", s => s with
         {
             Snapshots = Reading.List<SnapshotInfo>(
-                new("s3", "old", "SUCCESS", Healthy.Now.AddDays(-3)), new("s3", "new", "FAILED", Healthy.Now)),
+                new("s3", "old", "SUCCESS", Healthy.Now.AddDays(-3)) { Policy = "quorum-nightly" },
+                new("s3", "new", "FAILED", Healthy.Now)),
         }),
         new("no good snapshot", "snapshot-age", "no successful snapshot in s3",
             s => s with { Snapshots = Reading.List(new SnapshotInfo("s3", "new", "PARTIAL", Healthy.Now)) }),

@@ -18,7 +18,8 @@ internal sealed record RestoreDataCommand(
     string? RestoreIndices,
     string? RestoreFeatures,
     string? RestorePrefix,
-    string? RestoreFrom)
+    string? RestoreFrom,
+    string? Confirm = null)
     : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
@@ -45,9 +46,25 @@ internal sealed record RestoreDataCommand(
         var replacesState = Request.IsWholeCluster || Request.Features.Length > 0;
         var declarations = replacesState ? new ClusterDeclarations(run.Context) : null;
 
-        var outcome = await PlanAndAsync(run, cluster, changes: true, RestoreAsync);
-        if (declarations is null) return outcome;
+        return await PlanAndAsync(run, cluster, changes: true, ConfirmedAsync);
 
+        async Task<StageOutcome> ConfirmedAsync(RestoreSession session, RestorePlans plans)
+        {
+            plans.RequireConfirmed(Confirm, run.Settings.ClusterName);
+            var outcome = await new StateRestore(session).WithKibanaBackAsync(plans.First, async () =>
+            {
+                var restored = await RestoreAsync(session, plans);
+                return declarations is null ? restored : await PutBackAsync(run, cluster, declarations, restored);
+            });
+
+            plans.RequireAllSaved(session.Repository);
+            return outcome;
+        }
+    }
+
+    private static async Task<StageOutcome> PutBackAsync(
+        CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, StageOutcome outcome)
+    {
         // The restored state may lack Quorum's users, what cluster/ declares, and Kibana's token.
         outcome = await new OwnUsers(cluster, run.Progress).RequireAsync(outcome, run.Cancellation);
         outcome = await declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation);
@@ -63,8 +80,8 @@ internal sealed record RestoreDataCommand(
         await using var hold = Request.From is null ? null : await run.Context.Lock.HoldAsync(run.Cancellation);
         return await PlanAndAsync(run, cluster, changes: false, Describe);
 
-        Task<StageOutcome> Describe(RestoreSession session, RestorePlan plan) =>
-            Task.FromResult(StageOutcome.Planned(Name, $"would restore {plan}"));
+        Task<StageOutcome> Describe(RestoreSession session, RestorePlans plans) =>
+            Task.FromResult(StageOutcome.Planned(Name, $"would restore {plans}"));
     }
 
     /// <summary>Makes and shows the plan, and hands it on. A foreign repository is open only meanwhile.</summary>
@@ -72,7 +89,7 @@ internal sealed record RestoreDataCommand(
         CommandRun run,
         ProvisionedCluster cluster,
         bool changes,
-        Func<RestoreSession, RestorePlan, Task<StageOutcome>> then)
+        Func<RestoreSession, RestorePlans, Task<StageOutcome>> then)
     {
         RestoreSession? session = null;
         try
@@ -81,9 +98,9 @@ internal sealed record RestoreDataCommand(
             if (changes) await session.RegainLoginAsync();
             await session.OpenSourceAsync(changes);
 
-            var plan = await session.PlanAsync();
-            foreach (var line in plan.Lines()) run.Output.Say(line);
-            return await then(session, plan);
+            var plans = await session.PlanAsync();
+            foreach (var line in plans.Lines()) run.Output.Say(line);
+            return await then(session, plans);
         }
         catch (Exception e) when (e is ElasticsearchException or TransientPortException or RefusedPortException)
         {
@@ -99,28 +116,33 @@ internal sealed record RestoreDataCommand(
         }
     }
 
-    private async Task<StageOutcome> RestoreAsync(RestoreSession session, RestorePlan plan)
+    private async Task<StageOutcome> RestoreAsync(RestoreSession session, RestorePlans plans)
     {
         var run = session.Run;
 
         // Users, templates and settings come first, because the indices may need them.
-        var record = session.Record ?? await session.BeginAsync(plan);
-        record = await new StateRestore(session).RunAsync(plan, record);
+        var record = session.Record ?? await session.BeginAsync(plans);
+        record = await new StateRestore(session).RunAsync(plans.First, record);
 
         // Red indices are mended in place, and then the missing ones come back.
         var restore = new IndexRestore(session.Client, session.Repository, session.Watch, session.Warn);
-        var refilled = await MendAsync(session, plan, record, restore);
-        await restore.RunAsync(plan, run.Cancellation);
+        var refilled = new List<string>();
+        var proofs = new List<RestoreProof>();
+        foreach (var plan in plans.All)
+        {
+            refilled.AddRange(await MendAsync(session, plan, record, restore));
+            await restore.RunAsync(plan, run.Cancellation);
+            proofs.AddRange(await RestoreProof.ReadAsync(session.Client, plan, run.Progress, run.Cancellation));
+        }
 
-        var proofs = await RestoreProof.ReadAsync(session.Client, plan, run.Progress, run.Cancellation);
         foreach (var proof in proofs) run.Output.Say($"{proof.Index}: {proof}");
 
-        await session.FinishAsync(plan);
+        await session.FinishAsync(plans);
         RequireProved(proofs, record);
         if (record.Undo is not null) run.Output.Say($"The replaced state is kept in snapshot {record.Undo}");
 
         string[] results = proofs.Count == 0 ? [.. refilled] : [.. refilled, RestoreProof.Summary(proofs)];
-        var summary = results.Length == 0 ? $"restored {plan}" : $"restored {plan}: {string.Join("; ", results)}";
+        var summary = results.Length == 0 ? $"restored {plans}" : $"restored {plans}: {string.Join("; ", results)}";
         var proofFacts = proofs.Select(proof => KeyValuePair.Create($"Index {proof.Index}", $"{proof}"));
         return StageOutcome.Changed(Name, summary, ("Snapshot", record.Snapshot))
             .With([.. proofFacts, .. session.Warnings]);

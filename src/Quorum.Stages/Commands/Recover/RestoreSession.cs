@@ -1,6 +1,7 @@
 using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Features.Roll;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -124,27 +125,35 @@ internal sealed class RestoreSession
     }
 
     /// <exception cref="StageException">The restore is refused, and nothing was changed.</exception>
-    public async Task<RestorePlan> PlanAsync()
+    public async Task<RestorePlans> PlanAsync()
     {
         var site = await RestoreSite.ReadAsync(Client, Cancellation);
-        var snapshot = await ChooseSnapshotAsync(site);
+        var snapshots = await SnapshotsAsync();
+        var request = Record is { SnapshotsUntil: null } ? _request with { Snapshot = Record.Snapshot } : _request;
+        var choice = SnapshotChoice.For(snapshots, request, site.Oldest);
 
         // An interrupted refill has emptied its shards, so they no longer look lost.
         var lost = site.Lost.ToDictionary();
         foreach (var (index, shards) in Record?.Refilling ?? [])
             lost[index] = [.. shards.Union(lost.GetValueOrDefault(index, [])).Order()];
 
-        var plan = new RestorePlan(_request, snapshot, site with { Lost = lost }, resumes: Record is not null);
-        await RequireMendableAsync(plan);
-        if (Record is not { HasState: true }) await RequireSafeStateAsync(plan);
-        return plan;
+        var plans = new List<RestorePlan>();
+        foreach (var part in choice.Parts) plans.Add(await PlanAsync(part, site with { Lost = lost }));
+
+        if (Record is not { HasState: true }) await RequireSafeStateAsync(plans[0]);
+        var state = await new StateRestore(this).LookAsync(plans[0]);
+        return new(plans, choice, state, snapshots.Max(each => each.EndTimeInMillis));
     }
 
     /// <summary>Saves the state that the restore replaces, and writes the record.</summary>
-    public async Task<RestoreRecord> BeginAsync(RestorePlan plan)
+    public async Task<RestoreRecord> BeginAsync(RestorePlans plans)
     {
+        var plan = plans.First;
         var undo = plan.Features.Count > 0 ? await SaveReplacedStateAsync() : null;
-        var record = new RestoreRecord(_key, plan.Snapshot.Snapshot, await PlacementAsync(), undo);
+        var record = new RestoreRecord(_key, plan.Snapshot.Snapshot, await PlacementAsync(), undo)
+        {
+            SnapshotsUntil = plans.SnapshotsUntil,
+        };
         if (Logins is not null && !await Logins.IsIndexAwayAsync(Cancellation))
             record = record with { WorkingKeys = await Keys!.NoteAsync(Cancellation) };
 
@@ -153,11 +162,12 @@ internal sealed class RestoreSession
     }
 
     /// <summary>Removes the scratch copies, waits for the replicas, and clears the record.</summary>
-    public async Task FinishAsync(RestorePlan plan)
+    public async Task FinishAsync(RestorePlans plans)
     {
         await LostShards.DeleteCopiesAsync(Cancellation);
 
-        string[] names = [.. plan.Indices.Select(index => index.As), .. plan.Refilled.Select(index => index.Name)];
+        var restored = plans.All.SelectMany(plan => plan.Indices).Select(index => index.As);
+        string[] names = [.. restored, .. plans.All.SelectMany(plan => plan.Refilled).Select(index => index.Name)];
         var whyYellow = await Watch.ReplicasAsync(names, Cancellation);
         if (whyYellow is not null) Warn(whyYellow);
 
@@ -175,15 +185,23 @@ internal sealed class RestoreSession
 
     public void Warn(string text) => Warnings.Add(new(StageOutcome.Warning, text));
 
-    /// <summary>An interrupted run keeps its snapshot, unless that is gone.</summary>
-    private async Task<SnapshotContent> ChooseSnapshotAsync(RestoreSite site)
+    /// <summary>An interrupted run chooses among the same snapshots as before, unless its own is gone.</summary>
+    private async Task<List<SnapshotContent>> SnapshotsAsync()
     {
         var all = await Client.SnapshotContentsAsync(Repository, null, Cancellation);
         if (all.All(each => each.Snapshot != Record?.Snapshot)) Record = null;
 
-        var name = Record?.Snapshot ?? RestoreSelection.Choose(all, _request, site.Oldest).Snapshot;
-        var found = await Client.SnapshotContentsAsync(Repository, name, Cancellation);
-        return found.Single();
+        return [.. all.Where(each => each.EndTimeInMillis <= (Record?.SnapshotsUntil ?? long.MaxValue))];
+    }
+
+    private async Task<RestorePlan> PlanAsync(RestorePart part, RestoreSite site)
+    {
+        var snapshot = (await Client.SnapshotContentsAsync(Repository, part.Snapshot.Snapshot, Cancellation)).Single();
+        var cleared = await HiddenIndices.MakeWayAsync(Client, part.Request, snapshot, site, Cancellation);
+
+        var plan = new RestorePlan(part.Request, snapshot, cleared, resumes: Record is not null);
+        await RequireMendableAsync(plan);
+        return plan;
     }
 
     private async Task RequireMendableAsync(RestorePlan plan)

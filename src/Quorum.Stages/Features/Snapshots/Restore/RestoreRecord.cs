@@ -38,6 +38,12 @@ internal sealed record RestoreRecord(
     public string[]? WorkingKeys { get; init; }
 
     /// <summary>
+    /// When the newest snapshot had ended, in milliseconds since 1970. Later ones hold what was restored so far, and
+    /// must not be chosen. Null means that everything comes from <see cref="Snapshot"/>.
+    /// </summary>
+    public long? SnapshotsUntil { get; init; }
+
+    /// <summary>
     /// Returns true for a setting that places shards. A snapshot's value must not be kept: it may be from the middle of
     /// a roll, or name another cluster's nodes and zones.
     /// </summary>

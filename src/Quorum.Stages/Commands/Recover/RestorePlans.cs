@@ -1,0 +1,47 @@
+using Quorum.Features.Snapshots.Choice;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Commands.Recover;
+
+/// <summary>The plans of one restore: one for each snapshot that it reads.</summary>
+/// <param name="SnapshotsUntil">When the repository's newest snapshot ended, in milliseconds since 1970.</param>
+internal sealed record RestorePlans(
+    IReadOnlyList<RestorePlan> All, SnapshotChoice Choice, StateOutlook State, long SnapshotsUntil)
+{
+    /// <summary>The plan that has the features.</summary>
+    public RestorePlan First => All[0];
+
+    public IEnumerable<string> Lines() =>
+    [
+        .. First.Lines(),
+        .. AliasRule.Lines(First),
+        .. State.Lines,
+        .. All.Skip(1).SelectMany(plan => plan.Lines().Concat(AliasRule.Lines(plan))),
+        .. Choice.Lines,
+    ];
+
+    public override string ToString() => string.Join("; ", All);
+
+    /// <exception cref="StageException">The restore cannot be taken back, and was not confirmed.</exception>
+    public void RequireConfirmed(string? confirm, string cluster)
+    {
+        if (!State.NeedsConfirm || confirm == cluster) return;
+
+        throw new StageException(
+            $"Nothing was changed: replacing {Words.List(First.Features)} cannot be taken back while {cluster} is red.",
+            $"if what the plan calls gone may go: {Advice.Again.With("--confirm", cluster)}");
+    }
+
+    /// <summary>Fails a restore that has brought back everything else.</summary>
+    public void RequireAllSaved(string repository)
+    {
+        if (Choice.Unsaved is []) return;
+
+        var unsaved = RestoreSelection.Listed(Choice.Unsaved);
+        throw new StageException(
+            $"Restored {this}. But {unsaved} did not come back: no snapshot that was asked for holds it whole.",
+            $"check the name, or write it again from its source; {Advice.To("Curl", $"/_snapshot/{repository}/_all")} "
+                + "lists what each snapshot holds");
+    }
+}
