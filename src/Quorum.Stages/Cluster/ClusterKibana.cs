@@ -19,12 +19,13 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     public KibanaService Service { get; } = new(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
 
     /// <summary>
-    /// Checks before the roll that Kibana can get its first token. The token is made after the roll, and only a tunnel
-    /// can carry it.
+    /// Checks before the roll that Kibana can use the team's secrets and get its first token. The token is made after
+    /// the roll, and only a tunnel can carry it.
     /// </summary>
     /// <exception cref="StageException">Kibana needs a token, and there is no tunnel.</exception>
     public async Task RequireWayAsync(CancellationToken cancellation)
     {
+        await KeystoreAsync(cancellation);
         if (!cluster.ThroughSsm) return;
 
         var superuser = await cluster.LoginAsync(ClusterUse.Admin, cancellation);
@@ -57,7 +58,11 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     {
         var before = await Service.ReadAsync(cancellation);
         var secrets = await SecretsAsync(cancellation);
-        var parameters = await secrets.EnsureAsync(cancellation);
+        var own = await secrets.EnsureAsync(cancellation);
+        var keystore = await KeystoreAsync(cancellation);
+        var parameters = own.Concat(keystore.Variables).ToDictionary();
+        task = task with { SecretVersions = keystore.Fingerprint };
+
         var present = before.Service?.TaskDefinition;
         var revision = await FindOrRegisterAsync(task, parameters, present, cancellation);
 
@@ -167,8 +172,28 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         if (runs.Image.Split('@')[^1] != digest)
             return "after the roll, start a task with the new image, then stop the former one";
 
+        if (await cluster!.Kibana!.HaveSecretsChangedAsync(runs, cancellation))
+            return "after the roll, start a task with the changed secrets, then stop the former one";
+
         return seen.Trouble is { } trouble ? $"start it again after the roll: {trouble}" : null;
     }
+
+    private async Task<bool> HaveSecretsChangedAsync(KibanaTask running, CancellationToken cancellation)
+    {
+        try
+        {
+            var keystore = await KeystoreAsync(cancellation);
+            return keystore.Fingerprint != running.SecretVersions;
+        }
+        catch (StageException error) when (error.InnerException is RefusedPortException)
+        {
+            // The nightly role may not list Kibana's parameters, because the same call can read them.
+            return false;
+        }
+    }
+
+    private Task<KibanaKeystore> KeystoreAsync(CancellationToken cancellation) =>
+        KibanaKeystore.ReadAsync(cluster.Secrets.Store, cluster.Secrets.Names, cancellation);
 
     private static Smoke.Finding Judge(KibanaState seen, string version)
     {

@@ -52,7 +52,7 @@ public sealed class EngineFinderTests
     [Theory]
     [InlineData("auto", false, "not running")]
     [InlineData("auto", true, "does not have 127.0.0.1:1/es:8.17.2")]
-    [InlineData("simulated", true, "LocalRuntime is simulated")]
+    [InlineData("simulated", true, "the nodes are simulated")]
     public async Task Find_LocalWithoutAnEngineThatCanBuild_NeedsNoneAndSaysWhy(string runtime, bool answers, string says)
     {
         using var docker = new FakeEngine(request =>

@@ -24,6 +24,28 @@ public sealed class JvmOptionsTests : IDisposable
         Assert.Contains($"{Heap} {says}", _folder.Write(Heap, text).Refusal());
 
     [Fact]
+    public void HeapInEnv_OfTheCase_IsRefusedAsInAFile() =>
+        Assert.Matches(@"Dockerfile line \d+: -Xmx16g does not fit the 7168 MiB", _folder.Take("heap-in-env").Refusal());
+
+    [Theory]
+    [InlineData("ENV ES_JAVA_OPTS -Xms16g -Xmx16g", "-Xmx16g does not fit")]
+    [InlineData("ARG HEAP=16g\nENV ES_JAVA_OPTS=\"-Xms$HEAP -Xmx${HEAP}\"", "-Xmx16g does not fit")]
+    [InlineData("ENV ES_JAVA_OPTS=-Xmx16g\nENV ES_JAVA_OPTS=\"$ES_JAVA_OPTS -Da=b\"", "-Xmx16g does not fit")]
+    [InlineData("ENV ES_JAVA_OPTS=-Xms16g\\ -Xmx16g", "-Xmx16g does not fit")]
+    [InlineData("ENV A=b _JAVA_OPTIONS=-XX:MaxHeapSize=16g", "-XX:MaxHeapSize=16g does not fit")]
+    [InlineData("ENV ES_JAVA_OPTS=-Xmx3g", "-Xmx3g differs from -Xms2g")]
+    public void Heap_InAVariable_CountsAfterTheFiles(string steps, string says) =>
+        Assert.Contains(says, _folder.Write(Heap, "-Xms2g\n-Xmx2g").Steps(steps).Refusal());
+
+    [Theory]
+    [InlineData("ENV ES_JAVA_OPTS=\"-Xms2g -Xmx2g --add-opens java.base/java.io=ALL-UNNAMED\"", 0)]
+    [InlineData("ENV ES_JAVA_OPTS=-Xmx16g\nENV ES_JAVA_OPTS=\"\"", 0)]
+    [InlineData("ARG ES_JAVA_OPTS=-Xmx16g", 0)]
+    [InlineData("ENV JAVA_OPTS=-Xmx16g", 1)]
+    public void Variable_ThatSetsNoWrongHeap_IsAccepted(string steps, int warnings) =>
+        Assert.Equal(warnings, _folder.Steps(steps).Read().Warnings.Count);
+
+    [Fact]
     public void Heap_TooLargeForTheMastersOnly_IsRefused()
     {
         _folder.Settings = _folder.Settings.WithInfraOptions("dedicatedMasters=true;masterInstanceType=t3.medium");

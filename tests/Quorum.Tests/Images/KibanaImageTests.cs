@@ -18,14 +18,14 @@ public sealed class KibanaImageTests : IDisposable
     public void Dispose() => _root.Dispose();
 
     [Theory]
-    [InlineData("server.port: 80", "line 1: Quorum sets or needs server.port")]
-    [InlineData("# ours\nelasticsearch:\n  hosts: [http://old:9200]", "line 3: Quorum sets or needs elasticsearch.hosts")]
+    [InlineData("server.port: 80", "line 1: server.port cannot be set: Quorum's tunnel")]
+    [InlineData("# ours\nelasticsearch:\n  hosts: [http://old:9200]", "line 3: elasticsearch.hosts cannot be set")]
     [InlineData("xpack.actions.preconfigured.mail.secrets.user: hunter2", "is a secret")]
     [InlineData("monitoring.ui.elasticsearch: { password: hunter2 }", "monitoring.ui.elasticsearch.password is a secret")]
     [InlineData("server.name: ${HOST}", "has no variable ${HOST}")]
     [InlineData("a: 1\na: 2", "line 2: not valid YAML (Duplicate key")]
     [InlineData("a: 1\n---\nb: 2", "a second document")]
-    [InlineData("telemetry.optIn=false", "this is no setting")]
+    [InlineData("telemetry.optIn=false", "this is not a setting")]
     [InlineData("a: [1", "not valid YAML")]
     public void File_WithWhichKibanaWouldNotWork_IsRefusedWithItsLine(string text, string problem)
     {
@@ -53,21 +53,8 @@ public sealed class KibanaImageTests : IDisposable
     [Fact]
     public async Task EntryPoint_WithSecrets_PutsThemIntoAFileOfItsOwnAndNowhereElse()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "it is a script for Linux");
-        _root.Write(KibanaSource.Script, EntryPointFiles.Read($"Kibana.{KibanaSource.Script}"))
-            .Write("tini", "#!/bin/bash\necho \"$*\"\nenv\n", executable: true);
-        var start = new ProcessStartInfo("bash", [_root[KibanaSource.Script], "kibana-docker"]) { RedirectStandardOutput = true };
-        foreach (var name in (string[])["TOKEN", "SESSION_KEY", "REPORTING_KEY", "SAVED_OBJECTS_KEY"])
-            start.Environment[$"QUORUM_{name}"] = $"hunter2+{name}/";
-        (start.Environment["QUORUM_HOSTS"], start.Environment["QUORUM_TLS_CA"]) = ("""["https://a:9200"]""", "one\ntwo");
-        (start.Environment["KBN_PATH_CONF"], start.Environment["PATH"]) = (_root.Path, $"{_root.Path}:{start.Environment["PATH"]}");
+        var written = await StartAsync();
 
-        using var process = Process.Start(start)!;
-        var output = await process.StandardOutput.ReadToEndAsync();
-
-        Assert.StartsWith($"-- kibana-docker --config {_root["kibana.yml"]} --config {_root["quorum.yml"]}\n", output);
-        Assert.DoesNotContain("hunter2", output);
-        var written = new Deserializer().Deserialize<Dictionary<string, object>>(await File.ReadAllTextAsync(_root["quorum.yml"]));
         Assert.Equal("hunter2+TOKEN/", written["elasticsearch.serviceAccountToken"]);
         Assert.Equal("hunter2+SAVED_OBJECTS_KEY/", written["xpack.encryptedSavedObjects.encryptionKey"]);
         Assert.Equal(["https://a:9200"], (List<object>)written["elasticsearch.hosts"]);
@@ -76,6 +63,55 @@ public sealed class KibanaImageTests : IDisposable
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, TempFolder.Mode(_root["quorum.yml"]));
         // A team cannot set what the entry point sets.
         Assert.All(written.Keys, name => Assert.Throws<StageException>(() => Read($"{name}: x")));
+    }
+
+    [Theory]
+    [InlineData("hunter2\n", "hunter2")]
+    [InlineData("hunter2 \"a\" \\n 'b' #c: & *\t$d é", null)]
+    [InlineData("hunter2\r\nsecond line\n", null)]
+    [InlineData("[hunter2]", null)]
+    [InlineData("hunter2${HOME}", "hunter2${QUORUM_DOLLAR}{HOME}")]
+    public async Task EntryPoint_WithATeamsSecret_WritesItAsItIs(string stored, string? expected)
+    {
+        var written = await StartAsync(("xpack.actions.proxyUrl", stored));
+
+        Assert.Equal(expected ?? stored, written["xpack.actions.proxyUrl"]);
+    }
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("hunter2-a\r\nhunter2-b\n", "hunter2-a hunter2-b ")]
+    [InlineData("[\"hunter2-a\", \"hunter2-b\"]", "hunter2-a hunter2-b ")]
+    public async Task EntryPoint_WithATeamsKey_UsesItAndStillDecryptsWithQuorums(string formerKeys, string listed)
+    {
+        const string key = "xpack.encryptedSavedObjects.encryptionKey";
+        const string former = "xpack.encryptedSavedObjects.keyRotation.decryptionOnlyKeys";
+
+        var written = await StartAsync((key, "hunter2-ours"), (former, formerKeys));
+
+        Assert.Equal("hunter2-ours", written[key]);
+        Assert.Equal($"{listed}hunter2+SAVED_OBJECTS_KEY/", string.Join(' ', (List<object>)written[former]));
+    }
+
+    /// <returns>The settings that the entry point wrote.</returns>
+    private async Task<Dictionary<string, object>> StartAsync(params (string Setting, string Value)[] secrets)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "it is a script for Linux");
+        _root.Write(KibanaSource.Script, EntryPointFiles.Read($"Kibana.{KibanaSource.Script}"))
+            .Write("tini", "#!/bin/bash\necho \"$*\"\nenv\n", executable: true);
+        var start = new ProcessStartInfo("bash", [_root[KibanaSource.Script], "kibana-docker"]) { RedirectStandardOutput = true };
+        foreach (var name in (string[])["TOKEN", "SESSION_KEY", "REPORTING_KEY", "SAVED_OBJECTS_KEY"])
+            start.Environment[$"QUORUM_{name}"] = $"hunter2+{name}/";
+        (start.Environment["QUORUM_HOSTS"], start.Environment["QUORUM_TLS_CA"]) = ("""["https://a:9200"]""", "one\ntwo");
+        (start.Environment["KBN_PATH_CONF"], start.Environment["PATH"]) = (_root.Path, $"{_root.Path}:{start.Environment["PATH"]}");
+        foreach (var (setting, value) in secrets) start.Environment[$"QUORUM_KEYSTORE_{setting}"] = value;
+
+        using var process = Process.Start(start)!;
+        var output = await process.StandardOutput.ReadToEndAsync();
+
+        Assert.StartsWith($"-- kibana-docker --config {_root["kibana.yml"]} --config {_root["quorum.yml"]}\n", output);
+        Assert.DoesNotContain("hunter2", output);
+        return new Deserializer().Deserialize<Dictionary<string, object>>(await File.ReadAllTextAsync(_root["quorum.yml"]));
     }
 
     private ImageSource Read(string text)

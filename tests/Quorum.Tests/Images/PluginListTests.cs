@@ -47,6 +47,39 @@ public sealed class PluginListTests : IDisposable
     }
 
     [Fact]
+    public void PluginOffline_OfTheCase_AsksForTheZipAndThenInstallsIt()
+    {
+        const string zip = "analysis-icu-8.19.26.zip";
+        Assert.Matches($"line 1: images/elasticsearch has no {zip} → put", _folder.Take("plugin-offline").Refusal());
+
+        Assert.Contains($"\"file:///tmp/quorum-plugins/{zip}\"]", _folder.Write(zip, "PK").Sent("Dockerfile"));
+    }
+
+    [Theory]
+    [InlineData("ours.zip", "ours.zip")]
+    [InlineData("./plugins/ours-${ELASTICSEARCH_VERSION}.zip", "plugins/ours-8.17.2.zip")]
+    [InlineData("file:/opt/ours.zip", "plugins/ours.zip")]
+    public void Zip_InTheFolder_IsCopiedBeforeItIsInstalledAndCountsForTheTag(string line, string zip)
+    {
+        var before = _folder.Write("plugins.txt", line).Write(zip, "PK one").Tag();
+
+        Assert.Contains(
+            $$"""
+            FROM ${BASE_IMAGE}
+            COPY {{zip}} /tmp/quorum-plugins/{{zip}}
+            RUN ["/usr/share/elasticsearch/bin/elasticsearch-plugin", "install", "--batch", "file:///tmp/quorum-plugins/
+            """,
+            _folder.Sent("Dockerfile"));
+        Assert.Empty(_folder.Read().Warnings);
+        Assert.NotEqual(before, _folder.Write(zip, "PK two").Tag());
+    }
+
+    [Fact]
+    public void Zip_ThatIsOnlyAPointerOfGitLfs_IsRefused() => Assert.Contains(
+        "ours.zip is not a zip file",
+        _folder.Write("plugins.txt", "ours.zip").Write("ours.zip", "version https://git-lfs").Refusal());
+
+    [Fact]
     public void Plugins_OneThatTheDockerfileInstalls_AddsNoStep()
     {
         File.AppendAllText(_folder["Dockerfile"], "RUN bin/elasticsearch-plugin install -b analysis-icu\n");

@@ -69,7 +69,7 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("cluster: {name: mine}", "--cluster-name")]
     [InlineData("network.host: 0.0.0.0", "--vpc-cidr")]
     [InlineData("http.host: 0.0.0.0", "--vpc-cidr")]
-    [InlineData("path.data: /var/lib/elasticsearch", "--volume-size")]
+    [InlineData("path.data: /var/lib/elasticsearch", "the slot's volume")]
     [InlineData("discovery.seed_hosts:\n  - a\n  - b", "master-eligible")]
     [InlineData("xpack.security.enabled: false", "--cluster-security")]
     [InlineData("xpack.security.http.ssl.certificate_authorities:\n  - ca.crt", "Docs https-certificate")]

@@ -36,6 +36,22 @@ internal sealed class TeamFolder : IDisposable
     /// <summary>Adds steps to the Dockerfile, after its own.</summary>
     public TeamFolder Steps(string steps) => Write("Dockerfile", File.ReadAllText(this["Dockerfile"]) + steps + "\n");
 
+    /// <summary>Lays a folder of <c>tests/cases/plan-cases</c> over the repository.</summary>
+    public TeamFolder Take(string name)
+    {
+        var folder = Path.Combine(Repository.Root, "tests", "cases", "plan-cases", name);
+        foreach (var file in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
+        {
+            var path = Path.GetRelativePath(folder, file);
+            var text = File.ReadAllText(file);
+            if (path == "add-to-Dockerfile") Steps(text);
+            else if (path == "add-to-elasticsearch.yml") File.AppendAllText(this[Yml], text);
+            else _root.Write(path, text);
+        }
+
+        return this;
+    }
+
     public TeamFolder Link(string file, string target)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "links need a privilege there");

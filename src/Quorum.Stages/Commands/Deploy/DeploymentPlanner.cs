@@ -163,8 +163,11 @@ internal sealed class DeploymentPlanner(StageContext context)
     private KeptPlan Keep(string tag, InfraPlan infra) =>
         new(tag, JsonElement.Parse(infra.Json), _declarations.Hashes) { Values = _declarations.Values };
 
-    private string Warned(string image) =>
-        image + string.Concat(_image.Source.Warnings.Select(warning => $"\n  warning: {warning}"));
+    private string Warned(string image)
+    {
+        var warnings = _image.Source.Warnings.Concat(_image.Kibana?.Source.Warnings ?? []);
+        return image + string.Concat(warnings.Select(warning => $"\n  warning: {warning}"));
+    }
 
     private async Task<string?> WhyNoAccountAsync(CancellationToken cancellation)
     {

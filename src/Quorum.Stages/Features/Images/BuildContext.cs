@@ -59,6 +59,15 @@ public sealed record BuildContext(
     {
         var dockerfile = Path.Combine(folder, DockerfileName);
         if (!File.Exists(dockerfile)) throw new StageException($"There is no {dockerfile}.", "Restore it: git checkout -- images");
+        return ReadWhatIsThere(folder);
+    }
+
+    /// <summary>Reads a folder that need not exist. Without a Dockerfile, <see cref="Dockerfile"/> is empty.</summary>
+    internal static BuildContext ReadWhatIsThere(string folder)
+    {
+        if (!Directory.Exists(folder)) return new(folder, [], [], []);
+
+        var dockerfile = Path.Combine(folder, DockerfileName);
         try
         {
             var ignore = DockerIgnore.Read(folder);
@@ -66,10 +75,11 @@ public sealed record BuildContext(
             long bytes = 0, held = 0;
             Walk(new DirectoryInfo(folder), "");
             var control = new[] { DockerfileName, DockerIgnore.FileName }
-                .Where(ignore.Ignores)
+                .Where(name => ignore.Ignores(name) && File.Exists(Path.Combine(folder, name)))
                 .Select(name => Entry(new FileInfo(Path.Combine(folder, name)), name, hold: true));
             found.Sort((one, other) => string.CompareOrdinal(one.Path, other.Path));
-            return new(folder, WithLf(dockerfile).Head(int.MaxValue), found, [.. control]);
+            var steps = File.Exists(dockerfile) ? WithLf(dockerfile).Head(int.MaxValue) : [];
+            return new(folder, steps, found, [.. control]);
 
             void Walk(DirectoryInfo parent, string prefix)
             {

@@ -55,10 +55,17 @@ internal sealed class BuildKit(string dockerCommand)
         // Provenance would wrap the image in an index, which ECR does not scan.
         "build", "--load", "--provenance=false", "--progress=plain", $"--platform={build.Platform}",
         .. build.Tags!.Select(tag => $"--tag={tag}"),
-        .. build.BuildArgs!.Select(argument => $"--build-arg={argument.Key}={argument.Value}"),
+        .. build.BuildArgs!.Select(BuildArgument),
         .. build.Labels!.Select(label => $"--label={label.Key}={label.Value}"),
         "-",
     ];
+
+    // Every process can read a command line. Without the value, the docker command finds a proxy's login by itself.
+    private static string BuildArgument(KeyValuePair<string, string> argument)
+    {
+        var hasLogin = argument.Key.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase) && argument.Value.Contains('@');
+        return hasLogin ? $"--build-arg={argument.Key}" : $"--build-arg={argument.Key}={argument.Value}";
+    }
 
     private async Task RequireBuildxAsync(string? platform, CancellationToken cancellation)
     {

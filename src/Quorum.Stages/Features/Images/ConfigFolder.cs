@@ -13,12 +13,13 @@ namespace Quorum.Features.Images;
 /// </summary>
 internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, PlannedNodes nodes, Findings findings)
 {
-    private const string Keystore = "config/elasticsearch.keystore";
-
     private readonly JvmOptions _options = new(findings);
 
     /// <summary>The settings of the final <c>elasticsearch.yml</c>. <see cref="Prepare"/> fills them in.</summary>
     public IReadOnlyList<Setting> Settings { get; private set; } = [];
+
+    /// <summary>The file of the folder that <see cref="Settings"/> come from.</summary>
+    public string SettingsSource { get; private set; } = SettingsFile.Path;
 
     /// <summary>Returns true for the files that a node needs to start correctly.</summary>
     public static bool IsSettings(string name) => name == SettingsFile.Path || JvmOptions.IsRead(name);
@@ -31,7 +32,8 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         context with { Entries = [.. context.Entries.Select(entry => Followed(entry, context))] };
 
     /// <param name="plugins">The plugins that the image installs.</param>
-    public BuildContext Prepare(BuildContext context, IReadOnlyList<string> plugins)
+    /// <param name="variables">What the Dockerfile's ENV steps set.</param>
+    public BuildContext Prepare(BuildContext context, IReadOnlyList<string> plugins, IReadOnlyList<Setting> variables)
     {
         // The files that a node reads come last, in the node's order, because the last settings and heap size count.
         var inReadingOrder = context.Entries
@@ -41,6 +43,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
             .OrderBy(entry => entry.Path, StringComparer.Ordinal)
             .ToList();
 
+        _options.ReadVariables(BuildContext.DockerfileName, variables);
         _options.CheckHeap(nodes);
         WarnIfSettingsAreReplaced(entries);
         return context with { Entries = entries };
@@ -107,23 +110,27 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
             Remedy remedy = $"move them to {SettingsFile.Path}";
             findings.Refuse(path, null, "Elasticsearch does not take settings from this file", remedy);
         }
-        else if (names.Contains(Keystore))
-        {
-            findings.Refuse(path, null, $"this file {SecretSettings.KeystoreIsLost}", SecretSettings.Instead());
-        }
         else if (names.Contains(PluginList.ElasticsFile))
         {
             PluginList.CheckElasticsFile(path, Head(entry), plugins, findings);
         }
         else
         {
-            CheckContent(entry);
+            CheckContent(ImageKind.Elasticsearch, entry, names, findings);
         }
     }
 
-    private void CheckContent(ContextEntry entry)
+    /// <summary>Checks a file of either image for secrets and for its encoding.</summary>
+    /// <param name="names">The names by which the program reads the file.</param>
+    public static void CheckContent(ImageKind kind, ContextEntry entry, IEnumerable<string> names, Findings findings)
     {
         var path = entry.Path;
+        if (names.Contains($"config/{kind.Name}.keystore"))
+        {
+            findings.Refuse(path, null, $"this file {SecretSettings.KeystoreIsLost(kind)}", kind.StoreSecret());
+            return;
+        }
+
         var wrongEncoding = MustBeUtf8(entry) ? entry.Content.CheckUtf8().Problem : null;
         if (wrongEncoding is { } wrong)
         {
@@ -131,9 +138,9 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
             if (IsInConfig(path)) findings.Refuse(path, wrong.Line, wrong.Problem, remedy);
             else findings.Warn(path, wrong.Line, wrong.Problem, remedy);
         }
-        else if (Head(entry).Contains("PRIVATE KEY-----", StringComparison.Ordinal))
+        else if (SecretSettings.HasPrivateKey(Head(entry)))
         {
-            findings.Warn(path, null, $"this private key {SecretSettings.InClear}", SecretSettings.ForKeys);
+            findings.Warn(path, null, $"this private key {SecretSettings.InClear}", SecretSettings.ForKeys(kind));
         }
     }
 
@@ -142,7 +149,8 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
     private string FinalSettings(TextFile file)
     {
         Settings = review.Check(file.Path, SettingsFile.Read(file, findings));
-        SecretSettings.CheckComments(file, findings);
+        SettingsSource = file.Path;
+        SecretSettings.CheckComments(ImageKind.Elasticsearch, file, findings);
         return SettingsFile.Write(file, Settings);
     }
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Features.Images.Config;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Input.Text;
@@ -11,20 +12,22 @@ namespace Quorum.Features.Images;
 /// </summary>
 internal static partial class CopiedFiles
 {
-    public static BuildContext Select(BuildContext context, Dockerfile dockerfile, Findings findings)
+    /// <param name="isCopied">Says whether a step takes a path of the context.</param>
+    public static BuildContext Select(
+        ImageKind kind, BuildContext context, Func<string, bool> isCopied, Findings findings)
     {
         // A COPY may reach any file through a link.
         if (context.Entries.Any(entry => entry.Kind == ContextKind.Link)) return context;
 
         var taken = context.Entries
             .Select(entry => entry.Path)
-            .Where(dockerfile.Copies)
+            .Where(isCopied)
             .SelectMany(WithParents)
             .ToHashSet();
         var left = context.Entries
             .Where(entry => entry.Kind == ContextKind.File && !taken.Contains(entry.Path))
             .ToList();
-        WarnOfFilesLeftOut(context.Folder, left, taken, findings);
+        ReportFilesLeftOut(kind, context.Folder, left, taken, findings);
 
         var uncopiedDockerfile = left.Where(entry => entry.Path == BuildContext.DockerfileName);
         return context with
@@ -41,21 +44,35 @@ internal static partial class CopiedFiles
         return slashes.Select(slash => path[..slash.Index]).Append(path);
     }
 
-    private static void WarnOfFilesLeftOut(
-        string folder, List<ContextEntry> left, HashSet<string> taken, Findings findings)
+    private static void ReportFilesLeftOut(
+        ImageKind kind, string folder, List<ContextEntry> left, HashSet<string> taken, Findings findings)
     {
         var ignored = IgnoredWholesale(folder).Except(taken);
-        var missed = left.Select(entry => entry.Path).Concat(ignored).Where(path => !NotForTheImage().IsMatch(path));
+        var missed = left.Select(entry => entry.Path).Concat(ignored).Where(path => IsMeantForTheImage(kind, path));
 
         // A folder from which nothing is copied gets one warning for all its files.
         var outermost = missed.Select(path => WithParents(path).First(part => !taken.Contains(part)));
         foreach (var path in outermost.Distinct().Order(StringComparer.Ordinal))
         {
-            Remedy remedy = path.Split('/')[0] == "config"
-                ? "add to the Dockerfile: COPY --chown=1000:0 config/ /usr/share/elasticsearch/config/"
+            const string problem = "no COPY takes it, so it is not in the image";
+            if (kind == ImageKind.Kibana)
+            {
+                Remedy ways = "put settings in kibana.yml and other files in config/, or delete it";
+                findings.Refuse(path, null, problem, ways);
+                continue;
+            }
+
+            var remedy = path.Split('/')[0] == "config"
+                ? $"add to the Dockerfile: {kind.CopyConfig}"
                 : "move it into config/, or add a COPY to the Dockerfile";
-            findings.Warn(path, null, "no COPY takes it, so it is not in the image", remedy);
+            findings.Warn(path, null, problem, remedy);
         }
+    }
+
+    private static bool IsMeantForTheImage(ImageKind kind, string path)
+    {
+        var isReadForNodes = kind == ImageKind.Elasticsearch && path is PluginList.FileName or "base.lock.json";
+        return !isReadForNodes && !NotForTheImage().IsMatch(path);
     }
 
     // A .dockerignore with the line * also hides files that nobody meant to leave out.
@@ -68,6 +85,6 @@ internal static partial class CopiedFiles
     }
 
     // This matches the files that the pipeline reads itself, notes, and the files of editors and tools.
-    [GeneratedRegex(@"^(Dockerfile|plugins\.txt|base\.lock\.json|scan-exceptions\.json)\z|(^|/)\.|(\.md|~)\z")]
+    [GeneratedRegex(@"^(Dockerfile|scan-exceptions\.json)\z|(^|/)(\.|Thumbs\.db\z)|(\.md|~)\z")]
     private static partial Regex NotForTheImage();
 }

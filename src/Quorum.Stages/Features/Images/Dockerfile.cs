@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Features.Images.Config;
 using Quorum.Images;
 
 namespace Quorum.Features.Images;
@@ -72,6 +73,9 @@ internal sealed partial class Dockerfile(string text)
     /// </summary>
     public List<Instruction> Final => field ??= ReadFinal();
 
+    /// <summary>The variables that the image gets from ENV steps, each with its last value and that step's line.</summary>
+    public List<Setting> Environment => field ??= ReadEnvironment();
+
     /// <summary>Returns true when a COPY or ADD may take this path of the context.</summary>
     public bool Copies(string path)
     {
@@ -133,7 +137,8 @@ internal sealed partial class Dockerfile(string text)
     /// Returns the text with a step after the last FROM that installs the plugins. Without plugins there is no such
     /// step, because a RUN needs an emulator to build for another platform.
     /// </summary>
-    public string Installing(IEnumerable<string> plugins)
+    /// <param name="before">The steps that bring the plugins' files.</param>
+    public string Installing(IEnumerable<string> plugins, IEnumerable<string> before)
     {
         // Plugins that the Dockerfile installs are skipped, because the tool fails on one that is installed already.
         var installed = Instructions
@@ -143,10 +148,32 @@ internal sealed partial class Dockerfile(string text)
         if (wanted.Length == 0) return text;
 
         var step = $"""RUN ["/usr/share/elasticsearch/bin/{PluginTool}", "install", "--batch"{wanted}]""";
+        return WithFirstSteps([.. before, step]);
+    }
+
+    /// <summary>Returns the text with these steps right after the last FROM.</summary>
+    public string WithFirstSteps(IEnumerable<string> steps)
+    {
         var lastFrom = Instructions.Last(each => each.Is("FROM"));
         var lines = text.Split('\n').ToList();
-        lines.Insert(lastFrom.LastLine, step);
+        lines.InsertRange(lastFrom.LastLine, steps);
         return string.Join('\n', lines);
+    }
+
+    private List<Setting> ReadEnvironment()
+    {
+        var values = GlobalArguments(new Dictionary<string, string>());
+        var environment = new OrderedDictionary<string, Setting>();
+        foreach (var step in Final)
+        {
+            foreach (var (name, value) in step.Variables)
+            {
+                values[name] = Expand(value, values);
+                if (step.Is("ENV")) environment[name] = new(step.Line, name, [values[name]], "");
+            }
+        }
+
+        return [.. environment.Values];
     }
 
     /// <summary>Returns the values of the ARG instructions at the top, which a FROM can use.</summary>

@@ -33,7 +33,7 @@ public sealed class EngineFinder(string? host = null)
     public async Task<(DockerEngine? Engine, string? WhyNone)> FindAsync(QuorumSettings settings, CancellationToken cancellation)
     {
         if (settings is { LocalRuntime: "containers", AreOfKibana: false }) return (await DockerAsync(cancellation), null);
-        if (settings.LocalRuntime == "simulated") return (null, "LocalRuntime is simulated");
+        if (settings.LocalRuntime == "simulated") return (null, "the nodes are simulated");
         try
         {
             var engine = await DockerAsync(cancellation);

@@ -1,5 +1,7 @@
+using System.Text;
 using Docker.DotNet.Models;
 using Quorum.Features.Images;
+using Quorum.Features.Images.Proxy;
 using Quorum.Foundation;
 
 namespace Quorum.Images;
@@ -10,6 +12,9 @@ public sealed class ImageBuilder(DockerEngine engine, BuildContext context, stri
 {
     /// <summary>Installing packages is silent for a few minutes at most.</summary>
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(20);
+
+    /// <summary>Reads a variable of this process.</summary>
+    internal Func<string, string?> Variable { get; init; } = Environment.GetEnvironmentVariable;
 
     /// <param name="arguments">Build arguments.</param>
     /// <exception cref="StageException">The build failed; the message names the step and shows its last lines.</exception>
@@ -28,12 +33,13 @@ public sealed class ImageBuilder(DockerEngine engine, BuildContext context, stri
             Remove = true,
             ForceRemove = true,
         };
-        var steps = await OnceAsync(parameters, progress, cancellation);
+        var sent = await WithProxyAsync(parameters.BuildArgs, cancellation);
+        var steps = await OnceAsync(sent, parameters, progress, cancellation);
         if (await ArchitectureAsync() == part.Architecture) return steps;
         // The classic builder's cache ignores the platform: when both start from the same image, the second would get the steps of the
         // first.
         parameters.NoCache = true;
-        steps = await OnceAsync(parameters, progress, cancellation);
+        steps = await OnceAsync(sent, parameters, progress, cancellation);
         var built = await ArchitectureAsync();
         return built == part.Architecture
             ? steps
@@ -45,8 +51,22 @@ public sealed class ImageBuilder(DockerEngine engine, BuildContext context, stri
         async Task<string> ArchitectureAsync() => (await engine.Client.Images.InspectImageAsync(part.Name, cancellation)).Architecture;
     }
 
+    /// <summary>Adds the proxy to the arguments, and returns the context whose steps can read them.</summary>
+    private async Task<BuildContext> WithProxyAsync(
+        IDictionary<string, string> arguments, CancellationToken cancellation)
+    {
+        var dockerfile = new Dockerfile(Encoding.UTF8.GetString(context.Dockerfile));
+        if (!dockerfile.Instructions.Exists(step => step.Is("RUN"))) return context;
+
+        var proxy = await BuildProxy.FindAsync(engine.Client, Variable, cancellation);
+        if (proxy is null) return context;
+
+        foreach (var (name, value) in proxy.Arguments) arguments.TryAdd(name, value);
+        return context.WithDockerfile(dockerfile.WithFirstSteps([$"ARG {BuildProxy.JavaVariable}"]));
+    }
+
     private async Task<IReadOnlyList<BuildStep>> OnceAsync(
-        ImageBuildParameters parameters, IProgress<StageProgress> progress, CancellationToken cancellation)
+        BuildContext sent, ImageBuildParameters parameters, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var messages = new BuildMessages(progress);
         var failure = await messages.ReadAsync(
@@ -55,11 +75,11 @@ public sealed class ImageBuilder(DockerEngine engine, BuildContext context, stri
             {
                 if (await BuildKit.IsNeededAsync(engine, parameters.Platform!, limit))
                 {
-                    await new BuildKit(dockerCommand).BuildAsync(parameters, context, sink, limit);
+                    await new BuildKit(dockerCommand).BuildAsync(parameters, sent, sink, limit);
                     return;
                 }
 
-                await using var archive = context.OpenTar();
+                await using var archive = sent.OpenTar();
                 await engine.Client.Images.BuildImageFromDockerfileAsync(
                     parameters, archive, [], new Dictionary<string, string>(), sink, limit);
             },

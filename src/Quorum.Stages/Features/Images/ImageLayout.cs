@@ -1,3 +1,4 @@
+using Quorum.Features.Images.Config;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Input.Text;
@@ -9,25 +10,24 @@ namespace Quorum.Features.Images;
 /// </summary>
 internal sealed class ImageLayout
 {
-    private const string Home = "usr/share/elasticsearch/";
-
     /// <summary>Linux follows at most this many links on one path.</summary>
     private const int MaxLinks = 40;
 
+    private readonly string _home;
     private readonly BuildContext _context;
     private readonly Dictionary<string, ContextEntry> _inContext;
     private readonly Dictionary<string, ContextEntry> _inImage = [];
     private readonly HashSet<ContextEntry> _brokenSources = [];
+    private readonly HashSet<string> _folders;
 
-    private readonly HashSet<string> _folders =
-        ["", "usr/local/bin", .. CopiedFiles.WithParents($"{Home}config/jvm.options.d")];
-
-    public ImageLayout(BuildContext context, Dockerfile dockerfile)
+    public ImageLayout(ImageKind kind, BuildContext context, Dockerfile dockerfile)
     {
+        _home = kind.Home;
+        _folders = ["", "usr/local/bin", .. CopiedFiles.WithParents($"{_home}config/jvm.options.d")];
         _context = context;
         _inContext = context.Entries.ToDictionary(entry => entry.Path);
 
-        var workingFolder = Home;
+        var workingFolder = _home;
         var variables = new Dictionary<string, string>();
         foreach (var step in dockerfile.Final)
         {
@@ -95,10 +95,10 @@ internal sealed class ImageLayout
     {
         var names =
             from place in _inImage.Keys
-            where place.StartsWith($"{Home}config/", StringComparison.Ordinal)
+            where place.StartsWith($"{_home}config/", StringComparison.Ordinal)
             let file = _inImage.GetValueOrDefault(Follow(place, _inImage) ?? "")
             where file?.Kind == ContextKind.File
-            select (file.Path, Name: place[Home.Length..]);
+            select (file.Path, Name: place[_home.Length..]);
         return names.ToLookup(each => each.Path, each => each.Name);
     }
 

@@ -40,34 +40,37 @@ public sealed partial record ImageSource(
         var text = DockerfileText(context, findings);
         var dockerfile = new Dockerfile(StartCommand.Complete(text, findings));
 
-        context = context with { Entries = [.. context.Entries.Select(Runnable)] };
-        context = EntryPointFiles.AddTo(context, dockerfile, findings);
-        foreach (var finding in DockerfileLint.Check(text, context.Entries)) findings.Refuse(finding);
-
-        var (fromLine, baseImage) = dockerfile.Base(Arguments(settings, baseDigest: null));
-        CheckBase(fromLine, baseImage, settings, findings);
+        var kind = ImageKind.Elasticsearch;
+        context = EntryPointFiles.AddTo(WithRunnableScripts(context), dockerfile, findings);
+        var baseImage = CheckDockerfile(kind, text, context, settings, findings);
 
         var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
-        var plugins = PluginList.Read(settings.ImageFolder, settings.ElasticsearchVersion, findings);
+        var zips = new PluginZips(ZipsIn(context), baseMayHaveThem: !IsKnownBase(baseImage));
+        var plugins = PluginList.Read(settings.ImageFolder, settings.ElasticsearchVersion, zips, findings);
         if (NeedsS3Plugin(settings, version, baseImage))
             PluginList.AddS3(plugins, dockerfile.Instructions.Select(each => each.Text));
 
-        context = CopiedFiles.Select(context, dockerfile, findings);
+        bool IsCopied(string path) => dockerfile.Copies(path) || zips.Used.Contains(path);
+        context = CopiedFiles.Select(kind, context, IsCopied, findings);
         context = ConfigFolder.WithLinkedFiles(context);
 
-        var layout = new ImageLayout(context, dockerfile);
+        var layout = new ImageLayout(kind, context, dockerfile);
         layout.CheckLinks(settings.Root, findings);
         StartCommand.Check(dockerfile, layout, findings);
-        StepReview.Check(dockerfile, nodes, findings);
+        StepReview.CheckSettings(dockerfile, nodes, findings);
 
         var known = KnownSettings.For(version.Major, version.Minor);
         var isStock = IsStock(baseImage, dockerfile);
         var review = new SettingsReview(known, nodes, isStock, findings);
         var config = new ConfigFolder(layout, review, nodes, findings);
-        context = config.Prepare(context, plugins);
+        context = config.Prepare(context, plugins, dockerfile.Environment);
+
+        var inForce = SettingInForce.Of(
+            config.SettingsSource, config.Settings, dockerfile.Environment, StepReview.SettingOf);
+        LoginSettings.Check(inForce, version.Major, findings);
         findings.Require();
 
-        context = context.WithDockerfile(dockerfile.Installing(plugins));
+        context = context.WithDockerfile(dockerfile.Installing(plugins, zips.CopySteps));
         var notChecked = config.Settings.Select(setting => setting.Name).Where(known.TakesOnTrust);
         return new(context, findings.Warnings, [.. notChecked])
         {
@@ -82,7 +85,24 @@ public sealed partial record ImageSource(
         ["ELASTICSEARCH_VERSION"] = settings.ElasticsearchVersion,
     };
 
-    private static string DockerfileText(BuildContext context, Findings findings)
+    /// <summary>Checks what holds for the Dockerfile of either image.</summary>
+    /// <returns>The image that it starts from.</returns>
+    internal static string CheckDockerfile(
+        ImageKind kind, string text, BuildContext context, QuorumSettings settings, Findings findings)
+    {
+        foreach (var finding in DockerfileLint.Check(text, context.Entries)) findings.Refuse(finding);
+
+        var dockerfile = new Dockerfile(text);
+        var (fromLine, baseImage) = dockerfile.Base(Arguments(settings, baseDigest: null));
+        CheckBase(fromLine, baseImage, settings, findings);
+        StepReview.CheckSecrets(kind, dockerfile, findings);
+        return baseImage;
+    }
+
+    internal static BuildContext WithRunnableScripts(BuildContext context) =>
+        context with { Entries = [.. context.Entries.Select(Runnable)] };
+
+    internal static string DockerfileText(BuildContext context, Findings findings)
     {
         // The engine accepts Latin-1 in a comment, but it does not accept UTF-16, which has NUL bytes.
         var hasNul = context.Dockerfile.Contains((byte)0);
@@ -102,6 +122,10 @@ public sealed partial record ImageSource(
         var isOfficial = baseImage.StartsWith(QuorumSettings.OfficialImages, StringComparison.Ordinal);
         return settings.Cloud == CloudKind.Aws && version.Major < 8 && isOfficial;
     }
+
+    private static Dictionary<string, bool> ZipsIn(BuildContext context) => context.Entries
+        .Where(entry => entry.Kind == ContextKind.File && PluginZips.IsZip(entry.Path))
+        .ToDictionary(entry => entry.Path, entry => entry.Content.StartsWith("PK"u8));
 
     private static Dictionary<string, string?> AttributesIn(IEnumerable<Setting> settings)
     {
@@ -152,13 +176,12 @@ public sealed partial record ImageSource(
     }
 
     /// <summary>Returns true when the image has only the folders and variables of Elastic's own image.</summary>
-    private static bool IsStock(string baseImage, Dockerfile dockerfile)
-    {
-        var repository = baseImage.Split(':')[0] + ":";
-        var isKnownBase =
-            repository is QuorumSettings.OfficialImages or QuorumSettings.TestImages or QuorumSettings.SecureTestImages;
-        return isKnownBase && !dockerfile.Instructions.Exists(each => each.Is("RUN") || each.Is("ENV"));
-    }
+    private static bool IsStock(string baseImage, Dockerfile dockerfile) =>
+        IsKnownBase(baseImage) && !dockerfile.Instructions.Exists(each => each.Is("RUN") || each.Is("ENV"));
+
+    private static bool IsKnownBase(string baseImage) =>
+        baseImage.Split(':')[0] + ":"
+            is QuorumSettings.OfficialImages or QuorumSettings.TestImages or QuorumSettings.SecureTestImages;
 
     // A tag such as 1.0.0 is a team's own numbering, not a version of Elasticsearch.
     [GeneratedRegex(@"(?<=:v?)([5-9]|1[0-9])\.[0-9]+\.[0-9]+")]

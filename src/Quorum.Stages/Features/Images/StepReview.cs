@@ -13,23 +13,33 @@ internal static partial class StepReview
 {
     private const string File = BuildContext.DockerfileName;
 
-    public static void Check(Dockerfile dockerfile, PlannedNodes nodes, Findings findings)
+    public static void CheckSecrets(ImageKind kind, Dockerfile dockerfile, Findings findings)
     {
-        foreach (var step in dockerfile.Instructions) CheckKeystore(step, findings);
+        foreach (var step in dockerfile.Instructions) CheckKeystore(kind, step, findings);
 
         foreach (var step in dockerfile.Final)
         {
-            CheckSettingsEdit(step, findings);
-            foreach (var (name, value) in step.Variables) CheckVariable(step, name, value, nodes, findings);
+            foreach (var (variable, value) in step.Variables)
+            {
+                var name = step.Is("ENV") ? SettingOf(variable) : null;
+                SecretSettings.Report(kind, File, new(step.Line, name ?? variable, [value], ""), findings);
+            }
         }
     }
 
-    private static void CheckKeystore(Instruction step, Findings findings)
+    /// <summary>Checks what the steps do to the settings of Elasticsearch.</summary>
+    public static void CheckSettings(Dockerfile dockerfile, PlannedNodes nodes, Findings findings)
+    {
+        foreach (var step in dockerfile.Final) CheckSettingsEdit(step, findings);
+        foreach (var variable in dockerfile.Environment) CheckVariable(variable, nodes, findings);
+    }
+
+    private static void CheckKeystore(ImageKind kind, Instruction step, Findings findings)
     {
         if (!step.Is("RUN") || !KeystoreAdd().IsMatch(step.Text)) return;
 
-        const string problem = $"elasticsearch-keystore add {SecretSettings.KeystoreIsLost}";
-        findings.Refuse(File, step.Line, problem, SecretSettings.Instead());
+        var problem = $"{kind.Name}-keystore add {SecretSettings.KeystoreIsLost(kind)}";
+        findings.Refuse(File, step.Line, problem, kind.StoreSecret());
     }
 
     private static void CheckSettingsEdit(Instruction step, Findings findings)
@@ -44,22 +54,29 @@ internal static partial class StepReview
         findings.Warn(File, step.Line, problem, $"put the settings in {SettingsFile.Path}");
     }
 
-    private static void CheckVariable(
-        Instruction step, string variable, string value, PlannedNodes nodes, Findings findings)
+    private static void CheckVariable(Setting variable, PlannedNodes nodes, Findings findings)
     {
-        var name = step.Is("ENV") ? SettingOf(variable) : null;
-        var setting = new Setting(step.Line, name ?? variable, [value], "");
-        var isSecret = SecretSettings.Report(File, setting, findings);
-        if (isSecret || name is null || value.Contains('$')) return;
+        // Elastic's entry point passes over an empty variable.
+        var name = SettingOf(variable.Name);
+        if (name is null || variable.Values is [""]) return;
 
-        var objection = PipelineSettings.Against(setting, nodes);
+        var objection = PipelineSettings.Against(variable with { Name = name }, nodes);
         if (objection is { Treatment: Treatment.Refused })
-            findings.Refuse(File, step.Line, $"ENV {variable} {objection.What}", objection.Remedy);
+            findings.Refuse(File, variable.Line, $"ENV {variable.Name} {objection.What}", objection.Remedy);
+
+        // Quorum writes its security settings into elasticsearch.yml, and a variable wins over that file.
+        var replacesSecurity = objection is { Treatment: Treatment.Ignored }
+            && name.StartsWith("xpack.security.", StringComparison.Ordinal)
+            && variable.Values is not ["true" or "certificate"];
+        if (!replacesSecurity) return;
+
+        var problem = $"ENV {variable.Name} replaces the TLS and logins that Quorum sets up, and would lock Quorum out";
+        findings.Refuse(File, variable.Line, problem, objection!.Remedy);
     }
 
     // Elastic's entry point reads a setting from a variable of the same name, or from ES_SETTING_ and the name in
     // capitals. In that form, one underscore stands for a dot, and two stand for an underscore.
-    private static string? SettingOf(string variable)
+    public static string? SettingOf(string variable)
     {
         const string prefix = "ES_SETTING_";
         if (variable.StartsWith(prefix, StringComparison.Ordinal))
@@ -71,7 +88,7 @@ internal static partial class StepReview
         return variable.Contains('.') ? variable : null;
     }
 
-    [GeneratedRegex(@"elasticsearch-keystore[""',\s]+(-[\w-]+[""',\s]+)*add\b")]
+    [GeneratedRegex(@"(elasticsearch|kibana)-keystore[""',\s]+(-[\w-]+[""',\s]+)*add\b")]
     private static partial Regex KeystoreAdd();
 
     [GeneratedRegex(@"\belasticsearch\.yml\b")]

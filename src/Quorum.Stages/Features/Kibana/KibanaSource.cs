@@ -1,130 +1,154 @@
 using System.Text;
-using System.Text.RegularExpressions;
+using Quorum.Features.Images;
 using Quorum.Features.Images.Config;
+using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Input.Text;
+using Quorum.Rollout;
 using Quorum.Settings;
-using YamlDotNet.Core;
-using YamlDotNet.RepresentationModel;
 
 namespace Quorum.Features.Kibana;
 
 /// <summary>
-/// What goes into Kibana's image: Quorum's Dockerfile and entry point, and the team's checked <c>kibana.yml</c>.
+/// Reads <c>images/kibana</c> with the parts that read Elasticsearch's folder. Every file is optional, and each one
+/// that is there is used or refused.
 /// </summary>
-internal static partial class KibanaSource
+internal static class KibanaSource
 {
     public const string File = "kibana.yml", Script = "quorum-kibana.sh";
 
-    /// <summary>The entry point sets these, or the tunnel and the health check depend on them.</summary>
-    private static readonly string[] Ours =
-    [
-        "server.host", "server.port", "server.basePath", "server.rewriteBasePath", "server.ssl.enabled",
-        "elasticsearch.hosts", "elasticsearch.username", "elasticsearch.password", "elasticsearch.serviceAccountToken",
-        "elasticsearch.ssl.certificateAuthorities", "xpack.security.encryptionKey", "xpack.reporting.encryptionKey",
-        "xpack.encryptedSavedObjects.encryptionKey",
-    ];
+    private const string InConfig = $"config/{File}";
+    private const string DockerfileName = BuildContext.DockerfileName;
+    private const string Beginning = "ARG BASE_IMAGE\nFROM ${BASE_IMAGE}";
+
+    private static readonly ImageKind Kind = ImageKind.Kibana;
 
     /// <param name="settings">The settings for Kibana's image.</param>
-    /// <exception cref="Foundation.StageException">
-    /// Kibana would not start with the file, or it holds a secret.
+    /// <exception cref="StageException">
+    /// Kibana would not start, nobody could log in, a file would be ignored, or it holds a secret.
     /// </exception>
     public static ImageSource Read(QuorumSettings settings)
     {
         var findings = new Findings("images/kibana");
-        var file = TextFile.Read(File, Bytes(Path.Combine(settings.ImageFolder, File)), findings);
-        if (file is not null) Check(file, findings);
+        var context = ImageSource.WithRunnableScripts(BuildContext.ReadWhatIsThere(settings.ImageFolder));
+        var ownText = ImageSource.DockerfileText(context, findings).TrimEnd();
+        if (ownText.Length == 0) ownText = Beginning;
+
+        var ownSteps = new Dockerfile(ownText);
+        var file = ReadSettings(settings.ImageFolder, findings);
+        context = WithQuorumsFiles(context, file, findings);
+        ImageSource.CheckDockerfile(Kind, ownText, context, settings, findings);
+        CheckSteps(ownSteps, findings);
+
+        var text = WithQuorumsSteps(ownText, context, file);
+        var dockerfile = new Dockerfile(text);
+        context = CopiedFiles.Select(Kind, context, path => dockerfile.Copies(path) || path == file.Path, findings);
+        context = ConfigFolder.WithLinkedFiles(context);
+
+        var layout = new ImageLayout(Kind, context, dockerfile);
+        layout.CheckLinks(settings.Root, findings);
+        foreach (var entry in context.Entries.Where(entry => entry.Kind == ContextKind.File))
+            CheckFile(entry, layout.ConfigNames[entry.Path], findings);
+
+        var major = ElasticsearchVersion.Parse(settings.ElasticsearchVersion).Major;
+        new KibanaSettings(major, ownSteps.Environment, findings).Check(file);
         findings.Require();
-
-        var dockerfile = EntryPointFiles.Read($"Kibana.{BuildContext.DockerfileName}");
-        ContextEntry[] entries =
-        [
-            new(File, ContextKind.File, executable: false, "", Encoding.UTF8.GetBytes(file!.Text)),
-            new(Script, ContextKind.File, executable: true, "", EntryPointFiles.Read($"Kibana.{Script}")),
-        ];
-        ContextEntry control = new(BuildContext.DockerfileName, ContextKind.File, executable: false, "", dockerfile);
-        return new(new(settings.ImageFolder, dockerfile, entries, [control]), findings.Warnings, []);
+        return new(context.WithDockerfile(text), findings.Warnings, []);
     }
 
-    // One byte past the limit is enough to refuse the file.
-    private static byte[] Bytes(string path)
+    /// <returns>The settings file. It is empty when there is none, or when it is refused.</returns>
+    private static TextFile ReadSettings(string folder, Findings findings)
     {
-        if (!System.IO.File.Exists(path)) return [];
-        using var reader = new BinaryReader(System.IO.File.OpenRead(path));
-        return reader.ReadBytes(TextFile.MaxBytes + 1);
+        var found = Array.FindAll([File, InConfig], path => System.IO.File.Exists(Path.Combine(folder, path)));
+        if (found is []) return new(File, "");
+
+        if (found.Length > 1)
+            findings.Refuse(InConfig, null, $"{File} is there twice", "keep all settings in one of the two");
+
+        // One byte past the limit is enough to refuse the file.
+        var content = new FileContent(() => System.IO.File.OpenRead(Path.Combine(folder, found[0])));
+        return TextFile.Read(found[0], content.Head(TextFile.MaxBytes + 1), findings) ?? new(found[0], "");
     }
 
-    private static void Check(TextFile file, Findings findings)
+    private static BuildContext WithQuorumsFiles(BuildContext context, TextFile file, Findings findings)
     {
-        if (YamlSyntax.Open(file, findings) is not { } parser) return;
+        var entries = context.Entries.ToDictionary(entry => entry.Path);
+        if (entries.ContainsKey(Script))
+            findings.Refuse(Script, null, "Quorum uses its own entry point of this name", "delete it");
 
-        var documents = new YamlStream();
-        try
+        foreach (var path in (string[])[File, file.Path])
+            entries[path] = new(path, ContextKind.File, executable: false, "", Encoding.UTF8.GetBytes(file.Text));
+        entries[Script] = new(Script, ContextKind.File, executable: true, "", EntryPointFiles.Read($"Kibana.{Script}"));
+
+        // The engine needs a Dockerfile in the archive. Its text is filled in last.
+        entries.Remove(DockerfileName);
+        ContextEntry dockerfile = new(DockerfileName, ContextKind.File, executable: false, "", []);
+        return context with
         {
-            documents.Load(parser);
+            Entries = [.. entries.Values.OrderBy(entry => entry.Path, StringComparer.Ordinal)],
+            ControlFiles = [dockerfile],
+        };
+    }
+
+    private static string WithQuorumsSteps(string ownText, BuildContext context, TextFile file)
+    {
+        var hasConfigFiles = context.Entries.Any(entry =>
+            entry.Kind != ContextKind.Folder
+            && entry.Path != file.Path
+            && entry.Path.StartsWith("config/", StringComparison.Ordinal));
+        var last = Encoding.UTF8.GetString(EntryPointFiles.Read($"Kibana.{DockerfileName}"));
+        return hasConfigFiles ? $"{ownText}\n{Kind.CopyConfig}\n{last}" : $"{ownText}\n{last}";
+    }
+
+    /// <summary>Refuses the team's steps that Quorum's last steps would undo.</summary>
+    private static void CheckSteps(Dockerfile dockerfile, Findings findings)
+    {
+        foreach (var step in dockerfile.Final)
+        {
+            if (step.Is("ENTRYPOINT") || step.Is("CMD"))
+            {
+                const string problem = "Quorum starts Kibana with its own entry point, so this step would be lost";
+                findings.Refuse(DockerfileName, step.Line, problem, $"delete it, and put settings in {File}");
+            }
+            else if (WritesSettings(step))
+            {
+                const string problem = $"Quorum copies {File} last, so what this step writes there would be lost";
+                findings.Refuse(DockerfileName, step.Line, problem, $"put the settings in images/kibana/{File}");
+            }
         }
-        catch (Exception error) when (error is YamlException or InvalidOperationException or ArgumentException)
+    }
+
+    private static bool WritesSettings(Instruction step)
+    {
+        if (step.Is("RUN")) return step.Text.Contains(File, StringComparison.Ordinal);
+
+        var copiesOther = step.Sources.Any(source => source.TrimStart('.', '/') is not (File or InConfig));
+        return copiesOther && (Path.GetFileName(step.Target) == File || step.Sources.Any(IsOtherSettingsFile));
+
+        static bool IsOtherSettingsFile(string source) => Path.GetFileName(source) == File;
+    }
+
+    /// <param name="names">The names by which Kibana reads the file.</param>
+    private static void CheckFile(ContextEntry entry, IEnumerable<string> names, Findings findings)
+    {
+        if (entry.Path is File or InConfig or Script) return;
+
+        if (names.Any(LooksLikeSettings))
         {
-            var line = (error as YamlException)?.Start.Line ?? parser.Current?.Start.Line ?? 1;
-            var problem = $"not valid YAML ({error.Message.TrimEnd('.')})";
-            findings.Refuse(File, (int)line, problem, "write each setting once, as name: value");
+            findings.Refuse(entry.Path, null, "Kibana does not take settings from this file", $"move them to {File}");
             return;
         }
 
-        // An alias is looked at once, however often it is used.
-        var seen = new HashSet<YamlNode>(ReferenceEqualityComparer.Instance);
-        foreach (var (index, root) in documents.Select(document => document.RootNode).Index())
-        {
-            if (index > 0) Refuse(root, "a second document begins here", "delete the line --- above it");
-            else if (root is YamlMappingNode) Walk("", root);
-            else if (root is not YamlScalarNode { Value: "" }) Refuse(root, "this is no setting", YamlSyntax.Form);
-        }
+        ConfigFolder.CheckContent(Kind, entry, names, findings);
+        if (!names.Contains("config/node.options")) return;
 
-        void Walk(string name, YamlNode node)
-        {
-            if (Ours.Contains(name))
-            {
-                Refuse(node, $"Quorum sets or needs {name}", "delete it");
-                return;
-            }
-
-            if (!seen.Add(node)) return;
-
-            switch (node)
-            {
-                case YamlMappingNode map:
-                    foreach (var (key, value) in map)
-                        Walk($"{name}.{(key as YamlScalarNode)?.Value}".TrimStart('.'), value);
-                    break;
-                case YamlSequenceNode list:
-                    foreach (var item in list) Walk(name, item);
-                    break;
-                default:
-                    CheckValue(name, node);
-                    break;
-            }
-        }
-
-        void CheckValue(string name, YamlNode node)
-        {
-            var text = $"{node}";
-            var variable = Variable.Match(text);
-            if (variable.Success)
-                Refuse(node, $"Kibana's task has no variable {variable.Value}", "write the value itself");
-            else if (SecretName.IsMatch(name) && text is not ("" or "true" or "false"))
-                Refuse(
-                    node,
-                    $"{name} is a secret and {SecretSettings.InClear}",
-                    "delete it; Kibana keeps connectors' secrets itself");
-        }
-
-        void Refuse(YamlNode node, string problem, string remedy) =>
-            findings.Refuse(File, (int)node.Start.Line, problem, remedy);
+        var options = TextFile.Read(entry.Path, entry.Content.Head(TextFile.MaxBytes + 1), findings);
+        foreach (var (line, text) in options?.Lines ?? []) KibanaSettings.CheckHeap(entry.Path, line, text, findings);
     }
 
-    [GeneratedRegex(@"\$\{\w+\}")]
-    private static partial Regex Variable { get; }
-
-    [GeneratedRegex(@"(?i)(password|passphrase|secret|token|(api|encryption)Key|decryptionOnlyKeys|authorization)\z|\.secrets\.")]
-    private static partial Regex SecretName { get; }
+    // The entry point writes quorum.yml.
+    private static bool LooksLikeSettings(string name) =>
+        name == "config/quorum.yml"
+        || (name.StartsWith("config/kibana.", StringComparison.Ordinal)
+            && Path.GetExtension(name) is ".yml" or ".yaml" or ".json");
 }

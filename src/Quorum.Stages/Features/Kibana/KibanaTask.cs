@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -21,7 +22,9 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
     private const string Cpu = "1024";
 
     /// <summary>Kibana 9 does not start with less memory.</summary>
-    private const string MemoryMiB = "2048";
+    public const int MemoryMiB = 2048;
+
+    private const string SecretVersionsVariable = "QUORUM_SECRET_VERSIONS";
 
     /// <summary>This is the longest start period that ECS accepts.</summary>
     private const int HealthStartSeconds = 300;
@@ -36,6 +39,9 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
     private string HealthPath =>
         ElasticsearchVersion.Parse(Version) >= new ElasticsearchVersion(8, 16, 0) ? "api/status" : "login";
 
+    /// <inheritdoc cref="KibanaKeystore.Fingerprint"/>
+    public string SecretVersions { get; init; } = "";
+
     public static KibanaTask Of(string image, QuorumSettings settings) =>
         new(image, settings.ElasticsearchVersion, settings.OfKibana.Platform == "linux/arm64" ? "ARM64" : "X86_64");
 
@@ -43,7 +49,11 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
     {
         var container = revision.ContainerDefinitions[0];
         var version = container.DockerLabels[TaskDefinitionSpec.VersionLabel];
-        return new(container.Image, version, revision.RuntimePlatform.CpuArchitecture.Value);
+        var secretVersions = container.Environment?.Find(variable => variable.Name == SecretVersionsVariable);
+        return new(container.Image, version, revision.RuntimePlatform.CpuArchitecture.Value)
+        {
+            SecretVersions = secretVersions?.Value ?? "",
+        };
     }
 
     /// <param name="secrets">The parameter of each secret variable.</param>
@@ -60,7 +70,7 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
             RequiresCompatibilities = [Compatibility.FARGATE.Value],
             RuntimePlatform = new() { CpuArchitecture = Architecture, OperatingSystemFamily = OSFamily.LINUX },
             Cpu = Cpu,
-            Memory = MemoryMiB,
+            Memory = MemoryMiB.ToString(CultureInfo.InvariantCulture),
             ContainerDefinitions = [container],
             Tags = [new() { Key = "quorum:cluster", Value = infra.ClusterName }],
         };
@@ -88,6 +98,7 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
             [
                 new() { Name = "QUORUM_HOSTS", Value = JsonSerializer.Serialize(urls) },
                 new() { Name = "QUORUM_TLS_TRUST", Value = casHash },
+                new() { Name = SecretVersionsVariable, Value = SecretVersions },
             ],
             Secrets = [.. secretVariables],
             DockerLabels = new() { [TaskDefinitionSpec.VersionLabel] = Version },

@@ -13,6 +13,9 @@ internal sealed partial class JvmOptions(Findings findings)
 {
     private const int MinHeapBytes = 1 << 20;
 
+    /// <summary>The variables that hold options, in the order in which they reach the JVM.</summary>
+    private static readonly string[] ReadVariableNames = ["ES_JAVA_OPTS", "_JAVA_OPTIONS"];
+
     private Heap? _initial;
     private Heap? _max;
 
@@ -29,6 +32,23 @@ internal sealed partial class JvmOptions(Findings findings)
         foreach (var (number, text) in options) ReadLine(file.Path, number, text);
 
         return string.Join('\n', lines.Select(line => line.Text));
+    }
+
+    /// <summary>Checks the options that ENV steps set. They count after those of the files.</summary>
+    public void ReadVariables(string file, IReadOnlyList<Setting> variables)
+    {
+        foreach (var variable in ReadVariableNames.SelectMany(name => variables.Where(each => each.Name == name)))
+        {
+            // A word without a dash is the value of the option before it, as in --add-opens java.base/java.io=….
+            var words = variable.Values[0].Split([.. " \\\"'"], StringSplitOptions.RemoveEmptyEntries);
+            foreach (var option in words.Where(word => word.StartsWith('-'))) ReadLine(file, variable.Line, option);
+        }
+
+        foreach (var ignored in variables.Where(each => each.Name is "JAVA_OPTS" or "JAVA_TOOL_OPTIONS"))
+        {
+            Remedy remedy = "put the options in config/jvm.options.d/NAME.options";
+            findings.Warn(file, ignored.Line, $"Elasticsearch ignores {ignored.Name}", remedy);
+        }
     }
 
     /// <summary>Checks the heap size that counts. Call this after the last file has been read.</summary>
@@ -83,7 +103,7 @@ internal sealed partial class JvmOptions(Findings findings)
         else if (SecretSettings.IsSecret(start) && option.Contains('='))
         {
             var problem = $"{start} holds a secret, which {SecretSettings.InClear}";
-            findings.Warn(file, line, problem, SecretSettings.Instead());
+            findings.Warn(file, line, problem, ImageKind.Elasticsearch.StoreSecret());
         }
         else
         {

@@ -37,7 +37,7 @@ internal static partial class PipelineSettings
             Refused("would take a role from slots that need it", Roles),
         ("node.name", _) => Ignored("a node has the name of its slot"),
         ("cluster.name", _) => Ignored("the name comes from --cluster-name"),
-        ("path.data", _) => Ignored("the data is on the slot's volume, see --volume-size"),
+        ("path.data", _) => Ignored("the data is on the slot's volume"),
         ("node.attr.zone" or "cluster.routing.allocation.awareness.force.zone.values", _)
             or ("cluster.routing.allocation.awareness.attributes", not ["zone"]) =>
             Ignored("copies are spread over the zones of --deploy-region"),
@@ -63,7 +63,8 @@ internal static partial class PipelineSettings
 
         ("xpack.security.enabled", _) => Ignored("--cluster-security decides this"),
         ("xpack.security.transport.ssl.verification_mode", _) => Ignored(Tls),
-        ("xpack.security.http.ssl.client_authentication", ["required"]) =>
+        ("xpack.security.http.ssl.client_authentication", [var mode])
+            when mode.Equals("required", StringComparison.OrdinalIgnoreCase) =>
             Refused("would lock out the health check and the pipeline", "they have no client certificate"),
         var (name, _) => AgainstTls(name),
     };

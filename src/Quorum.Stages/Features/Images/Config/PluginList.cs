@@ -15,7 +15,7 @@ internal static partial class PluginList
     /// <returns>
     /// The plugins in the file's order, because a plugin may extend an earlier one. There are none without the file.
     /// </returns>
-    public static List<string> Read(string folder, string version, Findings findings)
+    public static List<string> Read(string folder, string version, PluginZips zips, Findings findings)
     {
         var path = Path.Combine(folder, FileName);
         if (!File.Exists(path)) return [];
@@ -29,8 +29,10 @@ internal static partial class PluginList
             var plugin = VersionReference().Replace(WithoutComment(text).Trim(), version);
             CheckVersion(line, plugin, version, findings);
 
-            var problem = ProblemWith(text, plugin);
+            var isZip = PluginZips.IsZip(plugin);
+            var problem = isZip ? zips.ProblemWith(plugin) : ProblemWith(text, plugin);
             if (problem is not null) findings.Refuse(FileName, line, problem.What, problem.Remedy);
+            else if (isZip) plugins.Add(zips.Use(plugin));
             else if (plugin.Length > 0) plugins.Add(plugin);
         }
 
@@ -93,7 +95,7 @@ internal static partial class PluginList
             return new($"only {VersionVariable} is filled in", "write the other values out");
 
         if (plugin.Length > 0 && !Plugin().IsMatch(plugin))
-            return new($"\"{plugin}\" is not a plugin", "write one name (analysis-icu) or URL on each line");
+            return new($"\"{plugin}\" is not a plugin", "write one name (analysis-icu), URL or zip file on each line");
 
         return null;
     }

@@ -18,7 +18,8 @@ internal sealed record Setting(int Line, string Name, IReadOnlyList<string> Valu
 }
 
 /// <summary>
-/// Reads <c>elasticsearch.yml</c> as Elasticsearch does: one document of names with values or lists of values.
+/// Reads <c>elasticsearch.yml</c> as Elasticsearch does: one document of names with values or lists of values. It reads
+/// <c>kibana.yml</c> too, through <see cref="PlainYaml"/>.
 /// </summary>
 internal sealed partial class SettingsFile
 {
@@ -35,10 +36,10 @@ internal sealed partial class SettingsFile
 
     private readonly OrderedDictionary<string, Setting> _settings = [];
     private readonly Findings _findings;
-    private readonly Parser _parser;
+    private readonly IParser _parser;
     private readonly string _path;
 
-    private SettingsFile(string path, Parser parser, Findings findings)
+    private SettingsFile(string path, IParser parser, Findings findings)
     {
         _path = path;
         _parser = parser;
@@ -48,12 +49,12 @@ internal sealed partial class SettingsFile
     private int Line => (int)(_parser.Current?.Start.Line ?? 1);
 
     /// <returns>The settings that could be read.</returns>
-    public static IReadOnlyList<Setting> Read(TextFile file, Findings findings)
+    public static IReadOnlyList<Setting> Read(TextFile file, Findings findings, ImageKind? kind = null)
     {
         if (RefuseUnprintable(file, findings)) return [];
 
         var masked = file with { Text = Placeholder().Replace(file.Text, $"$${Open}$1{Close}") };
-        var parser = YamlSyntax.Open(masked, findings);
+        var parser = kind == ImageKind.Kibana ? PlainYaml.Open(masked, findings) : YamlSyntax.Open(masked, findings);
         if (parser is null) return [];
 
         var reader = new SettingsFile(file.Path, parser, findings);
@@ -116,7 +117,7 @@ internal sealed partial class SettingsFile
 
         if (_parser.Accept<DocumentStart>(out _))
         {
-            const string problem = "a second document begins here, and Elasticsearch takes only one";
+            const string problem = "a second document begins here, and the file can have only one";
             _findings.Refuse(_path, Line, problem, "delete the --- line");
         }
     }

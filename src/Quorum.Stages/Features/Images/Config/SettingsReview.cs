@@ -34,7 +34,7 @@ internal sealed partial class SettingsReview(
     {
         var objection = PipelineSettings.Against(setting, nodes) ?? AgainstLogFolder(setting);
         var isKept = objection is null || objection.Treatment == Treatment.Kept;
-        var isSecret = isKept && SecretSettings.Report(_file, setting, findings);
+        var isSecret = isKept && SecretSettings.Report(ImageKind.Elasticsearch, _file, setting, findings);
         if (objection is not null) Report(setting, objection, isSecret);
         if (!isKept) return false;
 
@@ -78,15 +78,19 @@ internal sealed partial class SettingsReview(
         Warn(setting, $"{setting.Name} is not a known node setting of Elasticsearch {known.Version}", remedy);
     }
 
-    private void CheckValue(Setting setting, string value)
+    /// <summary>Warns of the quotes and spaces that a word processor or a web page leaves in a value.</summary>
+    public static void CheckPasted(string file, Setting setting, string value, Findings findings)
     {
         var pasted = Pasted().Match(value);
-        if (pasted.Success)
-        {
-            var problem = $"the value of {setting.Name} has a pasted {pasted}, which counts as a part of it";
-            Warn(setting, problem, "type the value again");
-        }
+        if (!pasted.Success) return;
 
+        var problem = $"the value of {setting.Name} has a pasted {pasted}, which counts as a part of it";
+        findings.Warn(file, setting.Line, problem, "type the value again");
+    }
+
+    private void CheckValue(Setting setting, string value)
+    {
+        CheckPasted(_file, setting, value, findings);
         if (!stockImage) return;
 
         var variables = SettingsFile.Placeholder().Matches(value).Select(found => found.Groups[1].Value);
