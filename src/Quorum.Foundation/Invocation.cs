@@ -49,6 +49,24 @@ internal sealed class Invocation(
         return words.Select(Quoted);
     }
 
+    /// <summary>
+    /// Returns the options of this run that a later run of the command must repeat to reach the same result.
+    /// <c>--infra-options</c> is among them, because it shapes the cluster besides naming it.
+    /// </summary>
+    public IEnumerable<(string Name, string? Value)> Shaping(Advice command)
+    {
+        if (!command.Needs(Carry.Shape)) yield break;
+
+        foreach (var option in options.Where(each => each.Carry == Carry.Shape || each.Name == "--infra-options"))
+        {
+            var words = AsTyped(option.Name);
+            if (words is []) continue;
+
+            yield return (words[0], words.ElementAtOrDefault(1));
+            foreach (var restOfValue in words.Skip(2)) yield return (restOfValue, null);
+        }
+    }
+
     /// <summary>Returns the form in which names are compared, so that <c>--dry-run</c> equals <c>DryRun</c>.</summary>
     public static string Bare(string option) => option.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
 

@@ -1,6 +1,7 @@
 using Quorum.Access;
 using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Changes;
 using Quorum.Elasticsearch;
 using Quorum.Features.Secrets;
 using Quorum.Foundation;
@@ -92,7 +93,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     {
         var http = route == Route.Shared
             ? Shared(login)
-            : new HttpMessageInvoker(ReachOrRescue(login, toBalancer: route == Route.Balancer));
+            : Announcing(ReachOrRescue(login, toBalancer: route == Route.Balancer));
         return new(http, nodes, ClientOptions(), context.Clock);
     }
 
@@ -175,12 +176,15 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         return new() { AttemptTimeout = ByCommands ? SsmAttempt : TunnelAttempt };
     }
 
+    private HttpMessageInvoker Announcing(HttpMessageHandler way) =>
+        new(new ElasticsearchChanges(context.Aws.Changes) { InnerHandler = way });
+
     private HttpMessageInvoker Shared(ClusterLogin? login)
     {
         var known = _shared.Find(each => each.Login == login).Http;
         if (known is not null) return known;
 
-        var http = new HttpMessageInvoker(ReachOrRescue(login));
+        var http = Announcing(ReachOrRescue(login));
         _shared.Add((login, http));
         return http;
     }

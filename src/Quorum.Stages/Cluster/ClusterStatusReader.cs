@@ -44,13 +44,20 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         };
 
         var symptoms = await new SymptomReader(context, cluster, client).ReadAsync(seen, expected, cancellation);
-        var problem = Diagnosis.Of(symptoms with
+        symptoms = symptoms with
         {
             IsBeingChanged = isUnderWay && !holdsLock,
             Unfinished = [.. symptoms.Unfinished, .. status.Reshaping],
-        });
+        };
+        if (!holdsLock) status = await WithWorksAsync(status, cancellation);
+
+        var problems = ProblemList.Of(symptoms, status.UnderWay);
         var instances = new SlotsWithoutInstance(context, cluster.Infra);
-        status = status with { Problem = await instances.ExplainAsync(problem, cancellation) };
+        status = status with
+        {
+            Problem = await instances.ExplainAsync(problems.ElementAtOrDefault(0), cancellation),
+            OtherProblems = [.. problems.Skip(1)],
+        };
 
         // A problem has one remedy, and a forecast's advice would compete with it.
         if (room is null || status.Problem is not null) return status;
@@ -168,6 +175,19 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
             await tasks,
             formedAt);
         return (cluster.Connect(login, await nodes), expected);
+    }
+
+    /// <summary>Adds the record of what is under way. One that cannot be read is listed among the errors.</summary>
+    private Task<ClusterStatus> WithWorksAsync(ClusterStatus status, CancellationToken cancellation)
+    {
+        return AwsFailures.OrElse(unread => Without(unread.Message), async () =>
+        {
+            var works = await context.UnderWay.ReadAsync(cancellation);
+            return works is null ? Without($"{context.UnderWay.Parameter} is damaged") : status with { UnderWay = works };
+        });
+
+        ClusterStatus Without(string why) =>
+            status with { Errors = [.. status.Errors, $"the record of what is under way: {why}"] };
     }
 
     /// <summary>Returns the slots that still report other roles than the stack gives them, with those roles.</summary>

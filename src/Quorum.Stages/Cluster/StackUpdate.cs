@@ -1,5 +1,6 @@
 using Amazon.SecurityToken.Model;
 using Pulumi.Automation;
+using Quorum.Clients.Changes;
 using Quorum.Features.Kibana;
 using Quorum.Features.Provisioning;
 using Quorum.Foundation;
@@ -20,7 +21,9 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         context.IsUpdatingTheStack = true;
         try
         {
-            return await stage.RunAsync(context.Settings with { Provision = options }, progress, cancellation);
+            var result = await stage.RunAsync(context.Settings with { Provision = options }, progress, cancellation);
+            if (result.Changes.Count > 0) await context.Aws.Changes.AnnounceAsync(Change.Lasts);
+            return result;
         }
         finally
         {
@@ -36,6 +39,10 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 
             var removesKibana = plan.Any(step => step is { Operation: OperationType.Delete, Name: "sg-kibana" });
             if (removesKibana) await DeleteKibanaAsync(plan, options, token);
+
+            // Pulumi uses no client of ours. The drift guard may still refuse the plan, so nothing lasts yet.
+            var changes = plan.Any(step => step.Operation is not (OperationType.Same or OperationType.Read));
+            if (changes) await context.Aws.Changes.AnnounceAsync(Change.Prepares);
         }
     }
 

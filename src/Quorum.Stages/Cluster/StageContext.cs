@@ -3,6 +3,7 @@ using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Local;
 using Quorum.Cluster;
+using Quorum.Features.UnderWay;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
 using Quorum.Local;
@@ -50,6 +51,8 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
     internal ArtifactStore Artifacts => new(Settings.ArtifactsFolder, Redaction.Shared);
 
     internal SsmRollStore Store => new(Aws.Ssm, Settings.ParameterPath);
+
+    internal WorkStore UnderWay => new(Aws.Ssm, Settings.ParameterPath);
 
     internal EcsClusterReader EcsCluster => new(Aws.Ecs, Settings.EcsClusterName);
 

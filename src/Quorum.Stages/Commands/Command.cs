@@ -1,4 +1,6 @@
+using Quorum.Features.UnderWay;
 using Quorum.Foundation;
+using Quorum.Roll;
 
 namespace Quorum.Commands;
 
@@ -26,6 +28,28 @@ internal abstract record Command
     public virtual bool RunsUntilInterrupted => false;
 
     public bool HoldsLock => Effect is Effect.ChangesCluster or Effect.ChangesStack;
+
+    /// <summary>The runner keeps this command in the record of what is under way until it has ended.</summary>
+    public virtual bool IsRecorded => HoldsLock;
+
+    /// <summary>The command that finishes this one after an interruption. Its options must hold no secret.</summary>
+    public virtual Advice Finish => TypedOptions.Of(this);
+
+    /// <summary>
+    /// The target of a deployment that ends with this stage. It is null for a command that is no stage. The stages of
+    /// one run are one piece of work.
+    /// </summary>
+    public virtual string? DeploysAs => null;
+
+    /// <summary>Says what this command does about work that an earlier run has left unfinished.</summary>
+    public virtual Meeting Meet(WorkRecord earlier) => earlier.Is(Finish) ? Meeting.Resumes : Meeting.Leaves;
+
+    /// <summary>
+    /// Says whether there is still something to finish after this failure. The runner asks only when the cluster may
+    /// have changed, and when the command was neither interrupted nor cut off.
+    /// </summary>
+    public virtual Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
+        Task.FromResult(failure is not RollEndedException { Report.Outcome: "rolled back" });
 
     /// <summary>Says whether this command still runs after an earlier command of the same run has failed.</summary>
     public virtual bool RunsAfter(Exception failure) => false;

@@ -11,6 +11,9 @@ internal sealed record CommandRun(
 {
     public QuorumSettings Settings => Context.Settings;
 
+    /// <summary>The command's place in the record of what is under way.</summary>
+    public Work Work { get; init; } = Work.None;
+
     public IProgress<StageProgress> Progress => Output;
 
     /// <summary>The previews of three stages share this image, so that its folder is read only once.</summary>

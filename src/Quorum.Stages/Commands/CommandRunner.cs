@@ -5,13 +5,14 @@ using Quorum.Settings;
 namespace Quorum.Commands;
 
 /// <summary>
-/// Runs every command in the same way, so that none can forget a step. It checks the account, takes the lock, and
-/// chooses between preview and work.
+/// Runs every command in the same way, so that none can forget a step. It checks the account, takes the lock, keeps
+/// the record of what is under way, and chooses between preview and work.
 /// </summary>
 internal sealed class CommandRunner : IAsyncDisposable
 {
     private readonly IReadOnlyList<Command> _plan;
     private readonly IDisplay _display;
+    private readonly WorkKeeper _record;
     private readonly bool _ownsContext;
     private QuorumSettings? _adoptedSettings;
     private IAsyncDisposable? _hold;
@@ -29,6 +30,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         Context = context;
         _plan = plan;
         _display = display;
+        _record = new(plan);
     }
 
     /// <summary>Nothing may change: each command only says what it would do.</summary>
@@ -102,6 +104,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         }
         catch (Exception failure)
         {
+            await _record.FailAsync(command, run, failure);
             await ReleaseLockAsync();
             Results.KeepEvidenceOf(failure);
             _failure = failure;
@@ -120,7 +123,9 @@ internal sealed class CommandRunner : IAsyncDisposable
         if (command.HoldsLock && _hold is null) await TakeLockAsync(run.Progress, interrupt);
         if (command.Effect == Effect.StopsLocalCloud && _ownsContext) await RequireFreeLockAsync(interrupt);
 
-        var outcome = await command.RunAsync(run);
+        var work = await _record.OpenAsync(command, run);
+        var outcome = await command.RunAsync(run with { Work = work });
+        outcome = await _record.CloseAsync(command, run, outcome);
 
         var next = _plan.SkipWhile(each => each.Name != command.Name).ElementAtOrDefault(1);
         if (next is not { HoldsLock: true }) await ReleaseLockAsync();
@@ -158,6 +163,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     private async Task ReleaseLockAsync()
     {
+        _record.Leave();
         var hold = Interlocked.Exchange(ref _hold, null);
         if (hold is not null) await hold.DisposeAsync();
     }

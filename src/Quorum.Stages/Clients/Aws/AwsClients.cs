@@ -8,6 +8,7 @@ using Amazon.Runtime.Internal;
 using Amazon.SecurityToken;
 using Amazon.SimpleSystemsManagement;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Changes;
 using Quorum.Foundation;
 using Quorum.Settings;
 
@@ -37,14 +38,17 @@ public sealed class AwsClients : IDisposable
     /// <summary>The keys of an assumed role, in the place of the usual ones.</summary>
     internal AWSCredentials? Role { get; init; }
 
-    public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(At(new AmazonECSConfig())));
+    /// <summary>The clients of AWS and of Elasticsearch announce their writes here.</summary>
+    internal ChangeWatch Changes { get; } = new();
 
-    public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(At(new AmazonECRConfig())));
+    public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(At(new AmazonECSConfig()), Changes));
 
-    public IAmazonEC2 Ec2 => Once(ref _ec2, () => new AmazonEC2Client(At(new AmazonEC2Config())));
+    public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(At(new AmazonECRConfig()), Changes));
+
+    public IAmazonEC2 Ec2 => Once(ref _ec2, () => new Ec2Client(At(new AmazonEC2Config()), Changes));
 
     public IAmazonSimpleSystemsManagement Ssm =>
-        Once(ref _ssm, () => new SsmClient(At(new AmazonSimpleSystemsManagementConfig())));
+        Once(ref _ssm, () => new SsmClient(At(new AmazonSimpleSystemsManagementConfig()), Changes));
 
     public IAmazonSecurityTokenService Sts =>
         Once(ref _sts, () => new AmazonSecurityTokenServiceClient(At(new AmazonSecurityTokenServiceConfig())));
@@ -53,8 +57,8 @@ public sealed class AwsClients : IDisposable
 
     /// <summary>Clients with the rights of an assumed role. The caller disposes of them.</summary>
     public RoleClients As(AWSCredentials role) => new(
-        new EcrClient(At(new AmazonECRConfig(), role)),
-        new SsmClient(At(new AmazonSimpleSystemsManagementConfig(), role)),
+        new EcrClient(At(new AmazonECRConfig(), role), Changes),
+        new SsmClient(At(new AmazonSimpleSystemsManagementConfig(), role), Changes),
         new LogsClient(At(new AmazonCloudWatchLogsConfig(), role)));
 
     /// <summary>For a service whose SDK package a feed may lack. It has the service's address, and the caller disposes of it.</summary>
@@ -110,30 +114,43 @@ public sealed class AwsClients : IDisposable
     }
 
     // All calls that we make to EC2 and STS may be repeated.
-    private sealed class EcsClient(AmazonECSConfig config) : AmazonECSClient(config)
+    private sealed class Ec2Client(AmazonEC2Config config, ChangeWatch changes) : AmazonEC2Client(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            SafeRetries.AddTo(pipeline);
+            pipeline.AddHandler(new AwsChanges(changes));
         }
     }
 
-    private sealed class EcrClient(AmazonECRConfig config) : AmazonECRClient(config)
+    private sealed class EcsClient(AmazonECSConfig config, ChangeWatch changes) : AmazonECSClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
             SafeRetries.AddTo(pipeline);
+            pipeline.AddHandler(new AwsChanges(changes));
         }
     }
 
-    private sealed class SsmClient(AmazonSimpleSystemsManagementConfig config) : AmazonSimpleSystemsManagementClient(config)
+    private sealed class EcrClient(AmazonECRConfig config, ChangeWatch changes) : AmazonECRClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
             SafeRetries.AddTo(pipeline);
+            pipeline.AddHandler(new AwsChanges(changes));
+        }
+    }
+
+    private sealed class SsmClient(AmazonSimpleSystemsManagementConfig config, ChangeWatch changes)
+        : AmazonSimpleSystemsManagementClient(config)
+    {
+        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
+        {
+            base.CustomizeRuntimePipeline(pipeline);
+            SafeRetries.AddTo(pipeline);
+            pipeline.AddHandler(new AwsChanges(changes));
         }
     }
 

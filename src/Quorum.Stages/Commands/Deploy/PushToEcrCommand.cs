@@ -19,6 +19,8 @@ internal sealed record PushToEcrCommand : Command
 
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override string DeploysAs => Name;
+
     /// <exception cref="StageException">The image was not pushed, or its scan forbids deploying it.</exception>
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {

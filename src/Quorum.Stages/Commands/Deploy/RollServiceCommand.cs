@@ -3,6 +3,7 @@ using Quorum.Cluster.Declarations;
 using Quorum.Commands.Local;
 using Quorum.Elasticsearch;
 using Quorum.Features.Kibana;
+using Quorum.Features.UnderWay;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -21,6 +22,16 @@ namespace Quorum.Commands.Deploy;
 internal sealed record RollServiceCommand : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
+
+    public override string DeploysAs => Name;
+
+    /// <summary>A deployment goes where its checkout says, so it also takes the place of work that went elsewhere.</summary>
+    public override Meeting Meet(WorkRecord earlier) => earlier.Command switch
+    {
+        "Deploy" or "PushToEcr" or "ProvisionInfra" or "RollService" => Meeting.Resumes,
+        "Rollback" or "Destroy" => Meeting.Drops,
+        _ => Meeting.Leaves,
+    };
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {

@@ -15,9 +15,15 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     /// <summary>The write probe makes an index. So with it, only a dry run may run beside a roll.</summary>
     public override Effect Effect => WriteProbe ? Effect.ChangesCluster : Effect.Reads;
 
+    /// <summary>Only a test with the write probe is recorded, and only that removes a probe's index.</summary>
+    public override Advice Finish => Advice.To("Smoke").With("--write-probe", "true");
+
     protected virtual bool ForecastsRoom => true;
 
     public override void Check() => EarlierResult.OfSmoke(Root, Since);
+
+    /// <summary>A check that fails has its own remedy, and the probe has removed its index.</summary>
+    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
 
     /// <exception cref="StageException">A check has failed. The evidence is the <see cref="SmokeResult"/>.</exception>
     public override Task<StageOutcome> RunAsync(CommandRun run) => TestAndReportAsync(run, WriteProbe);

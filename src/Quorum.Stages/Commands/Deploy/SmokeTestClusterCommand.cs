@@ -9,6 +9,8 @@ internal sealed record SmokeTestClusterCommand(string Root, string? Since, bool 
     public static StageOutcome Preview { get; } =
         StageOutcome.Planned("SmokeTestCluster", "would test the cluster after the roll; Smoke tests it as it is");
 
+    public override string DeploysAs => Advice.Deploy.Target;
+
     /// <summary>A deployment does not wait for the forecast of the room.</summary>
     protected override bool ForecastsRoom => false;
 

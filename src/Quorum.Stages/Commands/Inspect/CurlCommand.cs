@@ -20,6 +20,9 @@ internal sealed record CurlCommand(
 
     public override Effect Effect => IsView ? Effect.Reads : Effect.ChangesCluster;
 
+    /// <summary>One request cannot be half done, and its body must not be kept.</summary>
+    public override bool IsRecorded => false;
+
     // The body may come from a pipe, which can be read only once.
     private CurlRequest Request => field ??= CurlRequest.Read(CurlPath, CurlMethod, CurlBody);
 

@@ -1,4 +1,10 @@
+using Quorum.Clients.Aws;
+using Quorum.Elasticsearch;
 using Quorum.Features.Room;
+using Quorum.Features.Smoke.Diagnosis;
+using Quorum.Features.UnderWay;
+using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Reporting;
 using Quorum.Smoke;
 
@@ -14,6 +20,47 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
     public override bool RunsUntilInterrupted => Watch;
 
     protected override async Task ShowAsync(CommandRun run)
+    {
+        try
+        {
+            await ShowClusterAsync(run);
+        }
+        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        {
+            // A command that ended halfway may be why the cluster cannot be read, as after a part of Destroy.
+            var works = await UnfinishedAsync(run);
+            if (works is []) throw;
+
+            var problems = works.Select(ProblemList.Of).ToList();
+            var cause = LostConnection.Explain(failure, run.Settings);
+            string[] lines = [.. problems.Select(problem => $"{problem}."), cause.Message];
+            var remedy = Remedy.Join(problems.Select(problem => problem.Next));
+            throw new StageException(
+                string.Join(Environment.NewLine, lines), remedy.Then((cause as StageException)?.Remedy ?? ""), failure);
+        }
+    }
+
+    /// <summary>Returns the works that no run is busy with. The list is empty when they cannot be read.</summary>
+    private static async Task<IReadOnlyList<WorkRecord>> UnfinishedAsync(CommandRun run)
+    {
+        var context = run.Context;
+        if (await context.IsLocalCloudDownAsync(run.Cancellation)) return [];
+
+        return await AwsFailures.OrElse<IReadOnlyList<WorkRecord>>(_ => [], async () =>
+        {
+            var works = await context.UnderWay.ReadAsync(run.Cancellation) ?? [];
+            if (works is []) return works;
+
+            var holder = await context.Store.HolderAsync(context.Clock.Now, run.Cancellation);
+            if (holder is null) return works;
+
+            throw new StageException(
+                $"{works[0]} is under way, {works[0].Origin}. The cluster cannot be read at this point of it.",
+                $"wait, then {Advice.Status}");
+        });
+    }
+
+    private async Task ShowClusterAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
         var room = new RoomReader(run.Settings, run.Context.Clock, cluster.Infra);

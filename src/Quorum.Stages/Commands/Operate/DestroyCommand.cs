@@ -1,5 +1,7 @@
 using Quorum.Clients.Aws;
+using Quorum.Clients.Changes;
 using Quorum.Cluster;
+using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
@@ -14,9 +16,21 @@ namespace Quorum.Commands.Operate;
 /// <param name="Confirm">The cluster's name, where nobody can be asked for it.</param>
 internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 {
+    private const string DeletingTheData = "deleting the data";
+
     public override Effect Effect => Effect.ChangesStack;
 
     private string[] Named => DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    /// <summary>Says whether the work is a Destroy that may have deleted the cluster's volumes already.</summary>
+    public static bool IsDeletingTheData(WorkRecord work) => work is { Command: "Destroy", Goal: DeletingTheData };
+
+    public override Meeting Meet(WorkRecord earlier)
+    {
+        if (earlier.Command != Name) return Meeting.Drops;
+
+        return IsDeletingTheData(earlier) && !earlier.Is(Finish) ? Meeting.Waits : Meeting.Resumes;
+    }
 
     /// <exception cref="StageException">If it was not confirmed, nothing was deleted.</exception>
     public override async Task<StageOutcome> RunAsync(CommandRun run)
@@ -35,12 +49,17 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 
         try
         {
+            // Pulumi uses no client of ours, and a cluster without services has no other write before it.
+            await run.Work.BeforeAsync(Change.Lasts);
             await new ClusterShutdown(context).RunAsync(run.Progress, run.Cancellation);
+
+            if (plan.EndsTheCluster) await run.Work.AimAsync(DeletingTheData);
             var stage = new DestroyStage(context.Clock);
             var outcome = await stage.RunAsync(settings, Named, run.Progress, run.Cancellation);
 
             // The records go last, because the volumes may be used again until they are gone.
             if (plan.EndsTheCluster) await context.Store.ForgetRecordsAsync(run.Cancellation);
+            await run.Work.ForgetAsync();
             return outcome;
         }
         catch (Exception e) when (e is TransientPortException or RefusedPortException)

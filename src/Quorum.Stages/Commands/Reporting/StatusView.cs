@@ -77,9 +77,21 @@ public static class StatusView
         foreach (var line in Ending(status)) console.Profile.Out.Writer.WriteLine(line);
     }
 
-    private static string[] Ending(ClusterStatus status) => status.Problem is { } problem
-        ? [$"problem: {problem.What}", $"why: {problem.Why}", .. problem.Remedy.Select(line => $"  → {line}")]
-        : [.. status.Room.SelectMany(tier => tier.Lines)];
+    private static List<string> Ending(ClusterStatus status)
+    {
+        if (status.Problem is not { } problem) return [.. status.Room.SelectMany(tier => tier.Lines)];
+
+        List<string> lines = [$"problem: {problem.What}", $"why: {problem.Why}", .. problem.Remedy.Select(Step)];
+        foreach (var other in status.OtherProblems)
+        {
+            lines.Add($"also: {other}");
+            lines.AddRange([.. other.Next.Select(Step).Except(lines)]);
+        }
+
+        return lines;
+
+        static string Step(string text) => $"  → {text}";
+    }
 
     private static IEnumerable<IRenderable> Parts(Profile screen, ClusterStatus status)
     {

@@ -237,7 +237,7 @@ internal sealed class RollSite(
         if (await Store.ReadRecordAsync(Present, cancellation) is not { } record) return ("", holder is not null);
         var end = record.End switch
         {
-            RollEnd.Running when holder is null => "interrupted (run the same command to continue)",
+            RollEnd.Running when holder is null => "interrupted",
             RollEnd.Running => $"under way by {holder}{(record.Direction == RollDirection.Back ? ", on its way back" : "")}",
             RollEnd.RolledBack => "rolled back",
             var other => other.ToString().ToLowerInvariant(),

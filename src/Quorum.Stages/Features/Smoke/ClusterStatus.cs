@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using Quorum.Elasticsearch;
 using Quorum.Features.Room;
 using Quorum.Features.Smoke.Diagnosis;
+using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Rollout;
 
@@ -39,6 +40,14 @@ public sealed record ClusterStatus(
     /// <summary>What is wrong, why, and the next command; null when nothing is.</summary>
     [JsonInclude]
     internal DiagnosedProblem? Problem { get; init; }
+
+    /// <summary>The problems beside <see cref="Problem"/>, in the order in which to deal with them.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<DiagnosedProblem> OtherProblems { get; init; } = [];
+
+    /// <summary>The commands that have begun to change the cluster and have not ended, with the newest first.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<WorkRecord> UnderWay { get; init; } = [];
 
     /// <summary>How long the disks of each tier last. Only <c>Status</c> reads it, and not beside a problem.</summary>
     [JsonInclude]

@@ -31,6 +31,10 @@ internal static class Diagnosis
     public static DiagnosedProblem? Of(Symptoms seen) =>
         InOrder.Select(find => find(seen)).FirstOrDefault(found => found is not null);
 
+    /// <summary>Returns every problem that applies, causes first. Later ones may be mere effects of the first.</summary>
+    public static IEnumerable<DiagnosedProblem> All(Symptoms seen) =>
+        InOrder.Select(find => find(seen)).OfType<DiagnosedProblem>();
+
     private static DiagnosedProblem? BeingChanged(Symptoms seen)
     {
         if (!seen.IsBeingChanged) return null;

@@ -1,0 +1,33 @@
+namespace Quorum.Clients.Changes;
+
+/// <summary>Announces the writes of an Elasticsearch client. A call that is not known to be harmless counts as one.</summary>
+internal sealed class ElasticsearchChanges(ChangeWatch watch) : DelegatingHandler
+{
+    /// <summary>These APIs change nothing that a person could notice, although they are not called with GET.</summary>
+    private static readonly string[] Harmless =
+    [
+        "_analyze", "_count", "_flush", "_has_privileges", "_mget", "_pit", "_query", "_refresh", "_search",
+        "_simulate", "_simulate_index", "_verify",
+    ];
+
+    public static Change Of(HttpMethod method, string path)
+    {
+        if (method == HttpMethod.Get || method == HttpMethod.Head) return Change.None;
+
+        return path.Split('/', StringSplitOptions.RemoveEmptyEntries) switch
+        {
+            var parts when parts.Any(Harmless.Contains) => Change.None,
+            ["_cluster", "allocation", "explain"] => Change.None,
+            ["_snapshot", .., "_restore" or "_mount"] => Change.Lasts,
+            ["_snapshot" or "_slm", ..] => Change.Prepares,
+            _ => Change.Lasts,
+        };
+    }
+
+    protected override async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        await watch.AnnounceAsync(Of(request.Method, request.RequestUri!.AbsolutePath));
+        return await base.SendAsync(request, cancellationToken);
+    }
+}

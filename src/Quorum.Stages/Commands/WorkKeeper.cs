@@ -1,0 +1,145 @@
+using Pulumi.Automation.Commands.Exceptions;
+using Quorum.Clients.Aws;
+using Quorum.Clients.Git;
+using Quorum.Elasticsearch;
+using Quorum.Features.UnderWay;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+
+namespace Quorum.Commands;
+
+/// <summary>
+/// Opens and closes the <see cref="Work"/> of each command for the runner. The stages of a deployment share one.
+/// </summary>
+internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
+{
+    private Work? _open;
+    private StageContext? _context;
+
+    /// <summary>Meets what earlier runs have left. The caller holds the lock.</summary>
+    /// <exception cref="StageException">The command must wait for one of them.</exception>
+    public async Task<Work> OpenAsync(Command command, CommandRun run)
+    {
+        if (!command.IsRecorded) return Work.None;
+
+        _open ??= await BeginAsync(command, run);
+        _open.Say = run.Output.Say;
+        _context = run.Context;
+        _context.Aws.Changes.Listener = _open.BeforeAsync;
+        return _open;
+    }
+
+    /// <summary>Clears the record after a command that has succeeded, unless a later stage goes on with the work.</summary>
+    public async Task<StageOutcome> CloseAsync(Command command, CommandRun run, StageOutcome outcome)
+    {
+        if (_open is not { } work || StagesFrom(command) is [_, { HoldsLock: true }, ..]) return outcome;
+
+        var tookOver = work.Met(Meeting.Resumes).Count + work.Met(Meeting.Drops).Count > 0;
+        var cluster = run.Results.Rolled?.After ?? run.Results.Infra?.Cluster ?? run.Results.Found;
+        if (tookOver && cluster is not null) await TestLeftovers.RemoveAsync(cluster, run.Cancellation);
+
+        await work.FinishAsync();
+        Leave();
+
+        foreach (var left in work.Met(Meeting.Leaves))
+            outcome = outcome.With(StageOutcome.Warning, $"{left} is still not finished: {left.Finish}");
+        return outcome;
+    }
+
+    /// <summary>Keeps the record after a failure, unless there is nothing to finish.</summary>
+    public async Task FailAsync(Command command, CommandRun run, Exception failure)
+    {
+        if (_open is not { } work) return;
+
+        try
+        {
+            if (run.Cancellation.IsCancellationRequested || run.Context.Lock.LostTo is not null) return;
+            if (!IsVerdict(failure)) return;
+
+            var leavesWork = work.MayHaveChanged && await command.LeavesWorkAsync(run with { Work = work }, failure);
+            if (!leavesWork) await work.GiveUpAsync();
+        }
+        catch (Exception)
+        {
+            // The command's own failure matters more. A record that stays only makes somebody run it once more.
+        }
+    }
+
+    /// <summary>Stops watching the clients, and leaves the record as it is.</summary>
+    public void Leave()
+    {
+        _context?.Aws.Changes.Listener = null;
+        _context = null;
+        _open = null;
+    }
+
+    /// <summary>
+    /// Says whether the command has ended by its own decision. After a call without an answer, or an update that Pulumi
+    /// broke off, nobody knows how far the work is.
+    /// </summary>
+    private static bool IsVerdict(Exception failure) =>
+        failure is StageException or ElasticsearchException or RefusedPortException && !IsCutOff(failure);
+
+    private static bool IsCutOff(Exception? failure) => failure switch
+    {
+        null => false,
+        OperationCanceledException or RollCancelledException or TransientPortException or CommandException => true,
+        HttpRequestException or ElasticsearchException { IsTemporary: true } => true,
+        _ => IsCutOff(failure.InnerException),
+    };
+
+    /// <summary>Returns the command, and the stages of the same deployment that follow it in this run.</summary>
+    private List<Command> StagesFrom(Command command)
+    {
+        if (command.DeploysAs is null) return [command];
+
+        var later = plan.SkipWhile(each => each.Name != command.Name).Skip(1);
+        return [command, .. later.TakeWhile(each => each.DeploysAs is not null)];
+    }
+
+    private async Task<Work> BeginAsync(Command command, CommandRun run)
+    {
+        var context = run.Context;
+        var stages = StagesFrom(command);
+        var finish = stages is [_] ? command.Finish : Advice.To(stages[^1].DeploysAs!);
+        var own = new WorkRecord(finish.Target, context.Lock.Lent.Name, context.Clock.Now)
+        {
+            Options = WithoutSecrets(WorkOption.Of(finish)),
+            Settings = WithoutSecrets(TypedOptions.Of(run.Settings, finish)) ?? [],
+            Commit = new Checkout(run.Settings.Root).Head(),
+        };
+
+        var work = new Work(context.UnderWay, own, await ReadAsync(run), Meet);
+        if (work.Met(Meeting.Waits) is [var first, ..])
+            throw new StageException(
+                $"Nothing was changed, because {first} is not finished. It was {first.Origin}.",
+                $"{first.Finish}, then {Advice.Again}");
+
+        foreach (var earlier in work.Met(Meeting.Resumes))
+            run.Output.Say($"This run takes over the unfinished {earlier}, {earlier.Origin}.");
+        return work;
+
+        Meeting Meet(WorkRecord earlier) => stages.Max(stage => stage.Meet(earlier));
+    }
+
+    private static async Task<IReadOnlyList<WorkRecord>> ReadAsync(CommandRun run)
+    {
+        var store = run.Context.UnderWay;
+        var found = await AwsFailures.Explain(
+            "The record of what is under way could not be read",
+            "ssm:GetParameter",
+            () => store.ReadAsync(run.Cancellation));
+        if (found is not null) return found;
+
+        run.Output.Say($"The parameter {store.Parameter} holds no record that Quorum can read, and will be replaced.");
+        return [];
+    }
+
+    /// <returns>Null when a value is a known secret, because the other options alone would mean something else.</returns>
+    private static IReadOnlyList<WorkOption>? WithoutSecrets(IReadOnlyList<WorkOption> options)
+    {
+        var words = string.Join(' ', options.Select(option => $"{option.Name} {option.Value}"));
+        return Redaction.Shared.Apply(words) == words ? options : null;
+    }
+}
