@@ -34,7 +34,8 @@ internal sealed class Guard(World world)
         call.Allow(route.Parameters);
         if (call.RunAs is not null) caller = RunAs(security, call, route, caller);
         // Elasticsearch refuses this before it looks at any right.
-        if (route.Actions.Contains("indices:admin/delete")) Rest.RefuseWildcards(call);
+        if (route.Actions is ["indices:admin/delete" or "indices:admin/close" or "indices:admin/open"])
+            Rest.RefuseWildcards(call);
         Authorization.Check(caller, call, route);
         return caller;
     }

@@ -13,7 +13,11 @@ internal sealed class IndexChoice(RestCall call, Route route)
 
     private bool TakesHidden => call.Query("expand_wildcards") is { } kinds
         ? kinds.Split(',').Intersect(["all", "hidden"]).Any()
-        : route.Wildcards == Wildcards.All;
+        : route.Wildcards == Wildcards.All || route.TakesHidden;
+
+    private bool TakesClosed => call.Query("expand_wildcards") is { } kinds
+        ? kinds.Split(',').Intersect(["all", "closed"]).Any()
+        : !route.NeedsOpen;
 
     public IEnumerable<IndexState> Of(ClusterState state) => state.Indices.Where(Takes);
 
@@ -32,14 +36,16 @@ internal sealed class IndexChoice(RestCall call, Route route)
     }
 
     private static bool Means(string term, IndexState index) =>
-        Privileges.Matches(term, index.Name) || (Rest.StreamOf(index) is { } stream && Privileges.Matches(term, stream));
+        Privileges.Matches(term, index.Name)
+        || (Rest.StreamOf(index) is { } stream && Privileges.Matches(term, stream))
+        || index.Outline.Aliases.Keys.Any(alias => Privileges.Matches(term, alias));
 
     private bool IsFoundBy(string wildcard, IndexState index)
     {
         var isOfStream = Rest.StreamOf(index) is { } stream && Privileges.Matches(wildcard, stream);
         var bothHaveDots = wildcard.StartsWith('.') && index.Name.StartsWith('.');
         var isVisible = TakesHidden || isOfStream || bothHaveDots || index.Settings.GetValueOrDefault("index.hidden") != "true";
-        return isVisible && MayUse(index.Name);
+        return isVisible && (TakesClosed || !index.Outline.IsClosed) && MayUse(index.Name);
     }
 
     private bool MayUse(string index)

@@ -56,18 +56,19 @@ public sealed partial class Rest
     {
         static IEnumerable<StoredCopy> Stored(IndexState index, bool primaries) =>
             index.Shards.SelectMany(s => s.Copies).Where(c => c.Active && (c.Primary || !primaries)).Select(c => c.Stored!);
+        static object? IfOpen(IndexState index, object value) => index.Outline.IsClosed ? null : value;
         return CatTable.Make(call, Find(state, call),
             new("health h", i => Lower(model.Health(state, [i]).Status)),
-            new("status s", _ => "open"),
+            new("status s", i => i.Outline.IsClosed ? "close" : "open"),
             new("index i idx", i => i.Name),
             new("uuid id", i => i.Uuid),
             new("pri p shards.primary", i => i.Shards.Length),
             new("rep r shards.replica", i => i.Replicas),
-            new("docs.count dc", i => Stored(i, true).Sum(c => c.LiveCount)),
-            new("docs.deleted dd", i => Stored(i, true).Sum(c => c.Documents.Count - c.LiveCount)),
-            new("store.size ss", i => new ByteSize(Stored(i, false).Sum(c => c.Bytes))),
-            new("pri.store.size", i => new ByteSize(Stored(i, true).Sum(c => c.Bytes))),
-            new("dataset.size", i => new ByteSize(Stored(i, true).Sum(c => c.Bytes))));
+            new("docs.count dc", i => IfOpen(i, Stored(i, true).Sum(c => c.LiveCount))),
+            new("docs.deleted dd", i => IfOpen(i, Stored(i, true).Sum(c => c.Documents.Count - c.LiveCount))),
+            new("store.size ss", i => IfOpen(i, new ByteSize(Stored(i, false).Sum(c => c.Bytes)))),
+            new("pri.store.size", i => IfOpen(i, new ByteSize(Stored(i, true).Sum(c => c.Bytes)))),
+            new("dataset.size", i => IfOpen(i, new ByteSize(Stored(i, true).Sum(c => c.Bytes)))));
     }
 
     private object CatRecovery(RestCall call, ClusterState state)

@@ -9,6 +9,8 @@ namespace Quorum.LocalCloud.Elasticsearch;
 public sealed partial class Rest
 {
     private const string Timestamp = "@timestamp";
+    private const string TimestampMapping =
+        """{"mappings":{"_data_stream_timestamp":{"enabled":true},"properties":{"@timestamp":{"type":"date"}}}}""";
 
     private Route[] DataStreamRoutes =>
     [
@@ -19,7 +21,7 @@ public sealed partial class Rest
     ];
 
     /// <summary>Null for an index that backs none.</summary>
-    internal static string? StreamOf(IndexState index) => StreamOf(index.Name);
+    internal static string? StreamOf(IndexState index) => index.Outline.IsOutsideStream ? null : StreamOf(index.Name);
 
     internal static string? StreamOf(string index) =>
         index is ['.', ..] && BackingIndex().Match(index) is { Success: true } found ? found.Groups["stream"].Value : null;
@@ -78,7 +80,8 @@ public sealed partial class Rest
         var settings = Definitions.SettingsFor(state, stream);
         settings["index.hidden"] = "true";
         settings.TryAdd(IndexState.TierSetting, "data_hot");
-        return CreateIndex(call, $".ds-{stream}-{world.UtcNow.UtcDateTime:yyyy'.'MM'.'dd}-{generation:D6}", settings);
+        var outline = NewOutline(state, stream, JsonNode.Parse(TimestampMapping)) with { Aliases = IndexOutline.None.Aliases };
+        return CreateIndex(call, $".ds-{stream}-{world.UtcNow.UtcDateTime:yyyy'.'MM'.'dd}-{generation:D6}", settings, outline);
     }
 
     private UpdateOutcome DeleteStreams(RestCall call, ClusterState state) =>
@@ -92,25 +95,36 @@ public sealed partial class Rest
             call,
             state =>
             {
-                old = WriteIndex(state, name)?.Name ?? throw RestError.Missing($"rollover target [{name}] does not exist");
-                return old == name ? throw RestError.NotModelled(call, "not a data stream") : AddBackingIndex(call, state, name);
+                if (!IsInUse(state, name)) throw RestError.Missing($"rollover target [{name}] does not exist");
+
+                old = Target(state).Name;
+                if (old == name)
+                    throw RestError.Argument("rollover target is a [concrete index] but one of [alias,data_stream] was expected");
+                return Behind(state, name) is [] ? AddBackingIndex(call, state, name) : RollAliasOver(call, state, name);
             },
             state => new
             {
                 acknowledged = true,
                 shards_acknowledged = true,
                 old_index = old,
-                new_index = WriteIndex(state, name)!.Name,
+                new_index = Target(state).Name,
                 rolled_over = true,
                 dry_run = false,
                 conditions = new { },
             });
+
+        IndexState Target(ClusterState state) => WriteIndex(state, name) ?? WriteIndexOfAlias(state, name);
     }
 
     /// <summary>A write to a stream goes to its newest index. Any other stays as it is.</summary>
     private static Write IntoStream(ClusterState? state, Write write)
     {
-        if (WriteIndex(state, write.Index) is not { } index || index.Name == write.Index) return write;
+        if (WriteIndex(state, write.Index) is not { } index) return write;
+        if (index.Name == write.Index)
+            return StreamOf(index) is { } stream && write.Operation != WriteOperation.Delete
+                ? throw RestError.Argument(
+                    $"index request targeting backing indices is disallowed, target corresponding data stream [{stream}] instead")
+                : write;
         if (write.Operation != WriteOperation.Create)
             throw RestError.Argument("only write ops with an op_type of create are allowed in data streams");
         // A pipeline may add the field, and none runs here.

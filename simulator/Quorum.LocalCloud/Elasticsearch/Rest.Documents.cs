@@ -12,6 +12,8 @@ public sealed partial class Rest
 
     private sealed record Write(WriteOperation Operation, string Index, string Id, string Source)
     {
+        public WriteOptions Options { get; init; }
+
         public string Action => Operation switch
         {
             WriteOperation.Delete => "indices:data/write/delete",
@@ -35,8 +37,27 @@ public sealed partial class Rest
             call.Method == "DELETE" ? WriteOperation.Delete
             : call["id"] is null || call["_create"] is not null || call.Query("op_type") == "create" ? WriteOperation.Create
             : WriteOperation.Index;
-        var (status, line) = await WriteAsync(call, new(operation, call["index"]!, call["id"] ?? NewDocumentId(), call.Body));
+        var options = OptionsOf(operation, call.Query);
+        var write = new Write(operation, call["index"]!, call["id"] ?? NewDocumentId(), call.Body) { Options = options };
+        var (status, line) = await WriteAsync(call, write);
         return RestReply.Of(line, status);
+    }
+
+    /// <param name="given">Reads a parameter of the call, or a field of the bulk's line.</param>
+    private static WriteOptions OptionsOf(WriteOperation operation, Func<string, string?> given)
+    {
+        var type = given("version_type") ?? "internal";
+        var version = long.TryParse(given("version"), out var number) ? number : (long?)null;
+        if (type is not ("internal" or "external" or "external_gt" or "external_gte"))
+            throw RestError.Argument($"No version type match [{type}]");
+        if (type == "internal" && version is not null)
+            throw RestError.Invalid("internal versioning can not be used for optimistic concurrency control");
+        if (type != "internal" && operation == WriteOperation.Create)
+            throw RestError.Invalid("create operations only support internal versioning. use index instead");
+        if (type != "internal" && version is null or < 0)
+            throw RestError.Invalid($"illegal version value [{version}] for version type [{type}]");
+
+        return new(given("routing"), version, TakesSameVersion: type == "external_gte");
     }
 
     private async Task<RestReply> BulkAsync(RestCall call)
@@ -82,7 +103,9 @@ public sealed partial class Rest
             var source = "";
             if (operation != WriteOperation.Delete && !lines.TryDequeue(out source))
                 throw RestError.Argument("The bulk request ends without the last document");
-            items.Add((action, new(operation, index, about?["_id"]?.ToString() ?? NewDocumentId(), source!)));
+            var options = OptionsOf(operation, name => about?[name]?.ToString() ?? call.Query(name));
+            var id = about?["_id"]?.ToString() ?? NewDocumentId();
+            items.Add((action, new(operation, index, id, source!) { Options = options }));
         }
         return items.Count > 0 ? items : throw RestError.Invalid("no requests added");
     }
@@ -103,7 +126,7 @@ public sealed partial class Rest
         await EnsureIndexAsync(call, write, timeout);
         Authorization.Require(call.Caller, $"{Bulk}[s]", write.Index);
         Authorization.Require(call.Caller, write.Action, write.Index);
-        write = world.Do(() => IntoStream(call.Node.Cluster, write));
+        write = world.Do(() => IntoStream(call.Node.Cluster, IntoAlias(call, write)));
         RequireRightToAddFields(call, write);
         WriteResult result = default;
         var done = await UntilAsync(
@@ -114,7 +137,10 @@ public sealed partial class Rest
                 if (!call.Node.HttpOpen) throw new OperationCanceledException();
                 if (call.Node.Cluster?.Index(write.Index) is not { } index)
                     return model.HasMaster(call.Node) ? throw RestError.IndexNotFound(write.Index) : null;
-                result = model.Write(call.Node, index, write.Id, write.Source, write.Operation, wait);
+                RequireOpen(index);
+                RequireRouting(index, write.Id, write.Options.Routing);
+                result = model.Write(call.Node, index, write.Id, write.Source, write.Operation, wait, write.Options);
+                if (result is { Outcome: WriteOutcome.Acknowledged, Document.Deleted: false }) LearnFields(call, index, write.Source);
                 if (result.Outcome == WriteOutcome.Acknowledged && call.Query("refresh") is "" or "true" or "wait_for")
                     foreach (var copy in result.Group.Copies) copy.Stored?.Refresh();
                 return Refusal(write, result) is { } refusal ? throw refusal
@@ -143,6 +169,20 @@ public sealed partial class Rest
         });
     }
 
+    private static Write IntoAlias(RestCall call, Write write)
+    {
+        if (call.Node.Cluster is not { } state || Behind(state, write.Index) is []) return write;
+
+        RequirePlainAlias(call, state, write.Index);
+        return write with { Index = WriteIndexOfAlias(state, write.Index).Name };
+    }
+
+    private static void RequireRouting(IndexState index, string id, string? routing)
+    {
+        if (routing is null && $"{Mappings.Parse(index.Outline.Mappings)["_routing"]?["required"]}" == "true")
+            throw new RestError(400, "routing_missing_exception", $"routing is required for [{index.Name}]/[{id}]");
+    }
+
     private static void CheckSource(string source)
     {
         if (source.Length == 0) throw new RestError(400, "parse_exception", "request body is required");
@@ -150,7 +190,7 @@ public sealed partial class Rest
             throw new RestError(400, "document_parsing_exception", "[1:1] failed to parse: not a JSON object");
     }
 
-    /// <summary>Simulated nodes keep no mappings. They only know that an empty document adds nothing to an index that is in use.</summary>
+    /// <summary>Simulated mappings are too rough to tell. But an empty document adds nothing to an index that is in use.</summary>
     private void RequireRightToAddFields(RestCall call, Write write)
     {
         if (write.Operation == WriteOperation.Delete || call.Caller?.MayAddFields(write.Index) != false) return;
@@ -165,14 +205,14 @@ public sealed partial class Rest
     private async Task EnsureIndexAsync(RestCall call, Write write, TimeSpan timeout)
     {
         var there = await UntilAsync(
-            call, () => WriteIndex(call.Node.Cluster, write.Index) is not null ? "yes" : model.HasMaster(call.Node) ? "no" : null, timeout);
+            call, () => IsInUse(call.Node.Cluster, write.Index) ? "yes" : model.HasMaster(call.Node) ? "no" : null, timeout);
         if (there == "yes") return;
         if (there is null) throw RestError.NoMasterBlock();
         if (write.Operation == WriteOperation.Delete) throw RestError.IndexNotFound(write.Index);
         Authorization.RequireOnOne(call.Caller, "indices:admin/auto_create", write.Index);
         CheckName(write.Index);
         await UpdateAsync(
-            call, state => WriteIndex(state, write.Index) is null ? CreateIndex(call, state, write.Index, []) : UpdateOutcome.Done);
+            call, state => IsInUse(state, write.Index) ? UpdateOutcome.Done : CreateIndex(call, state, write.Index, []));
     }
 
     /// <summary>The error of a write that no waiting helps; null otherwise.</summary>
@@ -188,10 +228,13 @@ public sealed partial class Rest
                 : new RestError(
                     403, "cluster_block_exception", $"index [{write.Index}] blocked by: [FORBIDDEN/8/index write (api)];");
         if (result.Outcome != WriteOutcome.Conflict) return null;
+        var why = write.Options.Version is { } given
+            ? $"current version [{result.Document!.Version}] is higher or equal to the one provided [{given}]"
+            : $"document already exists (current version [{result.Document!.Version}])";
         return new RestError(
             409,
             "version_conflict_engine_exception",
-            $"[{write.Id}]: version conflict, document already exists (current version [{result.Document!.Version}])",
+            $"[{write.Id}]: version conflict, {why}",
             ("index_uuid", result.Group.Index.Uuid),
             ("shard", $"{result.Group.Number}"),
             ("index", write.Index));
@@ -219,10 +262,13 @@ public sealed partial class Rest
 
     private JsonObject GetOne(RestCall call, string id)
     {
-        var name = call["index"]!;
-        var index = View(call.Node).Index(name) ?? throw RestError.IndexNotFound(name);
-        if (call["_mget"] is not null) Authorization.Require(call.Caller, "indices:data/read/mget[shard]", name);
-        var copy = Choose(call, index.Shards[Models.Elasticsearch.Routing.Shard(id, index.Shards.Length)], call.Query("preference"))
+        var index = SingleIndex(call);
+        var name = index.Name;
+        if (call["_mget"] is not null) Authorization.Require(call.Caller, "indices:data/read/mget[shard]", call["index"]!);
+        RequireOpen(index);
+        RequireRouting(index, id, call.Query("routing"));
+        var shard = Models.Elasticsearch.Routing.Shard(call.Query("routing") ?? id, index.Shards.Length);
+        var copy = Choose(call, index.Shards[shard], call.Query("preference"))
             ?? throw new RestError(
                 503, "no_shard_available_action_exception", $"No shard available for [get [{name}][{id}]: routing [null]]");
         var document = call.Flag("realtime", true) ? copy.Find(id) : copy.Visible().FirstOrDefault(d => d.Id == id);
@@ -236,8 +282,24 @@ public sealed partial class Rest
             ["_primary_term"] = document.PrimaryTerm,
             ["found"] = true,
         };
-        if (call.Query("_source") != "false") found["_source"] = JsonNode.Parse(document.Source);
+        if (document.Routing is not null) found["_routing"] = document.Routing;
+        var source = Mappings.Returned(Mappings.Parse(index.Outline.Mappings), document.Source, ShowsVectors(call));
+        if (call.Query("_source") != "false" && source is not null) found["_source"] = source;
         return found;
+    }
+
+    private static IndexState SingleIndex(RestCall call)
+    {
+        var state = View(call.Node);
+        var name = call["index"]!;
+        RequirePlainAlias(call, state, name);
+        return state.Index(name) ?? Behind(state, name) switch
+        {
+            [] => throw RestError.IndexNotFound(name),
+            [var only] => only,
+            _ => throw RestError.Argument(
+                $"alias [{name}] has more than one index associated with it, can't execute a single index op"),
+        };
     }
 
     /// <summary>The copy that <c>preference</c> names; without one, any, the node's own first.</summary>

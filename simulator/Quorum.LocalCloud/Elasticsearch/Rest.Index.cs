@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.IO.Enumeration;
+using System.Text.Json.Nodes;
 using Quorum.Features.Declarations.Known;
 using Quorum.Features.Images.Config;
 using Quorum.Models.Elasticsearch;
@@ -9,6 +10,8 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // Indices and their settings.
 public sealed partial class Rest
 {
+    private const string CreationDate = "index.creation_date", ProvidedName = "index.provided_name";
+
     private static readonly string[] ObeyedIndexSettings =
     [
         "index.number_of_shards",
@@ -33,20 +36,25 @@ public sealed partial class Rest
         patterns.Any(pattern => pattern == "_all" || FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
 
     /// <summary>The indices of these names, which may have <c>*</c>; null: all.</summary>
-    private static IEnumerable<IndexState> Find(ClusterState state, string? names)
+    private static IEnumerable<IndexState> Find(ClusterState state, string? names, bool ignoresMissing = false)
     {
         var wanted = names?.Split(',') ?? ["*"];
-        return Array.Find(wanted, name => name != "_all" && !name.Contains('*') && WriteIndex(state, name) is null) is { } missing
-            ? throw RestError.IndexNotFound(missing)
-            : state.Indices.Where(index => Matches(wanted, index.Name) || (StreamOf(index) is { } stream && Matches(wanted, stream)));
+        var missing = Array.Find(wanted, name => IsName(name) && !IsInUse(state, name));
+        if (missing is not null && !ignoresMissing) throw RestError.IndexNotFound(missing);
+
+        return state.Indices.Where(index => IsChosen(wanted, [index.Name, StreamOf(index), .. index.Outline.Aliases.Keys]));
     }
 
     /// <summary>The indices that the call's path means.</summary>
     private static IEnumerable<IndexState> Find(ClusterState state, RestCall call)
     {
         var choice = new IndexChoice(call, call.Route!);
-        var missing = choice.Named.FirstOrDefault(name => WriteIndex(state, name) is null);
-        return missing is null ? choice.Of(state) : throw RestError.IndexNotFound(missing);
+        var missing = choice.Named.FirstOrDefault(name => !IsInUse(state, name));
+        if (missing is not null) throw RestError.IndexNotFound(missing);
+
+        var indices = choice.Of(state).ToList();
+        if (call.Route!.NeedsOpen) indices.ForEach(RequireOpen);
+        return indices;
     }
 
     private static IEnumerable<ShardCopy> Copies(ClusterState state, RestCall call) => Copies(Find(state, call));
@@ -58,7 +66,7 @@ public sealed partial class Rest
     /// <summary>Only a name can be missing. A wildcard that finds nothing is answered with 200.</summary>
     private static RestReply Exists(RestCall call, ClusterState state)
     {
-        var isMissing = new IndexChoice(call, call.Route!).Named.Any(name => WriteIndex(state, name) is null);
+        var isMissing = new IndexChoice(call, call.Route!).Named.Any(name => !IsInUse(state, name));
         return RestReply.Empty(isMissing ? 404 : 200);
     }
 
@@ -66,19 +74,14 @@ public sealed partial class Rest
     {
         var name = call["index"]!;
         CheckName(name);
-        var settings = NewIndexSettings(call, call.Json("settings")["settings"]);
+        var json = call.Json("settings", "mappings", "aliases");
+        var settings = NewIndexSettings(call, json["settings"]);
         var wait = WaitFor(call) ?? (settings.GetValueOrDefault("index.write.wait_for_active_shards") is { } own ? ParseWait(own) : 1);
-        await UpdateAsync(call, state => state.Index(name) is { } there
-            ? throw new RestError(
-                400,
-                "resource_already_exists_exception",
-                $"index [{name}/{there.Uuid}] already exists",
-                ("index_uuid", there.Uuid),
-                ("index", name))
-            : IsStream(state, name) ? throw RestError.Argument(
-                $"cannot create index with name [{name}], because it matches with template [{Definitions.TemplateFor(state, name).Key}] "
-                    + "that creates data streams only, use create data stream api instead")
-            : CreateIndex(call, state, name, settings));
+        await UpdateAsync(call, state =>
+        {
+            RequireFreeForIndex(state, name);
+            return CreateIndex(call, state, name, settings, json);
+        });
         var active = await UntilAsync(
             call,
             () => call.Node.Cluster?.Index(name)?.Shards.All(s => s.ActiveCopies >= (wait == IndexState.AllShards ? s.Copies.Count : wait))
@@ -87,22 +90,50 @@ public sealed partial class Rest
         return RestReply.Of(new { acknowledged = true, shards_acknowledged = active is not null, index = name });
     }
 
-    private UpdateOutcome CreateIndex(RestCall call, ClusterState state, string name, Dictionary<string, string> given)
+    private static void RequireFreeForIndex(ClusterState state, string name)
+    {
+        if (state.Index(name) is { } there)
+            throw new RestError(
+                400,
+                "resource_already_exists_exception",
+                $"index [{name}/{there.Uuid}] already exists",
+                ("index_uuid", there.Uuid),
+                ("index", name));
+        RefuseNameOfAlias(state, name);
+        if (IsStream(state, name))
+            throw RestError.Argument(
+                $"cannot create index with name [{name}], because it matches with template [{Definitions.TemplateFor(state, name).Key}] "
+                    + "that creates data streams only, use create data stream api instead");
+    }
+
+    private static void RefuseNameOfAlias(ClusterState state, string name)
+    {
+        if (Behind(state, name) is []) return;
+
+        throw new RestError(400, "invalid_index_name_exception", $"Invalid index name [{name}], already exists as alias");
+    }
+
+    private UpdateOutcome CreateIndex(
+        RestCall call, ClusterState state, string name, Dictionary<string, string> given, JsonNode? request = null)
     {
         if (IsStream(state, name)) return AddBackingIndex(call, state, name);
         var settings = Definitions.SettingsFor(state, name);
         foreach (var (key, value) in given) settings[key] = value;
-        return CreateIndex(call, name, settings);
+        var outline = NewOutline(state, name, request);
+        RequireFittingAliases(state, new() { [name] = outline });
+        return CreateIndex(call, name, settings, outline);
     }
 
-    private UpdateOutcome CreateIndex(RestCall call, string name, Dictionary<string, string> settings)
+    private UpdateOutcome CreateIndex(RestCall call, string name, Dictionary<string, string> settings, IndexOutline outline)
     {
         var (shards, replicas) = TakeCounts(settings);
-        return model.CreateIndex(call.Node, name, shards, replicas, settings) is null ? UpdateOutcome.NoMaster : UpdateOutcome.Done;
+        settings.TryAdd(CreationDate, $"{world.UtcNow.ToUnixTimeMilliseconds()}");
+        var made = model.CreateIndex(call.Node, name, shards, replicas, settings, outline: outline);
+        return made is null ? UpdateOutcome.NoMaster : UpdateOutcome.Done;
     }
 
     /// <summary>The checked settings of a new index or a template, by their full names.</summary>
-    internal static Dictionary<string, string> NewIndexSettings(RestCall call, System.Text.Json.Nodes.JsonNode? given)
+    internal static Dictionary<string, string> NewIndexSettings(RestCall call, JsonNode? given)
     {
         var settings = IndexChanges(given).Where(each => each.Value is not null).ToDictionary(each => each.Key, each => each.Value!);
         foreach (var key in settings.Keys) CheckIndexSetting(call, key);
@@ -122,7 +153,7 @@ public sealed partial class Rest
             : throw RestError.Argument($"Failed to parse value [{text}] for setting [{key}] must be >= {least}");
     }
 
-    private static Dictionary<string, string?> IndexChanges(System.Text.Json.Nodes.JsonNode? settings) =>
+    private static Dictionary<string, string?> IndexChanges(JsonNode? settings) =>
         RestCall.Flatten(settings).ToDictionary(
             each => each.Key.StartsWith("index.", StringComparison.Ordinal) ? each.Key : $"index.{each.Key}", each => each.Value);
 
@@ -153,7 +184,7 @@ public sealed partial class Rest
             throw RestError.Argument($"unknown setting [{key}] {NodeSettings.PleaseCheck}");
         if (!Matches(ObeyedIndexSettings, key))
             call.StoresOnly(Matches(["index.analysis.*"], key) ? "index.analysis" : $"the setting {key}");
-        if (open is not null && Vocabulary.CoreIndexSettings.Has(key) && !Vocabulary.DynamicSettings.Has(key))
+        if (open is { Outline.IsClosed: false } && Vocabulary.CoreIndexSettings.Has(key) && !Vocabulary.DynamicSettings.Has(key))
             throw RestError.Argument($"Can't update non dynamic settings [[{key}]] for open indices [[{open.Name}/{open.Uuid}]]");
     }
 
@@ -181,10 +212,12 @@ public sealed partial class Rest
     {
         RefuseWildcards(call);
         var names = call["index"]!;
-        foreach (var index in Find(state, names))
+        foreach (var name in names.Split(',')) RefuseAlias(state, name);
+        var indices = Find(state, names, call.Flag("ignore_unavailable")).ToList();
+        foreach (var index in indices)
             if (StreamOf(index) is { } stream && WriteIndex(state, stream) == index)
                 throw RestError.Argument($"index [{index.Name}] is the write index for data stream [{stream}] and cannot be deleted");
-        return Each(Find(state, names), index => model.DeleteIndex(call.Node, index.Name));
+        return Each(indices, index => model.DeleteIndex(call.Node, index.Name));
     }
 
     private static UpdateOutcome Each(IEnumerable<IndexState> indices, Func<IndexState, UpdateOutcome> change) =>
@@ -193,10 +226,10 @@ public sealed partial class Rest
     private SortedDictionary<string, string> AllSettings(IndexState index) => new(index.Settings, StringComparer.Ordinal)
     {
         // A restored index keeps an earlier date.
-        ["index.creation_date"] = index.Settings.GetValueOrDefault("index.creation_date") ?? $"{Millis(index.CreatedAt)}",
+        [CreationDate] = index.Settings.GetValueOrDefault(CreationDate) ?? $"{Millis(index.CreatedAt)}",
         ["index.number_of_replicas"] = $"{index.Replicas}",
         ["index.number_of_shards"] = $"{index.Shards.Length}",
-        ["index.provided_name"] = index.Name,
+        [ProvidedName] = index.Settings.GetValueOrDefault(ProvidedName) ?? index.Name,
         ["index.uuid"] = index.Uuid,
     };
 
@@ -212,7 +245,9 @@ public sealed partial class Rest
         {
             var indices = Find(state, call).ToArray();
             foreach (var index in indices) foreach (var key in changes.Keys) CheckIndexSetting(call, key, index);
-            return Each(indices, index => model.PutIndexSettings(call.Node, index, changes));
+            var all = new Dictionary<string, string?>(changes);
+            if (changes.GetValueOrDefault(IndexState.WriteBlockSetting, "true") != "true") all[IndexState.VerifiedSetting] = null;
+            return Each(indices, index => model.PutIndexSettings(call.Node, index, all));
         });
     }
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Quorum.LocalCloud.Elasticsearch.Security;
 using Quorum.Models.Elasticsearch;
 
@@ -8,41 +7,61 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // Restoring and mounting. All is checked before anything is changed.
 public sealed partial class Rest
 {
-    /// <summary>Renames of a restore are the caller's expressions; one that runs away is given up.</summary>
-    private static readonly TimeSpan RenameLimit = TimeSpan.FromSeconds(1);
-
     /// <summary>The master that last restored a global state.</summary>
     internal ElasticsearchNode? RestoredGlobalState { get; private set; }
 
-    private static object Resolve(RestCall call, ClusterState state) => new
+    private static object Resolve(RestCall call, ClusterState state)
     {
-        indices = Find(state, call).Select(index => new { name = index.Name, attributes = new[] { "open" } }),
-        aliases = Array.Empty<object>(),
-        data_streams = Array.Empty<object>(),
-    };
+        var terms = call["index"]!.Split(',');
+        var withClosed = call.Query("expand_wildcards")?.Split(',').Intersect(["all", "closed"]).Any() ?? false;
+        var found = Find(state, call).ToList();
+        return new
+        {
+            indices =
+                from index in found
+                where IsChosen(terms, index.Name) && (!index.Outline.IsClosed || withClosed || terms.Contains(index.Name))
+                select new
+                {
+                    name = index.Name,
+                    aliases = index.Outline.Aliases.Count > 0 ? index.Outline.Aliases.Keys : null,
+                    attributes = AttributesOf(index).Order(StringComparer.Ordinal),
+                    data_stream = StreamOf(index),
+                },
+            aliases =
+                from index in found
+                from alias in index.Outline.Aliases.Keys
+                where IsChosen(terms, alias)
+                group index.Name by alias into behind
+                select new { name = behind.Key, indices = behind },
+            data_streams = Streams(state, call).Select(stream => new
+            {
+                name = stream.Key,
+                backing_indices = stream.Select(index => index.Name),
+                timestamp_field = Timestamp,
+            }),
+        };
+
+        static IEnumerable<string> AttributesOf(IndexState index)
+        {
+            yield return index.Outline.IsClosed ? "closed" : "open";
+            if (index.Settings.GetValueOrDefault("index.hidden") == "true") yield return "hidden";
+        }
+    }
 
     private Task<RestReply> RestoreAsync(RestCall call)
     {
         var json = call.Json(
             "indices", "include_global_state", "feature_states", "include_aliases", "rename_pattern", "rename_replacement",
-            "ignore_index_settings");
-        var ignored = Names(json["ignore_index_settings"])?.Split(',') ?? [];
-        var wanted = Names(json["indices"]) switch { null or "" => ["*"], "-*" => [], var names => names.Split(',') };
-        if (wanted.Any(name => name.StartsWith('-'))) throw RestError.NotModelled(call, "excluding indices");
-        return RestoreAsync(call, json, wanted, index => index with
-        {
-            Name = json["rename_pattern"] is { } pattern && json["rename_replacement"] is { } replacement
-                ? Regex.Replace(index.Name, $"{pattern}", $"{replacement}", RegexOptions.None, RenameLimit)
-                : index.Name,
-            Settings = index.Settings.Where(each => !Matches(ignored, each.Key)).ToDictionary(),
-        });
+            "ignore_index_settings", "index_settings", "partial", "ignore_unavailable");
+        return RestoreAsync(call, json, index => index);
     }
 
     // Stricter than the real one: a mounted shard waits for its node, and is not read from the repository a second time.
     private Task<RestReply> MountAsync(RestCall call)
     {
         var json = call.Json("index", "renamed_index");
-        return RestoreAsync(call, json, [$"{json["index"] ?? throw RestError.Argument("Required [index]")}"], index => index with
+        var name = $"{json["index"] ?? throw RestError.Argument("Required [index]")}";
+        return RestoreAsync(call, new() { ["indices"] = name, ["include_aliases"] = false }, index => index with
         {
             Name = (string?)json["renamed_index"] ?? index.Name,
             Replicas = 0,
@@ -54,7 +73,7 @@ public sealed partial class Rest
         });
     }
 
-    private async Task<RestReply> RestoreAsync(RestCall call, JsonObject json, string[] wanted, Func<SnapshotIndex, SnapshotIndex> change)
+    private async Task<RestReply> RestoreAsync(RestCall call, JsonObject json, Func<SnapshotIndex, SnapshotIndex> change)
     {
         List<SnapshotIndex> restored = [];
         await UpdateAsync(call, state =>
@@ -68,13 +87,10 @@ public sealed partial class Rest
                     $"the snapshot was created with version [{snapshot.Version}] which is higher than the version of this node "
                         + $"[{master.Version}]");
             var (content, kept) = (files.Read(master, repository, snapshot), files.ReadState(master, repository, snapshot));
-            if (Array.Find(wanted, each => !each.Contains('*') && content.All(index => index.Name != each)) is { } missing)
-                throw RestError.IndexNotFound(missing);
-            if (kept.Lacking.Keys.FirstOrDefault(name => Matches(wanted, name)) is { } partial)
-                throw Unrestorable(call, $"index [{partial}] wasn't fully snapshotted - cannot restore");
-            var ordinary = content.Where(index => index.Name != SecurityDocuments.Index && !IsOfKibana(index.Name));
-            restored = [.. ordinary.Where(index => Matches(wanted, index.Name)).Select(change)];
+            kept = kept with { Streams = StreamsOf(snapshot, kept) };
+            restored = [.. IndicesToRestore(call, state, json, content, kept).Select(change)];
             foreach (var same in restored.GroupBy(index => index.Name)) Check(call, state, [.. same]);
+            RequireFittingAliases(state, restored.ToDictionary(index => index.Name, index => index.Outline!));
             var (asked, features) = AskedOf(snapshot, kept, call, json);
             if (features.Contains(KibanaFeature))
             {
@@ -88,14 +104,8 @@ public sealed partial class Rest
                 restored.AddRange(content.Where(index => index.Name == SecurityDocuments.Index));
             }
             var outcome = model.RestoreState(master, asked);
-            return outcome == UpdateOutcome.Done && restored.TrueForAll(Create) ? outcome : UpdateOutcome.NoMaster;
-
-            bool Create(SnapshotIndex index)
-            {
-                var (settings, shards) = (index.Settings.ToDictionary(), index.Documents);
-                settings.TryAdd("index.creation_date", $"{kept.StartedMillis}");
-                return model.CreateIndex(master, index.Name, shards.Count, index.Replicas, settings, seed: shards) is not null;
-            }
+            var isDone = outcome == UpdateOutcome.Done && restored.TrueForAll(index => Create(master, index, kept.StartedMillis));
+            return isDone ? outcome : UpdateOutcome.NoMaster;
         });
         if (!call.Flag("wait_for_completion")) return RestReply.Of(new { accepted = true });
         var (indices, total) = (restored.Select(each => each.Name), restored.Sum(each => each.Documents.Count));
@@ -129,12 +139,19 @@ public sealed partial class Rest
         CheckName(name);
         if (!ofOneName[0].IsCompatibleWith(state.Nodes.Max(node => node.Version)))
             throw Unrestorable(call, $"cannot restore index [{name}] because it cannot be upgraded");
-        if (state.Index(name) is not null)
+        RefuseNameOfAlias(state, name);
+        if (state.Index(name) is not { } today) return;
+        if (!today.Outline.IsClosed)
             throw Unrestorable(
                 call,
                 $"cannot restore index [{name}] because an open index with same name already exists in the cluster. "
                     + "Either close or delete the existing index or restore the index under a different name by providing a rename pattern "
                     + "and replacement name");
+        if (today.Shards.Length != ofOneName[0].Documents.Count)
+            throw Unrestorable(
+                call,
+                $"cannot restore index [{name}] with [{today.Shards.Length}] shards from a snapshot of an index with "
+                    + $"[{ofOneName[0].Documents.Count}] shards");
     }
 
     private static RestError Unrestorable(RestCall call, string why) =>

@@ -4,8 +4,9 @@ namespace Quorum.LocalCloud.Elasticsearch;
 public sealed partial class Rest
 {
     private const string Cat = "help v h s bytes full_id local active_only expand_wildcards";
-    private const string Writing = "refresh wait_for_active_shards timeout";
-    private const string Searching = "q preference size from track_total_hits scroll";
+    private const string Writing = "refresh wait_for_active_shards timeout routing";
+    private const string Versioned = "version version_type";
+    private const string Searching = "q preference size from track_total_hits scroll allow_partial_search_results";
 
     /// <summary>A node asks the master for the disks' watermarks, with the caller's rights.</summary>
     private const string AllocationStats = "cluster:monitor/allocation/stats";
@@ -92,6 +93,8 @@ public sealed partial class Rest
         .. ServiceTokenRoutes,
         .. DefinitionRoutes,
         .. DataStreamRoutes,
+        .. AliasRoutes,
+        .. OutlineRoutes,
 
         new("GET", "/{index}/_ilm/explain", "indices:admin/ilm/explain", FromState(ExplainLifecycle), "only_managed expand_wildcards"),
         new("POST", "/_ilm/move/{index}", "cluster:admin/ilm/_move/post", Change(MoveToStep)),
@@ -106,16 +109,19 @@ public sealed partial class Rest
 
         new("POST", "/_search/scroll", "indices:data/read/scroll", Here(Scroll)),
         new("DELETE", "/_search/scroll", "", Here(CloseScroll)),
-        new("GET|POST", "/{index?}/_search", "indices:data/read/search", Here(Search), Searching),
-        new("GET|POST", "/{index?}/_count", "indices:data/read/search", Here(Count), Searching),
+        new("GET|POST", "/{index?}/_search", "indices:data/read/search", Here(Search), Searching) { NeedsOpen = true },
+        new("GET|POST", "/{index?}/_count", "indices:data/read/search", Here(Count), Searching) { NeedsOpen = true },
         new("POST|PUT", "/{index?}/_bulk", Bulk, BulkAsync, $"{Writing} pipeline"),
         new("GET|POST", "/{index}/_mget", "indices:data/read/mget", Here(MultiGet), "preference realtime _source"),
-        new("GET", "/{index}/_doc/{id}", "indices:data/read/get", Here(Get), "preference realtime"),
-        new("PUT|POST", "/{index}/_doc/{id?}", $"indices:data/write/index {Bulk}", WriteAsync, $"{Writing} op_type"),
+        new("GET", "/{index}/_doc/{id}", "indices:data/read/get", Here(Get), "preference realtime routing"),
+        new("PUT|POST", "/{index}/_doc/{id?}", $"indices:data/write/index {Bulk}", WriteAsync, $"{Writing} {Versioned} op_type"),
         new("PUT|POST", "/{index}/_create/{id}", $"indices:data/write/index {Bulk}", WriteAsync, Writing),
-        new("DELETE", "/{index}/_doc/{id}", $"indices:data/write/delete {Bulk}", WriteAsync, Writing),
-        new("GET|POST", "/{index?}/_refresh", "indices:admin/refresh", Here(call => OnCopies(call, copy => copy.Refresh()))),
-        new("GET|POST", "/{index?}/_flush", "indices:admin/flush", FlushAsync, "force wait_if_ongoing"),
+        new("DELETE", "/{index}/_doc/{id}", $"indices:data/write/delete {Bulk}", WriteAsync, $"{Writing} {Versioned}"),
+        new("GET|POST", "/{index?}/_refresh", "indices:admin/refresh", Here(call => OnCopies(call, copy => copy.Refresh())))
+        {
+            NeedsOpen = true,
+        },
+        new("GET|POST", "/{index?}/_flush", "indices:admin/flush", FlushAsync, "force wait_if_ongoing") { NeedsOpen = true },
 
         new("GET", "/_resolve/index/{index}", "indices:admin/resolve/index", FromState(Resolve), "expand_wildcards"),
         new("GET", "/{index?}/_settings", "indices:monitor/settings/get", FromState(IndexSettings), "local flat_settings expand_wildcards"),

@@ -17,11 +17,16 @@ public sealed partial class Rest
     private readonly Dictionary<string, Found> _scrolls = new(StringComparer.Ordinal);
     private long _lastScroll;
 
-    private sealed record Found(Queue<(string Index, Document Document)> Hits, int Total, int PageSize, object Shards)
+    private sealed record Found(Queue<(IndexState Index, Document Document)> Hits, int Total, int PageSize, object Shards)
     {
         public TimeSpan Until { get; set; }
 
         public string? Owner { get; init; }
+
+        /// <summary>The request, which says what each hit shows.</summary>
+        public JsonObject Asked { get; init; } = [];
+
+        public bool WithVectors { get; init; }
     }
 
     private object Count(RestCall call)
@@ -32,12 +37,25 @@ public sealed partial class Rest
 
     private object Search(RestCall call)
     {
-        var json = call.Json("query", "size", "from", "track_total_hits", "sort");
+        var json = call.Json("query", "size", "from", "track_total_hits", "sort", "version", "seq_no_primary_term", "_source");
         if (json["sort"]?.ToJsonString() is { } sort and not "[\"_doc\"]") throw RestError.NotModelled(call, $"sort {sort}");
-        var found = Find(call, json);
+        var found = Find(call, json) with { Asked = json, WithVectors = ShowsVectors(call, json["_source"]) };
         if (call.Query("scroll") is { } keep) return OpenScroll(found with { Owner = ScrollOwner(call) }, RestCall.Time("scroll", keep));
         for (var skip = Number(call, json, "from", 0); skip > 0 && found.Hits.Count > 0; skip--) found.Hits.Dequeue();
         return Page(found, null);
+    }
+
+    /// <summary>From 9.2 on, a source comes without its vectors unless they are asked for.</summary>
+    private static bool ShowsVectors(RestCall call, JsonNode? source = null)
+    {
+        var version = call.Node.Version;
+        if (source is null || $"{source}" is "true" or "false") return version < new ElasticsearchVersion(9, 2, 0);
+        if (source is not JsonObject { Count: 1 } || source["exclude_vectors"] is not { } excludes)
+            throw RestError.NotModelled(call, "choosing fields of the source");
+
+        return version < new ElasticsearchVersion(8, 19, 0) || version is { Major: 9, Minor: 0 }
+            ? throw new RestError(400, "parsing_exception", "Unknown key for a VALUE_BOOLEAN in [exclude_vectors].")
+            : $"{excludes}" == "false";
     }
 
     private static int Number(RestCall call, JsonObject json, string name, int otherwise) =>
@@ -47,6 +65,7 @@ public sealed partial class Rest
     {
         if (call.Query("q") is not null) throw RestError.NotModelled(call, "q");
         var match = Query(call, json["query"]);
+        foreach (var name in new IndexChoice(call, call.Route!).Named) RequirePlainAlias(call, View(call.Node), name);
         var groups = Find(View(call.Node), call).SelectMany(index => index.Shards).ToArray();
         var preference = call.Query("preference");
         if (preference?.Split(':') is ["_shards", var numbers])
@@ -54,12 +73,14 @@ public sealed partial class Rest
         var copies = groups.Select(group => Choose(call, group, preference)).ToArray();
         var failed = copies.Count(copy => copy is null);
         if (failed > 0 && failed == groups.Length) throw new RestError(503, "search_phase_execution_exception", "all shards failed");
-        var hits = new Queue<(string, Document)>();
+        if (failed > 0 && !call.Flag("allow_partial_search_results", true))
+            throw new RestError(503, "search_phase_execution_exception", "Search rejected due to missing shards");
+        var hits = new Queue<(IndexState, Document)>();
         foreach (var (group, copy) in groups.Zip(copies))
         {
             if (copy is null) continue;
             if (copy.UnrefreshedSince is { } since && model.Now - since >= Interval(group.Index)) copy.Refresh();
-            foreach (var document in copy.Visible().Where(match)) hits.Enqueue((group.Index.Name, document));
+            foreach (var document in copy.Visible().Where(match)) hits.Enqueue((group.Index, document));
         }
         var shards = new { total = groups.Length, successful = groups.Length - failed, skipped = 0, failed };
         return new Found(hits, hits.Count, Number(call, json, "size", DefaultHits), shards);
@@ -128,11 +149,28 @@ public sealed partial class Rest
         return RestReply.Of(new { succeeded = true, num_freed = freed }, freed > 0 ? 200 : 404);
     }
 
+    private static object Hit(Found found, IndexState index, Document document)
+    {
+        var withNumbers = $"{found.Asked["seq_no_primary_term"]}" == "true";
+        var source = Mappings.Returned(Mappings.Parse(index.Outline.Mappings), document.Source, found.WithVectors);
+        return new
+        {
+            _index = index.Name,
+            _id = document.Id,
+            _version = $"{found.Asked["version"]}" == "true" ? document.Version : (long?)null,
+            _seq_no = withNumbers ? document.SequenceNumber : (long?)null,
+            _primary_term = withNumbers ? document.PrimaryTerm : (long?)null,
+            _score = 1.0,
+            _routing = document.Routing,
+            _source = $"{found.Asked["_source"]}" == "false" ? null : source,
+        };
+    }
+
     private static RestReply Page(Found found, string? scroll)
     {
         var hits = new List<object>();
         while (hits.Count < found.PageSize && found.Hits.TryDequeue(out var hit))
-            hits.Add(new { _index = hit.Index, _id = hit.Document.Id, _score = 1.0, _source = JsonNode.Parse(hit.Document.Source) });
+            hits.Add(Hit(found, hit.Index, hit.Document));
         return RestReply.Of(new
         {
             _scroll_id = scroll,

@@ -77,9 +77,9 @@ public sealed partial class Rest
         var found = FindRepositories(call, state)
             .Where(repository => name != "_current" || !repository.IsReadOnly())
             .SelectMany(repository => SnapshotsOf(state, repository).Select(snapshot => (Repository: repository, Snapshot: snapshot)))
-            .Where(each => name is "_all" or "*" || each.Snapshot.Name == name || name == "_current" && each.Snapshot.EndedAt is null)
+            .Where(each => Matches(name.Split(','), each.Snapshot.Name) || name == "_current" && each.Snapshot.EndedAt is null)
             .ToArray();
-        return found.Length > 0 || name is "_all" or "*" or "_current"
+        return found.Length > 0 || name == "_current" || !IsName(name) || call.Flag("ignore_unavailable")
             ? found
             : throw new RestError(404, "snapshot_missing_exception", $"[{call["repository"]}:{name}] is missing");
     }
@@ -105,7 +105,7 @@ public sealed partial class Rest
             indices = snapshot.Indices,
             index_details = !call.Flag("index_details") ? null : files.Read(call.Node, repository, snapshot).ToDictionary(
                 index => index.Name, index => new { shard_count = index.Documents.Count, size_in_bytes = ClusterModel.BytesOf(index) }),
-            data_streams = Array.Empty<string>(),
+            data_streams = StreamsOf(snapshot, kept),
             include_global_state = kept.Global is not null,
             feature_states = Features(snapshot, kept).Select(feature => new { feature_name = feature.Key, indices = feature }),
             state = ended is null ? "IN_PROGRESS" : failed > 0 ? "PARTIAL" : "SUCCESS",
@@ -115,15 +115,23 @@ public sealed partial class Rest
             duration_in_millis = (long)((ended ?? snapshot.StartedAt) - snapshot.StartedAt).TotalMilliseconds,
             failures,
             shards = new { total = snapshot.Shards, failed, successful = ended is null ? 0 : snapshot.Shards - failed },
-            metadata = snapshot.Policy is { } policy
-                ? new JsonObject { ["policy"] = policy }
-                : JsonNode.Parse(kept.Metadata ?? "null"),
+            metadata = MetadataOf(snapshot, kept),
         };
     }
 
-    /// <summary>The indices of each feature state. They come with the global state.</summary>
+    private static JsonNode? MetadataOf(Snapshot snapshot, SnapshotState kept)
+    {
+        var metadata = JsonNode.Parse(kept.Metadata ?? "null");
+        if (snapshot.Policy is null) return metadata;
+
+        metadata ??= new JsonObject();
+        metadata["policy"] = snapshot.Policy;
+        return metadata;
+    }
+
+    /// <summary>The indices of each feature state.</summary>
     private static ILookup<string, string> Features(Snapshot snapshot, SnapshotState kept) =>
-        snapshot.Indices.Where(index => kept.Global is not null && IsOfKibana(index))
+        snapshot.Indices.Where(IsOfKibana)
             .Concat(kept.Security is null ? [] : [SecurityDocuments.Index])
             .ToLookup(index => IsOfKibana(index) ? KibanaFeature : SecurityFeature);
 
@@ -154,7 +162,8 @@ public sealed partial class Rest
 
     private async Task<RestReply> TakeSnapshotAsync(RestCall call)
     {
-        var (name, json) = (call["snapshot"]!, call.Json("indices", "include_global_state", "ignore_unavailable", "metadata", "partial"));
+        var name = call["snapshot"]!;
+        var json = call.Json("indices", "include_global_state", "feature_states", "ignore_unavailable", "metadata", "partial");
         if (System.Text.Encoding.UTF8.GetByteCount(json["metadata"]?.ToJsonString() ?? "") > MostMetadataBytes)
             throw RestError.Invalid($"metadata must be smaller than {MostMetadataBytes} bytes");
         await UpdateAsync(call, state =>
@@ -165,8 +174,7 @@ public sealed partial class Rest
                     400,
                     "invalid_snapshot_name_exception",
                     $"[{repository.Name}:{name}] Invalid snapshot name [{name}], snapshot with the same name already exists");
-            var indices = Find(state, Names(json["indices"])).ToArray();
-            return Take(model, files, state, repository, name, indices, null, json) is null ? UpdateOutcome.NoMaster : UpdateOutcome.Done;
+            return Take(model, files, state, repository, name, null, json) is null ? UpdateOutcome.NoMaster : UpdateOutcome.Done;
         });
         if (!call.Flag("wait_for_completion")) return RestReply.Of(new { accepted = true });
         return await UntilAsync(
@@ -186,10 +194,20 @@ public sealed partial class Rest
         ClusterState state,
         SnapshotRepository repository,
         string name,
-        IReadOnlyList<IndexState> indices,
         string? policy,
-        JsonObject? request = null)
+        JsonObject? request)
     {
+        var wanted = Names(request?["indices"]) is { Length: > 0 } names ? names : "*";
+        var withGlobal = (bool?)request?["include_global_state"] != false;
+        var features = Names(request?["feature_states"]) is { Length: > 0 } named ? named.Split(',') : null;
+        var ordinary = Find(state, wanted, $"{request?["ignore_unavailable"]}" == "true").ToHashSet();
+        var indices = state.Indices.FindAll(index => index.Name switch
+        {
+            SecurityDocuments.Index => Saves(SecurityFeature),
+            var other when IsOfKibana(other) => Saves(KibanaFeature),
+            _ => ordinary.Contains(index),
+        });
+        var streams = indices.Select(StreamOf).OfType<string>().Distinct().Where(each => IsChosen(wanted.Split(','), each));
         var missing = indices.Where(index => Array.Exists(index.Shards, shard => !shard.Primary.Active)).ToArray();
         if (missing.Length > 0 && (bool?)request?["partial"] != true)
             throw new RestError(
@@ -200,15 +218,20 @@ public sealed partial class Rest
         if (state.Master is not { } master
             || model.StartSnapshot(master, repository.Name, name, SnapshotDuration, indices, policy) is not { } started)
             return null;
-        var kept = (bool?)request?["include_global_state"] == false ? new SnapshotState() : ClusterModel.StateOf(state);
+        var kept = ClusterModel.StateOf(state);
         files.Save(master, repository, started, ClusterModel.Content(indices), kept with
         {
             Metadata = request?["metadata"]?.ToJsonString(),
-            Security = SecurityDocuments.AreAway(state) ? null : kept.Security,
+            Global = withGlobal ? kept.Global : null,
+            Security = Saves(SecurityFeature) && !SecurityDocuments.AreAway(state) ? kept.Security : null,
+            Streams = [.. streams],
             Lacking = missing.ToDictionary(
                 index => index.Name, index => index.Shards.Where(shard => !shard.Primary.Active).Select(shard => shard.Number).ToArray()),
         });
         return started;
+
+        // Unless features are named, all of them come with the global state.
+        bool Saves(string feature) => features?.Contains(feature) ?? withGlobal;
     }
 
     private UpdateOutcome DeleteSnapshot(RestCall call, ClusterState state)

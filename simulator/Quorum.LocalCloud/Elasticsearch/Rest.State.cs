@@ -70,7 +70,8 @@ public sealed partial class Rest
         },
         indices = indices.ToDictionary(index => index.Name, index => new
         {
-            state = "open",
+            state = index.Outline.IsClosed ? "close" : "open",
+            aliases = index.Outline.Aliases.Keys,
             settings = call.Nest(AllSettings(index)),
             primary_terms = ByShard(index, group => group.PrimaryTerm),
             in_sync_allocations = ByShard(index, group => group.InSync.Select(Identifiers.Allocation)),
@@ -183,6 +184,7 @@ public sealed partial class Rest
                     AllocationVerdict.Throttle => "throttled",
                     _ => "no",
                 },
+                store = copy is { Primary: true, Node: null, IsNew: false } ? StoreOn(copy, each.Node) : null,
                 deciders = each.Answer.Words.Count == 0 ? null : each.Answer.Words.Select(word => new
                 {
                     decider = word.Decider,
@@ -200,6 +202,11 @@ public sealed partial class Rest
         var stale = copy is { Primary: true, Node: null, Group.InSync.Count: > 0 } && !HoldsInSync(copy, node);
         return (stale ? AllocationVerdict.No : verdict, words);
     }
+
+    private static object StoreOn(ShardCopy copy, ElasticsearchNode node) =>
+        node.Volume.Find(copy.Group.Index.Uuid, copy.Group.Number) is { AllocationId: not 0 } stored
+            ? new { in_sync = HoldsInSync(copy, node), allocation_id = Identifiers.Allocation(stored.AllocationId) }
+            : new { found = false };
 
     private static bool HoldsInSync(ShardCopy copy, ElasticsearchNode node) =>
         node.Volume.Find(copy.Group.Index.Uuid, copy.Group.Number) is { } stored && copy.Group.InSync.Contains(stored.AllocationId);

@@ -18,6 +18,13 @@ internal sealed class Route(
     public string[] Actions { get; } = actions.Split(' ', StringSplitOptions.RemoveEmptyEntries);
     public string[] Parameters { get; } = parameters.Split(' ');
     public Wildcards Wildcards { get; init; }
+
+    /// <summary>Its wildcards find hidden indices without being asked to.</summary>
+    public bool TakesHidden { get; init; }
+
+    /// <summary>Its wildcards pass over closed indices, and a name must be that of an open one.</summary>
+    public bool NeedsOpen { get; init; }
+
     public Func<RestCall, Task<RestReply>> Answer => answer;
 
     public override string ToString() => $"{string.Join('|', _methods)} {Path}";

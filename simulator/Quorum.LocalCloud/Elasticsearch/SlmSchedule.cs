@@ -53,7 +53,7 @@ public sealed class SlmSchedule(World world, ClusterModel model, SnapshotFiles f
         if (!state.Repositories.TryGetValue(policy.Repository, out var repository))
             throw new RestError(404, "repository_missing_exception", $"[{policy.Repository}] missing");
         var config = JsonNode.Parse(policy.Definition)?["config"] as JsonObject;
-        if (Rest.Take(model, files, state, repository, name, [.. state.Indices], policy.Id, config) is not { } taken)
+        if (Rest.Take(model, files, state, repository, name, policy.Id, config) is not { } taken)
             return false;
         return model.PutSlmPolicy(state.Master!, policy with { LastSuccess = new SlmRun(taken.Name, model.Now) })
             == UpdateOutcome.Done;

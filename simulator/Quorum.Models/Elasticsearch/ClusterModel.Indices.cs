@@ -15,11 +15,13 @@ public sealed partial class ClusterModel
         int replicas = 1,
         IReadOnlyDictionary<string, string>? settings = null,
         long bytesPerShard = 0,
-        IReadOnlyList<IReadOnlyList<Document>>? seed = null)
+        IReadOnlyList<IReadOnlyList<Document>>? seed = null,
+        IndexOutline? outline = null,
+        string? uuid = null)
     {
         if (!HasMaster(via) || !CanCommit(via.Cluster!) || via.Cluster!.Index(name) is not null) return null;
         var state = via.Cluster;
-        var index = new IndexState(name, NewId(), shards, replicas, Now);
+        var index = new IndexState(name, uuid ?? NewId(), shards, replicas, Now) { Outline = outline ?? IndexOutline.None };
         index.Settings[IndexState.TierSetting] = "data_content";
         var oldest = state.Nodes.Min(node => node.Version);
         index.Settings[IndexState.CreatedSetting] = oldest.IndexVersion.ToString(CultureInfo.InvariantCulture);

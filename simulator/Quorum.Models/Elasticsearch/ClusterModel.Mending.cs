@@ -14,6 +14,13 @@ public sealed partial class ClusterModel
             shard.PrimaryTerm++;
         });
 
+    /// <summary>Changes the outlines of several indices, by their names, in one step.</summary>
+    public UpdateOutcome PutOutlines(ElasticsearchNode via, IReadOnlyDictionary<string, IndexOutline> outlines) =>
+        Update(via, state =>
+        {
+            foreach (var (name, outline) in outlines) state.Index(name)!.Outline = outline;
+        });
+
     /// <summary>Takes a replica from its node. Its files stay there.</summary>
     public UpdateOutcome Cancel(ElasticsearchNode via, ShardCopy replica) =>
         Update(via, reroute: true, change: _ => Unassign(replica, UnassignedReason.RerouteCancelled, null));

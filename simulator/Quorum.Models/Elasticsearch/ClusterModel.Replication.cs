@@ -11,6 +11,11 @@ public enum WriteOperation { Index, Create, Delete }
 /// <param name="Created">Whether the id was not there before.</param>
 public readonly record struct WriteResult(WriteOutcome Outcome, ShardGroup Group, Document? Document, bool Created, int Successful);
 
+/// <param name="Routing">Chooses the shard in the place of the id.</param>
+/// <param name="Version">The client's own version, which must be higher than the stored one.</param>
+/// <param name="TakesSameVersion">That version may also be the stored one.</param>
+public readonly record struct WriteOptions(string? Routing, long? Version, bool TakesSameVersion);
+
 public sealed partial class ClusterModel
 {
     /// <summary>
@@ -21,11 +26,16 @@ public sealed partial class ClusterModel
 
     /// <summary>Writes or deletes a document through a node.</summary>
     public WriteResult Write(
-        ElasticsearchNode via, IndexState index, string id, string? source, WriteOperation operation, int? waitForActive = null) =>
-        Replicate(via, index.Shards[Routing.Shard(id, index.Shards.Length)], waitForActive, operation, id, source);
+        ElasticsearchNode via, IndexState index, string id, string? source, WriteOperation operation, int? waitForActive = null,
+        WriteOptions options = default)
+    {
+        var group = index.Shards[Routing.Shard(options.Routing ?? id, index.Shards.Length)];
+        return Replicate(via, group, waitForActive, operation, id, source, options);
+    }
 
     private WriteResult Replicate(
-        ElasticsearchNode via, ShardGroup group, int? waitForActive, WriteOperation operation, string? id, string? source)
+        ElasticsearchNode via, ShardGroup group, int? waitForActive, WriteOperation operation, string? id, string? source,
+        WriteOptions options = default)
     {
         if (!via.Joined || via.Cluster!.Master is null) return Fail(WriteOutcome.NoMaster);
         var state = via.Cluster;
@@ -63,8 +73,14 @@ public sealed partial class ClusterModel
             var current = primary.Stored!.Find(id);
             created = current is null or { Deleted: true };
             if (operation == WriteOperation.Create && !created) return new WriteResult(WriteOutcome.Conflict, group, current, false, 0);
-            var version = (current?.Version ?? 0) + 1;
-            document = new Document(id, source ?? "", version, group.NextSequence, group.PrimaryTerm, operation == WriteOperation.Delete);
+            var isOld = current?.Version > options.Version
+                || (current is not null && current.Version == options.Version && !options.TakesSameVersion);
+            if (isOld) return new WriteResult(WriteOutcome.Conflict, group, current, false, 0);
+            var version = options.Version ?? (current?.Version ?? 0) + 1;
+            document = new Document(id, source ?? "", version, group.NextSequence, group.PrimaryTerm, operation == WriteOperation.Delete)
+            {
+                Routing = options.Routing,
+            };
             group.Bytes += document.Source.Length + DocumentOverhead;
         }
         group.NextSequence++;

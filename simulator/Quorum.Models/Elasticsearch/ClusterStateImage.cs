@@ -24,7 +24,11 @@ public sealed record ClusterStateImage(
 }
 
 public sealed record IndexImage(
-    string Name, string Uuid, int Replicas, IReadOnlyDictionary<string, string> Settings, IReadOnlyList<ShardImage> Shards);
+    string Name, string Uuid, int Replicas, IReadOnlyDictionary<string, string> Settings, IReadOnlyList<ShardImage> Shards)
+{
+    /// <summary>Absent in images of earlier versions.</summary>
+    public IndexOutline? Outline { get; init; }
+}
 
 public sealed record ShardImage(long PrimaryTerm, long NextSequence, long Bytes, IReadOnlyList<long> InSync);
 
@@ -42,13 +46,19 @@ public sealed partial class ClusterModel
         state.Transient,
         [.. state.Shutdowns.Values],
         [.. state.Repositories.Values],
-        [.. state.Indices.Select(i => new IndexImage(i.Name, i.Uuid, i.Replicas, i.Settings, [.. i.Shards.Select(Capture)]))],
+        [.. state.Indices.Select(Capture)],
         _allocationIds)
     {
         Security = state.Security,
         Definitions = state.Definitions,
         SlmPolicies = [.. state.SlmPolicies.Values],
     };
+
+    private static IndexImage Capture(IndexState index) =>
+        new(index.Name, index.Uuid, index.Replicas, index.Settings, [.. index.Shards.Select(Capture)])
+        {
+            Outline = index.Outline,
+        };
 
     private static ShardImage Capture(ShardGroup group) => new(group.PrimaryTerm, group.NextSequence, group.Bytes, group.InSync);
 
@@ -90,6 +100,7 @@ public sealed partial class ClusterModel
     private IndexState Restore(IndexImage kept)
     {
         var index = new IndexState(kept.Name, kept.Uuid, kept.Shards.Count, kept.Replicas, Now);
+        index.Outline = kept.Outline ?? IndexOutline.None;
         foreach (var (key, value) in kept.Settings) index.Settings[key] = value;
         // Folders from before indices had it.
         index.Settings.TryAdd(IndexState.CreatedSetting, "8521000");

@@ -21,6 +21,8 @@ public sealed class IndexState
     /// <summary>Settings given beyond the numbers of shards and replicas.</summary>
     public SortedDictionary<string, string> Settings { get; } = new(StringComparer.Ordinal);
 
+    public IndexOutline Outline { get; internal set; } = IndexOutline.None;
+
     /// <summary>Set by the flood-stage watermark, cleared by it in turn.</summary>
     public bool ReadOnlyAllowDelete => Settings.GetValueOrDefault(BlockSetting) == "true";
 
@@ -132,7 +134,6 @@ public enum UnassignedReason
     NewIndexRestored,
     AllocationFailed,
     RerouteCancelled,
-    ExistingIndexRestored,
 }
 
 public enum RecoveryKind { EmptyStore, ExistingStore, Peer }

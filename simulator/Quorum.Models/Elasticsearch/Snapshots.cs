@@ -28,6 +28,9 @@ public sealed record SnapshotIndex(
     IReadOnlyDictionary<string, string> Settings,
     IReadOnlyList<IReadOnlyList<Document>> Documents)
 {
+    /// <summary>Absent in snapshots of earlier versions.</summary>
+    public IndexOutline? Outline { get; init; }
+
     public bool IsCompatibleWith(ElasticsearchVersion version)
     {
         var index = new IndexState(Name, "", 0, 0, default);
@@ -44,6 +47,9 @@ public sealed record SnapshotState(
 {
     /// <summary>Of a partial snapshot: index → its shards that had no primary.</summary>
     public IReadOnlyDictionary<string, int[]> Lacking { get; init; } = new Dictionary<string, int[]>();
+
+    /// <summary>The data streams that were saved as such, not only by single backing indices.</summary>
+    public IReadOnlyList<string>? Streams { get; init; }
 }
 
 public sealed record GlobalState(

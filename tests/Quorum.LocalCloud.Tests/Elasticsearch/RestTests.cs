@@ -125,7 +125,7 @@ public sealed class RestTests
             ("POST", "_reindex"),
             ("GET", "_cluster/stats"),
             ("POST", "_cluster/reroute"),
-            ("GET", "books/_mapping"),
+            ("GET", "books/_segments"),
         })
         {
             var answer = await cluster.SendAsync("es-a1", method, path, method == "POST" ? "{}" : null);

@@ -23,6 +23,8 @@ internal sealed partial class Answer(int status, string text, string warnings)
 
     public string Reason => Error is JsonObject error ? $"{error["reason"]}" : $"{Error}";
 
+    public string ErrorType => $"{(Error as JsonObject)?["type"]}";
+
     /// <summary>The indices of the trial that a successful answer tells of.</summary>
     public IReadOnlyList<string> Indices =>
         IsSuccess ? [.. Fixture.Indices.Where(index => text.Contains(index, StringComparison.Ordinal))] : [];

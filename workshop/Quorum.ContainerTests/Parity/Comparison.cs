@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
 
 namespace Quorum.ContainerTests.Parity;
 
@@ -63,6 +64,7 @@ internal sealed class Comparison(AskedNode real, AskedNode simulated, Login supe
 
     private static Likeness Judge(Request request, Answer real, Answer simulated)
     {
+        if (request.ComparesContent) return HaveSameContent(real, simulated) ? Likeness.Same : Likeness.Different;
         if (simulated.IsNotModelled) return Likeness.RefusedByName;
         if (request.FailsInAnyOrder && simulated.Status == 403 && real.Status is 403 or 404) return Likeness.Same;
 
@@ -77,6 +79,10 @@ internal sealed class Comparison(AskedNode real, AskedNode simulated, Login supe
         var isSameUser = JsonText(real, "username") == JsonText(simulated, "username");
         return isSameUser && real.MissingRight == simulated.MissingRight ? Likeness.Same : Likeness.Different;
     }
+
+    private static bool HaveSameContent(Answer real, Answer simulated) =>
+        real.Status == simulated.Status
+        && (real.IsSuccess ? JsonNode.DeepEquals(real.Fields, simulated.Fields) : real.ErrorType == simulated.ErrorType);
 
     private static string? JsonText(Answer answer, string field) => answer.Field(field)?.ToJsonString();
 }

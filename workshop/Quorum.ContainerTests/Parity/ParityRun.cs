@@ -17,6 +17,7 @@ internal static class ParityRun
         var fixture = new Fixture(both);
         try
         {
+            await RestoreCases.RunAsync(both);
             await fixture.MakeAsync();
             var nobody = await fixture.UserAsync("parity-nobody");
             var viewer = await fixture.UserAsync("parity-viewer", "viewer");

@@ -17,6 +17,9 @@ internal sealed record Request(string Method, string Target, string? Body = null
     /// <summary>A real node runs several actions for it at once. Where more than one fails, chance picks the error.</summary>
     public bool FailsInAnyOrder { get; init; }
 
+    /// <summary>Both nodes must give the same JSON, or the same type of error.</summary>
+    public bool ComparesContent { get; init; }
+
     public override string ToString()
     {
         const int longest = 90;

@@ -47,6 +47,8 @@ internal static class RouteSamples
         ["GET /{index}/_mget"] = new("""{"ids":["1"]}"""),
         ["PUT /{index}/_doc/{id?}"] = new("{}"),
         ["PUT /{index}/_create/{id}"] = new("{}"),
+        ["POST /_aliases"] = new($$$"""{"actions":[{"add":{"index":"{{{Fixture.Own}}}","alias":"parity-alias"}}]}"""),
+        ["PUT /{index}/_mapping"] = new("""{"properties":{}}"""),
         ["PUT /{index}/_settings"] = new("""{"index.refresh_interval":"2s"}"""),
     };
 

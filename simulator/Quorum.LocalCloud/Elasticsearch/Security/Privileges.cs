@@ -45,8 +45,8 @@ public static class Privileges
         ("create_index", "indices:admin/create indices:admin/auto_create indices:admin/data_stream/create"),
         ("delete_index", "indices:admin/delete indices:admin/data_stream/delete"),
         ("view_index_metadata", "indices:admin/get indices:monitor/settings/get indices:admin/ilm/explain indices:admin/data_stream/get "
-            + "indices:admin/resolve/index"),
-        ("manage_follow_index", "indices:admin/rollover"),
+            + "indices:admin/resolve/index indices:admin/aliases/get indices:admin/mappings/get"),
+        ("manage_follow_index", "indices:admin/rollover indices:admin/close"),
         ("read_ccr", "cluster:monitor/state"),
         ("transport_client", "cluster:monitor/state"),
         ("manage_ccr", "cluster:monitor/state"),

@@ -1,0 +1,110 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.LocalCloud.Elasticsearch.Security;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+/// <summary>Merges mappings, adds the fields of documents to them, and leaves out of a source what they exclude.</summary>
+internal static partial class Mappings
+{
+    private const string Properties = "properties";
+    private const string Text = """{"type":"text","fields":{"keyword":{"type":"keyword","ignore_above":256}}}""";
+
+    private static readonly string[] VectorTypes = ["dense_vector", "sparse_vector", "rank_vectors"];
+
+    public static JsonObject Parse(string json) => JsonNode.Parse(json)!.AsObject();
+
+    /// <summary>Lays one mapping over another, as a request does over its template.</summary>
+    public static void Overlay(JsonObject mappings, JsonNode? over)
+    {
+        foreach (var (key, value) in over as JsonObject ?? [])
+        {
+            if (mappings[key] is JsonObject inner && value is JsonObject) Overlay(inner, value);
+            else mappings[key] = value?.DeepClone();
+        }
+    }
+
+    /// <exception cref="RestError">The change is one that an existing index does not take.</exception>
+    public static void RequireCompatible(JsonObject mappings, JsonObject change)
+    {
+        if (change["_source"] is { } source && !JsonNode.DeepEquals(source, mappings["_source"] ?? new JsonObject()))
+            throw RestError.Argument("Mapper for [_source] conflicts with existing mapper");
+
+        var present = Types(mappings, "").ToDictionary();
+        foreach (var (field, type) in Types(change, ""))
+        {
+            if (present.GetValueOrDefault(field, type) != type)
+                throw RestError.Argument($"mapper [{field}] cannot be changed from type [{present[field]}] to [{type}]");
+        }
+    }
+
+    /// <summary>Adds the fields that the document is the first to have.</summary>
+    /// <returns>False when there is none.</returns>
+    public static bool Learn(JsonObject mappings, JsonObject document)
+    {
+        if ($"{mappings["dynamic"] ?? true}" != "true" || $"{mappings["enabled"]}" == "false") return false;
+
+        var hasLearnt = false;
+        foreach (var (name, given) in document)
+        {
+            var value = given is JsonArray list ? list.FirstOrDefault() : given;
+            var field = mappings[Properties]?[name] as JsonObject;
+            if (field is null && FieldFor(value) is { } added)
+            {
+                mappings[Properties] ??= new JsonObject();
+                mappings[Properties]![name] = field = added;
+                hasLearnt = true;
+            }
+
+            var isObject = field is not null && $"{field["type"] ?? "object"}" is "object" or "nested";
+            if (isObject && value is JsonObject inner) hasLearnt |= Learn(field!, inner);
+        }
+        return hasLearnt;
+    }
+
+    /// <summary>The source as a client gets it back; null when the index keeps none.</summary>
+    public static JsonObject? Returned(JsonObject mappings, string source, bool withVectors)
+    {
+        var rules = mappings["_source"];
+        if ($"{rules?["enabled"]}" == "false") return null;
+
+        var vectors = Types(mappings, "").Where(field => !withVectors && VectorTypes.Contains(field.Value));
+        string[] excluded = [.. Definitions.Names(rules?["excludes"]), .. vectors.Select(field => field.Key)];
+        var document = Parse(source);
+        Filter(document, "", Definitions.Names(rules?["includes"]), excluded);
+        return document;
+    }
+
+    /// <param name="included">Empty for all.</param>
+    private static void Filter(JsonObject document, string prefix, string[] included, string[] excluded)
+    {
+        foreach (var (name, value) in document.ToList())
+        {
+            var path = prefix + name;
+            var isIncluded = included is [] || included.Any(pattern => Privileges.Matches(pattern, path));
+            if (value is JsonObject inner) Filter(inner, $"{path}.", isIncluded ? [] : included, excluded);
+
+            var isKept = isIncluded || value is JsonObject { Count: > 0 };
+            if (!isKept || excluded.Any(pattern => Privileges.Matches(pattern, path))) document.Remove(name);
+        }
+    }
+
+    private static IEnumerable<KeyValuePair<string, string>> Types(JsonNode mappings, string prefix) =>
+        (mappings[Properties] as JsonObject ?? []).Where(field => field.Value is JsonObject).SelectMany(field =>
+            Types(field.Value!, $"{prefix}{field.Key}.")
+                .Prepend(new(prefix + field.Key, $"{field.Value!["type"] ?? "object"}")));
+
+    private static JsonObject? FieldFor(JsonNode? value) => value?.GetValueKind() switch
+    {
+        JsonValueKind.Object => new(),
+        JsonValueKind.True or JsonValueKind.False => new() { ["type"] = "boolean" },
+        JsonValueKind.Number => new() { ["type"] = long.TryParse($"{value}", out _) ? "long" : "float" },
+        JsonValueKind.String when Date().IsMatch($"{value}") => new() { ["type"] = "date" },
+        JsonValueKind.String => Parse(Text),
+        _ => null,
+    };
+
+    [GeneratedRegex(@"\A\d{4}-\d\d-\d\d(T[0-9:.+Z-]+)?\z")]
+    private static partial Regex Date();
+}

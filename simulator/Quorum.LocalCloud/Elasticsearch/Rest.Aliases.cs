@@ -1,0 +1,205 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.LocalCloud.Elasticsearch.Security;
+using Quorum.Models.Elasticsearch;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+// Aliases. Each index keeps its own, and every change is checked against those of all others.
+public sealed partial class Rest
+{
+    private const string ChangeAliases = "indices:admin/aliases", IsWriteIndex = "is_write_index";
+
+    private static readonly string[] AliasFields =
+        [IsWriteIndex, "is_hidden", "filter", "index_routing", "search_routing"];
+
+    private Route[] AliasRoutes =>
+    [
+        new("GET", "/{index?}/_alias", "indices:admin/aliases/get", FromState(Aliases), "expand_wildcards")
+        {
+            TakesHidden = true,
+        },
+        new("POST", "/_aliases", ChangeAliases, ChangeAliasesAsync, "timeout"),
+    ];
+
+    private static List<IndexState> Behind(ClusterState? state, string alias) =>
+        state?.Indices.FindAll(index => index.Outline.Aliases.ContainsKey(alias)) ?? [];
+
+    /// <summary>Whether an index, a data stream or an alias has this name.</summary>
+    private static bool IsInUse(ClusterState? state, string name) =>
+        WriteIndex(state, name) is not null || Behind(state, name).Count > 0;
+
+    private static JsonNode? AliasField(IndexOutline outline, string alias, string field) =>
+        JsonNode.Parse(outline.Aliases[alias])![field];
+
+    private static IndexState WriteIndexOfAlias(ClusterState state, string alias)
+    {
+        var behind = Behind(state, alias);
+        var named = behind.Find(index => $"{AliasField(index.Outline, alias, IsWriteIndex)}" == "true");
+        if (named is not null) return named;
+        if (behind is [var only] && AliasField(only.Outline, alias, IsWriteIndex) is null) return only;
+
+        throw RestError.Argument(
+            $"no write index is defined for alias [{alias}]. The write index may be explicitly disabled using "
+                + "is_write_index=false or the alias points to multiple indices without one being designated as a "
+                + "write index");
+    }
+
+    /// <summary>Filters and routings of aliases are kept, but a call that they would change is refused.</summary>
+    private static void RequirePlainAlias(RestCall call, ClusterState state, string name)
+    {
+        string[] changing = ["filter", "index_routing", "search_routing"];
+        if (Behind(state, name).Exists(index => changing.Any(key => AliasField(index.Outline, name, key) is not null)))
+            throw RestError.NotModelled(call, "an alias with a filter or a routing");
+    }
+
+    private static Dictionary<string, JsonNode?> AliasesOf(IndexState index) =>
+        index.Outline.Aliases.ToDictionary(alias => alias.Key, alias => JsonNode.Parse(alias.Value));
+
+    private static object Aliases(RestCall call, ClusterState state) => Find(state, call)
+        .Where(index => StreamOf(index) is null)
+        .ToDictionary(index => index.Name, index => new { aliases = AliasesOf(index) });
+
+    /// <summary>An alias as it is kept: <c>routing</c> stands for both kinds of routing.</summary>
+    private static string AliasText(JsonNode? given)
+    {
+        var alias = new JsonObject();
+        foreach (var field in AliasFields)
+        {
+            var value = given?[field] ?? (field.EndsWith("_routing", StringComparison.Ordinal) ? given?["routing"] : null);
+            if (value is not null) alias[field] = value.DeepClone();
+        }
+        return alias.ToJsonString();
+    }
+
+    private static void RequireFreeForAlias(ClusterState state, string alias)
+    {
+        if (WriteIndex(state, alias) is null) return;
+
+        throw new RestError(
+            400,
+            "invalid_alias_name_exception",
+            $"Invalid alias name [{alias}]: an index or data stream exists with the same name as the alias");
+    }
+
+    /// <param name="changed">The indices that will be new or different, by name.</param>
+    /// <exception cref="RestError">The aliases would not fit together afterwards.</exception>
+    private static void RequireFittingAliases(ClusterState state, Dictionary<string, IndexOutline> changed)
+    {
+        var all = changed.UnionBy(state.Indices.Select(index => KeyValuePair.Create(index.Name, index.Outline)), i => i.Key)
+            .ToList();
+        foreach (var alias in changed.Values.SelectMany(outline => outline.Aliases.Keys).Distinct())
+        {
+            if (changed.ContainsKey(alias) || WriteIndex(state, alias) is not null)
+                throw Unfit($"index, alias, and data stream names need to be unique, but [{alias}] is used twice");
+
+            var behind = all.FindAll(index => index.Value.Aliases.ContainsKey(alias));
+            var writing = behind.FindAll(index => $"{AliasField(index.Value, alias, IsWriteIndex)}" == "true");
+            if (writing.Count > 1)
+                throw Unfit($"alias [{alias}] has more than one write index [{string.Join(',', writing.Select(i => i.Key))}]");
+            if (behind.DistinctBy(index => $"{AliasField(index.Value, alias, "is_hidden")}" == "true").Count() > 1)
+                throw Unfit($"alias [{alias}] has is_hidden set to true on some indices, and not on others");
+        }
+
+        static RestError Unfit(string why) => new(500, "illegal_state_exception", why);
+    }
+
+    private Task<RestReply> ChangeAliasesAsync(RestCall call)
+    {
+        var actions = call.Json("actions")["actions"] as JsonArray ?? throw RestError.Argument("No action specified");
+        var missed = 0;
+        return UpdateAsync(call, Apply, _ => new { acknowledged = true, errors = missed > 0 });
+
+        UpdateOutcome Apply(ClusterState state)
+        {
+            var changed = new Dictionary<string, IndexOutline>();
+            var missing = actions.SelectMany(action => ApplyAliasAction(call, state, action, changed)).ToList();
+            missed = missing.Count;
+            if (changed.Count == 0) throw MissingAliases(missing);
+
+            RequireFittingAliases(state, changed);
+            return model.PutOutlines(call.Node, changed);
+        }
+    }
+
+    private static RestError MissingAliases(IEnumerable<string> names) =>
+        new(404, "aliases_not_found_exception", $"aliases [{string.Join(", ", names)}] missing");
+
+    /// <returns>The aliases that were to be removed, and that none of the indices has.</returns>
+    private static List<string> ApplyAliasAction(
+        RestCall call, ClusterState state, JsonNode? action, Dictionary<string, IndexOutline> changed)
+    {
+        var (kind, about) = action is JsonObject { Count: 1 } one ? one.First() : default;
+        if (kind is not ("add" or "remove") || about is null) throw RestError.NotModelled(call, $"the action {kind}");
+
+        var named = Definitions.Names(about["index"] ?? about["indices"]);
+        var aliases = Definitions.Names(about["alias"] ?? about["aliases"]);
+        Authorization.Require(call.Caller, ChangeAliases, [.. named.Concat(aliases).Where(name => !name.Contains('*'))]);
+        foreach (var name in named) RefuseAlias(state, name);
+
+        var indices = Find(state, string.Join(',', named)).ToList();
+        if (indices.Exists(index => StreamOf(index) is not null)) throw RestError.NotModelled(call, "a data stream");
+
+        var hasAny = false;
+        foreach (var index in indices)
+        {
+            var outline = changed.GetValueOrDefault(index.Name, index.Outline);
+            var kept = outline.Aliases.Where(alias => !Matches(aliases, alias.Key)).ToDictionary();
+            if (kind == "remove" && kept.Count == outline.Aliases.Count) continue;
+
+            foreach (var alias in kind == "add" ? aliases : [])
+            {
+                RequireFreeForAlias(state, alias);
+                kept[alias] = AliasText(about);
+            }
+            changed[index.Name] = outline with { Aliases = kept };
+            hasAny = true;
+        }
+
+        if (!hasAny && $"{about["must_exist"]}" == "true") throw MissingAliases(aliases);
+        return hasAny ? [] : [.. aliases];
+    }
+
+    private static void RefuseAlias(ClusterState state, string name)
+    {
+        if (Behind(state, name) is []) return;
+
+        throw RestError.Argument(
+            $"The provided expression [{name}] matches an alias, specify the corresponding concrete indices instead.");
+    }
+
+    /// <summary>An alias that names its write index stays on the old one for reading. Any other moves.</summary>
+    private UpdateOutcome RollAliasOver(RestCall call, ClusterState state, string alias)
+    {
+        var old = WriteIndexOfAlias(state, alias);
+        var numbered = NumberedIndex().Match(old.Name);
+        if (!numbered.Success) throw RestError.Argument($"index name [{old.Name}] does not match pattern '^.*-\\d+$'");
+
+        var number = int.Parse(numbered.Groups["number"].Value, CultureInfo.InvariantCulture);
+        var name = $"{numbered.Groups["stem"]}-{number + 1:D6}";
+        RequireFreeForIndex(state, name);
+        var outcome = CreateIndex(call, state, name, []);
+        if (outcome != UpdateOutcome.Done) return outcome;
+
+        var left = old.Outline.Aliases.ToDictionary();
+        var reading = JsonNode.Parse(left[alias])!;
+        var made = state.Index(name)!.Outline;
+        var taken = new Dictionary<string, string>(made.Aliases) { [alias] = left[alias] };
+        left.Remove(alias);
+        if (reading[IsWriteIndex] is not null)
+        {
+            reading[IsWriteIndex] = false;
+            left[alias] = reading.ToJsonString();
+        }
+
+        return model.PutOutlines(call.Node, new Dictionary<string, IndexOutline>
+        {
+            [old.Name] = old.Outline with { Aliases = left },
+            [name] = made with { Aliases = taken },
+        });
+    }
+
+    [GeneratedRegex(@"\A(?<stem>.*)-(?<number>[0-9]{1,9})\z")]
+    private static partial Regex NumberedIndex();
+}

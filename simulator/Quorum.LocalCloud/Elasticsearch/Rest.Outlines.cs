@@ -1,0 +1,166 @@
+using System.Text.Json.Nodes;
+using Quorum.Models.Elasticsearch;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+// Whole indices: their mappings, closing and opening them, and where their copies lie.
+public sealed partial class Rest
+{
+    private const string Waiting = "wait_for_active_shards timeout";
+
+    private Route[] OutlineRoutes =>
+    [
+        new("GET", "/{index}", "indices:admin/get", FromState(Described), "flat_settings expand_wildcards"),
+        new("GET", "/{index}/_mapping", "indices:admin/mappings/get", FromState(MappingsOf), "expand_wildcards"),
+        new("PUT|POST", "/{index}/_mapping", "indices:admin/mapping/put", Change(PutMappings), "timeout"),
+        new("POST", "/{index}/_close", "indices:admin/close", CloseAsync, Waiting),
+        new("POST", "/{index}/_open", "indices:admin/open", OpenAsync, Waiting),
+        new("GET", "/{index}/_shard_stores", "indices:monitor/shard_stores", FromState(ShardStores), "status"),
+    ];
+
+    private object Described(RestCall call, ClusterState state) => Find(state, call).ToDictionary(
+        index => index.Name,
+        index => new
+        {
+            aliases = AliasesOf(index),
+            mappings = Mappings.Parse(index.Outline.Mappings),
+            settings = call.Nest(AllSettings(index)),
+            data_stream = StreamOf(index),
+        });
+
+    private static object MappingsOf(RestCall call, ClusterState state) => Find(state, call)
+        .ToDictionary(index => index.Name, index => new { mappings = Mappings.Parse(index.Outline.Mappings) });
+
+    private UpdateOutcome PutMappings(RestCall call, ClusterState state)
+    {
+        var change = call.Json();
+        var changed = new Dictionary<string, IndexOutline>();
+        foreach (var index in Find(state, call))
+        {
+            var mappings = Mappings.Parse(index.Outline.Mappings);
+            Mappings.RequireCompatible(mappings, change);
+            Mappings.Overlay(mappings, change);
+            changed[index.Name] = index.Outline with { Mappings = mappings.ToJsonString() };
+        }
+
+        return changed.Count > 0 ? model.PutOutlines(call.Node, changed) : throw RestError.IndexNotFound(call["index"]!);
+    }
+
+    private void LearnFields(RestCall call, IndexState index, string source)
+    {
+        var mappings = Mappings.Parse(index.Outline.Mappings);
+        if (!Mappings.Learn(mappings, Mappings.Parse(source))) return;
+
+        var learnt = index.Outline with { Mappings = mappings.ToJsonString() };
+        model.PutOutlines(call.Node, new Dictionary<string, IndexOutline> { [index.Name] = learnt });
+    }
+
+    /// <summary>The mappings and aliases of a new index: those of its template, and over them the request's.</summary>
+    /// <param name="matched">The name that the template must match: the index's, or its data stream's.</param>
+    private static IndexOutline NewOutline(ClusterState state, string matched, JsonNode? request)
+    {
+        var template = Definitions.TemplateFor(state, matched).Value;
+        var components = template is null ? [] : Definitions.Of(state, Definitions.Component);
+        var parts = Definitions.Names(template?["composed_of"]).Select(name => components.GetValueOrDefault(name))
+            .Append(template).Select(part => part?["template"]).Append(request);
+
+        var mappings = new JsonObject();
+        var aliases = new Dictionary<string, string>();
+        foreach (var part in parts)
+        {
+            Mappings.Overlay(mappings, part?["mappings"]);
+            foreach (var (alias, about) in part?["aliases"] as JsonObject ?? [])
+            {
+                RequireFreeForAlias(state, alias);
+                aliases[alias] = AliasText(about);
+            }
+        }
+        return new() { Mappings = mappings.ToJsonString(), Aliases = aliases };
+    }
+
+    private static void RequireOpen(IndexState index)
+    {
+        if (!index.Outline.IsClosed) return;
+
+        throw new RestError(400, "index_closed_exception", "closed", ("index_uuid", index.Uuid), ("index", index.Name));
+    }
+
+    private async Task<RestReply> CloseAsync(RestCall call)
+    {
+        var closed = await SetClosedAsync(call, isClosed: true);
+        return RestReply.Of(new
+        {
+            acknowledged = true,
+            shards_acknowledged = closed.Count > 0 && await HavePrimariesAsync(call, closed),
+            indices = closed.ToDictionary(index => index.Name, _ => new { closed = true }),
+        });
+    }
+
+    private async Task<RestReply> OpenAsync(RestCall call)
+    {
+        var opened = await SetClosedAsync(call, isClosed: false);
+        return RestReply.Of(new { acknowledged = true, shards_acknowledged = await HavePrimariesAsync(call, opened) });
+    }
+
+    /// <returns>The indices that were in the other state.</returns>
+    private async Task<List<IndexState>> SetClosedAsync(RestCall call, bool isClosed)
+    {
+        RefuseWildcards(call);
+        List<IndexState> changed = [];
+        await UpdateAsync(call, state =>
+        {
+            changed = [.. Find(state, call).Where(index => index.Outline.IsClosed != isClosed)];
+            var stored = changed.SelectMany(index => index.Shards).SelectMany(shard => shard.Copies);
+            foreach (var copy in stored) copy.Stored?.Refresh();
+
+            var outlines = changed.ToDictionary(index => index.Name, index => index.Outline with { IsClosed = isClosed });
+            return model.PutOutlines(call.Node, outlines);
+        });
+        return changed;
+    }
+
+    /// <summary>For a red index this takes the call's whole time, unless it asks for no active shard.</summary>
+    private async Task<bool> HavePrimariesAsync(RestCall call, List<IndexState> indices)
+    {
+        if (WaitFor(call) == 0) return true;
+
+        var shards = indices.SelectMany(index => index.Shards);
+        var limit = call.Time("timeout", DefaultTimeout);
+        return await UntilAsync(call, () => shards.All(shard => shard.Primary.Active) ? "active" : null, limit) is not null;
+    }
+
+    private object ShardStores(RestCall call, ClusterState state)
+    {
+        var wanted = (call.Query("status") ?? "yellow,red").Split(',');
+        var shards = Find(state, call).SelectMany(index => index.Shards)
+            .Where(shard => wanted.Contains("all") || wanted.Contains(HealthOf(shard)));
+        return new
+        {
+            indices = shards.GroupBy(shard => shard.Index.Name).ToDictionary(
+                index => index.Key,
+                index => new { shards = index.ToDictionary(each => $"{each.Number}", each => new { stores = Stores(each) }) }),
+        };
+
+        static string HealthOf(ShardGroup shard)
+        {
+            if (!shard.Primary.Active) return "red";
+            return shard.ActiveCopies < shard.Copies.Count ? "yellow" : "green";
+        }
+
+        IEnumerable<JsonObject> Stores(ShardGroup shard) =>
+            from node in state.Nodes
+            let stored = node.Volume.Find(shard.Index.Uuid, shard.Number)
+            where stored is { AllocationId: not 0 }
+            select new JsonObject
+            {
+                [node.Id] = new JsonObject { ["name"] = node.Name, ["transport_address"] = Transport(node) },
+                ["allocation_id"] = Identifiers.Allocation(stored.AllocationId),
+                ["allocation"] = shard.Copies.Find(copy => copy.Node == node) switch
+                {
+                    null => "unused",
+                    { Primary: true } => "primary",
+                    _ => "replica",
+                },
+            };
+    }
+}

@@ -1,0 +1,125 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.LocalCloud.Elasticsearch.Security;
+using Quorum.Models.Elasticsearch;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+// Which indices a restore takes from a snapshot, and what they are afterwards.
+public sealed partial class Rest
+{
+    private const string BackingPrefix = ".ds-", ReplicasSetting = "index.number_of_replicas";
+
+    /// <summary>Renames of a restore are the caller's expressions; one that runs away is given up.</summary>
+    private static readonly TimeSpan RenameLimit = TimeSpan.FromSeconds(1);
+
+    /// <summary>A restore can neither change nor drop these.</summary>
+    private static readonly string[] FixedSettings =
+        ["index.number_of_shards", "index.uuid", "index.history.uuid", CreationDate, IndexState.CreatedSetting];
+
+    /// <summary>Whether names and wildcards mean any of these names. After a wildcard, <c>-name</c> takes out again.</summary>
+    private static bool IsChosen(string[] terms, params string?[] names)
+    {
+        var isChosen = terms is [['-', ..], ..];
+        foreach (var term in terms)
+        {
+            var excludes = term.StartsWith('-');
+            if (names.OfType<string>().Any(name => Matches([term.TrimStart('-')], name))) isChosen = !excludes;
+        }
+        return isChosen;
+    }
+
+    private static bool IsName(string term) => term != "_all" && !term.Contains('*') && !term.StartsWith('-');
+
+    /// <summary>The data streams that a snapshot holds as such. One of an earlier version did not note them.</summary>
+    private static IReadOnlyList<string> StreamsOf(Snapshot snapshot, SnapshotState kept) =>
+        kept.Streams ?? [.. snapshot.Indices.Select(StreamOf).OfType<string>().Distinct()];
+
+    /// <summary>The ordinary indices that the request means, as they will be in the cluster.</summary>
+    private List<SnapshotIndex> IndicesToRestore(
+        RestCall call, ClusterState state, JsonObject json, IReadOnlyList<SnapshotIndex> content, SnapshotState kept)
+    {
+        string[] wanted = Names(json["indices"]) is { Length: > 0 } names ? names.Split(',') : ["*"];
+        var missing = wanted.Where(IsName).Except(content.Select(index => index.Name)).Except(kept.Streams!).ToList();
+        if (missing.Count > 0 && $"{json["ignore_unavailable"]}" != "true") throw RestError.IndexNotFound(missing[0]);
+
+        var restored = new List<SnapshotIndex>();
+        foreach (var index in content.Where(index => index.Name != SecurityDocuments.Index && !IsOfKibana(index.Name)))
+        {
+            var stream = kept.Streams!.FirstOrDefault(each => each == StreamOf(index.Name) && IsChosen(wanted, each));
+            if (stream is null && !IsChosen(wanted, index.Name)) continue;
+
+            var name = stream is null
+                ? Renamed(json, index.Name)
+                : BackingPrefix + Renamed(json, index.Name[BackingPrefix.Length..]);
+            var today = state.Index(name);
+            if (kept.Lacking.ContainsKey(index.Name)) RequirePartialAllowed(call, json, index.Name, today);
+
+            var staysInStream = today is not null && StreamOf(today) is not null;
+            var saved = index.Outline ?? IndexOutline.None;
+            var outline = saved with
+            {
+                IsClosed = false,
+                IsOutsideStream = stream is null && !staysInStream,
+                Aliases = $"{json["include_aliases"]}" == "false" ? (today?.Outline ?? IndexOutline.None).Aliases : saved.Aliases,
+            };
+            restored.Add(WithSettings(call, json, index) with { Name = name, Outline = outline });
+        }
+        return restored;
+    }
+
+    private static string Renamed(JsonObject json, string name) =>
+        json["rename_pattern"] is { } pattern && json["rename_replacement"] is { } replacement
+            ? Regex.Replace(name, $"{pattern}", $"{replacement}", RegexOptions.None, RenameLimit)
+            : name;
+
+    private static void RequirePartialAllowed(RestCall call, JsonObject json, string name, IndexState? today)
+    {
+        if ($"{json["partial"]}" != "true")
+            throw Unrestorable(call, $"index [{name}] wasn't fully snapshotted - cannot restore");
+        if (today is not null)
+            throw Unrestorable(call, $"cannot restore partial index [{today.Name}] because such index already exists");
+    }
+
+    private static SnapshotIndex WithSettings(RestCall call, JsonObject json, SnapshotIndex index)
+    {
+        var ignored = Names(json["ignore_index_settings"])?.Split(',') ?? [];
+        string[] unremovable = [.. FixedSettings, ReplicasSetting, ReplicaRange.Setting];
+        if (ignored.Intersect(unremovable).FirstOrDefault() is { } needed)
+            throw Unrestorable(call, $"cannot remove setting [{needed}] on restore");
+
+        var settings = index.Settings.Where(each => unremovable.Contains(each.Key) || !Matches(ignored, each.Key))
+            .ToDictionary();
+        settings.TryAdd(ProvidedName, index.Name);
+        settings[ReplicasSetting] = $"{index.Replicas}";
+        foreach (var (key, value) in IndexChanges(json["index_settings"]))
+        {
+            if (FixedSettings.Contains(key)) throw Unrestorable(call, $"cannot modify setting [{key}] on restore");
+
+            CheckIndexSetting(call, key);
+            CheckPlacement(key, value);
+            if (value is null) settings.Remove(key);
+            else settings[key] = value;
+        }
+
+        return index with { Replicas = TakeCounts(settings).Replicas, Settings = settings };
+    }
+
+    /// <summary>A closed index is replaced in place: it keeps its id, and gets a new history.</summary>
+    private bool Create(ElasticsearchNode master, SnapshotIndex index, long startedMillis)
+    {
+        var settings = index.Settings.ToDictionary();
+        settings.TryAdd(CreationDate, $"{startedMillis}");
+        var closed = master.Cluster!.Index(index.Name);
+        if (closed is not null)
+        {
+            settings["index.history.uuid"] = Identifiers.Base64Url(world.Random.NextUInt64(), world.Random.NextUInt64());
+            model.DeleteIndex(master, index.Name);
+        }
+
+        var shards = index.Documents;
+        var made = model.CreateIndex(
+            master, index.Name, shards.Count, index.Replicas, settings, 0, shards, index.Outline, closed?.Uuid);
+        return made is not null;
+    }
+}
