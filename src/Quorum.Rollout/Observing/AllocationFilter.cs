@@ -7,7 +7,16 @@ namespace Quorum.Rollout.Observing;
 /// <summary>The <c>node.attr</c> settings that a slot gets with its next revision.</summary>
 /// <param name="Values">The values by name. A value is null when only the node can fill it in.</param>
 /// <param name="AreAll">True when nothing else in the image can set an attribute.</param>
-internal sealed record PlannedAttributes(IReadOnlyDictionary<string, string?> Values, bool AreAll);
+internal sealed record PlannedAttributes(IReadOnlyDictionary<string, string?> Values, bool AreAll)
+{
+    /// <summary>Adds a node group's attributes. The task definition wins over <c>elasticsearch.yml</c>.</summary>
+    public PlannedAttributes With(IReadOnlyDictionary<string, string> group)
+    {
+        var values = Values.ToDictionary();
+        foreach (var (name, value) in group) values[name] = value;
+        return this with { Values = values };
+    }
+}
 
 /// <summary>The <c>require</c>, <c>include</c> and <c>exclude</c> settings of an index or of the cluster.</summary>
 internal sealed class AllocationFilter

@@ -20,15 +20,7 @@ internal static class DeclaredAttributes
         {
             if (!groups.TryGetValue(slot.Name, out var own)) return slot;
 
-            return slot with { Attributes = new(() => Merge(image.Value, own)) };
+            return slot with { Attributes = new(() => image.Value.With(own)) };
         }
-    }
-
-    /// <summary>The task definition wins over <c>elasticsearch.yml</c>.</summary>
-    private static PlannedAttributes Merge(PlannedAttributes image, IReadOnlyDictionary<string, string> group)
-    {
-        var values = image.Values.ToDictionary();
-        foreach (var (name, value) in group) values[name] = value;
-        return image with { Values = values };
     }
 }

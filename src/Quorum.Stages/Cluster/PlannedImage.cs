@@ -1,6 +1,7 @@
 using Quorum.Features.Kibana;
 using Quorum.Foundation;
 using Quorum.Images;
+using Quorum.Images.Config;
 using Quorum.Pipeline;
 using Quorum.Registry;
 using Quorum.Roll;
@@ -39,7 +40,11 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
         var smallest = TaskDefinitionSpec.Smallest(withImagesHeap.DefaultIfEmpty(largest));
 
         var allHaveRoles = slots.All(slot => slot.Roles.Count > 0);
-        return ImageSource.Read(settings, new(smallest, TaskDefinitionSpec.MemoryMiB(smallest), allHaveRoles));
+        var nodes = new PlannedNodes(smallest, TaskDefinitionSpec.MemoryMiB(smallest), allHaveRoles)
+        {
+            SmallestVolume = slots.Where(slot => slot.HoldsData).Min(slot => (int?)slot.VolumeSize),
+        };
+        return ImageSource.Read(settings, nodes);
     }
 
     public string Name(string tag) => $"{settings.RepositoryName}:{tag}";

@@ -1,7 +1,10 @@
 using Quorum.Elasticsearch;
 using Quorum.Features.Declarations;
+using Quorum.Features.Declarations.Fit;
+using Quorum.Features.Images.Config;
 using Quorum.Foundation;
 using Quorum.Pipeline;
+using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Settings;
 
@@ -30,7 +33,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (whyUnread is not null) return PlanWithoutCluster(whyUnread, isNew && whyUnread == NoCluster);
         if (content is null) return ("", false);
 
-        var set = ChangeSet.Between(content, declared, ProfileNames.Of(settings));
+        var set = ChangesThatFit(content);
         var simulationWarnings = await SimulateAsync(cluster, content, keepsImage, cancellation);
         return (Text([.. set.Lines(), .. Warnings(content), .. simulationWarnings]), set.Acts);
     }
@@ -73,12 +76,39 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         return (Text([.. steps, $"not compared: {why}", .. WarningsWithoutCluster(isNew)]), true);
     }
 
+    /// <summary>Adds the misfits to a refusal, so that all problems are told at once.</summary>
+    private ChangeSet ChangesThatFit(ClusterContent content)
+    {
+        try
+        {
+            return ChangeSet.Between(content, declared, ProfileNames.Of(settings));
+        }
+        catch (StageException refused)
+        {
+            throw ClusterFolder.Refused([refused.Message, .. Misfits(content)[true]]);
+        }
+    }
+
     private IEnumerable<string> Warnings(ClusterContent content)
     {
         var objections = new Objections(content, declared);
-        if (objections.Refusals.Count > 0) throw ClusterFolder.Refused(objections.Refusals);
+        var misfits = Misfits(content);
 
-        return ClusterFolder.Warnings(settings).Concat(objections.Warnings).Select(warning => WarningPrefix + warning);
+        List<string> refusals = [.. objections.Refusals, .. misfits[true]];
+        if (refusals.Count > 0) throw ClusterFolder.Refused(refusals);
+
+        List<string> warnings = [.. ClusterFolder.Warnings(settings), .. objections.Warnings, .. misfits[false]];
+        return warnings.Select(warning => WarningPrefix + warning);
+    }
+
+    /// <returns>The refusals under true, and the warnings under false.</returns>
+    private ILookup<bool, string> Misfits(ClusterContent content)
+    {
+        var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
+        var image = new Lazy<NodeImage>(() => PlannedImage.ReadSource(settings).Node);
+        var planned = new PlannedCluster(settings.Infra.Slots, version, image);
+        return new FitCheck(planned, content, declared).Misfits()
+            .ToLookup(misfit => misfit.IsRefused, misfit => $"{misfit}");
     }
 
     /// <summary>

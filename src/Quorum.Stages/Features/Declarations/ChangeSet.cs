@@ -10,6 +10,9 @@ internal sealed record Change(
 {
     public bool Acts => Verb is not (Verb.Keep or Verb.Skip);
 
+    /// <summary>What the change does not reach. The plan shows it below the differences.</summary>
+    public string? Note { get; init; }
+
     public IEnumerable<string> Differences =>
         Wanted is null || Stored is null ? [] : JsonTree.Differences(Stored.Body, Wanted.Body);
 
@@ -42,7 +45,9 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         RequireNoProblems(content, declared, after, profiles);
 
         var declaredIds = declared.Select(definition => definition.Id).ToList();
-        var puts = declared.Select(definition => ForDeclared(definition, content)).OfType<Change>().ToList();
+        var puts = declared.Select(definition => ForDeclared(definition, content)).OfType<Change>()
+            .Select(change => change with { Note = ExistingIndices.NoteOn(change, content, after.Values) })
+            .ToList();
         var removals = Removals(content, declaredIds, after, profiles);
         var byHand = content.Stored.Values
             .Where(stored => !stored.IsBuiltIn && !stored.IsDisabled)
@@ -60,6 +65,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         {
             yield return $"{change}";
             foreach (var difference in change.Differences) yield return $"    {difference}";
+            if (change.Note is not null) yield return $"    {change.Note}";
         }
 
         if (ByHand.Count > 0) yield return $"made by hand, left alone: {string.Join(", ", ByHand)}";
@@ -165,7 +171,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             from definition in declared
             where content.Stored.GetValueOrDefault(definition.Id) is { IsBuiltIn: true }
             where !content.Receipts.ContainsKey(definition.Id)
-            select $"{definition.Place}: {definition.Id} is built in → choose another name";
+            select $"{definition.Place}: {definition.Id} is built in → {BuiltInNames.RemedyFor(definition.Id)}";
         var refusals = new Objections(content, declared).Refusals;
 
         List<string> problems = [.. missing, .. builtIn, .. refusals];

@@ -49,7 +49,8 @@ internal sealed partial class ClusterContent
             await content.ReadDefinitionsAsync(client, kind, cancellation);
 
         var mayRemove = content.Receipts.Keys.Except(declared.Select(definition => definition.Id)).Any();
-        if (mayRemove) content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
+        var concernsIndices = declared.Any(each => !content.Has(each) && ConcernsIndices(each.Id));
+        if (mayRemove || concernsIndices) content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
 
         var changedKinds = declared.Where(each => !content.Has(each)).Select(each => each.Id.Kind).ToList();
         if (changedKinds.Contains(Kind.Slm)) await content.ReadRepositoriesAsync(client, cancellation);
@@ -75,7 +76,7 @@ internal sealed partial class ClusterContent
     }
 
     /// <summary>Whether the template matches the index or its data stream, and no other template outranks it.</summary>
-    private static bool IsTemplateOf(string index, Definition template, IReadOnlyCollection<Definition> others)
+    public static bool IsTemplateOf(string index, Definition template, IReadOnlyCollection<Definition> others)
     {
         var backing = BackingIndex().Match(index);
         var name = backing.Success ? backing.Groups["stream"].Value : index;
@@ -83,6 +84,10 @@ internal sealed partial class ClusterContent
 
         return !others.Any(other => other.Matches(name) && other.Priority > template.Priority);
     }
+
+    private static bool ConcernsIndices(Id id) =>
+        id.Kind == Kind.Template || id.Kind == Kind.Component
+        || id.Name.EndsWith("_shards_per_node", StringComparison.Ordinal);
 
     private async Task ReadSettingsAndReceiptsAsync(ElasticsearchClient client, CancellationToken cancellation)
     {

@@ -35,6 +35,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
         {
             if (Id.Kind == Kind.User || Id.Kind == Kind.OtherUser) return Named(Kind.Role, "roles");
             if (Id.Kind == Kind.Pipeline) return CalledPipelines();
+            if (Id.Kind == Kind.Ilm) return AwaitedPolicies();
             if (Id.Kind == Kind.Template || Id.Kind == Kind.Component) return UsedByTemplate();
             return [];
         }
@@ -42,9 +43,9 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
 
     /// <summary>
     /// The definitions that must exist. A pipeline needs none, because it may compute the name of the next pipeline,
-    /// or work without it.
+    /// or work without it. What a lifecycle policy waits for is checked apart, because Quorum's own policy counts too.
     /// </summary>
-    public IEnumerable<Id> Needs => Id.Kind == Kind.Pipeline || Id.Kind == Kind.Setting
+    public IEnumerable<Id> Needs => Id.Kind == Kind.Pipeline || Id.Kind == Kind.Setting || Id.Kind == Kind.Ilm
         ? []
         : Uses.Where(id => id.Name != Account?.OwnRole?.Name);
 
@@ -84,6 +85,11 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
         let processor = leaf.Value?.Parent as JsonObject
         where $"{processor?["ignore_missing_pipeline"]}" != "true"
         select new Id(Kind.Pipeline, $"{leaf.Value}");
+
+    private IEnumerable<Id> AwaitedPolicies() =>
+        from leaf in JsonTree.Leaves(Body)
+        where leaf.Path.EndsWith(".actions.wait_for_snapshot.policy", StringComparison.Ordinal)
+        select new Id(Kind.Slm, $"{leaf.Value}");
 
     private IEnumerable<Id> UsedByTemplate()
     {

@@ -23,6 +23,13 @@ public sealed partial record ImageSource(
     internal PlannedAttributes Attributes { get; private init; } =
         new(new Dictionary<string, string?>(), AreAll: false);
 
+    /// <summary>What the definitions in <c>cluster/</c> are held against.</summary>
+    internal NodeImage Node => new(Attributes, ConfigFiles, ConfigFilesAreAll);
+
+    private HashSet<string> ConfigFiles { get; init; } = [];
+
+    private bool ConfigFilesAreAll { get; init; }
+
     /// <summary>The warnings and the unchecked names, as facts for the outcome of a stage.</summary>
     public KeyValuePair<string, string>[] Facts =>
     [
@@ -75,6 +82,8 @@ public sealed partial record ImageSource(
         return new(context, findings.Warnings, [.. notChecked])
         {
             Attributes = new(AttributesIn(config.Settings), AreAll: isStock),
+            ConfigFiles = [.. layout.ConfigNames.SelectMany(names => names)],
+            ConfigFilesAreAll = isStock && !dockerfile.Instructions.Exists(TakesOtherFiles),
         };
     }
 
@@ -182,6 +191,10 @@ public sealed partial record ImageSource(
     private static bool IsKnownBase(string baseImage) =>
         baseImage.Split(':')[0] + ":"
             is QuorumSettings.OfficialImages or QuorumSettings.TestImages or QuorumSettings.SecureTestImages;
+
+    /// <summary>ADD unpacks archives and downloads, and COPY may take from another image.</summary>
+    private static bool TakesOtherFiles(Instruction step) =>
+        step.Is("ADD") || (step.Is("COPY") && step.Text.Contains("--from", StringComparison.OrdinalIgnoreCase));
 
     // A tag such as 1.0.0 is a team's own numbering, not a version of Elasticsearch.
     [GeneratedRegex(@"(?<=:v?)([5-9]|1[0-9])\.[0-9]+\.[0-9]+")]

@@ -4,4 +4,8 @@ namespace Quorum.Images.Config;
 /// <param name="SmallestType">The instance type with the least memory.</param>
 /// <param name="MemoryMiB">The memory of Elasticsearch's container on that instance type.</param>
 /// <param name="AllHaveRoles">True when every slot's task definition sets <c>node.roles</c>.</param>
-public sealed record PlannedNodes(string SmallestType, int MemoryMiB, bool AllHaveRoles);
+public sealed record PlannedNodes(string SmallestType, int MemoryMiB, bool AllHaveRoles)
+{
+    /// <summary>The smallest volume that holds shards, in GiB. It is null when it is not known.</summary>
+    internal int? SmallestVolume { get; init; }
+}

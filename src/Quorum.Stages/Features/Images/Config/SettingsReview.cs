@@ -32,7 +32,7 @@ internal sealed partial class SettingsReview(
 
     private bool Keeps(Setting setting)
     {
-        var objection = PipelineSettings.Against(setting, nodes) ?? AgainstLogFolder(setting);
+        var objection = PipelineSettings.Against(setting, nodes) ?? AgainstLogFolder(setting) ?? AgainstVolume(setting);
         var isKept = objection is null || objection.Treatment == Treatment.Kept;
         var isSecret = isKept && SecretSettings.Report(ImageKind.Elasticsearch, _file, setting, findings);
         if (objection is not null) Report(setting, objection, isSecret);
@@ -66,6 +66,11 @@ internal sealed partial class SettingsReview(
             "is a folder that Elasticsearch cannot write in the image",
             "delete it; the log goes to CloudWatch");
     }
+
+    private Objection? AgainstVolume(Setting setting) =>
+        nodes.SmallestVolume is { } volume && setting.Values is [var value]
+            ? WatermarkFit.Against(setting.Name, value, volume)
+            : null;
 
     private void CheckName(Setting setting)
     {
