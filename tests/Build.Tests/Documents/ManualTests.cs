@@ -41,6 +41,7 @@ public sealed class ManualTests
     [InlineData("RED", "The cluster is red")]
     [InlineData("docs/runbooks/red.md", "The cluster is red")]
     [InlineData(@"runbooks\red.md#first", "The cluster is red")]
+    [InlineData("changelog", "Changelog")]
     [InlineData("runbooks", "Bad days")]
     [InlineData("docs/runbooks/README.md", "Bad days")]
     public void Page_ByNameOrPath_IsShown(string name, string title) => Assert.StartsWith($"{title}\n═", Ours.Show(name, Width));
@@ -91,7 +92,7 @@ public sealed class ManualTests
     [Theory]
     [InlineData("runbok", "./build.sh Docs runbooks")]
     [InlineData("disk", "./build.sh Docs disk-full")]
-    [InlineData("../CHANGELOG.md", "all pages: ./build.sh Docs")]
+    [InlineData("../SECURITY.txt", "all pages: ./build.sh Docs")]
     public void Page_Unknown_GetsTheNearest(string name, string next) =>
         Assert.Equal(next, Assert.Throws<StageException>(() => Ours.Show(name, Width)).WayOut.Split('\n')[0]);
 
@@ -142,6 +143,6 @@ public sealed class ManualTests
         await using var copy = new RepositoryCopy();
         copy.Write("src/Quorum.Build/Quorum.Build.csproj", "");
         copy.Write("docs/red.md", "# Edited");
-        Assert.EndsWith("\n  red  Edited\n", Manual.Of(copy.Root, typeof(ManualTests).Assembly).Show(null, Width));
+        Assert.EndsWith("\n  red        Edited\n", Manual.Of(copy.Root, typeof(ManualTests).Assembly).Show(null, Width));
     }
 }

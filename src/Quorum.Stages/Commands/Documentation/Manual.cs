@@ -49,16 +49,18 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     /// </summary>
     public static Manual Of(string root, Assembly package)
     {
+        var changelog = new ManualPage(Changelog.FileName, Changelog.Packaged.Text);
         var folder = Path.Combine(root, Folder);
         var isOwnRepository = Directory.Exists(folder) && Directory.Exists(Path.Combine(root, "src", "Quorum.Build"));
         if (isOwnRepository)
         {
             var files = Directory.EnumerateFiles(folder, "*.md", SearchOption.AllDirectories);
-            return new(files.Select(file => new ManualPage(Path.GetRelativePath(root, file), File.ReadAllText(file))));
+            var onDisk = files.Select(file => new ManualPage(Path.GetRelativePath(root, file), File.ReadAllText(file)));
+            return new([.. onDisk, changelog]);
         }
 
         var names = package.GetManifestResourceNames().Where(name => name.StartsWith(Folder, StringComparison.Ordinal));
-        return new(names.Select(name => ReadEmbedded(package, name))) { IsForTeam = true };
+        return new([.. names.Select(name => ReadEmbedded(package, name)), changelog]) { IsForTeam = true };
     }
 
     /// <param name="name">A page's name or path; without one, the pages are listed.</param>

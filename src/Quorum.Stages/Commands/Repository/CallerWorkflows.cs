@@ -24,6 +24,9 @@ internal sealed partial class CallerWorkflows
         _folder = Path.GetRelativePath(_top, _root).Replace('\\', '/');
     }
 
+    /// <summary>Whether a job for production gets the <see cref="ProductionGate"/> if it lacks it.</summary>
+    public bool AddsGate { get; init; }
+
     public string WhereGitHubLooks => WorkflowsOf(_top);
 
     public bool AreMisplaced => Misplaced.Any();
@@ -44,7 +47,7 @@ internal sealed partial class CallerWorkflows
             var calls = CallsForThisCluster(file, text);
             called.UnionWith(calls.Select(call => call.Workflow));
 
-            var edited = WithCommits(text, calls, source);
+            var edited = WithGates(file, WithCommits(text, calls, source));
             if (edited != text) edits.Add(new("updated", file, edited));
         }
 
@@ -115,7 +118,7 @@ internal sealed partial class CallerWorkflows
 
         // The added lines move the calls in the text, so they are looked up again.
         var withFolder = calls.Aggregate(text, WithFolder);
-        var edited = WithCommits(withFolder, Calls(file, withFolder), source);
+        var edited = WithGates(file, WithCommits(withFolder, Calls(file, withFolder), source));
         return new("moved the workflows to", to, ForTheTop(edited), file);
     }
 
@@ -136,12 +139,12 @@ internal sealed partial class CallerWorkflows
 
         var jobs = Child(yaml.Documents.FirstOrDefault()?.RootNode, "jobs") as YamlMappingNode ?? [];
         var calls = new List<Call>();
-        foreach (var job in jobs.Children.Values.OfType<YamlMappingNode>())
+        foreach (var (name, body) in jobs.Children)
         {
-            if (Child(job, "uses") is not YamlScalarNode uses) continue;
+            if (body is not YamlMappingNode job || Child(job, "uses") is not YamlScalarNode uses) continue;
 
             var target = Reusable().Match(text, (int)uses.Start.Index, (int)(uses.End.Index - uses.Start.Index));
-            if (target.Success) calls.Add(new(job, target));
+            if (target.Success) calls.Add(new($"{name}", job, target));
         }
 
         return [.. calls.OrderByDescending(call => call.Target.Index)];
@@ -177,6 +180,18 @@ internal sealed partial class CallerWorkflows
 
         var uses = $"{named}/.github/workflows/{call.Workflow}.yml@{source.Commit}";
         return text.Remove(call.Target.Index, call.Target.Length).Insert(call.Target.Index, uses);
+    }
+
+    private string WithGates(string file, string text)
+    {
+        var deployments = CallsForThisCluster(file, text).Where(call => call.Workflow == "deploy-environment");
+        foreach (var call in deployments.Where(call => ProductionGate.IsMissing(call.Name, call.Job)))
+        {
+            if (AddsGate && ProductionGate.Fits(call.Job)) text = ProductionGate.AddTo(text, call.Job);
+            else Warnings.Add(ProductionGate.Warning(Path.GetRelativePath(_top, file), call.Name));
+        }
+
+        return text;
     }
 
     private string WithFolder(string text, Call call)
@@ -232,7 +247,7 @@ internal sealed partial class CallerWorkflows
 
     /// <summary>A job that calls one of Quorum's workflows.</summary>
     /// <param name="Target">The job's <c>uses</c> in the file's text.</param>
-    private sealed record Call(YamlMappingNode Job, Match Target)
+    private sealed record Call(string Name, YamlMappingNode Job, Match Target)
     {
         public string Workflow => Target.Groups["workflow"].Value;
 

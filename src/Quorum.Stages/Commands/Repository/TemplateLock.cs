@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Quorum.Foundation;
 
 namespace Quorum.Commands.Repository;
@@ -10,12 +11,22 @@ namespace Quorum.Commands.Repository;
 /// <param name="Repository">Where the reusable workflows are on GitHub, as owner/name.</param>
 /// <param name="Commit">The commit of these workflows.</param>
 /// <param name="Files">The text of each file by its path, with LF line ends.</param>
-internal sealed record TemplateLock(string Repository, string Commit, Dictionary<string, string> Files)
+internal sealed partial record TemplateLock(string Repository, string Commit, Dictionary<string, string> Files)
 {
     public const string InRepository = ".nuke/template.lock.json";
 
     /// <summary>These placeholders are in the workflows where Quorum was not packed from a clone of GitHub.</summary>
     public const string NoRepository = "OWNER/REPOSITORY", NoCommit = "COMMIT";
+
+    /// <summary>The release that wrote the first lock files. They say 1.0.0, as its packages did.</summary>
+    private static readonly Version FirstWithALock = new(1, 1, 0);
+
+    /// <summary>Returns the release that the files come from.</summary>
+    public Version Release()
+    {
+        var written = Number().Match(Files.GetValueOrDefault("Directory.Build.props", ""));
+        return Version.TryParse(written.Value, out var release) && release > FirstWithALock ? release : FirstWithALock;
+    }
 
     /// <exception cref="StageException">The file is damaged.</exception>
     public static TemplateLock Read(string file)
@@ -33,4 +44,7 @@ internal sealed record TemplateLock(string Repository, string Commit, Dictionary
                 $"restore the file from git, then {Advice.Again}");
         }
     }
+
+    [GeneratedRegex(@"(?<=<QuorumVersion>)[0-9.]+")]
+    private static partial Regex Number();
 }

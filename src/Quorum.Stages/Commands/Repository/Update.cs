@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Commands.Documentation;
 using Quorum.Foundation;
 
 namespace Quorum.Commands.Repository;
@@ -10,6 +11,9 @@ namespace Quorum.Commands.Repository;
 internal sealed partial class Update(string root, string? packaged = null)
 {
     private const string ConflictSuffix = ".merge";
+
+    /// <summary>A repository without a lock file comes from this release.</summary>
+    private static readonly Version WithoutALock = new(1, 0, 0);
 
     private readonly string _packaged = packaged ?? Path.Combine(AppContext.BaseDirectory, "template");
 
@@ -49,7 +53,8 @@ internal sealed partial class Update(string root, string? packaged = null)
 
         var next = TemplateLock.Read(PackagesLock);
         var last = TemplateLock.Read(File.Exists(OwnLock) ? OwnLock : FirstLock);
-        var workflows = new CallerWorkflows(root);
+        var release = File.Exists(OwnLock) ? last.Release() : WithoutALock;
+        var workflows = new CallerWorkflows(root) { AddsGate = release < ProductionGate.BroughtBy };
         List<FileEdit> edits = [.. TemplateEdits(last, next), .. workflows.Edits(next)];
 
         // The lock file is written last, so that a run that ends early can be repeated.
@@ -61,7 +66,16 @@ internal sealed partial class Update(string root, string? packaged = null)
             .Select(ConflictWarning)
             .Concat(workflows.Warnings)
             .Select(warning => KeyValuePair.Create(StageOutcome.Warning, warning));
-        return Outcome(edits, dryRun).With([.. warnings]);
+        var outcome = Outcome(edits, dryRun).With([.. warnings]);
+
+        var steps = Changelog.Packaged.Steps(after: release, upTo: next.Release()).ToList();
+        return steps.Count == 0 ? outcome : WithSteps(outcome, steps);
+    }
+
+    private static StageOutcome WithSteps(StageOutcome outcome, List<string> steps)
+    {
+        foreach (var step in steps) outcome = outcome.Advising($"once, {step}");
+        return outcome.Advising($"to read these steps again, and what is new: {Advice.Docs("changelog")}");
     }
 
     private IEnumerable<FileEdit> TemplateEdits(TemplateLock last, TemplateLock next) =>
