@@ -29,12 +29,14 @@ internal sealed class BuildSession
         Terminal.Create(Console.Out, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
     private readonly ConsoleDisplay _display;
     private readonly CommandRunner _runner;
+    private readonly bool _hasView;
     private Command? _running;
 
     /// <param name="everything">Shows each item of each stage, as <c>--verbosity verbose</c> asks.</param>
     public BuildSession(QuorumSettings settings, BuildInput input, IReadOnlyList<Command> plan, bool everything)
     {
         Commands = new(input);
+        _hasView = plan.Any(command => command.IsView);
         _display = new(_console, DataOutput.Screen) { ShowsEverything = everything };
         _runner = new(settings, SystemClock.Instance, plan, _display)
         {
@@ -80,6 +82,10 @@ internal sealed class BuildSession
     /// <summary>A line after everything else, e.g. the test counts.</summary>
     public void SayLast(string line) => _last.Add(line);
 
+    /// <summary>A start of the embedded AWS for a view says nothing about what that view has found.</summary>
+    private bool IsWorthAReport(StageOutcome outcome) =>
+        !_hasView || outcome.Stage != "LocalUp" || outcome.Result == StageResult.Failed;
+
     /// <summary>The end of the build: the summary, the reports, and which targets did not run.</summary>
     public void Finish(IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun)
     {
@@ -89,7 +95,8 @@ internal sealed class BuildSession
         var outcomes = _display.Outcomes;
         reports.ShowVerify();
         RunSummary.WriteEnd(_console, [.. outcomes, .. _display.FailedViews], hasReport: outcomes.Count > 1);
-        if (outcomes.Count > 0) reports.Write(outcomes, _display.Failure, _runner.DryRun);
+        if (outcomes.Exists(IsWorthAReport)) reports.Write(outcomes, _display.Failure, _runner.DryRun);
+        _display.FailedViews.ForEach(RunReports.WriteFailure);
 
         if (skipped.Count > 0) Console.WriteLine($"Skipped: {string.Join(", ", skipped)}");
         notRun = [.. notRun.Except(outcomes.Select(outcome => outcome.Stage))];

@@ -39,6 +39,18 @@ internal sealed class RunReports(QuorumSettings settings, RunResults results, IA
         SetOutputs(github, report);
     }
 
+    /// <summary>A view has no report, so only GitHub's annotation and summary are told of its failure.</summary>
+    public static void WriteFailure(StageOutcome view)
+    {
+        var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
+        if (!github.IsActive) return;
+
+        var title = $"{view.Stage} failed";
+        var text = string.Join("\n→ ", [view.Summary, .. view.Next]);
+        github.Annotate(AnnotationLevel.Error, text, title);
+        github.AppendSummary($"## ❌ {Markdown.Inline(title)}\n\n{Markdown.Block(text)}\n");
+    }
+
     private RunReport Report(IReadOnlyList<StageOutcome> outcomes, string failure)
     {
         var proof = results.Rolled?.Proof ?? results.Drill?.Proof;
@@ -63,8 +75,7 @@ internal sealed class RunReports(QuorumSettings settings, RunResults results, IA
 
     private static void Annotate(GitHubActions github, RunReport report, bool dryRun)
     {
-        if (!report.Succeeded)
-            github.Annotate(AnnotationLevel.Error, report.Failure, $"{report.Stages[^1].Stage} failed");
+        if (!report.Succeeded) github.Annotate(AnnotationLevel.Error, report.Failure, report.WhatFailed);
         else if (dryRun) github.Annotate(AnnotationLevel.Notice, "A dry run: nothing was changed.", "Dry run");
 
         var facts = report.Stages.SelectMany(outcome => outcome.Facts);

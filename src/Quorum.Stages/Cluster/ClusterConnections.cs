@@ -48,6 +48,9 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     /// </summary>
     public bool ByCommands => ThroughSsm && !context.Tunnels.Work;
 
+    /// <summary>It is null unless requests go through tunnels.</summary>
+    public TunnelOutages? Outages => ThroughSsm && context.Tunnels.Work ? context.Tunnels.Outages : null;
+
     public BastionLookup Bastion => context.Bastion;
 
     private bool MayChoose => ByCommands && context.Settings.SessionPlugin != SessionPlugin.None;

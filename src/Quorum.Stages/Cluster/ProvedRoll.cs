@@ -207,7 +207,11 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             return;
         }
 
-        var options = Proof with { Leaving = LeavingSlots.Names(cluster.Infra) };
+        var options = Proof with
+        {
+            Leaving = LeavingSlots.Names(cluster.Infra),
+            Outages = cluster.Connections.Outages,
+        };
         try
         {
             _proof = await AwsFailures.Classify(

@@ -28,6 +28,9 @@ public sealed class DestroyTests(DeployedCluster cluster)
             Assert.Equal(StageResult.Changed, (await DestroyAsync()).Result);
             Assert.Equal("DescribeServices", requests.All.Last(sent => sent.Service == "ecs").Operation);
         }
+        var destroyed = await Assert.ThrowsAsync<StageException>(_deployment.StatusAsync);
+        Assert.Matches("was destroyed. Destroy kept .* would still cost money: .*es-a1-data", destroyed.Message);
+
         await _deployment.DeployAsync();
         Assert.Equal(2, await _deployment.StartedCopiesAsync("kept"));
 

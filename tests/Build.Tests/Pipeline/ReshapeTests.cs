@@ -54,7 +54,8 @@ public sealed class ReshapeTests : IAsyncDisposable
         var (outcomes, _) = await _deployment.DeployAsync(_deployment.Settings.WithInfraOptions("allow=es-a0-data"));
 
         Assert.Equal(["es-a1", "es-b1", "es-c1"], await VotersAsync());
-        Assert.StartsWith("3 slots drained and removed: no node missed, never red", outcomes["RollService"].Summary);
+        Assert.StartsWith(
+            "3 slots drained and removed: all nodes stayed in the cluster, never red", outcomes["RollService"].Summary);
         Assert.EndsWith("--allow es-b0-data+es-c0-data", Assert.Single(outcomes["RollService"].Next));
     }
 

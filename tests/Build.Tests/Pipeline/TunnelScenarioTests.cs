@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Amazon.Runtime;
 using Build.Tests.BadInput;
 using Quorum.Aws;
@@ -74,8 +75,21 @@ public sealed class TunnelScenarioTests
             TargetHost = cluster.Infra.Slots[0].HostName,
             RemoteCertificateValidationCallback = Access.DirectAccess.TrustOnly(cas),
         });
+        if (ProcessRun.OnPath("curl") is not null) Assert.Contains("\"green\"", await AskAsTheManualDoesAsync(context));
         await end.CancelAsync();
         Assert.Equal("the session is ended", (await connected).Summary);
+    }
+
+    private static async Task<string> AskAsTheManualDoesAsync(StageContext context)
+    {
+        var options = TempFiles.PathOf(context.Settings, "connect.curl");
+        var curl = new ProcessStartInfo("curl", ["-sS", "-K", options, "127.0.0.1:9200/_cluster/health"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        return (await ProcessRun.RunAsync(curl)).All;
     }
 
     internal static async Task<AWSCredentials> AssumeAsync(StageContext administrator)

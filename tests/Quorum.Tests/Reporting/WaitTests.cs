@@ -50,9 +50,9 @@ public sealed class WaitTests
 
         Assert.Equal(
             [
-                "12:00:25 Deploy: working (for 25 s now)",
-                "12:00:50 es-a1: recovering (for 25 s now)",
-                "12:01:15 es-a1: recovering (for 50 s now)",
+                "12:00:25 Deploy: still working (begun 25 s ago)",
+                "12:00:50 Deploy: still working (25 s ago: es-a1: recovering)",
+                "12:01:15 Deploy: still working (50 s ago: es-a1: recovering)",
             ],
             Lines);
     }

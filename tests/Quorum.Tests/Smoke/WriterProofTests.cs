@@ -42,7 +42,8 @@ public sealed class WriterProofTests
         var result = await ProveAsync();
         Assert.Equal(zones, result.MostZonesDown);
         // "Never more than one zone down" was a fixed text: two were, and shards were red for 24 s.
-        Assert.StartsWith(master ? "2 ZONES DOWN AT ONCE, RED FOR A MOMENT (" : "no node missed, never red, ", result.Seen);
+        Assert.StartsWith(
+            master ? "2 ZONES DOWN AT ONCE, RED FOR A MOMENT (" : "all nodes stayed in the cluster, never red, ", result.Seen);
         Assert.Equal(master, result.RedMoments.Count > 0);
     }
 

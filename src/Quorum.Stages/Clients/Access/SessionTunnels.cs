@@ -51,6 +51,8 @@ internal sealed class SessionTunnels(
 
     public TimeSpan OpensWithin { get; init; } = TimeSpan.FromSeconds(30);
 
+    public TunnelOutages Outages { get; } = new(clock);
+
     /// <summary>True once a tunnel was open.</summary>
     public bool Work { get; private set; }
 
@@ -169,6 +171,7 @@ internal sealed class SessionTunnels(
                 tunnel.Retire();
             }
 
+            Outages.Begin(host);
             var opening = Task.Run(() => OpenAsync(host));
             _hosts[host] = (opening, clock.Now);
             return opening;
@@ -191,7 +194,9 @@ internal sealed class SessionTunnels(
                 : await _ways.FindAsync(_end.Token);
             try
             {
-                return await OpenAsync(instance, host);
+                var tunnel = await OpenAsync(instance, host);
+                Outages.End(host);
+                return tunnel;
             }
             catch (TargetNotConnectedException) when (tried < InstancesTried)
             {

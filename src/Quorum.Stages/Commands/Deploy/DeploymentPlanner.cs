@@ -97,7 +97,7 @@ internal sealed class DeploymentPlanner(StageContext context)
 
         var tag = await _image.TagAsync(cancellation);
         var isSameImage = tag == since.Tag;
-        var image = isSameImage ? "the same as before" : $"another one: {_image.Name(tag)}";
+        var image = isSameImage ? "the same as before" : $"it changes, and gets the tag {_image.Name(tag)}";
         var roll = isSameImage ? "none for the image" : "every slot, for the image";
 
         var declared = _declarations.Since(since.Declared, since.Values);

@@ -49,6 +49,7 @@ internal sealed record PlanCommand(string Root, string? Since) : View
         var refusal = plan.Refusal is null ? "" : $"Deploy would say: {plan.Refusal}\n\n";
 
         var text = new StringBuilder($"## Plan of {Markdown.Inline(profile)}\n\n");
+        text.Append($"**{Verdict(plan)}.**\n\n");
         text.Append($"Image: {Markdown.Inline(plan.Image)}\n\n");
         text.Append(Markdown.Block($"{refusal}{plan.Infra}\nRoll: {plan.Roll}")).Append('\n');
         if (plan.Declared.Length > 0) text.Append($"cluster/:\n\n{Markdown.Block(plan.Declared)}\n");

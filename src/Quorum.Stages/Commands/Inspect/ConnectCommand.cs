@@ -15,7 +15,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
     public override bool RunsUntilInterrupted => true;
 
     /// <summary>A first request that this user may send.</summary>
-    private string FirstRequest => ConnectAs is null ? "cluster/health?pretty" : "_search?pretty";
+    private string FirstRequest => ConnectAs is null ? "_cluster/health?pretty" : "_search?pretty";
 
     public override void Check() => ConnectOptions.ReadPort(ConnectPort, ConnectAs);
 
@@ -31,7 +31,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         if (nodes.Count == 0) throw new StageException("No slot has an instance yet.", Advice.Deploy);
 
         if (cluster.ThroughSsm && !cluster.Connections.ByCommands)
-            return await ThroughTunnelAsync(run, nodes[0], login, port);
+            return await ThroughTunnelAsync(run, cluster, nodes, login, port);
         if (cluster.ThroughSsm || ConnectAs is not null)
             return await ThroughProxyAsync(run, cluster, nodes, login, port);
 
@@ -48,34 +48,23 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
     private async Task<StageOutcome> ThroughProxyAsync(
         CommandRun run, ProvisionedCluster cluster, IReadOnlyList<Uri> nodes, ClusterLogin? login, int port)
     {
-        using var http = new HttpMessageInvoker(cluster.Connections.Reach(login));
-        using var proxy = new LocalProxy(http, nodes, port);
-        proxy.Start();
+        using var proxy = await CurlProxy.StartAsync(run, cluster.Connections.Reach(login), nodes, port);
 
-        // curl reads these options with -K. Whoever may read the file may use the port.
-        var options = $"header = \"{LocalProxy.TokenHeader}: {proxy.Token}\"\nnoproxy = \"127.0.0.1\"\n";
-        var file = await TempFiles.WriteSecretAsync(run.Settings, "connect.curl", options, run.Cancellation);
-        try
-        {
-            var way = cluster.ThroughSsm ? "through the bastion" : "directly";
-            var user = login?.User ?? "nobody (the cluster has no security)";
-            run.Output.Say($"Connected {way} as {user}. In another terminal:");
-            var curlFile = Path.GetRelativePath(run.Settings.Root, file);
-            run.Output.Say($"  curl -K {curlFile} '{proxy.Address}{FirstRequest}'");
-            run.Output.Say("Ctrl+C ends it.");
-            await proxy.RunAsync(run.Cancellation);
-        }
-        finally
-        {
-            File.Delete(file);
-        }
+        var way = cluster.ThroughSsm ? "through the bastion" : "directly";
+        var user = login?.User ?? "nobody (the cluster has no security)";
+        run.Output.Say($"Connected {way} as {user}. In another terminal:");
+        run.Output.Say($"  curl -K {proxy.OptionsFile} '{proxy.Address}{FirstRequest}'");
+        run.Output.Say("Ctrl+C ends it.");
+        await proxy.RunAsync(run.Cancellation);
 
         var summary = $"closed after {proxy.Passed} requests";
         return StageOutcome.Unchanged(Name, summary, ("Port", $"{port}"), ("User", login?.User ?? "none"));
     }
 
-    private async Task<StageOutcome> ThroughTunnelAsync(CommandRun run, Uri node, ClusterLogin? login, int port)
+    private async Task<StageOutcome> ThroughTunnelAsync(
+        CommandRun run, ProvisionedCluster cluster, IReadOnlyList<Uri> nodes, ClusterLogin? login, int port)
     {
+        var node = nodes[0];
         var url = new Uri(node, FirstRequest);
         var curl = login is null
             ? $"curl --noproxy '*' --connect-to {node.Authority}:127.0.0.1:{port} '{url}'"
@@ -84,10 +73,17 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         var tunnels = run.Context.Tunnels;
         using var forwarded = new ForwardedPort(
             port, cancelled => tunnels.ConnectAsync(node.Host, cancelled), run.Output.Say);
+
+        // The tunnel has the port, so the proxy takes any other one.
+        var reach = cluster.Connections.Reach(login);
+        using var proxy = await CurlProxy.StartAsync(run, reach, nodes, LocalProxy.FreePort(port));
+
         run.Output.Say($"Connected to {node.Host} by Session Manager. In another terminal:");
         run.Output.Say($"  {curl}");
+        run.Output.Say("or, with Quorum logging in for you:");
+        run.Output.Say($"  curl -K {proxy.OptionsFile} '{CurlProxy.UsualAddress}/{FirstRequest}'");
         run.Output.Say("Ctrl+C ends it.");
-        await forwarded.RunAsync(run.Cancellation);
+        await Task.WhenAll(forwarded.RunAsync(run.Cancellation), proxy.RunAsync(run.Cancellation));
 
         return StageOutcome.Unchanged(Name, "the session is ended", ("Port", $"{port}"), ("By", SessionPlugin.Name));
     }

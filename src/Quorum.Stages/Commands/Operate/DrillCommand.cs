@@ -28,7 +28,10 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         var slots = ChooseSlots(kind, await cluster.ObserveAsync(run.Cancellation), cluster.PresentGoal);
         var client = await cluster.ClientAsync(ClusterUse.Deploy, run.Cancellation);
         var nodeCount = cluster.PresentGoal.Slots.Length;
-        var exercise = new DrillExercise(client, strikes, kind, slots, nodeCount, run.Context.Clock, run.Progress);
+        var exercise = new DrillExercise(client, strikes, kind, slots, nodeCount, run.Context.Clock, run.Progress)
+        {
+            Outages = cluster.Connections.Outages,
+        };
         var result = await exercise.RunAsync(run.Cancellation);
 
         run.Context.Artifacts.WriteText($"drill-{result.Kind}.json", result.ToJson() + "\n");

@@ -130,10 +130,11 @@ internal abstract record LoginCommand : Command
         {
             nameof(AccountKind.Application) => "an application",
             nameof(AccountKind.Shipper) => "a shipper",
-            _ => "a person",
+            _ => "a reader",
         };
         throw new StageException(
-            $"The name {name} belongs to {owner}.", $"choose another name; {Advice.To(Name)} lists those in use");
+            $"A login named {name} exists already. It belongs to {owner}, so {Name} cannot use or change it.",
+            $"choose another name, or change that login with {Advice.To(present.Target)}");
     }
 
     private async Task<StageOutcome> CreateAsync(

@@ -166,7 +166,7 @@ public static class HtmlReport
         page.Add($"<p class=\"{style}\"><b>{verdict}</b></p><p>{proof}</p>");
         if (proof.Lost.Count + proof.Disagreements.Count > 0)
             page.Table(
-                "Lost or in disagreement",
+                "Lost, or different between copies",
                 ["What", "Document"],
                 [.. proof.Lost.Select(id => Row("bad", "lost", id)),
                  .. proof.Disagreements.Select(text => Row("bad", "disagreement", text))]);

@@ -91,10 +91,18 @@ public sealed class LiveProgress : IProgress<StageProgress>
             Draw(now);
             if (name is null || _live is not null || now - _said < LongestSilence) return;
             // On a terminal, work that reports nothing may have a display of its own.
-            var last = _latest ?? (Terminal.DrawsInPlace(_console) ? null : new(name, "working"));
-            var present = Waiting(now) ?? (last is null ? null : last with { Left = $"for {Durations.Text(now - _reported)} now" });
+            var hasOwnDisplay = _latest is null && Terminal.DrawsInPlace(_console);
+            var present = Waiting(now) ?? (hasOwnDisplay ? null : StillWorking(name, now));
             if (present is not null) Print(present, now);
         }
+    }
+
+    /// <summary>The last report may be of something that has ended, so it is not shown as the present state.</summary>
+    private StageProgress StillWorking(string name, DateTimeOffset now)
+    {
+        var silence = Durations.Text(now - _reported);
+        var detail = _latest is null ? $"begun {silence} ago" : $"{silence} ago: {_latest.Item}: {State(_latest)}";
+        return new(name, "still working", Detail: detail);
     }
 
     /// <summary>The oldest wait, with what was reported during it; null when none has lasted.</summary>

@@ -37,7 +37,10 @@ public sealed record RunReport
     public bool Succeeded => Failure.Length == 0 && Stages.All(stage => stage.Result != StageResult.Failed);
 
     /// <summary>Outcome in one line.</summary>
-    public string Headline => ClusterName + (Succeeded ? Success : $": {FailedStage?.Stage ?? "the run"} failed");
+    public string Headline => ClusterName + (Succeeded ? Success : $": {WhatFailed}");
+
+    /// <summary>Names the first stage that failed. A later one may have run all the same.</summary>
+    internal string WhatFailed => $"{FailedStage?.Stage ?? "the run"} failed";
 
     private StageOutcome? FailedStage => Stages.FirstOrDefault(stage => stage.Result == StageResult.Failed);
 

@@ -61,8 +61,9 @@ internal static class ClusterFolder
     }
 
     /// <summary>Returns the exception for problems that are found before anything is applied.</summary>
-    public static StageException Refused(IEnumerable<string> problems) =>
-        new(string.Join(Environment.NewLine, problems), "correct cluster/ and run again; none of it was applied");
+    public static StageException Refused(IEnumerable<string> problems) => new(
+        string.Join(Environment.NewLine, problems),
+        $"correct the files named above, then {Advice.Again}; nothing in cluster/ was applied");
 
     private static IEnumerable<Definition> ReadFile(
         string folder, ListedFile listed, ElasticsearchVersion version, Findings findings)

@@ -1,3 +1,4 @@
+using Quorum.Clients.Access;
 using Quorum.Drills;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
@@ -30,6 +31,9 @@ internal sealed class DrillExercise(
     private static readonly TimeSpan GreenWithin = TimeSpan.FromMinutes(15), Poll = TimeSpan.FromMilliseconds(250);
 
     private readonly string _names = string.Join(", ", slots);
+
+    /// <inheritdoc cref="ProofOptions.Outages"/>
+    public TunnelOutages? Outages { get; init; }
     private DateTimeOffset _struck;
     private int _fewest = int.MaxValue;
 
@@ -44,7 +48,7 @@ internal sealed class DrillExercise(
         var steps = new ProofSteps(clock);
         var told = steps.Watch(progress);
         // Enough indices that every slot holds a copy: damaging a node without one proves little, and its full disk blocks nothing.
-        var load = new ProofOptions { Indices = Math.Max(2, nodes) };
+        var load = new ProofOptions { Indices = Math.Max(2, nodes), Outages = Outages };
         await using var proof = await WriterProof.StartAsync(client, load, clock, cancellation, steps);
         var started = await StartedAsync(cancellation);
         await clock.Delay(Before, cancellation);

@@ -94,6 +94,7 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
             ? new LocalAccessKey(settings.LocalKeyFile).Client()
             : new HttpClient(handler, disposeHandler: false);
         await new LocalProvisioner(settings, http).ApplyAsync(graph.ToJsonString(), cancellation);
+        KeptResources.Note(settings, plan);
         AppliedGraph.Forget(settings);
     }
 

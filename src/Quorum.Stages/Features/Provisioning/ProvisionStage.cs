@@ -55,7 +55,7 @@ public sealed class ProvisionStage(
         if (settings.Cloud == CloudKind.Aws)
             return await new PulumiProvisioner(settings, clock ?? SystemClock.Instance).ReadOutputsAsync(cancellation);
         if (await AppliedGraph.ReadAsync(settings, cancellation) is not { } applied)
-            throw new StageException($"Nothing is provisioned for the profile {settings.Profile} yet.", Advice.ProvisionInfra);
+            throw KeptResources.NoLocalCluster(settings);
         using var http = Client(settings);
         var report = await new LocalProvisioner(settings, http).LookAsync(cancellation);
         var outputs = OutputsReader.Read(ResourceGraph.Parse(applied.Json).Outputs, report.Addresses, report.Balancer);

@@ -138,7 +138,10 @@ internal sealed class PulumiProvisioner(QuorumSettings settings, IClock clock, P
     public async Task<InfraOutputs> ReadOutputsAsync(CancellationToken cancellation)
     {
         using var stack = await session.OpenAsync(create: false, cancellation);
-        return OutputsReader.Read(await ExplainedOutputsAsync(stack, cancellation));
+        var outputs = await ExplainedOutputsAsync(stack, cancellation);
+        if (!outputs.EnumerateObject().Any()) throw KeptResources.NoClusterInStack(settings);
+
+        return OutputsReader.Read(outputs);
     }
 
     /// <returns>Null when there is no stack, or no update of it has finished.</returns>

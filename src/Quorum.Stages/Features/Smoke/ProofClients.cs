@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
+using Quorum.Clients.Access;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
@@ -14,7 +15,8 @@ internal enum ProofAnswer { Acknowledged, Failed, Unknown }
 internal sealed record ProofEntry(string Index, string Id, string Source, ProofAnswer Result);
 
 /// <summary>A client of the proof: when it got good answers, and so the gaps in between. Only its own loop writes to it.</summary>
-internal abstract class ProofClient(string name, IReadOnlyList<ElasticsearchClient> nodes, IClock clock)
+internal abstract class ProofClient(
+    string name, IReadOnlyList<ElasticsearchClient> nodes, TunnelOutages? outages, IClock clock)
 {
     /// <summary>Number of tries that are kept for one gap.</summary>
     private const int MaxTries = 12;
@@ -25,6 +27,7 @@ internal abstract class ProofClient(string name, IReadOnlyList<ElasticsearchClie
     private readonly List<TimelineGap> _listed = [];
     private readonly List<string> _tries = [];
     private DateTimeOffset _last = clock.Now;
+    private DateTimeOffset _tryBegan = clock.Now;
     private TimelineGap _longest = new(name, clock.Now, clock.Now);
     private int _node;
 
@@ -45,16 +48,18 @@ internal abstract class ProofClient(string name, IReadOnlyList<ElasticsearchClie
 
     protected void Good()
     {
+        LeaveOutTheTunnel();
         Tried = Tried with { Answered = Tried.Answered + 1 };
         var gap = Open(clock.Now);
         if (gap.Length > _longest.Length) _longest = gap;
         if (gap.Length >= GapFrom) _listed.Add(gap);
-        _last = clock.Now;
+        _last = _tryBegan = clock.Now;
         _tries.Clear();
     }
 
     protected void Bad(ElasticsearchException answer)
     {
+        LeaveOutTheTunnel();
         var what = string.Create(CultureInfo.InvariantCulture, $"{clock.Now:HH:mm:ss.f} {answer.Message}");
         Tried = Tried with { Failed = Tried.Failed + 1, FirstFailure = Tried.FirstFailure ?? what };
         if (_tries.Count < MaxTries) _tries.Add(what);
@@ -66,13 +71,20 @@ internal abstract class ProofClient(string name, IReadOnlyList<ElasticsearchClie
 
     internal IEnumerable<TimelineGap> Gaps(DateTimeOffset end) => end - _last >= GapFrom ? [.. _listed, Open(end)] : _listed;
 
+    /// <summary>Shortens the open gap by the time in which this try waited for Quorum's own tunnel.</summary>
+    private void LeaveOutTheTunnel()
+    {
+        if (outages is not null) _last += outages.Since(Node.Nodes[0].Host, _tryBegan);
+        _tryBegan = clock.Now;
+    }
+
     private TimelineGap Open(DateTimeOffset end) => new(name, _last, end) { Tries = [.. _tries] };
 }
 
 /// <summary>Creates documents one after the other, and tries each until it is acknowledged or its time is up.</summary>
 internal sealed class ProofWriter(
     int number, IReadOnlyList<ElasticsearchClient> nodes, IReadOnlyList<string> indices, ProofOptions options, IClock clock)
-    : ProofClient($"writer {number}", nodes, clock)
+    : ProofClient($"writer {number}", nodes, options.Outages, clock)
 {
     /// <summary>How long a writer tries one document before it counts as failed or unknown.</summary>
     private static readonly TimeSpan WriteBudget = TimeSpan.FromSeconds(60);
@@ -160,7 +172,7 @@ internal sealed class ProofWriter(
 /// <summary>Reads the writers' latest acknowledged document, from any copy.</summary>
 internal sealed class ProofReader(
     int number, IReadOnlyList<ElasticsearchClient> nodes, IReadOnlyList<ProofWriter> writers, ProofOptions options, IClock clock)
-    : ProofClient($"reader {number}", nodes, clock)
+    : ProofClient($"reader {number}", nodes, options.Outages, clock)
 {
     internal int Reads { get; private set; }
 

@@ -60,7 +60,7 @@ public sealed record ProofResult(DateTimeOffset Started, DateTimeOffset Ended, i
         {
             var zones = MostZonesDown switch
             {
-                0 => "no node missed",
+                0 => "all nodes stayed in the cluster",
                 1 => "one zone down at a time",
                 _ => $"{MostZonesDown} ZONES DOWN AT ONCE",
             };
@@ -79,11 +79,29 @@ public sealed record ProofResult(DateTimeOffset Started, DateTimeOffset Ended, i
     [JsonIgnore]
     public bool IsReadBack => Copies > 0;
 
-    public override string ToString() =>
-        (IsReadBack
-            ? $"{Acknowledged} acknowledged writes on {Copies} copies: {Lost.Count} lost, {Disagreements.Count} in disagreement"
-            : $"{Acknowledged} acknowledged writes, not read back")
-        + $"; {Unknown} unknown, {Failed} failed; {Seen}";
+    public override string ToString() => $"{Acknowledged} acknowledged writes{ReadBack}{Unacknowledged}; {Seen}";
+
+    private string ReadBack
+    {
+        get
+        {
+            if (!IsReadBack) return ", not read back";
+
+            var lost = Lost.Count == 0 ? "none is lost" : $"{Lost.Count} LOST";
+            var differing = Disagreements is [] ? "all copies agree" : $"{Disagreements.Count} DIFFER between copies";
+            return $" were read back from {Copies} shard copies: {lost}, {differing}";
+        }
+    }
+
+    private string Unacknowledged
+    {
+        get
+        {
+            var unknown = Unknown == 0 ? "" : $"; {Words.Count(Unknown, "other write")} got no clear answer";
+            var failed = Failed == 0 ? "" : $"; the cluster refused {Words.Count(Failed, "other write")}";
+            return unknown + failed;
+        }
+    }
 }
 
 /// <param name="Failed">Refused, cut off, or answered with an error.</param>

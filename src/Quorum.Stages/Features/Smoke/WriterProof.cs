@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Quorum.Clients.Access;
 using Quorum.Elasticsearch;
 using Quorum.Features.Smoke;
 using Quorum.Foundation;
@@ -27,6 +28,9 @@ public sealed record ProofOptions
 
     /// <summary>Nodes that are meant to go: their zone does not count as down without them.</summary>
     public IReadOnlyList<string> Leaving { get; init; } = [];
+
+    /// <summary>The times that do not count as a client's wait. It is null where the clients use no tunnel.</summary>
+    internal TunnelOutages? Outages { get; init; }
 }
 
 /// <summary>Writes and reads through different nodes while the cluster changes, and afterwards reads every id from every copy.</summary>

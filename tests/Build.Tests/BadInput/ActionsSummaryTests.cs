@@ -1,0 +1,31 @@
+namespace Build.Tests.BadInput;
+
+/// <summary>What GitHub shows of a run must be what the run has found.</summary>
+[Trait("Kind", "Scenario")]
+public sealed class ActionsSummaryTests
+{
+    [Fact]
+    public async Task Plan_OnTheEmbeddedAws_IsSummedUpByItsOwnVerdict()
+    {
+        await using var copy = new RepositoryCopy();
+
+        var planned = await SummaryOfPlanAsync(copy);
+        copy.Write("cluster/settings.json", "{ broken");
+        var refused = await SummaryOfPlanAsync(copy);
+
+        Assert.Contains("Deploy would change something", planned);
+        Assert.StartsWith("## ❌ Plan failed", refused);
+        Assert.Contains("cluster/settings.json line 1", refused);
+        Assert.DoesNotContain("✅", planned + refused);
+    }
+
+    private static async Task<string> SummaryOfPlanAsync(RepositoryCopy copy)
+    {
+        using var runner = new TemporaryFolder();
+        var summary = runner.Write("summary", "");
+        await copy.RunWithAsync(
+            new Dictionary<string, string?> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_STEP_SUMMARY"] = summary },
+            ["Plan", "--local-port", $"{copy.Port}", "--local-runtime", "simulated"]);
+        return await File.ReadAllTextAsync(summary);
+    }
+}
