@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Amazon.Runtime;
 using Build.Tests.BadInput;
+using Build.Tests;
 using Quorum.Aws;
 using Quorum.Commands.Deploy;
 using Quorum.Commands.Inspect;
