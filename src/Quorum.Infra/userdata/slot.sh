@@ -221,6 +221,25 @@ report_cluster() {
   put WriteBlocks "$(grep -oE '"(6|12|13)":\{"description"' <<<"$blocks" | wc -l)" Count
 }
 
+# Only a whole snapshot counts: a complete one of the nightly policy or of the target Snapshot. Without one, the alarm fires on silence.
+report_snapshot() {
+  local listed ended written names='quorum-*,-quorum-drill-*,-quorum-refill-*,-quorum-before-restore-*'
+  local newest='slm_policy_filter=quorum-nightly,_none&order=desc&size=20'
+  local fields='snapshots.state,snapshots.include_global_state,snapshots.end_time_in_millis'
+  if listed=$(ask "_snapshot/quorum/$names?$newest&filter_path=$fields" 2>"$SEEN/refusal"); then
+    ended=$(tr '}' '\n' <<<"$listed" | grep '"SUCCESS"' | grep ':true' | grep -oE '[0-9]{4,}' | sort -n | tail -n 1) || return 0
+    ended=$((ended / 1000))
+  elif grep -q 'error: 403' "$SEEN/refusal"; then
+    # An earlier release's role may not list snapshots. The bucket tells when any snapshot last changed.
+    written=$(aws s3api head-object --region "$REGION" --bucket "$SNAPSHOT_BUCKET" --key "$SNAPSHOT_KEY" --query LastModified --output text)
+    ended=$(date -d "$written" +%s)
+  else
+    cat "$SEEN/refusal" >&2
+    return 1
+  fi
+  put SnapshotAgeHours "$((($(date +%s) - ended) / 3600))" None
+}
+
 # The sum of the numbers of one name in some JSON.
 sum_of() { grep -oE "\"$1\":[0-9]+" <<<"$2" | awk -F : '{ sum += $2 } END { printf "%.0f", sum }'; }
 
@@ -248,7 +267,6 @@ report_load() {
 
 # What the alarms watch. What fails is not reported, and most alarms take silence for a breach.
 report() {
-  local written
   install -d -m 0700 "$SEEN"
   if mountpoint -q "$MOUNT"; then
     # Does nothing when the volume was not enlarged.
@@ -258,13 +276,10 @@ report() {
   fi
   put RootDiskUsedPercent "$(df --output=pcent "$ROOT/" | tr -dc 0-9)" Percent "$SLOT"
   put TaskStarts "$(count_starts)" Count "$SLOT"
-  if written=$(aws s3api head-object --region "$REGION" --bucket "$SNAPSHOT_BUCKET" --key "$SNAPSHOT_KEY" \
-    --query LastModified --output text); then
-    put SnapshotAgeHours "$((($(date +%s) - $(date -d "$written" +%s)) / 3600))" None
-  fi
   report_node
   report_cluster
   report_load
+  if [[ -e $SEEN/elected ]]; then report_snapshot; fi
 }
 
 prepare() {

@@ -141,6 +141,7 @@ public sealed class SlotScriptTests : IDisposable
         new[]
         {
             "ClusterStatus 1 None", "UnassignedShards 2 Count", "MasterChanges 1 Count", "ShardsPerNode 14 Count", "WriteBlocks 1 Count",
+            "SnapshotAgeHours 3 None",
         })]
     [InlineData("es-b1", new string[0])]
     public void Report_OfARunningNode_SaysWhatTheAlarmsWatch(string master, string[] ofTheCluster)
@@ -162,6 +163,7 @@ public sealed class SlotScriptTests : IDisposable
               *_ssl*) echo '[{"expiry":"2031-01-01T00:00:00.000Z"},{"expiry" : "2026-04-10T00:00:00.000Z"}]' ;;
               *_cat/master*) echo '{{master}} ' ;;
               *_cat/health*) echo 'yellow 2 40 3' ;;
+              *_snapshot*) echo '{"snapshots":[{"include_global_state":true,"state":"SUCCESS","end_time_in_millis":3600000}]}' ;;
             esac
             """);
         Run(At("usr/local/sbin/quorum-slot"), "report");
@@ -175,7 +177,7 @@ public sealed class SlotScriptTests : IDisposable
         Assert.Contains($"xfs_growfs {At("var/lib/quorum/data")}", Calls);
         Assert.Equal(
             ofTheSlot.Select(metric => $"{metric} Cluster=quorum-test,Slot=es-a1")
-                .Concat(ofTheCluster.Append("SnapshotAgeHours 3 None").Select(metric => $"{metric} Cluster=quorum-test"))
+                .Concat(ofTheCluster.Select(metric => $"{metric} Cluster=quorum-test"))
                 .Order(StringComparer.Ordinal),
             Reported().Order(StringComparer.Ordinal));
         Assert.DoesNotContain(Calls, call => call.Contains("secret", StringComparison.Ordinal));
@@ -195,6 +197,46 @@ public sealed class SlotScriptTests : IDisposable
         Assert.Contains("TaskStarts 2 Count Cluster=quorum-test,Slot=es-a1", Reported());
         Assert.Contains("RejectedRequests 5 Count Cluster=quorum-test,Slot=es-a1", Reported());
         Assert.DoesNotContain("MasterChanges 1 Count Cluster=quorum-test", Reported());
+    }
+
+    /// <param name="snapshots">Each with its state, whether it has the global state, and the hour that it ended.</param>
+    [Theory]
+    [InlineData("PARTIAL true 99, SUCCESS false 98, IN_PROGRESS true 0, SUCCESS true 70, SUCCESS true 40", "30")]
+    [InlineData("PARTIAL true 99, FAILED true 98", null)]
+    [InlineData("403", "99")]
+    [InlineData("500", null)]
+    public void Report_OfTheSnapshotAge_CountsOnlyWholeSnapshots(string snapshots, string? hours)
+    {
+        Run();
+        Stub("docker", "exit 0");
+        Stub("date", "case $* in *2026*) echo 3600 ;; *) echo 360000 ;; esac");
+        Stub("aws", "case $* in *head-object*) echo 2026-01-01 ;; esac");
+        var answer = int.TryParse(snapshots, out var status)
+            ? $"echo 'curl: (22) The requested URL returned error: {status}' >&2; exit 22"
+            : $$"""echo '{"snapshots":[{{string.Join(',', snapshots.Split(", ").Select(Listed))}}]}'""";
+        Stub("curl", $$"""
+            case $* in
+              *_snapshot*) {{answer}} ;;
+              *_local/stats*) echo '{{Stats(10, 20)}}' ;;
+              *_ssl*) echo '"expiry":"2026"' ;;
+              *_cat/master*) echo es-a1 ;;
+              *_cat/health*) echo 'green 0 40 3' ;;
+              *state/blocks*) echo '{}' ;;
+            esac
+            """);
+
+        var run = Start("bash", At("usr/local/sbin/quorum-slot"), "report");
+
+        var age = Reported().Find(metric => metric.StartsWith("SnapshotAgeHours", StringComparison.Ordinal));
+        Assert.Equal(hours, age?.Split(' ')[1]);
+        Assert.Equal(status == 500, run.Code != 0);
+
+        static string Listed(string snapshot)
+        {
+            var words = snapshot.Split(' ');
+            var ended = long.Parse(words[2], System.Globalization.CultureInfo.InvariantCulture) * 3_600_000;
+            return $$"""{"include_global_state":{{words[1]}},"state":"{{words[0]}}","end_time_in_millis":{{ended}}}""";
+        }
     }
 
     [Fact]

@@ -121,6 +121,14 @@ public sealed class SmokeCheckTests
         }),
         new("no good snapshot", "snapshot-age", "no successful snapshot in s3",
             s => s with { Snapshots = Reading.List(new SnapshotInfo("s3", "new", "PARTIAL", Healthy.Now)) }),
+        new("only an empty snapshot", "snapshot-age", "no successful snapshot in s3 holds the whole cluster",
+            s => s with { Snapshots = Reading.List(new SnapshotInfo("s3", "empty", "SUCCESS", Healthy.Now)) }),
+        new("a fresh snapshot of another index", "snapshot-age", "allowed 26 h; no newer one holds", s => s with
+        {
+            Snapshots = Reading.List<SnapshotInfo>(
+                new("s3", "old", "SUCCESS", Healthy.Now.AddDays(-3)) { Policy = "quorum-nightly" },
+                new("s3", "orders-1", "SUCCESS", Healthy.Now) { Policy = "orders", Indices = ["orders"] }),
+        }),
         new("no repository", "snapshot-age", "no snapshot repository", s => s with { Repositories = Reading.List<SnapshotRepository>() }),
         new(
             "a yellow indicator",

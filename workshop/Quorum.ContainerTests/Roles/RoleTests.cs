@@ -119,10 +119,16 @@ internal static partial class RoleTests
     private static List<string> Requests(TestLab lab, string file, Regex path)
     {
         var text = File.ReadAllText(Path.Combine(lab.Repository, file));
+        foreach (Match variable in ShellVariable().Matches(text))
+            text = text.Replace($"${variable.Groups["name"]}", variable.Groups["value"].Value, StringComparison.Ordinal);
+
         var requests = path.Matches(text).Select(match => $"GET /{match.Groups["path"].Value}").ToList();
         Require(requests.Count > 0, $"no request was found in {file}");
         return requests;
     }
+
+    [GeneratedRegex(@"\b(?<name>[a-z]+)='(?<value>[^']+)'")]
+    private static partial Regex ShellVariable();
 
     [GeneratedRegex("""\$\(ask ['"]?(?<path>_[^'" )]+)""")]
     private static partial Regex AskedBySlot();

@@ -7,8 +7,8 @@ using Quorum.Snapshots;
 
 namespace Quorum.Commands.Recover;
 
-/// <summary>Restores one index of the newest snapshot under another name, compares it, and removes it.</summary>
-/// <param name="DrillIndex">Null chooses the largest index that the newest snapshot holds and a drill can read.</param>
+/// <summary>Restores from the newest whole snapshot under another name, compares the result, and removes it.</summary>
+/// <param name="DrillIndex">An index or a data stream. Null chooses one of each.</param>
 internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
@@ -24,24 +24,32 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
         var readable = await cluster.SnapshotsAsync(ClusterUse.Drill, run.Cancellation);
         var goal = RepositoryGoal.For(run.Settings, cluster.Infra);
         var comparison = new RestoreComparison(client, readable, goal, run.Context.Clock);
-        if (DrillIndex is null && !await comparison.HasDocumentsAsync(run.Cancellation))
-            return StageOutcome.Unchanged(Name, "nothing to restore: no index has documents yet");
+        var results = await comparison.RunAllAsync(
+            DrillIndex, mayFindNothing: DrillIndex is null, run.Progress, run.Cancellation);
+        if (results is []) return StageOutcome.Unchanged(Name, "nothing to restore: no index has documents yet");
 
-        var result = await comparison.RunAsync(DrillIndex, run.Progress, run.Cancellation);
-
-        var seconds = result.Took.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
-        var found = $"{result.Digest.Count} documents, the same checksum as the original";
+        var first = results[0];
         var outcome = StageOutcome.Changed(
             Name,
-            $"{result.Index} came back from {result.Snapshot} in {seconds} s: {found}",
+            string.Join("; ", results.Select(Describe)),
             ("Repository", $"{repository.Name} ({repository.Type})"),
-            ("Snapshot", result.Snapshot),
-            ("Index", result.Index),
-            ("Documents", $"{result.Digest.Count}"),
-            ("Checksum", $"sha256 {result.Digest.Sha256}"));
-        if (result.DiffersFrom is null) return outcome;
+            ("Snapshot", first.Snapshot),
+            ("Index", first.Index),
+            ("Documents", $"{first.Digest.Count}"),
+            ("Checksum", first.Digest.Sha256 == "" ? "none" : $"sha256 {first.Digest.Sha256}"));
+
+        var changed = results.Find(result => result.DiffersFrom is not null);
+        if (changed is null) return outcome;
         return outcome.With(
-            "Compared", $"with a snapshot taken for it: the index was written to since {result.DiffersFrom}");
+            "Compared", $"with a snapshot taken for it: the index was written to since {changed.DiffersFrom}");
+    }
+
+    private static string Describe(RestoreComparison.Result result)
+    {
+        var what = result.Stream is null ? result.Index : $"{result.Index} of the data stream {result.Stream}";
+        var seconds = result.Took.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
+        var found = $"{result.Digest.Count} documents, {result.Proof}";
+        return $"{what} came back from {result.Snapshot} in {seconds} s: {found}";
     }
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview(run.Settings));

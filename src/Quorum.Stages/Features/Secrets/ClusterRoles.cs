@@ -147,7 +147,7 @@ public static class ClusterRoles
                 new(OwnIndices, ["indices:admin/delete"]),
             ])),
         // Every slot's instance can read this user's password.
-        (ClusterUse.Metrics, new("quorum_metrics", Measuring, [])),
+        (ClusterUse.Metrics, new("quorum_metrics", [.. Measuring, "cluster:admin/snapshot/get"], [])),
     ];
 
     /// <summary>The use's name in SSM and in user names.</summary>

@@ -1,12 +1,13 @@
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using Quorum.Snapshots;
 
 namespace Quorum.Features.Snapshots.Restore;
 
 /// <summary>
-/// Compares a restored index with its original, document by document. It tries the newest snapshot first. When the
-/// index has changed since, it takes a new snapshot of it, so that both can be compared exactly.
+/// Compares a restored index with its original, document by document. It tries the newest whole snapshot first.
+/// When the index has changed since, it takes a new snapshot of it, so that both can be compared exactly.
 /// </summary>
 internal sealed class RestoreComparison(
     ElasticsearchClient client, ClusterSnapshots snapshots, RepositoryGoal goal, IClock clock)
@@ -21,41 +22,40 @@ internal sealed class RestoreComparison(
     /// <summary>Returns false on a cluster that nobody has written to yet, which has nothing to restore.</summary>
     public async Task<bool> HasDocumentsAsync(CancellationToken cancellation)
     {
-        foreach (var index in await ComparableAsync(cancellation))
-        {
-            if (await client.CountAsync(index, cancellation) > 0) return true;
-        }
-
-        return false;
+        var choice = await DrillChoice.ReadAsync(client, cancellation);
+        return await choice.HasDataAsync(cancellation);
     }
 
-    /// <param name="wanted">
-    /// An index. Null chooses the largest one in the newest snapshot that a drill can read.
-    /// </param>
-    /// <exception cref="StageException">There is nothing to restore, or the restored index differs.</exception>
+    /// <summary>Returns the first result of <see cref="RunAllAsync"/>, and fails where there is nothing to restore.</summary>
     public async Task<Result> RunAsync(
         string? wanted, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        var results = await RunAllAsync(wanted, mayFindNothing: false, progress, cancellation);
+        return results[0];
+    }
+
+    /// <param name="wanted">An index or a data stream. Null leaves it to <see cref="DrillChoice"/>.</param>
+    /// <param name="mayFindNothing">The result is empty on a cluster that nobody has written to.</param>
+    /// <exception cref="StageException">There is nothing to restore, or a restored index differs.</exception>
+    public async Task<List<Result>> RunAllAsync(
+        string? wanted, bool mayFindNothing, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
         try
         {
-            var listing = snapshots.NewestAsync(cancellation);
             await RemoveLeftoversAsync(progress, cancellation);
-            var newest = await listing ?? await snapshots.TakeAsync("drill", null, progress, cancellation);
-            var index = wanted is null ? await ChooseAsync(newest, cancellation) : Require(newest, wanted);
+            var choice = await DrillChoice.ReadAsync(client, cancellation);
+            if (mayFindNothing && !await choice.HasDataAsync(cancellation)) return [];
 
-            var same = await CompareAsync(newest, index, progress, cancellation);
-            if (same is not null) return same;
-
-            for (var attempt = 1; attempt <= Tries; attempt++)
+            var newest = await snapshots.NewestAsync(cancellation)
+                ?? await snapshots.TakeAsync("first", null, progress, cancellation);
+            var results = new List<Result>();
+            foreach (var subject in await choice.ChooseAsync(newest, wanted, cancellation))
             {
-                var exact = await CompareWithOwnSnapshotAsync(index, progress, cancellation);
-                if (exact is not null) return exact with { DiffersFrom = newest.Snapshot };
+                var result = await ProveAsync(newest, subject, progress, cancellation);
+                results.Add(result with { Stream = subject.Stream });
             }
 
-            throw new StageException(
-                $"Index {index} was written to during each of {Tries} snapshots, "
-                    + "so that it cannot be compared with the restored one.",
-                $"choose an index that nobody writes to: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
+            return results;
         }
         catch (ElasticsearchException e)
         {
@@ -66,76 +66,80 @@ internal sealed class RestoreComparison(
 
     private async Task RemoveLeftoversAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var indices = await client.IndexSettingsAsync(cancellation);
-        foreach (var left in indices.Where(each => each.Name.StartsWith(Prefix, StringComparison.Ordinal)))
+        const string why = "left by an interrupted drill";
+        var indices = client.IndexSettingsAsync(cancellation);
+        var taken = client.SnapshotsAsync(goal.Name, cancellation);
+        await Task.WhenAll(indices, taken);
+
+        foreach (var left in (await indices).Where(each => each.Name.StartsWith(Prefix, StringComparison.Ordinal)))
         {
-            progress.Report(new(left.Name, "removing", Detail: "left by an interrupted drill"));
+            progress.Report(new(left.Name, "removing", Detail: why));
             await client.DeleteIndexAsync(left.Name, cancellation);
+        }
+
+        // A drill's snapshot with the global state may be the only one of the whole cluster, so it stays.
+        var ofDrills = (await taken).Where(each => each.Snapshot.StartsWith("quorum-drill-", StringComparison.Ordinal));
+        foreach (var left in ofDrills.Where(each => each.LacksGlobalState))
+        {
+            progress.Report(new(left.Snapshot, "removing", Detail: why));
+            await client.DeleteSnapshotAsync(goal.Name, left.Snapshot, cancellation);
         }
     }
 
-    private static string Require(SnapshotInfo snapshot, string wanted)
+    private async Task<Result> ProveAsync(
+        SnapshotInfo newest, DrillSubject subject, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        if (snapshot.Indices.Contains(wanted)) return wanted;
+        var index = subject.Index;
+        if (subject.Count > IndexDigest.MostDocuments) await RequireRoomAsync(newest, subject, cancellation);
+
+        // A difference proves nothing yet, because the index may have changed since the snapshot.
+        var restored = await RestoredAsync(newest, index, progress, cancellation);
+        if (await LiveAsync(index, progress, cancellation) == restored.Digest)
+            return new(newest.Snapshot, index, restored.Digest, restored.Took);
+
+        for (var attempt = 1; attempt <= Tries; attempt++)
+        {
+            var exact = await CompareWithOwnSnapshotAsync(subject, progress, cancellation);
+            if (exact is not null) return exact with { DiffersFrom = newest.Snapshot };
+        }
 
         throw new StageException(
-            $"Snapshot {snapshot.Snapshot} holds no index {wanted}; "
-                + $"it holds: {Words.List(snapshot.Indices, none: "nothing")}.",
-            $"name one of them, or {Advice.Snapshot} first");
+            $"Index {index} was written to during each of {Tries} snapshots, "
+                + "so that it cannot be compared with the restored one.",
+            $"choose an index that nobody writes to: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
     }
 
-    private async Task<string> ChooseAsync(SnapshotInfo snapshot, CancellationToken cancellation)
+    private async Task RequireRoomAsync(SnapshotInfo snapshot, DrillSubject subject, CancellationToken cancellation)
     {
-        var comparable = await ComparableAsync(cancellation);
-        var candidates = await Task.WhenAll(snapshot.Indices.Where(comparable.Contains).Select(CountAsync));
-        var largest = candidates
-            .Where(each => each.Count is > 0 and <= IndexDigest.MostDocuments)
-            .OrderByDescending(each => each.Count)
-            .ThenBy(each => each.Index, StringComparer.Ordinal)
-            .Select(each => each.Index)
-            .FirstOrDefault();
-        if (largest is not null) return largest;
+        var site = await RestoreSite.ReadAsync(client, cancellation);
+        var content = (await client.SnapshotContentsAsync(goal.Name, snapshot.Snapshot, cancellation)).Single();
+        var lack = site.Lacks(content, [new(subject.Index, subject.Index, subject.Stream)]).FirstOrDefault();
+        if (lack is null) return;
 
         throw new StageException(
-            $"Snapshot {snapshot.Snapshot} holds no index with 1 to {IndexDigest.MostDocuments} documents "
-                + $"that is still there; it holds: {Words.List(snapshot.Indices, none: "nothing")}.",
-            $"{Advice.Snapshot} takes one of what there is now");
-
-        async Task<(string Index, long Count)> CountAsync(string index) =>
-            (index, await client.CountAsync(index, cancellation));
+            $"The drill did not restore {subject.Index}: {lack}.",
+            $"choose a smaller one: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
     }
 
-    // A closed index cannot be read. A snapshot holds only a reference to a mounted index.
-    private async Task<HashSet<string>> ComparableAsync(CancellationToken cancellation) =>
-    [
-        .. from index in await client.IndexSettingsAsync(cancellation)
-           where index is { IsClosed: false, IsMounted: false } && !index.Name.StartsWith('.')
-           select index.Name,
-    ];
-
-    /// <returns>
-    /// Null for a difference. It proves nothing, because the index may have changed since the snapshot.
-    /// </returns>
-    private async Task<Result?> CompareAsync(
-        SnapshotInfo snapshot, string index, IProgress<StageProgress> progress, CancellationToken cancellation)
-    {
-        var restored = await RestoredAsync(snapshot, index, progress, cancellation);
-        var live = await LiveAsync(index, progress, cancellation);
-        return live == restored.Digest ? new Result(snapshot.Snapshot, index, live, restored.Took) : null;
-    }
-
-    /// <returns>Null when the index was written to during the snapshot.</returns>
+    /// <returns>Null when the index was written to during the snapshot, and that leaves nothing to compare.</returns>
     private async Task<Result?> CompareWithOwnSnapshotAsync(
-        string index, IProgress<StageProgress> progress, CancellationToken cancellation)
+        DrillSubject subject, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        var index = subject.Index;
         var before = await LiveAsync(index, progress, cancellation);
         var own = await snapshots.TakeAsync("drill", index, progress, cancellation);
         try
         {
-            if (await LiveAsync(index, progress, cancellation) != before) return null;
+            var after = await LiveAsync(index, progress, cancellation);
+            if (after != before && !subject.IsAppendedTo) return null;
 
             var (digest, took) = await RestoredAsync(own, index, progress, cancellation);
-            if (digest == before) return new Result(own.Snapshot, index, digest, took);
+            var result = new Result(own.Snapshot, index, digest, took);
+            if (digest == before || digest == after) return result;
+
+            // A data stream may never be at rest, but it only grows.
+            var isBetween = before.Count <= digest.Count && digest.Count <= after.Count;
+            if (after != before) return isBetween ? result with { Between = $"{before.Count} and {after.Count}" } : null;
 
             // The index did not change during the snapshot, so a difference means that data was lost or damaged.
             throw new StageException(
@@ -150,11 +154,10 @@ internal sealed class RestoreComparison(
         }
     }
 
-    private async Task<IndexDigest> LiveAsync(
-        string index, IProgress<StageProgress> progress, CancellationToken cancellation)
+    private Task<IndexDigest> LiveAsync(string index, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         progress.Report(new(index, "reading"));
-        return await IndexDigest.ReadAsync(client, index, cancellation);
+        return IndexDigest.ReadUpToAsync(client, index, IndexDigest.MostDocuments, cancellation);
     }
 
     private async Task<(IndexDigest Digest, TimeSpan Took)> RestoredAsync(
@@ -171,7 +174,7 @@ internal sealed class RestoreComparison(
             // Replicas are copied from the primaries, and prove nothing about the snapshot.
             await new RestoreWatch(client, clock, progress).PrimariesAsync([name], cancellation);
             var took = clock.Now - started;
-            return (await IndexDigest.ReadAsync(client, name, cancellation), took);
+            return (await IndexDigest.ReadUpToAsync(client, name, IndexDigest.MostDocuments, cancellation), took);
         }
         finally
         {
@@ -184,5 +187,19 @@ internal sealed class RestoreComparison(
     /// The newest snapshot, if the index has changed since and a new one was compared.
     /// </param>
     public sealed record Result(
-        string Snapshot, string Index, IndexDigest Digest, TimeSpan Took, string? DiffersFrom = null);
+        string Snapshot, string Index, IndexDigest Digest, TimeSpan Took, string? DiffersFrom = null)
+    {
+        /// <summary>The data stream that the index backs, or null.</summary>
+        public string? Stream { get; init; }
+
+        /// <summary>The original's counts before and after the snapshot, if nothing else could be compared.</summary>
+        public string? Between { get; init; }
+
+        public string Proof => this switch
+        {
+            { Between: not null } => $"between the original's {Between}, which was written to meanwhile",
+            { Digest.Sha256: "" } => "as many as the original, and too many for a checksum",
+            _ => "the same checksum as the original",
+        };
+    }
 }

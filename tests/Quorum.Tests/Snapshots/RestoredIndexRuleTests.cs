@@ -1,0 +1,100 @@
+using System.Text.Json.Nodes;
+using CsCheck;
+using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
+
+namespace Quorum.Tests.Snapshots;
+
+/// <summary>What a restored index gets of its aliases and its lifecycle policy, and which one a drill takes.</summary>
+public sealed class RestoredIndexRuleTests
+{
+    private const string Phases = """
+        {"hot":{"actions":{"rollover":{"max_age":"7d"}}},"delete":{"min_age":"30d","actions":{"delete":{}}}}
+        """;
+
+    private static readonly string[] Indices = ["shop-v1", "shop-v2", "logs-000001", "logs-000002", "tenant-1", "books"];
+    private static readonly string[] Aliases = ["shop", "logs", "t1", "all", "library"];
+
+    [Fact]
+    public void Aliases_OfAnySnapshotAndAnyDay_AreAfterwardsAsTodayOrNew()
+    {
+        for (var seed = 0; seed < 2000; seed++)
+        {
+            var random = new Random(seed);
+            var restored = Indices.Where(_ => random.Next(3) == 0).ToHashSet();
+            var saved = Draw(random, restored);
+            var today = Draw(random, Indices.Except(restored));
+            var rule = new AliasRule(today, restored);
+
+            var withAliases = restored.Where(name => rule.MovedFrom(name) is []).ToList();
+            var during = Aliases.ToDictionary(alias => alias, alias => Holders(alias, withAliases));
+            foreach (var alias in Aliases)
+            {
+                var after = during[alias].Where(name => !restored.Contains(name) || !Loses(name));
+                var expected = today.GetValueOrDefault(alias) ?? Holders(alias, withAliases);
+                Assert.True(expected.SequenceEqual(after), $"seed {seed}: {alias} is on {string.Join(' ', after)}");
+
+                bool Loses(string name) => rule.Joined(name, during).Contains(alias);
+            }
+
+            string[] Holders(string alias, List<string> joining) =>
+                [.. today.GetValueOrDefault(alias, []), .. saved.GetValueOrDefault(alias, []).Intersect(joining)];
+        }
+    }
+
+    [Theory]
+    [InlineData("shop-v1", "shop", "shop-v2", true)]
+    [InlineData("shop_v1", "live", "shop_v12", true)]
+    [InlineData("shop-blue", "live", "shop-green", true)]
+    [InlineData("shop", "live", "shop-reindexed", true)]
+    [InlineData("shop-v1", "shop", "products", true)]
+    [InlineData("logs-2027.01.31-000001", "logs-write", "logs-2027.02.28-000002", true)]
+    [InlineData("s3-logs-000001", "s3-logs", "s3-logs-000002", true)]
+    [InlineData(".internal.alerts-default-000001", ".alerts-default", ".internal.alerts-default-000002", true)]
+    [InlineData("tenant-1", "t2", "tenant-2", false)]
+    [InlineData("shop-books", "shop-orders", "shop-orders-v2", false)]
+    public void Alias_OnAnotherGeneration_HasMovedOn(string index, string alias, string holder, bool hasMoved)
+    {
+        var rule = new AliasRule(new Dictionary<string, string[]> { [alias] = [holder] }, new HashSet<string> { index });
+        Assert.Equal(hasMoved, rule.MovedFrom(index) is not []);
+    }
+
+    [Theory]
+    [InlineData(false, 1, "logs-1", "Nothing")]
+    [InlineData(false, 40, "logs-1", "RollsOver")]
+    [InlineData(false, 1, "logs-2", "Stalls")]
+    [InlineData(false, 40, "logs-1 logs-2", "IsDeleted")]
+    [InlineData(true, 29, "logs-2", "Nothing")]
+    [InlineData(true, 30, "logs-2", "IsDeleted")]
+    public void Policy_OfARestoredIndex_IsReadByItsAgeAndItsPlace(bool rolled, int days, string series, string fate)
+    {
+        var settings = new Dictionary<string, string> { ["index.lifecycle.indexing_complete"] = rolled ? "true" : "false" };
+        var index = new IndexSettings("logs-1", settings);
+
+        var found = LifecycleRule.FateOf(index, JsonNode.Parse(Phases), TimeSpan.FromDays(days), series.Split(' '));
+
+        Assert.Equal(fate, $"{found}");
+    }
+
+    [Fact]
+    public void Time_OfAnyText_IsReadOrIgnored() => Gen.String[Gen.Char["09dhms-. "], 0, 30].Sample(
+        text => !(LifecycleRule.SpanOf(text) < TimeSpan.Zero) && LifecycleRule.SpanOf($"9{text.Length}d") is not null,
+        seed: "0000000000a1", iter: 500, threads: 1);
+
+    [Fact]
+    public void Drill_AmongIndicesAndStreams_TakesOneOfEachThatProvesMost()
+    {
+        DrillSubject[] subjects =
+        [
+            new("written", "logs", IsAppendedTo: true, 900), new("rolled", "logs", IsAppendedTo: false, 20),
+            new("huge", null, IsAppendedTo: false, 9_000_000), new("large", null, IsAppendedTo: false, 300_000),
+            new("empty", null, IsAppendedTo: false, 0),
+        ];
+        Assert.Equal(["large", "rolled"], DrillChoice.Best(subjects).Select(subject => subject.Index));
+    }
+
+    private static Dictionary<string, string[]> Draw(Random random, IEnumerable<string> indices) => Aliases
+        .Select(alias => KeyValuePair.Create(alias, indices.Where(_ => random.Next(4) == 0).ToArray()))
+        .Where(alias => alias.Value.Length > 0)
+        .ToDictionary();
+}

@@ -1,0 +1,199 @@
+using System.Globalization;
+using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Snapshots;
+
+namespace Quorum.Tests.Snapshots;
+
+/// <summary>Plays seeded histories of a cluster, and holds each choice against what really happened.</summary>
+public sealed class SnapshotChoiceTests
+{
+    private const int Seeds = 400;
+    private const string Stream = "logs", Backing = ".ds-logs-2027.01.31-000001";
+
+    private static readonly ElasticsearchVersion Version = new(8, 19, 0);
+    private static readonly string[] Names = ["books", "orders", "films", Stream];
+
+    private enum Kind
+    {
+        Nightly, Manual, RedNightly, TeamsWhole, TeamsPart, TeamsPartWithState, Empty, Drill, Undo, Failed,
+    }
+
+    [Fact]
+    public void WholeCluster_AfterAnyHistory_ComesFromASnapshotThatLacksNothingOfTheLastOwnOne() => Check(history =>
+    {
+        var own = history.Taken.FindLast(each => each.IsOwnWhole && each.Holds.Count > 0);
+        if (own is null) return;
+
+        var chosen = history.Find(SnapshotChoice.For(history.All, RestoreRequest.Read(), Version).Parts.Single());
+        Assert.True(chosen.Kind is Kind.Nightly or Kind.Manual or Kind.TeamsWhole or Kind.TeamsPartWithState);
+        Assert.True(chosen.Content.Started >= own.Content.Started);
+        Assert.Superset(own.Holds, chosen.Holds);
+    });
+
+    [Fact]
+    public void NamedIndices_AfterAnyHistory_EachComeFromTheNewestSnapshotThatHoldsThem() => Check(history =>
+    {
+        var expected = Names.ToDictionary(name => name, history.NewestWith);
+        if (expected.Values.All(each => each is null)) return;
+
+        var choice = SnapshotChoice.For(history.All, RestoreRequest.Read(indices: string.Join('+', Names)), Version);
+        foreach (var name in Names)
+        {
+            var part = choice.Parts.SingleOrDefault(each => each.Request.Indices.Contains(name));
+            Assert.Equal(expected[name], part?.Snapshot.Snapshot);
+            Assert.Equal(expected[name], SnapshotChoice.Best(history.All, name, Version)?.Snapshot);
+            Assert.Equal(part is null, choice.Unsaved.Contains(name));
+        }
+
+        Assert.All(choice.Parts, part => Assert.Empty(RestoreSelection.Absent(part.Snapshot, part.Request)));
+    });
+
+    [Fact]
+    public void Pattern_AfterAnyHistory_MeansAtLeastTheLastWholeSnapshot() => Check(history =>
+    {
+        var own = history.Taken.FindLast(each => each.IsOwnWhole && each.Holds.Count > 0);
+        if (own is null) return;
+
+        var choice = SnapshotChoice.For(history.All, RestoreRequest.Read(indices: "*"), Version);
+        Assert.Superset(own.Holds, choice.Parts.SelectMany(part => part.Request.Indices).ToHashSet());
+    });
+
+    [Fact]
+    public void Age_AfterAnyHistory_IsThatOfASnapshotWithEverything() => Check(history =>
+    {
+        var newest = WholeSnapshots.Newest(history.Taken.Select(each => each.Info), history.Live.Select(IndexOf));
+
+        var expected = history.Taken.FindLast(each => each.IsOwnWhole || HasAllOfToday(each));
+        Assert.Equal(expected?.Content.Snapshot, newest?.Snapshot);
+
+        bool HasAllOfToday(Taken each) =>
+            each.Kind is Kind.TeamsWhole or Kind.TeamsPartWithState
+            && each.Holds.Count > 0
+            && each.Holds.IsSupersetOf(history.Live);
+    });
+
+    [Fact]
+    public void WholeCluster_WithOnlyPartsAndAnEmptyFirstSnapshot_IsRefusedWithTheWayToTheData()
+    {
+        SnapshotContent[] all = [Take(Kind.Manual, 1, []).Content, Take(Kind.TeamsPart, 2, ["orders"]).Content];
+
+        var refused = Assert.Throws<StageException>(() => SnapshotChoice.For(all, RestoreRequest.Read(), Version));
+
+        Assert.Contains("Snapshots of a part hold orders", refused.Message);
+        Assert.Contains("--restore-indices", refused.WayOut);
+    }
+
+    [Fact]
+    public void WholeCluster_FromAPartThatIsNamed_SaysSo()
+    {
+        var part = Take(Kind.TeamsPart, 2, ["orders"]).Content;
+        var choice = SnapshotChoice.For([part], RestoreRequest.Read(part.Snapshot), Version);
+        Assert.Contains("may hold only a part of the cluster", Assert.Single(choice.Lines));
+    }
+
+    [Fact]
+    public void Features_BesideAnIndexOfANewerPart_ComeFirstAndFromTheirOwnSnapshot()
+    {
+        SnapshotContent[] all = [Take(Kind.Nightly, 1, ["orders"]).Content, Take(Kind.TeamsPart, 2, ["orders"]).Content];
+
+        var parts = SnapshotChoice.For(all, RestoreRequest.Read(indices: "orders", features: "global-state"), Version).Parts;
+
+        Assert.Equal(all, parts.Select(part => part.Snapshot));
+        Assert.Equal(["global-state", "orders"], parts.SelectMany(part => part.Request.Features.Concat(part.Request.Indices)));
+    }
+
+    private static void Check(Action<History> law)
+    {
+        for (var seed = 0; seed < Seeds; seed++)
+        {
+            var history = Play(new Random(seed));
+            var broken = Record.Exception(() => law(history));
+            var story = history.Taken.Select(each => $"{each.Kind} [{string.Join(' ', each.Holds)}]");
+            Assert.True(broken is null, $"seed {seed}: {string.Join(", ", story)}\n{broken}");
+        }
+    }
+
+    private static History Play(Random random)
+    {
+        var history = new History([], ["orders"]);
+        for (var hour = 1; hour <= 8; hour++)
+        {
+            var name = Names[random.Next(Names.Length)];
+            if (!history.Live.Add(name) && random.Next(3) == 0) history.Live.Remove(name);
+
+            var kind = random.GetItems(Enum.GetValues<Kind>(), 1)[0];
+            history.Taken.Add(Take(kind, hour * 5, [.. history.Live.Order(StringComparer.Ordinal)]));
+        }
+
+        return history;
+    }
+
+    private static Taken Take(Kind kind, int hour, string[] live)
+    {
+        var stamp = string.Create(CultureInfo.InvariantCulture, $"20270131-{hour:000000}-000");
+        string[] holds = kind switch
+        {
+            Kind.TeamsPart or Kind.TeamsPartWithState or Kind.Drill => [.. live.Intersect(["orders"])],
+            Kind.RedNightly => [.. live.Skip(1)],
+            Kind.Empty => [],
+            _ => live,
+        };
+        var policy = kind switch
+        {
+            Kind.Nightly or Kind.RedNightly or Kind.Failed => "quorum-nightly",
+            Kind.TeamsWhole or Kind.TeamsPart or Kind.TeamsPartWithState => $"{kind}",
+            _ => null,
+        };
+        var name = kind switch
+        {
+            Kind.Manual => "quorum-manual",
+            Kind.Drill => "quorum-drill",
+            Kind.Undo => "quorum-before-restore",
+            _ => policy ?? "by-hand",
+        };
+        var state = kind switch { Kind.RedNightly => "PARTIAL", Kind.Failed => "FAILED", _ => "SUCCESS" };
+        var listed = kind == Kind.RedNightly ? live : holds;
+        var content = new SnapshotContent($"{name}-{stamp}", state, [.. listed.Select(IndexOf)], "8.19.0")
+        {
+            StartTimeInMillis = hour * 3_600_000L,
+            IncludeGlobalState = kind is not (Kind.TeamsPart or Kind.Drill),
+            DataStreams = [.. listed.Intersect([Stream])],
+            Failures = [.. listed.Except(holds).Select(lost => new SnapshotFailure(IndexOf(lost)))],
+            Metadata = policy is null ? null : new() { ["policy"] = policy },
+        };
+        return new(kind, content, kind == Kind.Failed ? [] : [.. holds]);
+    }
+
+    private static string IndexOf(string name) => name == Stream ? Backing : name;
+
+    /// <param name="Holds">The names that it has with all their shards.</param>
+    private sealed record Taken(Kind Kind, SnapshotContent Content, HashSet<string> Holds)
+    {
+        public bool IsOwnWhole => Kind is Kind.Nightly or Kind.Manual;
+
+        public SnapshotInfo Info => new("quorum", Content.Snapshot, Content.State, Content.Started)
+        {
+            Indices = Content.Indices,
+            LacksGlobalState = !Content.IncludeGlobalState,
+            Policy = Content.Metadata?["policy"]?.ToString(),
+        };
+    }
+
+    private sealed record History(List<Taken> Taken, HashSet<string> Live)
+    {
+        public List<SnapshotContent> All => [.. Taken.Select(each => each.Content)];
+
+        public Taken Find(RestorePart part) => Taken.Single(each => each.Content.Snapshot == part.Snapshot.Snapshot);
+
+        /// <summary>Quorum's working snapshots serve only where no other has the name.</summary>
+        public string? NewestWith(string name)
+        {
+            var holders = Taken.FindAll(each => each.Holds.Contains(name));
+            var regular = holders.FindLast(each => each.Kind is not (Kind.Drill or Kind.Undo));
+            return (regular ?? holders.LastOrDefault())?.Content.Snapshot;
+        }
+    }
+}
