@@ -144,7 +144,9 @@ public sealed class SnapshotChoiceTests
         var policy = kind switch
         {
             Kind.Nightly or Kind.RedNightly or Kind.Failed => "quorum-nightly",
-            Kind.TeamsWhole or Kind.TeamsPart or Kind.TeamsPartWithState => $"{kind}",
+            Kind.TeamsWhole => "weekly",
+            Kind.TeamsPart => "orders-hourly",
+            Kind.TeamsPartWithState => "orders-daily",
             _ => null,
         };
         var name = kind switch

@@ -67,13 +67,12 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
     {
         if (!pattern.Contains('*', StringComparison.Ordinal)) return [pattern];
 
-        var whole = candidates.FindIndex(snapshot => WholeSnapshots.IsWhole(snapshot, all));
-        var names = candidates
-            .Take(whole < 0 ? candidates.Count : whole + 1)
+        var whole = candidates.Find(snapshot => WholeSnapshots.IsWhole(snapshot, all));
+        var newerParts = candidates
+            .TakeWhile(snapshot => !ReferenceEquals(snapshot, whole))
             .Where(snapshot => !WholeSnapshots.IsScratch(snapshot.Snapshot))
-            .GroupBy(snapshot => (WholeSnapshots.PolicyOf(snapshot) ?? snapshot.Snapshot, snapshot.State))
-            .SelectMany(ofOnePolicy => Matching(ofOnePolicy.First()))
-            .ToList();
+            .DistinctBy(snapshot => WholeSnapshots.PolicyOf(snapshot) ?? snapshot.Snapshot);
+        var names = newerParts.Append(whole).OfType<SnapshotContent>().SelectMany(Matching).ToList();
         if (names.Count > 0) return names;
 
         return candidates.Select(Matching).FirstOrDefault(matching => matching.Count > 0) ?? [pattern];
