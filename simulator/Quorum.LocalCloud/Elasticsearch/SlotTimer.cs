@@ -67,7 +67,7 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         OfCluster("MasterChanges", state.Elections - _elections.GetValueOrDefault(state.Uuid));
         _elections[state.Uuid] = state.Elections;
         var snapshots = state.Repositories.Values.SelectMany(repository => repository.Snapshots);
-        if (snapshots.Max(snapshot => snapshot.EndedAt) is { } last)
+        if (snapshots.Where(IsAskedFor).Max(snapshot => snapshot.EndedAt) is { } last)
             OfCluster("SnapshotAgeHours", Math.Floor((world.Queue.Now - last).TotalHours));
         if (!isCurrent) return;
         OfCluster("WriteBlocks", state.Indices.Count(index => index.ReadOnlyAllowDelete));
@@ -76,6 +76,15 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         void OfCluster(string metric, double value) => Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster)]), value);
         void OfSlot(string metric, double value) =>
             Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster), ("Slot", instance.Slot)]), value);
+    }
+
+    /// <summary>The slot's script asks only for the snapshots that Quorum takes of the whole cluster.</summary>
+    private static bool IsAskedFor(Snapshot snapshot)
+    {
+        string[] scratch = ["quorum-drill-", "quorum-refill-", "quorum-before-restore-"];
+        return snapshot.Policy is null or "quorum-nightly" && Begins("quorum-") && !scratch.Any(Begins);
+
+        bool Begins(string start) => snapshot.Name.StartsWith(start, StringComparison.Ordinal);
     }
 
     /// <summary>What ECS tells of a service on Fargate, while it has a task.</summary>

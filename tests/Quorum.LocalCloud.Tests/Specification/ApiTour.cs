@@ -119,6 +119,10 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await cluster.SucceedAsync("GET", $"/{index},books/_ilm/explain");
         await cluster.SucceedAsync("POST", "/events/_rollover");
         await cluster.SucceedAsync("GET", "/_data_stream");
+        await Call(() => Client.DataStreamsAsync(default));
+        await cluster.SucceedAsync("POST", "/_aliases", """{"actions":[{"add":{"index":"books","alias":"library"}}]}""");
+        await Call(() => Client.AliasesAsync(default));
+        await Call(() => Client.RemoveAliasesAsync("books", ["library"], default));
         await cluster.SucceedAsync("DELETE", "/_data_stream/events");
         foreach (var (path, _) in definitions.Reverse()) await Call(() => Client.DefineAsync(path, null, default));
     }

@@ -26,7 +26,7 @@ internal static class SnapshotDays
                 "logs-000001 came back without the lifecycle policy rolling, because it is no longer the write index",
                 "films came back without the lifecycle policy brief, which would delete it at once",
             ],
-            Documents = [("shop", 2), ("logs", 1), ("offers", 1), ("cheap", 0), ("cinema", 1), ("shop-v1", 1), ("drafts", 1)],
+            Documents = [("shop", 2), ("logs", 1), ("offers", 1), ("cinema", 1), ("shop-v1", 1), ("drafts", 1)],
             Afterwards = RequireTodaysAliasesAsync,
         },
         new("hourly-policy", "all indices are deleted, and the newest snapshots hold one of three, or none", async lab =>
@@ -128,6 +128,9 @@ internal static class SnapshotDays
             var found = await lab.GetAsync($"/{alias}/_doc/after");
             Require($"{found["_index"]}" == index, $"a write to {alias} went to {found["_index"]}");
         }
+
+        var ofProducts = (await lab.GetAsync("/products/_alias"))["products"]!["aliases"]!.AsObject();
+        Require(ofProducts.Count == 1 && ofProducts["cheap"]?["filter"] is not null, $"products has {ofProducts}");
 
         var settings = await (await lab.ClientAsync()).IndexSettingsAsync(lab.Cancellation);
         var managed = settings.Where(index => index["index.lifecycle.name"] is "rolling" or "brief").ToList();

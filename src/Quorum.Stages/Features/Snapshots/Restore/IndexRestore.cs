@@ -22,6 +22,7 @@ internal sealed class IndexRestore(
 
         var restored = plan.Indices.Select(index => settings.GetValueOrDefault(index.As)).OfType<IndexSettings>();
         await new RestoredLifecycles(client, watch.Clock, warn).SettleAsync(restored, cancellation);
+        WarnOfLoneBackingIndices(plan);
 
         try
         {
@@ -75,6 +76,18 @@ internal sealed class IndexRestore(
 
         var filters = RestoreSelection.Listed(dead);
         warn($"{RestoreSelection.Listed(names)} came back without {filters}, which no node matches");
+    }
+
+    private void WarnOfLoneBackingIndices(RestorePlan plan)
+    {
+        foreach (var index in plan.Indices.Where(index => index.Stream is null && index.As == index.Name))
+        {
+            var stream = RestoreSelection.StreamOf(index.Name);
+            if (stream is null) continue;
+
+            warn($"{index.Name} came back outside the data stream {stream}, so searches of the stream miss it; "
+                + "POST /_data_stream/_modify with add_backing_index puts it in");
+        }
     }
 
     private RestoredAliases AliasesOf(RestorePlan plan) => new(client, repository, plan, warn);
