@@ -96,6 +96,9 @@ public sealed partial class Rest
         var (ended, kept) = (snapshot.EndedAt, files.ReadState(call.Node, repository, snapshot));
         var failures = kept.Lacking.SelectMany(each => each.Value, (each, shard) => new { index = each.Key, shard_id = shard }).ToList();
         var failed = failures.Count;
+
+        // The model's clock begins anew with each process, so only its differences hold for an older snapshot.
+        var duration = (long)((ended ?? snapshot.StartedAt) - snapshot.StartedAt).TotalMilliseconds;
         return new
         {
             snapshot = snapshot.Name,
@@ -111,8 +114,8 @@ public sealed partial class Rest
             state = ended is null ? "IN_PROGRESS" : failed > 0 ? "PARTIAL" : "SUCCESS",
             start_time = Iso(DateTimeOffset.FromUnixTimeMilliseconds(kept.StartedMillis) - world.Epoch),
             start_time_in_millis = kept.StartedMillis,
-            end_time_in_millis = ended is { } end ? Math.Max(Millis(end), kept.StartedMillis) : 0,
-            duration_in_millis = (long)((ended ?? snapshot.StartedAt) - snapshot.StartedAt).TotalMilliseconds,
+            end_time_in_millis = ended is null ? 0 : kept.StartedMillis + duration,
+            duration_in_millis = duration,
             failures,
             shards = new { total = snapshot.Shards, failed, successful = ended is null ? 0 : snapshot.Shards - failed },
             metadata = MetadataOf(snapshot, kept),

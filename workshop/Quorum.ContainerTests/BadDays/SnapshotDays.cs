@@ -41,7 +41,7 @@ internal static class SnapshotDays
         {
             OnRealNodes = true,
             Begins = "RestoreData",
-            Prints = ["books came back from quorum-manual-", "have a later state of orders"],
+            Prints = [@"(?s)Snapshot +Changed .*?quorum/(quorum-manual-[\d-]+).*books came back from \1", "have a later state of orders"],
             Documents = [(DayLab.Books, DayLab.BookCount), ("notes", Few), ("orders", Few)],
         },
         new("younger-index", "of four deleted indices, one is only in a team's snapshot, and one in none", async lab =>
@@ -152,9 +152,8 @@ internal static class SnapshotDays
     {
         const string hidden = """ "index.hidden":true """;
         const string alias = """{".alerts-default":{"is_write_index":true,"is_hidden":true}}""";
-        await CreateAsync(lab, $"{Alerts}-000001", alias, hidden);
-        await lab.SendAsync("POST", "/.alerts-default/_rollover", $$$"""{"settings":{ {{{hidden}}} }}""");
-        await lab.SendAsync("PUT", "/.alerts-default/_doc/2", "{}");
+        await CreateAsync(lab, $"{Alerts}-000001", """{".alerts-default":{"is_hidden":true}}""", hidden);
+        await CreateAsync(lab, $"{Alerts}-000002", alias, hidden);
         await lab.MustAsync("Snapshot");
 
         await lab.SendAsync("DELETE", $"/books,{Alerts}-000001,{Alerts}-000002");
