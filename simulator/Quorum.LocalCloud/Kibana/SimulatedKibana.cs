@@ -65,7 +65,9 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
     private async Task<int> RunAsync(TaskLaunch launch, ITaskEvents events, CancellationToken stop)
     {
         world.Do(() => events.Running(launch.TaskArn));
-        if (Array.Find(Keys, key => launch.Secrets.GetValueOrDefault(key, "").Length < MinKeyLength) is { } weak)
+        var teamsKeys = launch.Secrets.Keys.Where(name => name.EndsWith(".encryptionKey", StringComparison.Ordinal));
+        string[] keys = [.. Keys, .. teamsKeys];
+        if (Array.Find(keys, key => launch.Secrets.GetValueOrDefault(key, "").Length < MinKeyLength) is { } weak)
         {
             Log(launch, $"FATAL {weak} must have at least {MinKeyLength} characters");
             return ExitBadConfiguration;

@@ -33,9 +33,17 @@ internal static class BadInput
     /// <summary>
     /// Warns on the error output, because programs read the output of <c>Status --json</c> and <c>Curl</c>.
     /// </summary>
-    public static void Warn(QuorumSettings settings)
+    public static void Warn(QuorumSettings settings, BuildInput input)
     {
         foreach (var warning in GivenSettings.Warnings(settings)) Console.Error.WriteLine($"Warning: {warning}");
+
+        var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Error, Redaction.Shared);
+        foreach (var unused in GivenSettings.WithoutEffect(settings, input))
+        {
+            var file = unused.Place is { IsFile: true } ? unused.Place : null;
+            if (!github.IsActive) Console.Error.WriteLine($"Warning: {unused}");
+            else github.Annotate(AnnotationLevel.Warning, $"{unused}", "No effect", file?.Name, file?.Line);
+        }
     }
 
     /// <summary>Checks the values that are right or wrong depending on which targets run.</summary>

@@ -141,7 +141,8 @@ internal static class NodeRules
             if (!(node.DiskUsed >= node.LowWatermark)) continue;
             return new(
                 $"the disk of {node.Name} is {node.DiskUsed * 100:0.#} % full, the low watermark is {node.LowWatermark * 100:0.#} %",
-                $"delete or move data, or grow the volumes (VolumeSize); {OrSkip("disk-low-watermark")}");
+                $"delete or move data, or grow the volumes ({Advice.Status} names the setting); "
+                    + OrSkip("disk-low-watermark"));
         }
         return null;
     }

@@ -5,6 +5,7 @@ using Quorum.Features.Roll;
 using Quorum.Features.Room;
 using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Foundation;
+using Quorum.Input.Settings;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Rollout;
@@ -169,12 +170,17 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         var expected = new SmokeExpectation(
             cluster.Infra.ClusterName,
             context.Settings.ElasticsearchVersion,
-            [.. cluster.Infra.Slots.Select(slot => new ExpectedSlot(slot.Name, slot.Zone, slot.MasterEligible))],
+            [.. cluster.Infra.Slots.Select(Expected)],
             Tls: login is not null,
             digest,
             await tasks,
             formedAt);
         return (cluster.Connect(login, await nodes), expected);
+
+        ExpectedSlot Expected(SlotOutputs slot) => new(slot.Name, slot.Zone, slot.MasterEligible)
+        {
+            VolumeSetting = GroupDefault.VolumeSettingOf(context.Settings.Infra, slot.Group),
+        };
     }
 
     /// <summary>Adds the record of what is under way. One that cannot be read is listed among the errors.</summary>

@@ -1,5 +1,5 @@
 using Quorum.Foundation;
-using Quorum.Infra.Config;
+using Quorum.Input.Settings;
 using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
 
@@ -19,7 +19,7 @@ public static class GivenSettings
                 input.Root,
                 input.Profile,
                 name => TextOf(input, name),
-                settings => [.. UnknownNames(settings), .. WithoutEffect(settings, input)]);
+                settings => [.. UnknownNames(settings), .. GroupDefault.Refusals(settings.Infra, input)]);
 
             var profiles = input.Items(BuildShape.Profile);
             return profiles.Count > 1 ? read with { EarlierProfiles = [.. profiles.SkipLast(1)] } : read;
@@ -40,6 +40,10 @@ public static class GivenSettings
         if (AmiLock.WhyUnused(settings) is { } pin) yield return pin;
         if (KnownVersionsFile.WhyUnused(settings.Root) is { } list) yield return list;
     }
+
+    /// <summary>Returns the values that change no slot, because every node group has its own.</summary>
+    internal static IEnumerable<InputProblem> WithoutEffect(QuorumSettings settings, BuildInput input) =>
+        GroupDefault.Warnings(settings.Infra, input);
 
     /// <summary>
     /// Returns the reader's problems and those of the values that it could read, so that people get them all at once.
@@ -72,33 +76,6 @@ public static class GivenSettings
         var allowed = input.Text("Allow");
         var allowPair = string.IsNullOrEmpty(allowed) ? null : $"allow={allowed}";
         return InfraOptions.Merge([.. generalFirst, allowPair]);
-    }
-
-    /// <summary>
-    /// Refuses a default for the node groups that no group takes. Whoever types it on the command line expects a
-    /// change.
-    /// </summary>
-    private static IEnumerable<InputProblem> WithoutEffect(QuorumSettings settings, BuildInput input)
-    {
-        (string Parameter, string Key, Func<NodeGroup, bool> Takes)[] defaults =
-        [
-            ("SlotsPerZone", nameof(NodeGroup.PerZone), TakesSlotsPerZone),
-            ("SlotInstanceType", nameof(NodeGroup.InstanceType), TakesInstanceType),
-            ("VolumeSize", nameof(NodeGroup.VolumeSize), TakesVolumeSize),
-        ];
-        var groups = settings.Infra.Groups;
-        return from each in defaults
-               from given in input.Of(each.Parameter)
-               where given.Place == InputPlace.CommandLine && groups.Count > 0 && !groups.Any(each.Takes)
-               let right = $"has no effect on any group; change {each.Key} in NodeGroups instead"
-               select new InputProblem(each.Parameter, given.Text, right);
-
-        static bool TakesSlotsPerZone(NodeGroup group) =>
-            group is { PerZone: null, Count: null, Name: not NodeGroup.Master };
-
-        static bool TakesInstanceType(NodeGroup group) => group.InstanceType is null;
-
-        static bool TakesVolumeSize(NodeGroup group) => group is { VolumeSize: null, Name: not NodeGroup.Master };
     }
 
     private static IEnumerable<InputProblem> UnknownNames(QuorumSettings settings)

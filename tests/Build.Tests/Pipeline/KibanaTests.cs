@@ -53,6 +53,7 @@ public sealed class KibanaTests : IAsyncDisposable
         Assert.All((await _deployment.DeployAsync()).Outcomes.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
         Assert.False((await _deployment.PlanAsync()).Changes);
 
+        await ChangeSecretsAsync();
         await _deployment.UntilAlarmAsync("kibana", "OK");
         await _deployment.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
         await _deployment.OnClusterAsync(async (_, cluster) =>
@@ -138,6 +139,33 @@ public sealed class KibanaTests : IAsyncDisposable
         var pushed = (await new PushToEcrCommand().RunOnAsync(workflow, built)).Value;
         var rolled = await new RollServiceCommand().RunOnAsync(workflow, new(workflow, infra), pushed);
         Assert.EndsWith("Kibana: 8.17.2 started", rolled.Outcome.Summary);
+    }
+
+    /// <summary>A team's key that is new, the same one changed, and a key that is copied over Quorum's.</summary>
+    private async Task ChangeSecretsAsync()
+    {
+        const string teams = "keystore/xpack.encryptedSavedObjects.encryptionKey";
+        using var aws = new AwsClients(_deployment.Settings);
+        var store = new SecretStore(aws.Ssm, new());
+        foreach (var name in (string[])[teams, teams, "reporting-key"])
+        {
+            var before = await _deployment.TasksAsync();
+            await store.WriteSecretAsync($"{Folder}/{name}", $"{Guid.NewGuid()}", overwrite: true, default);
+            Assert.Contains("the changed secrets", (await _deployment.PlanAsync()).Kibana);
+
+            await _deployment.DeployAsync();
+
+            Assert.StartsWith(Service, Assert.Single((await _deployment.TasksAsync()).Except(before)));
+        }
+
+        var running = Of(await TasksAsync())[^1].TaskDefinitionArn;
+        var revision = await new EcsClusterReader(aws.Ecs, "quorum-test").DefinitionAsync(running, default);
+        Assert.Contains(revision!.ContainerDefinitions[0].Secrets, secret => secret.ValueFrom.EndsWith(teams));
+
+        var unusable = $"{Folder}/keystore/elasticsearch.password";
+        await store.WriteSecretAsync(unusable, "not-for-a-team", overwrite: true, default);
+        Assert.Contains(unusable, (await Assert.ThrowsAsync<StageException>(() => _deployment.PlanAsync())).Message);
+        await store.DeleteAsync(unusable, default);
     }
 
     private async Task UpgradeAsync()

@@ -62,6 +62,7 @@ public sealed class KibanaFolderTests : IDisposable
     [InlineData("a: &word hunter2\nb.password: *word", "b.password")]
     [InlineData("a: &ours { port: 80 }\nserver: { <<: *ours }", "server.port")]
     [InlineData("a: &a [*a]", "line 1")]
+    [InlineData("xpack.security: { encryptionKey: }", "would be replaced by the key that Quorum keeps")]
     public void Yaml_ThatOnlyKibanaReads_IsLookedInto(string text, string says) =>
         Assert.Contains(says, Told(With(Yml, text).Read));
 

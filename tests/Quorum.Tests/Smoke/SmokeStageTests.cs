@@ -36,8 +36,20 @@ public sealed class SmokeStageTests
         var folder = new Dictionary<string, string> { ["quorum_volume"] = "folder" };
         var laptop = Healthy.Seen with { Nodes = Healthy.Nodes(node => node with { Attributes = folder }) };
 
-        Assert.Contains("VolumeSize", check.RemedyFor(Healthy.Seen));
-        Assert.Contains("free some space on this machine", check.RemedyFor(laptop));
+        Assert.Contains("VolumeSize", check.RemedyFor(Healthy.Seen, Healthy.Expected));
+        Assert.Contains("free some space on this machine", check.RemedyFor(laptop, Healthy.Expected));
+    }
+
+    [Fact]
+    public void Remedy_ForAFullDiskOfAGroup_NamesOnlyThatGroupsSetting()
+    {
+        var check = SmokeChecks.All.Single(each => each.Name == "disk-below-low-watermark");
+        var stats = Healthy.Stats(40, node => node.Name == "es-c1" ? node with { DiskAvailableBytes = 0 } : node);
+        var slots = Healthy.Expected.Slots.Select(slot => slot with { VolumeSetting = $"size of {slot.Name}" });
+
+        var remedy = check.RemedyFor(Healthy.Seen with { Stats = stats }, Healthy.Expected with { Slots = [.. slots] });
+
+        Assert.Contains("raise size of es-c1, then", remedy);
     }
 
     [Fact]

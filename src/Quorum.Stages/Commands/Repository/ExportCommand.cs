@@ -32,8 +32,14 @@ internal sealed record ExportCommand : Command
         }
 
         var warnings = leftOut.Select(text => KeyValuePair.Create(StageOutcome.Warning, text));
-        return Outcome(files.Count, write).With([.. warnings]);
+        return Outcome(files.Count, write).With([.. warnings, .. NotOfPeople(content, declared)]);
     }
+
+    /// <summary>Names what is left out although nothing marks it as built in.</summary>
+    private static IEnumerable<KeyValuePair<string, string>> NotOfPeople(ClusterContent content, List<Id> declared) =>
+        from stored in content.Stored.Values
+        where !stored.IsBuiltIn && ElasticsOwn.Includes(stored) && !declared.Contains(stored.Id)
+        select KeyValuePair.Create($"{stored.Id}", "left out, because Elasticsearch or Kibana made it");
 
     private StageOutcome Outcome(int files, bool write)
     {

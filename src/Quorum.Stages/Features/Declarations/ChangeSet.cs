@@ -50,7 +50,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             .ToList();
         var removals = Removals(content, declaredIds, after, profiles);
         var byHand = content.Stored.Values
-            .Where(stored => !stored.IsBuiltIn && !stored.IsDisabled)
+            .Where(stored => !stored.IsBuiltIn && !stored.IsDisabled && !ElasticsOwn.Includes(stored))
             .Select(stored => stored.Id)
             .Except(declaredIds)
             .Except(content.Receipts.Keys);

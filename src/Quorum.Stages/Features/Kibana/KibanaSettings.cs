@@ -73,6 +73,13 @@ internal sealed partial class KibanaSettings(int major, IReadOnlyList<Setting> v
     {
         if (SecretSettings.Report(ImageKind.Kibana, file, setting, findings)) return;
 
+        if (setting.Name.EndsWith(".encryptionKey", StringComparison.Ordinal))
+        {
+            var problem = $"{setting.Name} would be replaced by the key that Quorum keeps in SSM";
+            findings.Refuse(file, setting.Line, problem, ImageKind.Kibana.StoreSecret(setting.Name));
+            return;
+        }
+
         foreach (var value in setting.Values)
         {
             SettingsReview.CheckPasted(file, setting, value, findings);

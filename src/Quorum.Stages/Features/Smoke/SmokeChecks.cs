@@ -13,9 +13,10 @@ public sealed record SmokeCheck(string Name, string Remedy, Func<SmokeObservatio
     public Func<SmokeObservation, bool> Settles { get; init; } = _ => true;
 
     /// <summary>A remedy that fits this observation better than <see cref="Remedy"/>; null when there is none.</summary>
-    internal Func<SmokeObservation, string?> BetterRemedy { get; init; } = _ => null;
+    internal Func<SmokeObservation, SmokeExpectation, string?> BetterRemedy { get; init; } = (_, _) => null;
 
-    internal string RemedyFor(SmokeObservation seen) => BetterRemedy(seen) ?? Remedy;
+    internal string RemedyFor(SmokeObservation seen, SmokeExpectation expected) =>
+        BetterRemedy(seen, expected) ?? Remedy;
 }
 
 /// <summary>All read-only checks in the order of the report.</summary>

@@ -14,4 +14,8 @@ public sealed record SmokeExpectation(
     DateTimeOffset? BootstrappedAt);
 
 /// <param name="Zone">Availability zone, e.g. <c>us-east-1a</c>; the same text as the node attribute <c>zone</c>.</param>
-public sealed record ExpectedSlot(string Name, string Zone, bool MasterEligible);
+public sealed record ExpectedSlot(string Name, string Zone, bool MasterEligible)
+{
+    /// <summary>What a person must raise to enlarge the slot's volume.</summary>
+    internal string VolumeSetting { get; init; } = "VolumeSize";
+}

@@ -109,7 +109,7 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
         }
         List<CheckResult> results =
         [
-            .. findings.Select(found => Result(found.Key.Name, found.Key.RemedyFor(seen), found.Value)),
+            .. findings.Select(found => Result(found.Key.Name, found.Key.RemedyFor(seen, expected), found.Value)),
             Result(SmokeChecks.WriteProbe, WriteProbe.Remedy, [await ProbeAsync(seen, cancellation)]),
         ];
         foreach (var result in results)

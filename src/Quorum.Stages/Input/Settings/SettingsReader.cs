@@ -33,6 +33,9 @@ public static class SettingsReader
         }
 
         settings = InfraOptions.Apply(settings, value(InfraOptions.Parameter), problems);
+        var notNeeded = GroupDefault.Unused(settings.Infra).Select(unused => unused.Name).ToList();
+        problems.RemoveAll(problem => problem.Value.Length == 0 && notNeeded.Contains(problem.Parameter));
+
         // A value is reported once: an unreadable one not again as out of range. InfraOptions and NodeGroups hold many values.
         foreach (var problem in SettingsValidator.Problems(settings))
             if (problem.Parameter is InfraOptions.Parameter or nameof(settings.NodeGroups)

@@ -35,14 +35,11 @@ internal static class DataChecks
                 + "right task definition",
             (seen, expected) => seen.Nodes.Judge(nodes => seen.Settings.Judge(settings => Awareness(nodes, settings, expected)))),
         new("disk-below-low-watermark",
-            "Above the low watermark a node gets no new copies, so a roll cannot recover onto it: delete or move indices, or enlarge the "
-                + $"volumes (VolumeSize, {Advice.ProvisionInfra})",
+            MakeRoom("VolumeSize"),
             (seen, _) => seen.Stats.Judge(stats => Disk(stats, seen.Nodes.Value ?? [], seen.Settings.Value)))
         {
             Settles = seen => seen.Stats.Error is not null,
-            BetterRemedy = seen => (seen.Nodes.Value ?? []).Any(node => node.IsOnAFolder)
-                ? $"The volumes are folders, and their disk is nearly full: free some space on this machine, then {Advice.Again}"
-                : null,
+            BetterRemedy = DiskRemedy,
         },
     ];
 
@@ -98,6 +95,24 @@ internal static class DataChecks
 
         string[] Values(NodeInfo node, string name) =>
             (settings.Given(name) ?? node.Settings.GetValueOrDefault(name) ?? "").Split(',', StringSplitOptions.TrimEntries);
+    }
+
+    private static string MakeRoom(string settings) =>
+        "Above the low watermark a node gets no new copies, so a roll cannot recover onto it: delete or move indices, "
+            + $"or raise {settings}, then {Advice.ProvisionInfra}";
+
+    private static string? DiskRemedy(SmokeObservation seen, SmokeExpectation expected)
+    {
+        var nodes = seen.Nodes.Value ?? [];
+        if (nodes.Any(node => node.IsOnAFolder))
+            return "The volumes are folders, and their disk is nearly full: free some space on this machine, "
+                + $"then {Advice.Again}";
+
+        var low = DiskWatermark.Low(seen.Settings.Value);
+        var frozen = nodes.Where(node => Roles.Reported(node.Roles).IsFrozenOnly()).Select(node => node.Name);
+        var full = (seen.Stats.Value ?? []).Where(low.IsReachedOn).Select(node => node.Name).Except(frozen).ToList();
+        var settings = expected.Slots.Where(slot => full.Contains(slot.Name)).Select(slot => slot.VolumeSetting);
+        return settings.Any() ? MakeRoom(Words.List(settings.Distinct())) : null;
     }
 
     private static Finding Disk(IReadOnlyList<NodeStats> stats, IReadOnlyList<NodeInfo> nodes, ClusterSettings? settings)

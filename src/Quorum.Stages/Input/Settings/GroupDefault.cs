@@ -1,0 +1,99 @@
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Config;
+using Quorum.Settings;
+
+namespace Quorum.Input.Settings;
+
+/// <summary>
+/// A parameter that shapes only the groups that do not say it themselves. When no group takes it, it changes nothing.
+/// It may then be left out, and whoever gives it is told, wherever it stands.
+/// </summary>
+/// <param name="Name">A parameter, or a key of <see cref="InfraOptions"/>.</param>
+/// <param name="Key">What a group says in its place.</param>
+internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, InfraConfig, bool> IsTakenBy)
+{
+    private const string VolumeSize = nameof(NodeGroup.VolumeSize), InstanceType = nameof(NodeGroup.InstanceType);
+
+    private static readonly GroupDefault[] All =
+    [
+        new("SlotsPerZone", nameof(NodeGroup.PerZone),
+            (group, _) => group is { PerZone: null, Count: null, Name: not NodeGroup.Master }),
+        new("SlotInstanceType", InstanceType, TakesSlotInstanceType),
+        new(VolumeSize, VolumeSize, (group, _) => group is { VolumeSize: null, Name: not NodeGroup.Master }),
+        new("volumeIops", nameof(NodeGroup.VolumeIops), (group, _) => group.VolumeIops is null),
+        new("volumeThroughput", nameof(NodeGroup.VolumeThroughput), (group, _) => group.VolumeThroughput is null),
+        new("masterInstanceType", InstanceType, (group, _) => group is { InstanceType: null, Name: NodeGroup.Master }),
+        new("masterVolumeSize", VolumeSize, (group, _) => group is { VolumeSize: null, Name: NodeGroup.Master }),
+        new("dedicatedMasters", nameof(NodeGroup.Roles), (_, infra) => infra.NodeGroups.Length == 0),
+    ];
+
+    private bool IsOption => char.IsLower(Name[0]);
+
+    public static IEnumerable<GroupDefault> Unused(InfraConfig infra)
+    {
+        // Groups that cannot be read are a problem of their own.
+        var groups = infra.Groups;
+        return groups.Count == 0 ? [] : All.Where(each => !groups.Any(group => each.IsTakenBy(group, infra)));
+    }
+
+    /// <summary>Refuses a parameter without effect on the command line, where people expect a change at once.</summary>
+    public static IEnumerable<InputProblem> Refusals(InfraConfig infra, BuildInput input) =>
+        WithoutEffect(infra, input).Where(IsRefused);
+
+    /// <summary>A file or a variable may serve other profiles too, so a value in one is only warned of.</summary>
+    public static IEnumerable<InputProblem> Warnings(InfraConfig infra, BuildInput input) =>
+        from problem in WithoutEffect(infra, input)
+        where !IsRefused(problem)
+        let drop = HowToDrop(problem, input.Profile)
+        select problem with { Right = $"{problem.Right}. To end this warning, {drop}" };
+
+    /// <summary>Names what a person must raise to enlarge the volumes of a group.</summary>
+    public static string VolumeSettingOf(InfraConfig infra, string group)
+    {
+        var hasOwnSize = infra.Groups.Any(each => each.Name == group && each.VolumeSize is not null);
+        if (hasOwnSize) return $"NodeGroups.{group}.{VolumeSize}";
+
+        return group == NodeGroup.Master ? $"masterVolumeSize in {InfraOptions.Parameter}" : VolumeSize;
+    }
+
+    // The masters have the type of the other slots, unless masterInstanceType gives them another.
+    private static bool TakesSlotInstanceType(NodeGroup group, InfraConfig infra) =>
+        group.InstanceType is null
+        && (group.Name != NodeGroup.Master || infra.MasterInstanceType == infra.InstanceType);
+
+    private static bool IsRefused(InputProblem problem) =>
+        problem.Place == InputPlace.CommandLine && problem.Parameter != InfraOptions.Parameter;
+
+    private static string HowToDrop(InputProblem problem, string profile)
+    {
+        var profilesFile = ParameterFile.For(profile);
+        var isInherited = problem.Place is { IsFile: true } place && place.Name != profilesFile;
+        return isInherited && problem.Parameter != InfraOptions.Parameter
+            ? $"write \"{problem.Parameter}\": null in {profilesFile}"
+            : "delete this value";
+    }
+
+    private static IEnumerable<InputProblem> WithoutEffect(InfraConfig infra, BuildInput input) =>
+        Unused(infra).SelectMany(unused => unused.Given(input, unused.Right(infra)).Take(1));
+
+    private string Right(InfraConfig infra) => infra.NodeGroups.Length > 0
+        ? $"has no effect on any group; change {Key} in NodeGroups instead"
+        : "has no effect without dedicatedMasters=true";
+
+    /// <returns>The strongest source first.</returns>
+    private IEnumerable<InputProblem> Given(BuildInput input, string right)
+    {
+        var parameter = IsOption ? InfraOptions.Parameter : Name;
+        return from given in input.Of(parameter)
+               let value = IsOption ? PairIn(given.Text) : given.Text
+               where value.Length > 0
+               select new InputProblem(parameter, value, right) { Place = given.Place };
+    }
+
+    private string PairIn(string options)
+    {
+        var pairs = InfraOptions.Merge([options]).Split(';');
+        return Array.Find(pairs, pair => pair.StartsWith($"{Name}=", StringComparison.Ordinal)) ?? "";
+    }
+}

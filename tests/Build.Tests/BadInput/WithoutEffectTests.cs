@@ -1,0 +1,159 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Input.Settings;
+using Quorum.Pipeline;
+using Quorum.Settings;
+
+namespace Build.Tests.BadInput;
+
+/// <summary>A value that shapes slots is told, with its place, exactly when changing it changes no slot.</summary>
+public sealed class WithoutEffectTests
+{
+    private const string Short = """{ "InfraOptions": { "dedicatedMasters": true, "volumeIops": 4000 } }""";
+
+    /// <summary>Two values of each, of which neither is the default.</summary>
+    private static readonly Dictionary<string, string[]> Values = new()
+    {
+        ["SlotsPerZone"] = ["3", "4"],
+        ["SlotInstanceType"] = ["m6i.xlarge", "m6i.2xlarge"],
+        ["VolumeSize"] = ["300", "400"],
+        ["volumeIops"] = ["5000", "6000"],
+        ["volumeThroughput"] = ["200", "300"],
+        ["masterInstanceType"] = ["r6i.large", "r6i.xlarge"],
+        ["masterVolumeSize"] = ["30", "40"],
+    };
+
+    private static readonly string[] OwnValues =
+    [
+        "\"PerZone\": 1", "\"InstanceType\": \"r6i.large\"", "\"VolumeSize\": 50", "\"VolumeIops\": 3000",
+        "\"VolumeThroughput\": 125",
+    ];
+
+    [Fact]
+    public void Values_OfThisTest_AreAllThatShapeASlot()
+    {
+        var config = GivenSettings.Read(Given.Read("", "", Short)).Infra;
+        var texts = Values.Values.SelectMany(values => values).Append("false").ToList();
+
+        var shaping = InfraConfigKeys.All
+            .Where(key => key.Name is not ("nodeGroups" or "region" or "zoneLetters"))
+            .Where(key => texts.Any(text => key.Set(config, text) is { } other && Slots(other) != Slots(config)))
+            .Select(key => Setting.OfKey(key.Name)?.Parameter ?? key.Name);
+
+        Assert.Equal(Values.Keys.Append("dedicatedMasters").Order(), shaping.Order());
+    }
+
+    [Fact]
+    public void Value_WhereverItStands_IsToldExactlyWhenItChangesNoSlot()
+    {
+        var verdicts = new HashSet<(string, bool)>();
+        foreach (var groups in Layouts())
+        {
+            foreach (var (name, values) in Values)
+            {
+                var slots = values.Select(value => Slots(GivenSettings.Read(InFile(groups, name, value)).Infra));
+                var hasEffect = slots.Distinct().Count() > 1;
+                verdicts.Add((name, hasEffect));
+
+                foreach (var (place, input) in Places(groups, name, values[0]))
+                {
+                    var told = Told(input).Where(problem => problem.Value.EndsWith(values[0], StringComparison.Ordinal));
+                    var isTold = told.Any(problem => problem.Place!.Name.Contains(place, StringComparison.Ordinal));
+                    Assert.True(isTold != hasEffect, $"{name} in {place} with {groups}: told is {isTold}");
+                }
+            }
+        }
+
+        Assert.Equal(Values.Count * 2, verdicts.Count);
+    }
+
+    [Fact]
+    public void Value_OfTheCommonFile_IsToldUntilTheProfileTakesItBack()
+    {
+        const string groups = """ "NodeGroups": { "data": { "VolumeSize": 50 } } """;
+
+        var told = Assert.Single(Told(Given.Read("", "", $"{{ {groups} }}")));
+
+        Assert.Equal(".nuke/parameters.json", told.Place!.Name);
+        Assert.EndsWith($"write \"VolumeSize\": null in {Given.FileName}", told.Right);
+        Assert.Empty(Told(Given.Read("", "", $"{{ {groups}, \"VolumeSize\": null }}")));
+    }
+
+    [Fact]
+    public void Value_ThatAGroupTakes_CannotBeLeftOut() => Assert.Contains(
+        "must be set",
+        Assert.Single(Told(Given.Read("", "", """{ "NodeGroups": { "data": {} }, "VolumeSize": null }"""))).Right);
+
+    [Fact]
+    public void DedicatedMasters_BesideGroups_IsTold() => Assert.Equal(
+        "dedicatedMasters=true",
+        Assert.Single(Told(InFile("""{ "data": {}, "master": {} }""", "dedicatedMasters", "true"))).Value);
+
+    [Theory]
+    [InlineData("master")]
+    [InlineData("data")]
+    [InlineData("warm")]
+    public void AdvisedSetting_WhenItIsRaised_EnlargesTheGroup(string group)
+    {
+        const string groups = """{ "master": {}, "data": {}, "warm": { "Roles": "data_warm", "VolumeSize": 50 } }""";
+        var infra = GivenSettings.Read(InFile(groups, "VolumeSize", "100")).Infra;
+
+        var advised = GroupDefault.VolumeSettingOf(infra, group).Split(' ')[0];
+
+        var raised = advised == "NodeGroups.warm.VolumeSize"
+            ? InFile(groups.Replace("50", "900"), "VolumeSize", "100")
+            : InFile(groups, advised, "900");
+        Assert.Equal(900, GivenSettings.Read(raised).Infra.Slots.First(slot => slot.Group == group).VolumeSize);
+    }
+
+    /// <summary>The short form, and each pairing of groups that say nothing, one thing or everything.</summary>
+    private static IEnumerable<string> Layouts()
+    {
+        string[] says = ["", string.Join(',', OwnValues), "\"Count\": 3", .. OwnValues];
+        yield return "null";
+        foreach (var data in says)
+        {
+            yield return $$"""{ "data": { {{data}} } }""";
+            foreach (var master in says[..2])
+                yield return $$"""{ "data": { {{data}} }, "master": { {{master}} } }""";
+        }
+    }
+
+    private static IEnumerable<(string Place, BuildInput Input)> Places(
+        string groups, string name, string value)
+    {
+        var isOption = char.IsLower(name[0]);
+        var option = InputProblem.Kebab(isOption ? "InfraOptions" : name);
+        var variable = option.Replace('-', '_').ToUpperInvariant();
+        var text = isOption ? $"{name}={value}" : value;
+        var file = $$"""{ "NodeGroups": {{groups}} }""";
+
+        yield return (Given.FileName, InFile(groups, name, value));
+        yield return (variable, Given.Read("", $"{variable}={text}", file));
+        yield return (InputPlace.CommandLine.Name, Given.Read($"--{option} {text}", "", file));
+    }
+
+    private static BuildInput InFile(string groups, string name, string value)
+    {
+        var file = new JsonObject { ["NodeGroups"] = JsonNode.Parse(groups) };
+        if (char.IsLower(name[0])) file["InfraOptions"] = new JsonObject { [name] = value };
+        else file[name] = value;
+        return Given.Read("", "", file.ToJsonString());
+    }
+
+    private static List<InputProblem> Told(BuildInput input)
+    {
+        try
+        {
+            return [.. GivenSettings.WithoutEffect(GivenSettings.Read(input), input)];
+        }
+        catch (InputException refusal)
+        {
+            return [.. refusal.Problems];
+        }
+    }
+
+    private static string Slots(InfraConfig config) => JsonSerializer.Serialize(config.Slots);
+}
