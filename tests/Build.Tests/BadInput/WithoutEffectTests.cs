@@ -59,7 +59,7 @@ public sealed class WithoutEffectTests
 
                 foreach (var (place, input) in Places(groups, name, values[0]))
                 {
-                    var told = Told(input).Where(problem => problem.Value.EndsWith(values[0], StringComparison.Ordinal));
+                    var told = Told(input).Where(problem => problem.Value.Split('=')[^1] == values[0]);
                     var isTold = told.Any(problem => problem.Place!.Name.Contains(place, StringComparison.Ordinal));
                     Assert.True(isTold != hasEffect, $"{name} in {place} with {groups}: told is {isTold}");
                 }

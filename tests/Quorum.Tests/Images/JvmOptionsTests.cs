@@ -24,8 +24,8 @@ public sealed class JvmOptionsTests : IDisposable
         Assert.Contains($"{Heap} {says}", _folder.Write(Heap, text).Refusal());
 
     [Fact]
-    public void HeapInEnv_OfTheCase_IsRefusedAsInAFile() =>
-        Assert.Matches(@"Dockerfile line \d+: -Xmx16g does not fit the 7168 MiB", _folder.Take("heap-in-env").Refusal());
+    public void HeapInEnv_OfTheCase_IsRefusedAsInAFile() => Assert.Matches(
+        @"Dockerfile line \d+: -Xmx16g does not fit the 7168 MiB", _folder.Take("heap-in-env").Refusal());
 
     [Theory]
     [InlineData("ENV ES_JAVA_OPTS -Xms16g -Xmx16g", "-Xmx16g does not fit")]

@@ -94,6 +94,18 @@ public sealed class KibanaFolderTests : IDisposable
         Assert.StartsWith($"images/kibana/{file}: ", With(Yml, "a: 1").With(file, "b: 2").Refusal());
 
     [Fact]
+    public void Link_ThatNothingCopies_IsRefusedByName()
+    {
+        With(Yml, "a: 1")._folder.Link("../kibana/office-ca.crt", "../elasticsearch/plugins.txt");
+
+        Assert.StartsWith("images/kibana/office-ca.crt: ", Refusal());
+    }
+
+    [Fact]
+    public void Dockerfile_ThatCopiesTheSettingsItself_IsAccepted() => Assert.Empty(
+        With(Yml, "a: 1").With("a.crt", "").With("Dockerfile", $"{From}COPY {Yml} a.crt config/").Read().Warnings);
+
+    [Fact]
     public void Files_InConfigAreCopied_AndNotesChangeNothing()
     {
         var before = Tag();

@@ -111,7 +111,8 @@ public sealed class KibanaImageTests : IDisposable
 
         Assert.StartsWith($"-- kibana-docker --config {_root["kibana.yml"]} --config {_root["quorum.yml"]}\n", output);
         Assert.DoesNotContain("hunter2", output);
-        return new Deserializer().Deserialize<Dictionary<string, object>>(await File.ReadAllTextAsync(_root["quorum.yml"]));
+        var written = await File.ReadAllTextAsync(_root["quorum.yml"]);
+        return new Deserializer().Deserialize<Dictionary<string, object>>(written);
     }
 
     private ImageSource Read(string text)

@@ -63,7 +63,8 @@ internal sealed class BuildKit(string dockerCommand)
     // Every process can read a command line. Without the value, the docker command finds a proxy's login by itself.
     private static string BuildArgument(KeyValuePair<string, string> argument)
     {
-        var hasLogin = argument.Key.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase) && argument.Value.Contains('@');
+        var isProxy = argument.Key.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase);
+        var hasLogin = isProxy && argument.Value.Contains('@');
         return hasLogin ? $"--build-arg={argument.Key}" : $"--build-arg={argument.Key}={argument.Value}";
     }
 

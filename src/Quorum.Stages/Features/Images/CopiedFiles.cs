@@ -16,8 +16,9 @@ internal static partial class CopiedFiles
     public static BuildContext Select(
         ImageKind kind, BuildContext context, Func<string, bool> isCopied, Findings findings)
     {
-        // A COPY may reach any file through a link.
-        if (context.Entries.Any(entry => entry.Kind == ContextKind.Link)) return context;
+        // A COPY may reach any file through a link. Kibana's folder may have no COPY at all.
+        var links = context.Entries.Where(entry => entry.Kind == ContextKind.Link);
+        if (links.Any(link => kind == ImageKind.Elasticsearch || isCopied(link.Path))) return context;
 
         var taken = context.Entries
             .Select(entry => entry.Path)
@@ -25,7 +26,7 @@ internal static partial class CopiedFiles
             .SelectMany(WithParents)
             .ToHashSet();
         var left = context.Entries
-            .Where(entry => entry.Kind == ContextKind.File && !taken.Contains(entry.Path))
+            .Where(entry => entry.Kind != ContextKind.Folder && !taken.Contains(entry.Path))
             .ToList();
         ReportFilesLeftOut(kind, context.Folder, left, taken, findings);
 

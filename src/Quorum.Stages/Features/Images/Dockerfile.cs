@@ -73,7 +73,7 @@ internal sealed partial class Dockerfile(string text)
     /// </summary>
     public List<Instruction> Final => field ??= ReadFinal();
 
-    /// <summary>The variables that the image gets from ENV steps, each with its last value and that step's line.</summary>
+    /// <summary>The variables that ENV steps set, each with its last value and that step's line.</summary>
     public List<Setting> Environment => field ??= ReadEnvironment();
 
     /// <summary>Returns true when a COPY or ADD may take this path of the context.</summary>

@@ -66,7 +66,10 @@ public sealed class ImageBuilder(DockerEngine engine, BuildContext context, stri
     }
 
     private async Task<IReadOnlyList<BuildStep>> OnceAsync(
-        BuildContext sent, ImageBuildParameters parameters, IProgress<StageProgress> progress, CancellationToken cancellation)
+        BuildContext sent,
+        ImageBuildParameters parameters,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation)
     {
         var messages = new BuildMessages(progress);
         var failure = await messages.ReadAsync(

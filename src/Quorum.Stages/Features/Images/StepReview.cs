@@ -67,7 +67,8 @@ internal static partial class StepReview
         // Quorum writes its security settings into elasticsearch.yml, and a variable wins over that file.
         var replacesSecurity = objection is { Treatment: Treatment.Ignored }
             && name.StartsWith("xpack.security.", StringComparison.Ordinal)
-            && variable.Values is not ["true" or "certificate"];
+            && !name.EndsWith(".verification_mode", StringComparison.Ordinal)
+            && variable.Values is not ["true"];
         if (!replacesSecurity) return;
 
         var problem = $"ENV {variable.Name} replaces the TLS and logins that Quorum sets up, and would lock Quorum out";

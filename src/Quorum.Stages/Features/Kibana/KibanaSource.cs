@@ -122,10 +122,8 @@ internal static class KibanaSource
     {
         if (step.Is("RUN")) return step.Text.Contains(File, StringComparison.Ordinal);
 
-        var copiesOther = step.Sources.Any(source => source.TrimStart('.', '/') is not (File or InConfig));
-        return copiesOther && (Path.GetFileName(step.Target) == File || step.Sources.Any(IsOtherSettingsFile));
-
-        static bool IsOtherSettingsFile(string source) => Path.GetFileName(source) == File;
+        var others = step.Sources.Where(source => source.TrimStart('.', '/') is not (File or InConfig));
+        return others.Any(source => Path.GetFileName(source) == File || Path.GetFileName(step.Target) == File);
     }
 
     /// <param name="names">The names by which Kibana reads the file.</param>

@@ -3,9 +3,9 @@ using Quorum.Foundation;
 
 namespace Quorum.Features.Images.Config;
 
-/// <summary>Finds the zip files of the image's folder that <c>plugins.txt</c> names, for a build without a network.</summary>
+/// <summary>Finds the zip files of the image's folder that <c>plugins.txt</c> names.</summary>
 /// <param name="files">Says for each <c>.zip</c> of the folder whether it begins as a zip file does.</param>
-/// <param name="baseMayHaveThem">True for a team's own base image, which may bring the file of a <c>file:</c> URL.</param>
+/// <param name="baseMayHaveThem">True for a team's own base image, which may have a <c>file:</c> URL's file.</param>
 internal sealed partial class PluginZips(IReadOnlyDictionary<string, bool> files, bool baseMayHaveThem)
 {
     private const string Scheme = "file:", Place = "/tmp/quorum-plugins";

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Features.Images.Config;
 
-/// <summary>A setting as the program gets it, from its file or from an ENV step, with its variables filled in.</summary>
+/// <summary>A setting as the program gets it, from its file or an ENV step, with its variables filled in.</summary>
 /// <param name="Value">The items of a list are joined by commas.</param>
 internal sealed partial record SettingInForce(string File, int Line, string Name, string Value)
 {
@@ -11,7 +11,7 @@ internal sealed partial record SettingInForce(string File, int Line, string Name
 
     public bool IsOff => Value.ToLowerInvariant() is "false" or "no" or "off";
 
-    /// <summary>Returns the settings of the file and of the variables. A variable replaces a line of the file.</summary>
+    /// <summary>Returns the settings of the file and of the variables. A variable wins over the file.</summary>
     /// <param name="variables">What the Dockerfile's ENV steps set.</param>
     /// <param name="settingOf">Returns the setting that a variable stands for, or null.</param>
     public static List<SettingInForce> Of(
