@@ -27,7 +27,7 @@ public abstract class QuorumBuild
         .Description("Brings the cluster up to date: builds, pushes, provisions, restarts and tests what changed")
         .DependsOn<ISmokeTestCluster>(stage => stage.SmokeTestCluster);
 
-    // The next three targets stand in the class and in no interface. A team may have private targets of these names,
+    // The next four targets stand in the class and in no interface. A team may have private targets of these names,
     // and Nuke refuses one that is named like the target of an interface.
 
     /// <summary>Follows a change of <c>QuorumVersion</c>.</summary>
@@ -46,6 +46,11 @@ public abstract class QuorumBuild
     public Target Kibana => _ => _
         .Description("Opens Kibana on 127.0.0.1 until Ctrl+C; --connect-as NAME gives you that person's login")
         .Executes(() => Session.RunAsync(Session.Commands.Kibana));
+
+    /// <summary>Starts stopped slots, from any checkout.</summary>
+    public Target StartSlots => _ => _
+        .Description("Starts stopped slots with what is deployed; applies nothing of this checkout")
+        .Executes(() => Session.RunAsync(Session.Commands.StartSlots));
 
     /// <summary>For targets of your own, e.g. <c>Parameters.ClusterName</c> and <c>Parameters.DryRun</c>.</summary>
     protected IClusterParameters Parameters => this;

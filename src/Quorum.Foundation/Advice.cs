@@ -21,6 +21,7 @@ internal sealed record Advice(string Target, string? Argument = null)
     public static readonly Advice RollService = new(nameof(RollService));
     public static readonly Advice RotateSecrets = new(nameof(RotateSecrets));
     public static readonly Advice RefreshInstances = new(nameof(RefreshInstances));
+    public static readonly Advice StartSlots = new(nameof(StartSlots));
     public static readonly Advice Snapshot = new(nameof(Snapshot));
     public static readonly Advice Help = new("--help", "all");
     public static readonly Advice ListNodes = new("Curl", "/_cat/nodes");
@@ -44,6 +45,7 @@ internal sealed record Advice(string Target, string? Argument = null)
         nameof(Docs) or "--help" => false,
         nameof(Status) or nameof(Logs) or nameof(Snapshot) or nameof(Rollback) or "Curl" or "Kibana" or "LocalDown" =>
             kind == Carry.Address,
+        nameof(StartSlots) => kind == Carry.Address,
         _ => kind != Carry.Never,
     };
 

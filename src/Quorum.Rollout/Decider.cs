@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Quorum.Rollout.Cases;
+using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout;
 
@@ -59,6 +60,9 @@ public static class Decider
         var decision = FirstThatApplies(view);
         // The last look before a stop must be a fresh one: what was down may be back.
         if (decision.Kind == DecisionKind.Stop && !view.IsFresh) decision = new(DecisionKind.Wait, decision.Slots, WaitFor.Reading);
+        var hopeless = decision.Kind == DecisionKind.Wait ? HopelessWait.InsteadOf(decision.Why, view) : null;
+        if (hopeless is not null)
+            decision = Wait(view, decision.For, hopeless, HopelessWait.Patience(policy), decision.Slots);
         return WithinBudgets(view, decision);
     }
 

@@ -9,6 +9,7 @@ public sealed partial class RollView
     private readonly bool _oursAreBack;
     private SlotSet? _unfit;
     private Rules.Obstacle?[]? _wouldLose;
+    private Rules.Obstacle?[]? _cannotReturn;
 
     private void Sort(int slot)
     {

@@ -78,6 +78,9 @@ public sealed partial class RollView
     /// <summary>Why an outdated slot would be unfit with its next revision. Found once, because each set that is tried asks.</summary>
     internal Rules.Obstacle? WouldLose => (_wouldLose ??= [Rules.ShardRules.WouldLose(this)])[0];
 
+    /// <summary>Why copies could not return to the outdated slots. It too is found once.</summary>
+    internal Rules.Obstacle? CannotReturn => (_cannotReturn ??= [Rules.PlacementRules.CopiesReturn(this)])[0];
+
     /// <summary>Slots with a shutdown record of ours.</summary>
     public SlotSet OurRecords { get; private set; }
 

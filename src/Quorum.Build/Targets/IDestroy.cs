@@ -12,7 +12,9 @@ public interface IDestroy : ILocalCloud
     [ReadAs(ParameterKind.Names)]
     sealed string? DeleteData => TryGetValue(() => DeleteData);
 
-    [Parameter("Destroy, Curl: the cluster's name; it answers Destroy's question, and lets Curl send a write")]
+    [Parameter(
+        "Destroy, Curl, Deploy: the cluster's name; it answers Destroy's question, lets Curl send a write, "
+        + "and lets Deploy remove things from a checkout that is behind")]
     sealed string? Confirm => TryGetValue(() => Confirm);
 
     Target Destroy => _ => _

@@ -15,11 +15,18 @@ namespace Quorum.Build.Targets;
 /// </summary>
 internal sealed class TargetCommands(BuildInput input)
 {
+    /// <summary>A run of only these targets leaves the cluster as it is.</summary>
+    private static readonly string[] OfTheImage =
+        [nameof(ILocalCloud.LocalUp), nameof(IBuildImage.BuildImage), nameof(IPushToEcr.PushToEcr)];
+
     public LocalUpCommand LocalUp => new();
 
     public LocalDownCommand LocalDown => new(Forget: input.IsOn(nameof(ILocalCloud.Forget)));
 
-    public BuildImageCommand BuildImage => new();
+    public BuildImageCommand BuildImage => new(Confirm: Text(nameof(IDestroy.Confirm)))
+    {
+        LeadsToTheCluster = input.Targets.Count == 0 || input.Targets.Except(OfTheImage).Any(),
+    };
 
     public PinBaseImageCommand PinBaseImage => new();
 
@@ -27,11 +34,11 @@ internal sealed class TargetCommands(BuildInput input)
 
     public PushToEcrCommand PushToEcr => new();
 
-    public ProvisionInfraCommand ProvisionInfra => new();
+    public ProvisionInfraCommand ProvisionInfra => new(Confirm: Text(nameof(IDestroy.Confirm)));
 
     public PinAmiCommand PinAmi => new();
 
-    public RollServiceCommand RollService => new();
+    public RollServiceCommand RollService => new(Confirm: Text(nameof(IDestroy.Confirm)));
 
     public SmokeTestClusterCommand SmokeTestCluster => new(
         input.Root,
@@ -71,6 +78,8 @@ internal sealed class TargetCommands(BuildInput input)
     public RotateSecretsCommand RotateSecrets => new();
 
     public RefreshInstancesCommand RefreshInstances => new();
+
+    public StartSlotsCommand StartSlots => new();
 
     public RollbackCommand Rollback => new(EcsAlone: input.IsOn(nameof(IOperate.EcsAlone)));
 
@@ -143,6 +152,7 @@ internal sealed class TargetCommands(BuildInput input)
         nameof(QuorumBuild.Kibana) => Kibana,
         nameof(IOperate.RotateSecrets) => RotateSecrets,
         nameof(IOperate.RefreshInstances) => RefreshInstances,
+        nameof(QuorumBuild.StartSlots) => StartSlots,
         nameof(IOperate.Rollback) => Rollback,
         nameof(IApplications.Application) => Application,
         nameof(IApplications.Reader) => Reader,

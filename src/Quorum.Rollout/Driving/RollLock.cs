@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Rollout;
 
@@ -8,6 +9,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
     private const string WayOut = "check the rights (ssm:*Parameter) and run again";
 
     private DateTimeOffset _heartbeat;
+    private LockTerm? _term;
 
     /// <summary>Gets the other holder when a heartbeat during some work finds one.</summary>
     internal Action<string>? WhenLost { get; init; }
@@ -28,6 +30,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
                 if (answer.Held)
                 {
                     _heartbeat = now;
+                    _term = new(now, policy.Lock, clock);
                     return;
                 }
                 // A holder whose heartbeat moves while we watch is alive; another one is waited out.
@@ -53,13 +56,29 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
     {
         if (!now && clock.Now - _heartbeat < policy.Lock.HeartbeatEvery) return null;
         LockAnswer answer;
+        DateTimeOffset asked;
         do
         {
-            _heartbeat = clock.Now;
-            answer = await store.HeartbeatAsync(owner, _heartbeat, CancellationToken.None);
+            asked = clock.Now;
+            _heartbeat = asked;
+            answer = await store.HeartbeatAsync(owner, asked, CancellationToken.None);
             // A process that stood still after the question has an answer that is no longer true.
-        } while (answer.Held && clock.Now - _heartbeat > policy.Lock.Expiry / 2);
+        } while (answer.Held && clock.Now - asked > policy.Lock.Expiry / 2);
+        _term = answer.Held ? new(asked, policy.Lock, clock) : null;
         return answer.Held ? null : answer.Holder;
+    }
+
+    /// <summary>Returns the term within which a call may be sent. An overdue heartbeat is made up for first.</summary>
+    /// <exception cref="TransientPortException">Another run has the lock.</exception>
+    internal async ValueTask<LockTerm> TermAsync()
+    {
+        var term = _term;
+        if (term is { IsRenewalOverdue: false }) return term;
+
+        var holder = await FindOtherHolderAsync(now: true);
+        if (holder is not null) WhenLost?.Invoke(holder);
+
+        return _term ?? throw new TransientPortException($"a call was not sent, because {holder} has the lock");
     }
 
     /// <summary>Keeps the lock while something else than the roll is at work.</summary>

@@ -33,6 +33,8 @@ internal sealed class AllocationFilter
     /// </summary>
     public string Key => field ??= ComputeKey();
 
+    public IEnumerable<string> SettingNames => _rules.Select(rule => rule.Text.Split('=')[0]);
+
     /// <param name="settings">The settings, each written as <c>name=value</c>.</param>
     /// <returns>Null when none of the settings is a filter. Tier settings do not count as filters.</returns>
     public static AllocationFilter? Of(IEnumerable<string> settings)

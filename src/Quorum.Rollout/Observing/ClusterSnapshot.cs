@@ -164,6 +164,9 @@ public sealed record ShardView
 
     internal CopyFailure? Failure { get; init; }
 
+    /// <summary>The shard has had data, and its primary has no node.</summary>
+    internal bool AwaitsItsData { get; init; }
+
     /// <summary>Its only copy is all there is of its data.</summary>
     public bool LacksReplica => Copies.Length == 1 && !IsMounted;
 

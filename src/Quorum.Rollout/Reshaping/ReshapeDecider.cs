@@ -1,3 +1,5 @@
+using Quorum.Rollout.Rules;
+
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
@@ -39,6 +41,9 @@ internal static class ReshapeDecider
     /// </summary>
     public static ReshapeDecision Wait(ReshapeView view, Finding why, TimeSpan patience, SlotSet slots = default)
     {
+        var hopeless = HopelessWait.InsteadOf(why, view.Slots);
+        if (hopeless is not null) return Wait(view, hopeless, HopelessWait.Patience(view.Policy), slots);
+
         var wait = new ReshapeDecision(ReshapeKind.Wait, slots) { Why = [why] };
         var memory = view.Slots.Memory;
         var now = view.Slots.Now;

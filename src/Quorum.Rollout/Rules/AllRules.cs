@@ -63,6 +63,11 @@ public static class AllRules
             "someone else has switched allocation off, is draining a slot, or has left a voting exclusion or shutdown record",
             NoWait,
             ClusterRules.NoLeftovers),
+        new(
+            PlacementRules.Name,
+            "a filter, a tier or `total_shards_per_node` leaves a copy no node to return to, as before a shrink",
+            NoWait,
+            (view, _) => view.CannotReturn),
         GracefulStop,
         new("capacity", "a slot of the set has no ACTIVE instance with a connected agent", ShortWait, NodeRules.Capacity),
         Green,

@@ -56,11 +56,20 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         return this;
     }
 
+    /// <summary>Checks the lock for a stop past ECS and EC2, whose clients check it themselves.</summary>
+    /// <exception cref="TransientPortException">The lock may be another run's.</exception>
+    public async Task RequireTermAsync()
+    {
+        var term = await _held.Lock.TermAsync();
+        term.Require();
+    }
+
     public async ValueTask DisposeAsync()
     {
         _holds--;
         if (_holds > 0) return;
 
+        context.Aws.Permit = null;
         _held.End.SetResult();
         await _held.Heartbeats;
         await _held.Lock.ReleaseAsync();
@@ -74,6 +83,13 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
 
         var end = new TaskCompletionSource();
         _held = (taken, end, taken.KeepDuringAsync(end.Task));
+        context.Aws.Permit = PermitAsync;
+    }
+
+    private async Task<Action?> PermitAsync()
+    {
+        var term = await _held.Lock.TermAsync();
+        return term.Require;
     }
 
     private void Lose(string holder)

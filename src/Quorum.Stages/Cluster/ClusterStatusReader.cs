@@ -44,13 +44,16 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
             Kibana = cluster.Kibana is { } kibana ? await kibana.StatusAsync(cancellation) : null,
         };
 
-        var symptoms = await new SymptomReader(context, cluster, client).ReadAsync(seen, expected, cancellation);
+        if (!holdsLock) status = await WithWorksAsync(status, cancellation);
+
+        var isRollUnfinished = status.UnderWay.Any(ProblemList.IsRolling);
+        var reader = new SymptomReader(context, cluster, client) { IsWorkUnfinished = isRollUnfinished };
+        var symptoms = await reader.ReadAsync(seen, expected, cancellation);
         symptoms = symptoms with
         {
             IsBeingChanged = isUnderWay && !holdsLock,
             Unfinished = [.. symptoms.Unfinished, .. status.Reshaping],
         };
-        if (!holdsLock) status = await WithWorksAsync(status, cancellation);
 
         var problems = ProblemList.Of(symptoms, status.UnderWay);
         var instances = new SlotsWithoutInstance(context, cluster.Infra);

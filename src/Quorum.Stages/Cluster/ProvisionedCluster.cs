@@ -119,14 +119,16 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
 
     /// <summary>Tells within seconds what is wrong with a cluster that does not answer.</summary>
     /// <returns>Null when it answers, and when it has not formed yet.</returns>
-    public async Task<string?> WhyAwayAsync(CancellationToken cancellation)
+    public Task<string?> WhyAwayAsync(CancellationToken cancellation) => WhyAwayAsync(ClusterUse.Deploy, cancellation);
+
+    internal async Task<string?> WhyAwayAsync(ClusterUse use, CancellationToken cancellation)
     {
         if (!await HasFormedAsync(cancellation)) return null;
 
         var nodes = await NodesAsync(cancellation);
         if (nodes is []) return "no slot has an instance";
 
-        var client = await ClientAsync(ClusterUse.Deploy, cancellation);
+        var client = await ClientAsync(use, cancellation);
         return await client.WhyAwayAsync(cancellation);
     }
 

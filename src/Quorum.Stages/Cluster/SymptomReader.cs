@@ -8,6 +8,7 @@ using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Rollout;
+using Quorum.Rollout.Rules;
 using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Smoke;
@@ -24,6 +25,9 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     /// A file system has a little less room than its volume. With much less, it has not followed an enlargement yet.
     /// </summary>
     private const double GrownShare = 0.8;
+
+    /// <summary>The record of what is under way has a command that restarts slots.</summary>
+    public bool IsWorkUnfinished { get; init; }
 
     public async Task<Symptoms> ReadAsync(
         SmokeObservation seen, SmokeExpectation expected, CancellationToken cancellation)
@@ -54,6 +58,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             Members = seen.Health.Value?.NumberOfNodes,
             Partial = whyPartial,
             Unfinished = unfinished,
+            Cramped = await CrampedAsync(seen, record, cancellation),
             Unassigned = await UnassignedAsync(seen.Shards.Value ?? [], cancellation),
             ReadOnly = slots.Any(slot => slot.IsFull) ? await ReadOnlyAsync(cancellation) : [],
             Expiring = expiring,
@@ -74,6 +79,26 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             _ => [], () => logs.TailAsync(stream, cancellation));
         return JoinTrouble.Read(lines);
     }
+
+    /// <summary>Reads the layout only when copies are missing or a roll is unfinished, and every slot is in.</summary>
+    private async Task<CrampedIndex?> CrampedAsync(
+        SmokeObservation seen, RollRecord? record, CancellationToken cancellation)
+    {
+        var goal = cluster.PresentGoal;
+        var lacksCopies = seen.Health.Value?.UnassignedShards > 0;
+        var isUnfinished = IsWorkUnfinished || record is { End: RollEnd.Running or RollEnd.Halted };
+        if (seen.Nodes.Value?.Count != goal.Slots.Length || !(lacksCopies || isUnfinished)) return null;
+
+        var observed = await cluster.ObserveAsync(goal, ClusterUse.Smoke, cancellation);
+        var view = new RollView(observed, goal, RollPolicies.For(context.Settings));
+        return lacksCopies
+            ? PlacementRules.FindLacking(view)
+            : PlacementRules.Find(view, goal.All - ToLeaveAlone(record));
+    }
+
+    /// <summary>Returns the slots that an unfinished roll has restarted already.</summary>
+    private static SlotSet ToLeaveAlone(RollRecord? record) =>
+        record is { End: RollEnd.Running or RollEnd.Halted } ? record.TouchedSlots : SlotSet.Empty;
 
     private async Task<SlotSymptoms> SlotAsync(
         SlotOutputs slot, SlotService service, SmokeObservation seen, CancellationToken cancellation)

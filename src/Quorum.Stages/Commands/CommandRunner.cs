@@ -1,3 +1,4 @@
+using Quorum.Cluster.Losses;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Settings;
@@ -148,6 +149,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         if (_ownsContext && Results.Settings is null) await Context.RequireLocalCloudAsync(interrupt);
         _hold = await Context.BeginChangeAsync(progress, interrupt);
+        await new LostFlag(Context, progress).TryReadBackAsync(interrupt);
 
         // A cluster that was read before the lock was taken may have changed since.
         Results.Found = null;

@@ -23,7 +23,11 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
     public async Task DryRun_OnAnEmptyAccount_CreatesNothing()
     {
         var before = await ThingsAsync();
-        string[] clusters = ["Curl", "Export", "RefreshInstances", "Rollback", "RotateSecrets", "Smoke", "RestoreData", "WipeSlot"];
+        string[] clusters =
+        [
+            "Curl", "Export", "RefreshInstances", "Rollback", "RotateSecrets", "Smoke", "RestoreData", "WipeSlot",
+            "StartSlots",
+        ];
         var others = DryRunTests.Changing().Except(["LocalUp", "LocalDown", .. clusters, .. DryRunTests.Pinning]).ToArray();
         // What needs a cluster says that there is none yet.
         foreach (var target in clusters)

@@ -27,6 +27,14 @@ public sealed class RepeatedCallTests : IAsyncLifetime
         ["PutLogEvents"] = aws => aws.Logs.PutLogEventsAsync(new() { LogGroupName = "g" }),
     };
 
+    private static readonly Dictionary<string, Func<AwsClients, Task>> Stops = new()
+    {
+        ["UpdateService"] = aws => aws.Ecs.UpdateServiceAsync(new() { Service = "s", DesiredCount = 0 }),
+        ["DeleteService"] = aws => aws.Ecs.DeleteServiceAsync(new() { Service = "s", Force = true }),
+        ["StartTask"] = NotIdempotent["StartTask"],
+        ["TerminateInstances"] = aws => aws.Ec2.TerminateInstancesAsync(new() { InstanceIds = ["i-1"] }),
+    };
+
     private WebApplication _server = null!;
     private AwsClients _aws = null!;
     private (int Status, string Code, int Times) _failure;
@@ -42,6 +50,35 @@ public sealed class RepeatedCallTests : IAsyncLifetime
         var failure = await Record.ExceptionAsync(() => NotIdempotent[call](_aws));
         Assert.Equal(1, _requests);
         Assert.Contains($"{call} may or may not", Assert.IsType<AmazonServiceException>(failure).Message);
+    }
+
+    [Theory]
+    [InlineData("UpdateService", 0)]
+    [InlineData("UpdateService", 1)]
+    [InlineData("DeleteService", 1)]
+    [InlineData("StartTask", 0)]
+    [InlineData("TerminateInstances", 0)]
+    [InlineData("TerminateInstances", 1)]
+    public async Task Stop_LocksTermEndsBeforeAnAttempt_IsNotSent(string call, int attemptsBefore)
+    {
+        _failure = (503, "ServiceUnavailable", int.MaxValue);
+        _aws.Permit = () => Task.FromResult<Action?>(() =>
+        {
+            if (_requests >= attemptsBefore) throw new TransientPortException("too late");
+        });
+
+        var failure = await Assert.ThrowsAsync<TransientPortException>(() => Stops[call](_aws));
+
+        Assert.Equal("too late", failure.Message);
+        Assert.Equal(attemptsBefore, _requests);
+    }
+
+    [Fact]
+    public async Task Read_AfterTheLocksTerm_IsSent()
+    {
+        _aws.Permit = () => throw new TransientPortException("another run has the lock");
+        await _aws.Ecs.ListServicesAsync(new());
+        Assert.Equal(1, _requests);
     }
 
     [Fact]

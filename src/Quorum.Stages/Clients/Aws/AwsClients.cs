@@ -41,11 +41,14 @@ public sealed class AwsClients : IDisposable
     /// <summary>The clients of AWS and of Elasticsearch announce their writes here.</summary>
     internal ChangeWatch Changes { get; } = new();
 
-    public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(At(new AmazonECSConfig()), Changes));
+    /// <summary>Is set while a run holds the cluster's lock.</summary>
+    internal CallPermit? Permit { get; set; }
+
+    public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(Fenced(new AmazonECSConfig()), Changes, PermitAsync));
 
     public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(At(new AmazonECRConfig()), Changes));
 
-    public IAmazonEC2 Ec2 => Once(ref _ec2, () => new Ec2Client(At(new AmazonEC2Config()), Changes));
+    public IAmazonEC2 Ec2 => Once(ref _ec2, () => new Ec2Client(Fenced(new AmazonEC2Config()), Changes, PermitAsync));
 
     public IAmazonSimpleSystemsManagement Ssm =>
         Once(ref _ssm, () => new SsmClient(At(new AmazonSimpleSystemsManagementConfig()), Changes));
@@ -93,6 +96,14 @@ public sealed class AwsClients : IDisposable
         return config;
     }
 
+    private T Fenced<T>(T config) where T : ClientConfig
+    {
+        config.HttpClientFactory = new LockFence.Http();
+        return At(config);
+    }
+
+    private Task<Action?> PermitAsync() => Permit?.Invoke() ?? Task.FromResult<Action?>(null);
+
     public void Dispose()
     {
         lock (_lock)
@@ -114,20 +125,24 @@ public sealed class AwsClients : IDisposable
     }
 
     // All calls that we make to EC2 and STS may be repeated.
-    private sealed class Ec2Client(AmazonEC2Config config, ChangeWatch changes) : AmazonEC2Client(config)
+    private sealed class Ec2Client(AmazonEC2Config config, ChangeWatch changes, CallPermit permit)
+        : AmazonEC2Client(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
+            LockFence.AddTo(pipeline, permit);
             pipeline.AddHandler(new AwsChanges(changes));
         }
     }
 
-    private sealed class EcsClient(AmazonECSConfig config, ChangeWatch changes) : AmazonECSClient(config)
+    private sealed class EcsClient(AmazonECSConfig config, ChangeWatch changes, CallPermit permit)
+        : AmazonECSClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
+            LockFence.AddTo(pipeline, permit);
             SafeRetries.AddTo(pipeline);
             pipeline.AddHandler(new AwsChanges(changes));
         }

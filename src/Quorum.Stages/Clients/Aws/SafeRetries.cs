@@ -22,6 +22,9 @@ internal sealed class SafeRetries : PipelineHandler
         pipeline.AddHandlerAfter<RetryHandler>(new SafeRetries());
     }
 
+    public static bool OnlyReads(AmazonWebServiceRequest request) =>
+        Reading.Any(verb => request.GetType().Name.StartsWith(verb, StringComparison.Ordinal));
+
     public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
     {
         var call = executionContext.RequestContext;
@@ -51,7 +54,7 @@ internal sealed class SafeRetries : PipelineHandler
         // AWS answers a repeated call with "already done", and the callers expect that.
         PutParameterRequest or DeleteParameterRequest or CreateServiceRequest or PutImageRequest
             or Amazon.CloudWatchLogs.Model.CreateLogStreamRequest => true,
-        _ => Reading.Any(verb => request.GetType().Name.StartsWith(verb, StringComparison.Ordinal)),
+        _ => OnlyReads(request),
     };
 
     private static bool MayHaveRun(Exception failure) => failure switch
@@ -62,6 +65,8 @@ internal sealed class SafeRetries : PipelineHandler
         HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError } => false,
         // The SDK failed before it sent the call, for example because it has no credentials.
         AmazonClientException => false,
+        // The lock's term had ended, so the call's body was not written.
+        Rollout.TransientPortException => false,
         _ => true,
     };
 }

@@ -1,6 +1,7 @@
 using Docker.DotNet;
 using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
+using Quorum.Commands.Deploy.Consent;
 using Quorum.Commands.Local;
 using Quorum.Features.Kibana;
 using Quorum.Foundation;
@@ -14,7 +15,8 @@ namespace Quorum.Commands.Deploy;
 /// Builds the image, unless the registry has this content already: its tag is a hash of what goes into it. The image
 /// stays on this machine until PushToEcr.
 /// </summary>
-internal sealed record BuildImageCommand : Command
+/// <param name="Confirm">The cluster's name. It allows removals from a checkout that is behind.</param>
+internal sealed record BuildImageCommand(string? Confirm = null) : Command
 {
     /// <summary>The label with the content tag. It identifies an image that an interrupted run left behind.</summary>
     public const string TagLabel = "org.quorum.content-tag";
@@ -28,12 +30,16 @@ internal sealed record BuildImageCommand : Command
 
     public override Effect Effect => Effect.ChangesThisMachine;
 
+    /// <summary>The run goes on to the cluster, so this first stage also refuses its removals.</summary>
+    public bool LeadsToTheCluster { get; init; }
+
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         // The first stage refuses a wrong cluster/ too, before anything is pushed or provisioned.
         var declarations = new ClusterDeclarations(run.Context);
         await run.Context.RequireAccountOnAwsAsync(run.Progress, run.Cancellation);
         var upgrade = await run.Context.Upgrade.RequireAsync(run.Cancellation);
+        if (LeadsToTheCluster) await new RemovalGuard(run.Context, Confirm).RequireAsync(run.Cancellation);
         await RequireKibanaAsync(run, run.Image);
 
         var (outcome, image) = await BuildAsync(
@@ -44,7 +50,13 @@ internal sealed record BuildImageCommand : Command
         return outcome.With(upgrade).WithKibana(kibana?.Outcome);
     }
 
-    public override Task<StageOutcome> PreviewAsync(CommandRun run) => PreviewAsync(run, run.Image);
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var outcome = await PreviewAsync(run, run.Image);
+        var guard = new RemovalGuard(run.Context, Confirm) { IsPreview = true };
+        if (LeadsToTheCluster) await guard.RequireAsync(run.Cancellation);
+        return outcome;
+    }
 
     private async Task<StageOutcome> PreviewAsync(CommandRun run, PlannedImage planned)
     {

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Quorum.Clients.Pricing;
 using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
+using Quorum.Commands.Deploy.Consent;
 using Quorum.Features.Provisioning;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
@@ -64,12 +65,15 @@ internal sealed class DeploymentPlanner(StageContext context)
         var declared = await _declarations.PlanAsync(
             roll.Cluster, cancellation, isNew: present is null, keepsImage: !roll.Rolls);
 
+        var removals = new RemovalGuard(context, confirm: null) { Command = Advice.Deploy, IsPreview = true };
+        var refusal = await removals.RefusalAsync(cancellation) ?? roll.Refusal;
+
         var changes = digest is null || changesInfra || declared.Changes || roll.Rolls;
         return new(Warned(image), infra.Render(diff), checklist + roll.Text, infra.Mermaid, changes, Keep(tag, infra))
         {
             Declared = declared.Text,
             Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, _image, cancellation),
-            Refusal = roll.Refusal ?? await RefusalOfGuardsAsync(infra.Diff, kept, cancellation),
+            Refusal = refusal ?? await RefusalOfGuardsAsync(infra.Diff, kept, cancellation),
         };
     }
 

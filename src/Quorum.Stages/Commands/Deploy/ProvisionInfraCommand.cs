@@ -1,5 +1,7 @@
 using Quorum.Clients.Aws;
 using Quorum.Cluster;
+using Quorum.Cluster.Losses;
+using Quorum.Commands.Deploy.Consent;
 using Quorum.Commands.Operate;
 using Quorum.Features.Secrets.Certificates;
 using Quorum.Features.UnderWay;
@@ -11,7 +13,8 @@ using Quorum.Settings;
 namespace Quorum.Commands.Deploy;
 
 /// <summary>Applies <c>infra/</c>, then makes the certificates and passwords that the task definitions name.</summary>
-internal sealed record ProvisionInfraCommand : Command
+/// <param name="Confirm">The cluster's name. It allows removals from a checkout that is behind.</param>
+internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
 {
     public override Effect Effect => Effect.ChangesStack;
 
@@ -24,13 +27,19 @@ internal sealed record ProvisionInfraCommand : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var context = run.Context;
+        var removals = new RemovalGuard(context, Confirm);
+        await removals.RequireForInfraAsync(run.Cancellation);
+        var restored = await new ParameterRepair(context, run.Progress).RunAsync(run.Cancellation);
+
         var guard = new SlotGuard(context);
         var update = new StackUpdate(context, run.Progress);
         var result = await update.RunAsync(guard, new LeavingSlots(context).CheckAndKeepAsync, run.Cancellation);
         await guard.DeleteServicesAsync(run.Cancellation);
+        await removals.NoteIfAheadAsync(run.Cancellation);
 
         var cluster = new ProvisionedCluster(context, result.Outputs);
         var outcome = result.Outcome.With(await context.RequireAccountAsync(run.Progress, run.Cancellation));
+        if (restored.Count > 0) outcome = Changed(outcome, $"restored {Words.List(restored)}");
         outcome = await SecureAsync(run, cluster, outcome);
         outcome = await ChooseHttpsAsync(run, cluster, outcome);
         outcome = await ForgetDeadInstancesAsync(run, outcome);
@@ -48,6 +57,7 @@ internal sealed record ProvisionInfraCommand : Command
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var (outcome, changes) = await new StackUpdate(run.Context, run.Progress).PreviewAsync(run.Cancellation);
+        await new RemovalGuard(run.Context, Confirm) { IsPreview = true }.RequireForInfraAsync(run.Cancellation);
         run.Results.PlannedChanges = changes;
         return outcome;
     }

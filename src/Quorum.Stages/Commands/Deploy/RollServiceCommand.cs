@@ -1,5 +1,6 @@
 using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
+using Quorum.Commands.Deploy.Consent;
 using Quorum.Commands.Local;
 using Quorum.Elasticsearch;
 using Quorum.Features.Kibana;
@@ -19,7 +20,8 @@ namespace Quorum.Commands.Deploy;
 /// Brings the cluster to the image and the declared slots, under a write proof. A second run goes on where the first
 /// one stopped.
 /// </summary>
-internal sealed record RollServiceCommand : Command
+/// <param name="Confirm">The cluster's name. It allows removals from a checkout that is behind.</param>
+internal sealed record RollServiceCommand(string? Confirm = null) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
@@ -40,9 +42,11 @@ internal sealed record RollServiceCommand : Command
         var declarations = new ClusterDeclarations(run.Context);
         var users = new OwnUsers(cluster, run.Progress);
         var snapshots = new UpgradeSnapshot(run.Context, cluster);
+        var removals = new RemovalGuard(run.Context, Confirm);
 
         // Refuse what can be known before a slot is touched.
         await run.Context.Upgrade.RequireAsync(run.Cancellation);
+        await removals.RequireAsync(run.Cancellation);
         var conditions = await RequireConditionsAsync(run, cluster, image);
         await cluster.Status.RequireOwnDataAsync(run.Cancellation);
         await PrepareClusterAsync(run, cluster, users, declarations);
@@ -59,14 +63,20 @@ internal sealed record RollServiceCommand : Command
 
         // The rest follows the nodes.
         outcome = await AfterRollAsync(rolled, users.RequireAsync(outcome, run.Cancellation));
-        outcome = await AfterRollAsync(
-            rolled, declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation));
+        outcome = await AfterRollAsync(rolled, ApplyDeclarationsAsync(outcome));
         var after = await RemoveLeavingSlotsAsync(run, cluster);
         outcome = await AfterRollAsync(rolled, DeployKibanaAsync(run, after, image, outcome));
         outcome = await AdviseAsync(run, after, outcome);
+        await removals.NoteAsync(run.Cancellation);
 
         run.Results.Rolled = rolled with { After = after };
         return outcome;
+
+        async Task<StageOutcome> ApplyDeclarationsAsync(StageOutcome soFar)
+        {
+            await removals.RequireForDefinitionsAsync(cluster, run.Cancellation);
+            return await declarations.ApplyAsync(cluster, soFar, run.Progress, run.Cancellation);
+        }
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)

@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Cluster.Losses;
 using Quorum.Elasticsearch;
 using Quorum.Features.Room;
 using Quorum.Features.Smoke.Diagnosis;
@@ -80,6 +81,10 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             StatusView.Write(run.Output.Screen, await ReadAsync());
         }
 
-        Task<ClusterStatus> ReadAsync() => cluster.Status.ReadAsync(run.Cancellation, room: room);
+        async Task<ClusterStatus> ReadAsync()
+        {
+            var status = await cluster.Status.ReadAsync(run.Cancellation, room: room);
+            return await LossAdvice.AddAsync(status, run.Context, run.Cancellation);
+        }
     }
 }

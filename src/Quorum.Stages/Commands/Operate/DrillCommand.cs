@@ -22,7 +22,10 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     {
         var kind = ReadKind();
         var cluster = await run.ClusterAsync();
-        var strikes = new Strikes(run.Context.Aws.Ec2, run.Settings);
+        var strikes = new Strikes(run.Context.Aws.Ec2, run.Settings)
+        {
+            RequireLock = run.Context.Lock.RequireTermAsync,
+        };
         strikes.Require(kind);
 
         var slots = ChooseSlots(kind, await cluster.ObserveAsync(run.Cancellation), cluster.PresentGoal);

@@ -1,4 +1,5 @@
 using Quorum.Cluster;
+using Quorum.Cluster.Losses;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Registry;
@@ -22,6 +23,7 @@ internal sealed record RotateSecretsCommand : Command
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
         var (image, version) = await run.Context.DeployedImages.SingleAsync(run.Cancellation);
         await cluster.Secrets.Material.RequireCertificatesAsync(run.Cancellation);
+        await LossAdvice.RequireNoneAsync(run.Context, run.Cancellation);
 
         var nodes = await cluster.NodesAsync(run.Cancellation);
         var users = cluster.Secrets.Users(login => cluster.Connect(login, nodes));

@@ -25,6 +25,9 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
         [DrillKind.Cut] = ("cut", "heal"),
     };
 
+    /// <summary>Throws when the cluster's lock may be another run's by now.</summary>
+    public Func<Task> RequireLock { get; init; } = () => Task.CompletedTask;
+
     /// <exception cref="StageException">This kind of drill is impossible here.</exception>
     public void Require(DrillKind kind)
     {
@@ -36,8 +39,12 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
     }
 
     /// <exception cref="StageException">The damage could not be done, or only in part.</exception>
-    public Task StrikeAsync(DrillKind kind, IReadOnlyList<string> slots, CancellationToken cancellation) =>
-        Faults.TryGetValue(kind, out var fault) ? FaultAsync(fault.Strike, slots, cancellation) : TerminateAsync([.. slots], cancellation);
+    public async Task StrikeAsync(DrillKind kind, IReadOnlyList<string> slots, CancellationToken cancellation)
+    {
+        await RequireLock();
+        if (Faults.TryGetValue(kind, out var fault)) await FaultAsync(fault.Strike, slots, cancellation);
+        else await TerminateAsync([.. slots], cancellation);
+    }
 
     /// <summary>Undoes damage that does not end by itself: resumes a node, frees a disk, reconnects a network. May be repeated.</summary>
     public Task MendAsync(DrillKind kind, IReadOnlyList<string> slots) =>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Quorum.Elasticsearch;
+using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
 
@@ -39,14 +40,12 @@ internal sealed class ShardNeeds(Shape shape)
     private ShardView WithNeeds(ShardView shard)
     {
         var index = _indices.GetValueOrDefault(shard.Index);
-        var tiers = (index?["index.routing.allocation.include._tier_preference"] ?? "")
-            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var fewestReplicas = index?["index.auto_expand_replicas"]?.Split('-')[0];
         var autoExpands = int.TryParse(fewestReplicas, CultureInfo.InvariantCulture, out var replicas);
         return shard with
         {
             Bytes = _sizes.GetValueOrDefault((shard.Index, shard.Number)),
-            Tiers = [.. tiers.Select(tier => Roles.Reported([tier]))],
+            Tiers = ShardTable.TiersOf(index),
             LeastCopies = autoExpands ? replicas + 1 : null,
         };
     }

@@ -31,11 +31,19 @@ public sealed class ShardTable
     /// <returns>Null for no limit.</returns>
     internal static int? Limit(string? text) => int.TryParse(text, CultureInfo.InvariantCulture, out var most) && most > 0 ? most : null;
 
+    internal static ImmutableArray<SlotRoles> TiersOf(IndexSettings? index)
+    {
+        var tiers = (index?["index.routing.allocation.include._tier_preference"] ?? "")
+            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        return [.. tiers.Select(tier => Roles.Reported([tier]))];
+    }
+
     private static ImmutableArray<ShardView> Of(Goal goal, ClusterLayout layout)
     {
         var failed = layout.Failed.ToLookup(copy => (copy.Index, copy.Shard));
         var indices = layout.Indices.ToDictionary(index => index.Name, index => (
             Filter: AllocationFilter.Of(index.All.Select(setting => $"{setting.Key}={setting.Value}")),
+            Tiers: TiersOf(index),
             Most: Limit(index[$"index.{MostPerNode}"])));
         return
         [
@@ -45,6 +53,8 @@ public sealed class ShardTable
                {
                    Filter = index.Filter,
                    MostPerNode = index.Most,
+                   Tiers = index.Tiers.IsDefault ? [] : index.Tiers,
+                   AwaitsItsData = layout.AwaitingData.Contains((shard.Index, shard.Number)),
                    Failure = Failure(goal, [.. failed[(shard.Index, shard.Number)]]),
                },
         ];

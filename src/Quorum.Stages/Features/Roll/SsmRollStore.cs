@@ -16,6 +16,9 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
 
     private string DrainName => $"{path}/roll/last-drain";
 
+    /// <summary>The parameter with the commit that was last deployed.</summary>
+    internal string CommitName => $"{path}/roll/deployed-commit";
+
     public ValueTask<LockAnswer> AcquireAsync(LockOwner owner, DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation) =>
         new(_lock.AcquireAsync(owner, now, expiry, cancellation));
 
@@ -87,7 +90,7 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     /// <summary>The same for whoever holds the lock, which stays.</summary>
     internal async Task ForgetRecordsAsync(CancellationToken cancellation)
     {
-        foreach (var name in (string[])[TaskSecrets.BootstrappedParameter(path), RecordName, DrainName])
+        foreach (var name in (string[])[TaskSecrets.BootstrappedParameter(path), RecordName, DrainName, CommitName])
             await DeleteAsync(name, cancellation);
     }
 

@@ -68,9 +68,8 @@ public sealed class LoginReader(SecretStore store, SecretNames names)
         if (await store.ReadAsync(names.TlsState, cancellation) is null) return null;
         var cas = await NeedAsync(names.TrustedCas, $"{Advice.ProvisionInfra} writes it again", cancellation);
         var (user, parameter) = await UserAsync(use, cancellation);
-        // A cluster that has formed would not know a newly made password of the superuser.
         var wayOut = user == Superuser
-            ? "store it again (aws ssm put-parameter --type SecureString); elasticsearch-reset-password on a node gives a new one"
+            ? $"{Advice.ProvisionInfra} sets a new one through the rescue login"
             : $"{Advice.RotateSecrets} makes new passwords";
         return new(user, parameter, names.TrustedCas, cas, await NeedAsync(parameter, wayOut, cancellation));
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Quorum.Features.Secrets;
+using Quorum.Features.Secrets.Certificates;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 
@@ -18,8 +19,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         var made = new List<string>();
         var state = await StateAsync(cancellation);
         var there = await store.NamesAsync(names.Path, cancellation);
-        if (!there.Contains(names.ElasticPassword)
-            && await store.WriteSecretAsync(names.ElasticPassword, Passwords.Make(), overwrite: false, cancellation))
+        if (!there.Contains(names.ElasticPassword) && await MakeElasticPasswordAsync(state, cancellation))
             made.Add(names.ElasticPassword);
         made.AddRange(await SecureSettings.EnsureEncryptionAsync(store, names, there, cancellation));
         made.AddRange(await new RescueLogin(store, names).EnsureAsync(state ?? TlsState.First, there, cancellation));
@@ -29,8 +29,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         {
             // When slots already have certificates, nobody trusts a new CA yet: that needs a rotation with its rolls.
             using var ca = await CaAsync(state, made, cancellation);
-            if (!there.Contains(names.TrustedCas)
-                && await store.WriteAsync(names.TrustedCas, ca.CertificatePem, overwrite: false, cancellation))
+            if (!there.Contains(names.TrustedCas) && await TrustAsync(ca, state, cancellation))
                 made.Add(names.TrustedCas);
             foreach (var slot in slots) await IssueAsync(ca, generation, slot, there, cancellation);
             made.AddRange(slots.Select(slot => names.Certificate(generation, slot.Name)));
@@ -81,6 +80,42 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             identity = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), clock.Now, await store.ReadAsync(keyName, cancellation));
         await store.WriteSecretAsync(
             names.Certificate(generation, slot.Name), identity.CertificatePem, overwrite: certificateIsThere, cancellation);
+    }
+
+    /// <summary>
+    /// A cluster that exists does not know a new password. So that one is also stored as the next password, which
+    /// <see cref="ClusterUsers"/> sets in the cluster. It cannot wait until then, because no task starts without it.
+    /// </summary>
+    private async Task<bool> MakeElasticPasswordAsync(TlsState? state, CancellationToken cancellation)
+    {
+        var password = Passwords.Make();
+        if (state is not null)
+        {
+            await store.WriteSecretAsync(names.NextElasticPassword, password, overwrite: false, cancellation);
+            password = await store.ReadAsync(names.NextElasticPassword, cancellation) ?? password;
+        }
+
+        return await store.WriteSecretAsync(names.ElasticPassword, password, overwrite: false, cancellation);
+    }
+
+    /// <summary>During a rotation the nodes have certificates of two CAs.</summary>
+    private async Task<bool> TrustAsync(CertificateAuthority signer, TlsState? state, CancellationToken cancellation)
+    {
+        var bundle = new TrustBundle(signer.CertificatePem, "");
+        string[] others = state?.Step is null ? [] : [names.CurrentCa, names.NextCa];
+        foreach (var name in others)
+        {
+            var pem = await store.ReadAsync(name, cancellation);
+            if (pem is null) continue;
+
+            using var ca = CertificateAuthority.Read(pem);
+            bundle = bundle.WithCluster(ca.CertificatePem);
+        }
+
+        var https = state?.Https is null ? null : await store.ReadAsync(names.HttpsCa(state.Https), cancellation);
+        if (https is not null) bundle = bundle.WithHttps(https);
+
+        return await store.WriteAsync(names.TrustedCas, bundle.ToText(), overwrite: false, cancellation);
     }
 
     private List<SlotOutputs> WithoutCertificate(int generation, IReadOnlySet<string> there) =>

@@ -1,5 +1,6 @@
 using System.Net;
 using Quorum.Elasticsearch;
+using Quorum.Features.Secrets;
 using Quorum.Foundation;
 
 namespace Quorum.Secrets;
@@ -38,7 +39,8 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
             var (role, active) = (each.Role, actives[number]);
             var putting = admin.PutRoleIfOtherAsync(role.Name, role.ToJson(), cancellation);
             var hasUser = active is not null && await admin.HasUserAsync(active, role.Name, cancellation);
-            return (each.Use, role, active, await putting, hasUser);
+            var canLogIn = hasUser && await store.ReadAsync(names.UserPassword(active!), cancellation) is not null;
+            return (each.Use, role, active, await putting, canLogIn);
         }
     }
 
@@ -130,8 +132,9 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         {
             throw new StageException(
                 $"The cluster refuses the password of {login.User} in {login.PasswordParameter}: {e.Reason}",
-                "somebody changed it outside the pipeline: store the right one (aws ssm put-parameter --type SecureString --overwrite), "
-                    + "or elasticsearch-reset-password on a node");
+                $"delete that parameter, then {Advice.ProvisionInfra} sets a new password through the rescue login\n"
+                    + "or store the right one: aws ssm put-parameter --type SecureString --overwrite; "
+                    + "elasticsearch-reset-password on a node gives one");
         }
     }
 
@@ -147,8 +150,13 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         catch (ElasticsearchException e) when (e.Status == HttpStatusCode.Unauthorized)
         {
             // An interrupted run may have changed it already. The refusal does not prove that: it has other causes too.
-            await connect(login with { PasswordParameter = secret.Parameter, Password = next })
-                .ChangePasswordAsync(login.User, secret, cancellation);
+            var changer = login with { PasswordParameter = secret.Parameter, Password = next };
+
+            // Both parameters have the same value when the present password was lost. Then nobody knows it.
+            if (login.Password == next)
+                changer = await new RescueLogin(store, names).ReadAsync(login, cancellation) ?? changer;
+
+            await connect(changer).ChangePasswordAsync(login.User, secret, cancellation);
         }
         await store.WriteSecretAsync(names.ElasticPassword, next, overwrite: true, cancellation);
         await store.DeleteAsync(names.NextElasticPassword, cancellation);

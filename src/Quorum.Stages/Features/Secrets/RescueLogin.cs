@@ -25,6 +25,12 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
     /// </summary>
     public static string LineParameter(SecretNames names, int generation) => $"{names.Tls}/{generation}/rescue-user";
 
+    public static string PasswordParameter(SecretNames names, int generation) =>
+        names.UserPassword(Prefix + generation);
+
+    public static bool IsPassword(SecretNames names, string parameter) =>
+        parameter.StartsWith(names.UserPassword(Prefix), StringComparison.Ordinal);
+
     /// <returns>Null when the cluster has none yet.</returns>
     public async Task<ClusterLogin?> ReadAsync(ClusterLogin instead, CancellationToken cancellation)
     {
@@ -49,14 +55,16 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
         {
             var parameter = PasswordParameter(generation);
             var line = LineParameter(names, generation);
-            if (there.Contains(parameter) && there.Contains(line)) continue;
+
+            // The password is written first. If it is lost later, the nodes would not know another one.
+            if (there.Contains(line)) continue;
 
             if (await store.WriteSecretAsync(parameter, Passwords.Make(), overwrite: false, cancellation))
                 made.Add(parameter);
 
             var password = await store.ReadAsync(parameter, cancellation);
             var text = $"{Prefix}{generation}:{Hash(password!)}";
-            if (await store.WriteSecretAsync(line, text, overwrite: there.Contains(line), cancellation)) made.Add(line);
+            if (await store.WriteSecretAsync(line, text, overwrite: false, cancellation)) made.Add(line);
         }
         return made;
     }
@@ -65,7 +73,7 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
     public Task RetireAsync(TlsState state, CancellationToken cancellation) =>
         store.DeleteAsync(PasswordParameter(state.Certificates - 1), cancellation);
 
-    private string PasswordParameter(int generation) => names.UserPassword(Prefix + generation);
+    private string PasswordParameter(int generation) => PasswordParameter(names, generation);
 
     private static string Hash(string password)
     {

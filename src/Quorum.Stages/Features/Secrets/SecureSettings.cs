@@ -21,6 +21,11 @@ public sealed record SecureSettings(IReadOnlyDictionary<string, long> Versions)
     public string Fingerprint =>
         string.Join(',', Versions.OrderBy(each => each.Key, StringComparer.Ordinal).Select(each => $"{each.Key}={each.Value}"));
 
+    internal static string PasswordParameter(SecretNames names) =>
+        $"{names.Keystore}/{Encryption}password.{PasswordId}";
+
+    internal static string PasswordIdParameter(SecretNames names) => $"{names.Keystore}/{Encryption}active_password_id";
+
     public static async Task<SecureSettings> ReadAsync(
         SecretStore store, SecretNames names, ElasticsearchVersion version, CancellationToken cancellation)
     {
@@ -37,8 +42,8 @@ public sealed record SecureSettings(IReadOnlyDictionary<string, long> Versions)
         SecretStore store, SecretNames names, IReadOnlySet<string> there, CancellationToken cancellation)
     {
         var made = new List<string>();
-        var password = $"{names.Keystore}/{Encryption}password.{PasswordId}";
-        var active = $"{names.Keystore}/{Encryption}active_password_id";
+        var password = PasswordParameter(names);
+        var active = PasswordIdParameter(names);
         if (!there.Contains(password) && await store.WriteSecretAsync(password, Passwords.Make(), overwrite: false, cancellation))
             made.Add(password);
         if (!there.Contains(active) && await store.WriteAsync(active, PasswordId, overwrite: false, cancellation)) made.Add(active);

@@ -45,6 +45,10 @@ public sealed record ProofResult(DateTimeOffset Started, DateTimeOffset Ended, i
     /// <summary>Number of answers from single nodes.</summary>
     public int Views { get; init; }
 
+    /// <summary>The time in which no node with a master was heard, so that nothing is known of the health.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal double UnwatchedSeconds { get; set; }
+
     /// <summary>Requests through the load balancer, each with a connection of its own; null without one.</summary>
     public TriedRequests? AtEndpoint { get; init; }
 
@@ -67,13 +71,16 @@ public sealed record ProofResult(DateTimeOffset Started, DateTimeOffset Ended, i
             var where = RedMoments.Count == 0 ? "" : $" ({RedMoments[0].Client})";
             var health = RedSeconds > 0 ? $"RED FOR {RedSeconds:0.0} s{where}"
                 : RedMoments.Count > 0 ? $"RED FOR A MOMENT{where}"
-                : "never red";
+                : NotRed;
+            if (UnwatchedSeconds > 0) health += $", NOT WATCHED FOR {UnwatchedSeconds:0} s";
             var gap = LongestReadGap > LongestWriteGap ? LongestReadGap : LongestWriteGap;
             return string.Create(
                 CultureInfo.InvariantCulture,
                 $"{zones}, {health}, clients waited at most {gap.TotalSeconds:0.0} s{AtEndpoint}");
         }
     }
+
+    private string NotRed => UnwatchedSeconds > 0 ? "not red while watched" : "never red";
 
     /// <summary>A roll that fails does not wait until everything was read back.</summary>
     [JsonIgnore]

@@ -20,9 +20,14 @@ internal sealed class ProofWatcher(
     /// <summary>Time between two questions to one node. Each node is asked separately.</summary>
     internal static readonly TimeSpan ViewPause = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>An election or a busy machine is over sooner. A longer silence counts as not watched.</summary>
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(15);
+
     private readonly List<HealthSpan> _health = [];
     private readonly Lock _lock = new();
     private volatile bool _hasFewCopies;
+    private DateTimeOffset _heardAt = clock.Now;
+    private TimeSpan _unwatched;
 
     /// <summary>Number of answers from single nodes.</summary>
     internal int Views { get; private set; }
@@ -40,7 +45,34 @@ internal sealed class ProofWatcher(
     /// <summary>The last one lasts until <paramref name="end"/>.</summary>
     internal IReadOnlyList<HealthSpan> Health(DateTimeOffset end)
     {
-        lock (_lock) return _health is [.. var before, var last] ? [.. before, last with { To = end }] : [];
+        lock (_lock)
+        {
+            Heard(end);
+            return _health is [.. var before, var last] ? [.. before, last with { To = end }] : [];
+        }
+    }
+
+    /// <summary>The time in which no node with a master was heard: it had none, or this process stood still.</summary>
+    internal TimeSpan Unwatched(DateTimeOffset end)
+    {
+        lock (_lock)
+        {
+            Heard(end);
+            return _unwatched;
+        }
+    }
+
+    private void Heard(DateTimeOffset now)
+    {
+        var since = _heardAt;
+        _heardAt = now;
+        if (now - since <= LongestSilence) return;
+
+        _unwatched += now - since;
+        if (_health is not [.., { Status: not HealthStatus.Unavailable } last]) return;
+
+        _health[^1] = last with { To = since };
+        _health.Add(new(HealthStatus.Unavailable, since, now));
     }
 
     private async Task RepeatAsync(Func<Task> ask, TimeSpan pause, CancellationToken stop)
@@ -84,6 +116,7 @@ internal sealed class ProofWatcher(
         lock (_lock)
         {
             var now = clock.Now;
+            if (status != HealthStatus.Unavailable) Heard(now);
             if (_health.Count > 0) _health[^1] = _health[^1] with { To = now };
             if (_health.Count == 0 || _health[^1].Status != status) _health.Add(new(status, now, now));
         }
@@ -98,6 +131,7 @@ internal sealed class ProofWatcher(
         {
             Views++;
             if (!view.HasMaster) return;
+            Heard(clock.Now);
             MostZonesDown = Math.Max(
                 MostZonesDown, zones.Where(pair => !view.Nodes.Contains(pair.Key)).Select(pair => pair.Value).Distinct().Count());
             if (view.RedShards.Count > 0 && RedMoments.Count < MaxMoments)

@@ -127,6 +127,7 @@ public sealed partial class WriterProof : IAsyncDisposable
             RedMoments = [.. (_watcher?.RedMoments ?? []).Select(red => new ProofMoment(red.Client, red.At, default, StepAt(red.At)))],
             MostZonesDown = _watcher?.MostZonesDown ?? 0,
             Views = _watcher?.Views ?? 0,
+            UnwatchedSeconds = Math.Round(_watcher?.Unwatched(end).TotalSeconds ?? 0),
             AtEndpoint = _endpoint is null || _writers.Count == 0 ? null : _writers[^1].Tried.And(_readers[^1].Tried),
         };
     }

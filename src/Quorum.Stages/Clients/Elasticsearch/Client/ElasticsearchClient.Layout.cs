@@ -26,6 +26,9 @@ public sealed record ClusterLayout(
     internal int NumberOfNodes { get; init; }
 
     internal IReadOnlyList<FailedCopy> Failed { get; init; } = [];
+
+    /// <summary>The shards that have had data, and whose primary has no node.</summary>
+    internal HashSet<(string Index, int Shard)> AwaitingData { get; init; } = [];
 }
 
 // This part reads the cluster state so that a large one costs the master little. _cat/shards would also collect
@@ -91,6 +94,7 @@ public sealed partial class ElasticsearchClient
         var copies = new List<ShardCopy>();
         var inSync = new List<InSyncShard>();
         var failed = new List<FailedCopy>();
+        var awaitingData = new HashSet<(string, int)>();
         foreach (var (index, routing) in routings.OrderBy(index => index.Key, StringComparer.Ordinal))
         {
             var mostAttempts = MostAttempts(settings.GetValueOrDefault(index));
@@ -101,6 +105,9 @@ public sealed partial class ElasticsearchClient
                 copies.AddRange(CopiesOf(state, index, shard, placed));
                 inSync.Add(InSyncOf(index, shard, placed, inSyncIds?.GetValueOrDefault(key) ?? []));
                 failed.AddRange(FailedCopiesOf(state, index, shard, placed, mostAttempts));
+
+                var hasHadData = inSyncIds?.GetValueOrDefault(key) is [_, ..];
+                if (hasHadData && placed.All(copy => copy.Node is null)) awaitingData.Add((index, shard));
             }
         }
 
@@ -109,6 +116,7 @@ public sealed partial class ElasticsearchClient
         return new(state.StateUuid, master, Voting(state), copies, inSync, [.. indexSettings])
         {
             Failed = failed,
+            AwaitingData = awaitingData,
             MasterId = state.MasterNode,
             NumberOfNodes = state.Nodes?.Count ?? 0,
         };

@@ -46,7 +46,13 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
 
         // No client can have read a CA that this run has only just published.
         if (wanted is not null && await TrustAsync(wanted.RootPem, cancellation)) clientsRestarted = false;
-        if (wanted?.Id == state.Https) return HttpsChange.None;
+        if (wanted?.Id == state.Https)
+        {
+            if (wanted is not null && !await HasCopyAsync(wanted, cancellation))
+                await StoreCopyAsync(wanted, cancellation);
+
+            return HttpsChange.None;
+        }
 
         var root = state.Https is null ? null : await store.ReadAsync(names.HttpsCa(state.Https), cancellation);
         var changesCa = root?.Trim() != wanted?.RootPem.Trim();
@@ -61,6 +67,13 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
         var switched = state with { Https = wanted?.Id };
         await store.WriteAsync(names.TlsState, switched.ToText(), overwrite: true, cancellation);
         return HttpsChange.Switched;
+    }
+
+    private async Task<bool> HasCopyAsync(HttpsCertificate certificate, CancellationToken cancellation)
+    {
+        var id = certificate.Id;
+        var there = await store.NamesAsync(names.Https(id), cancellation);
+        return there.IsSupersetOf([names.HttpsCa(id), names.HttpsCertificate(id), names.HttpsKey(id)]);
     }
 
     private async Task StoreCopyAsync(HttpsCertificate certificate, CancellationToken cancellation)

@@ -1,5 +1,6 @@
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Rollout.Rules;
 using Quorum.Secrets;
 
 namespace Quorum.Features.Smoke.Diagnosis;
@@ -21,7 +22,7 @@ internal static class Diagnosis
     [
         BeingChanged, PartlyAnswered, MastersDeleted, QuorumLost,
         Stopped, WithoutInstance, OtherClustersData, Failing, Starting, NoMaster, NotJoined,
-        SecurityLost, ShardsLost, DiskFull, Unfinished, NotGreen,
+        SecurityLost, ShardsLost, DiskFull, Cramped, Unfinished, NotGreen,
         Rotating, FormerCa, Expiring,
     ];
 
@@ -101,7 +102,7 @@ internal static class Diagnosis
 
         var noMaster = seen.Uuid is null ? ", and there is no master" : "";
         var what = $"{Names(slots)} stopped{noMaster}";
-        Remedy remedy = $"{Advice.Deploy} starts stopped slots first";
+        Remedy remedy = $"{Advice.StartSlots} starts them with what is deployed";
         return new("stopped", what, "ECS is not asked to run a task there", remedy, SlotPage);
     }
 
@@ -223,6 +224,17 @@ internal static class Diagnosis
         var setting = first.SizedBy is null ? "VolumeSize" : $"VolumeSize of the group {first.SizedBy}";
         Remedy grow = $"set {setting} to {first.VolumeSize * 2} in {seen.ParameterFile}, then {Advice.ProvisionInfra}";
         return new("disk-full", what, why, grow, "disk-full") { IsLasting = true };
+    }
+
+    private static DiagnosedProblem? Cramped(Symptoms seen)
+    {
+        if (seen.Cramped is not { } cramped) return null;
+
+        var what = seen.Unassigned is []
+            ? $"a roll cannot go on, because copies of {cramped.Index} could not return after a restart"
+            : $"copies of {cramped.Index} have no node that may take them";
+        Remedy remedy = $"{PlacementRules.HowToFree(cramped)}, then {Advice.Status}";
+        return new("cramped", what, cramped.Why, remedy, "stuck-roll") { IsLasting = seen.Unassigned is not [] };
     }
 
     private static DiagnosedProblem? Unfinished(Symptoms seen)

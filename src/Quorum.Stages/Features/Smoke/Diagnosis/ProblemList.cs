@@ -43,6 +43,8 @@ internal static class ProblemList
         return [Of(first), .. cured, .. works.Where(work => work != first).Select(Of)];
     }
 
+    public static bool IsRolling(WorkRecord work) => Rolling.Contains(work.Command);
+
     public static DiagnosedProblem Of(WorkRecord work)
     {
         var why = $"it was {work.Origin}, and has not come to its end";

@@ -1,4 +1,5 @@
 using Quorum.Rollout;
+using Quorum.Rollout.Rules;
 using Quorum.Secrets;
 
 namespace Quorum.Features.Smoke.Diagnosis;
@@ -34,6 +35,9 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
 
     /// <summary>Elasticsearch's explanations, those of primaries first.</summary>
     public IReadOnlyList<UnassignedShards> Unassigned { get; init; } = [];
+
+    /// <summary>An index whose settings keep copies off the nodes, or keep a roll from going on.</summary>
+    public CrampedIndex? Cramped { get; init; }
 
     /// <summary>Indices that a full disk has blocked.</summary>
     public IReadOnlyList<string> ReadOnly { get; init; } = [];

@@ -1,0 +1,89 @@
+using Quorum.Features.Secrets;
+using Quorum.Features.Smoke.Diagnosis;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+using Quorum.Smoke;
+
+namespace Quorum.Cluster.Losses;
+
+/// <summary>Says which command brings lost parameters back.</summary>
+internal static class LossAdvice
+{
+    private const int Shown = 4;
+
+    /// <summary>
+    /// Adds a loss to a status. What tasks need comes before any other problem, because no remedy that starts a task
+    /// works without it. A login comes last, because an interrupted change of logins looks the same.
+    /// </summary>
+    public static async Task<ClusterStatus> AddAsync(
+        ClusterStatus status, StageContext context, CancellationToken cancellation)
+    {
+        if (status.IsBeingChanged) return status;
+
+        LostParameters lost;
+        try
+        {
+            lost = await LostParameters.FindAsync(context, cancellation);
+        }
+        catch (StageException)
+        {
+            // The nightly role may not list the parameters.
+            return status;
+        }
+
+        if (lost.All.Count == 0) return status;
+
+        var loss = ProblemOf(lost);
+
+        // Without its state, a cluster with TLS was asked in plain HTTP, so all else is an effect.
+        if (status.Problem is null || lost.OfTasks.Contains(lost.Names.TlsState))
+            return status with { Problem = loss, OtherProblems = [], Room = [] };
+
+        if (lost.OfTasks.Count > 0)
+            return status with { Problem = loss, OtherProblems = [status.Problem, .. status.OtherProblems] };
+
+        return status.UnderWay is [] ? status with { OtherProblems = [.. status.OtherProblems, loss] } : status;
+    }
+
+    /// <summary>Refuses, for a command that would restart tasks and cannot bring their parameters back.</summary>
+    /// <exception cref="StageException">A task could not start again.</exception>
+    public static async Task RequireNoneAsync(StageContext context, CancellationToken cancellation)
+    {
+        var lost = await LostParameters.FindAsync(context, cancellation);
+        if (lost.OfTasks.Count == 0) return;
+
+        var problem = ProblemOf(lost);
+        throw new StageException($"Nothing was changed, because {problem}.", problem.Remedy);
+    }
+
+    private static DiagnosedProblem ProblemOf(LostParameters lost)
+    {
+        var verb = lost.All.Count == 1 ? "is" : "are";
+        var what = $"{Words.List(lost.All, Shown)} {verb} missing in SSM";
+        var why = lost.OfTasks.Count > 0
+            ? "tasks that run go on, but one that ends may not start again"
+            : "a login depends on it";
+        return new("parameter-lost", what, why, RemedyFor(lost), "secrets") { IsLasting = true };
+    }
+
+    private static Remedy RemedyFor(LostParameters lost)
+    {
+        var keys = LostKey.Among(lost);
+        if (keys.Count > 0) return LostKey.WaysOut(keys);
+
+        var names = lost.Names;
+        var rescue = lost.All.Where(name => RescueLogin.IsPassword(names, name)).ToList();
+        var ofRevisions = lost.All.Where(IsReplacedByARevision).ToList();
+        if (lost.All.Except([.. rescue, .. ofRevisions]).Any()) return $"{Advice.ProvisionInfra} restores it";
+        if (ofRevisions.Count > 0) return $"store it again, or let {Advice.Deploy} start tasks that do without it";
+
+        return $"nodes learn another rescue login only in a rotation: {Advice.RotateSecrets}";
+
+        // A team's own secure setting may be deleted on purpose, and Kibana gets another token.
+        bool IsReplacedByARevision(string name) =>
+            name.Contains("/kibana/tokens/", StringComparison.Ordinal)
+            || (name.StartsWith(names.Keystore, StringComparison.Ordinal)
+                && name != SecureSettings.PasswordIdParameter(names));
+    }
+}

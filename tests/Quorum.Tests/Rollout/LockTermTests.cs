@@ -1,0 +1,24 @@
+using Quorum.Rollout;
+using Quorum.Rollout.Driving;
+using Quorum.Tests.Smoke;
+
+namespace Quorum.Tests.Rollout;
+
+public sealed class LockTermTests
+{
+    [Theory]
+    [InlineData(20, true)]
+    [InlineData(67, true)]
+    [InlineData(68, false)]
+    [InlineData(149, false)]
+    [InlineData(-3600, false)]
+    public void Term_SecondsAfterItsHeartbeat_EndsWellBeforeTheLock(int seconds, bool holds)
+    {
+        var clock = new ManualClock();
+        var term = new LockTerm(clock.Now, new LockPolicy(), clock);
+
+        clock.Now += TimeSpan.FromSeconds(seconds);
+
+        Assert.Equal(holds, Record.Exception(term.Require) is null);
+    }
+}

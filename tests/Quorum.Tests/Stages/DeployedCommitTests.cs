@@ -1,0 +1,124 @@
+using Quorum.Commands.Deploy.Consent;
+using Quorum.Commands.Repository;
+using Quorum.Tests.Images;
+
+namespace Quorum.Tests.Stages;
+
+/// <summary>Which checkouts know what was deployed. The clones are real ones.</summary>
+public sealed class DeployedCommitTests : IDisposable
+{
+    private readonly TempFolder _folder = new();
+
+    public DeployedCommitTests()
+    {
+        Run(_folder.Path, "init", "--quiet", "ours");
+        Commit(Ours, "first");
+        Commit(Ours, "second");
+    }
+
+    private string Ours => _folder["ours"];
+
+    private string Theirs => _folder["theirs"];
+
+    public void Dispose()
+    {
+        // Git makes its objects read-only, and Windows then refuses to delete them.
+        foreach (var file in Directory.GetFiles(_folder.Path, "*", SearchOption.AllDirectories))
+            File.SetAttributes(file, FileAttributes.Normal);
+
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public void Checkout_AheadOrWithOwnEdits_KnowsIt()
+    {
+        var deployed = Deploy();
+        Clone();
+        Commit(Theirs, "third");
+        _folder.Write("theirs/edit", "");
+
+        Assert.Null(deployed.WhyUnknownIn(Theirs));
+    }
+
+    [Fact]
+    public void Checkout_BehindOrRewritten_DoesNotKnowIt()
+    {
+        var deployed = Deploy();
+        Clone();
+
+        Run(Theirs, "reset", "--quiet", "--hard", "HEAD~1");
+        Assert.Contains("does not contain", deployed.WhyUnknownIn(Theirs), StringComparison.Ordinal);
+
+        Commit(Theirs, "second, squashed");
+        Assert.Contains("does not contain", deployed.WhyUnknownIn(Theirs), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Checkout_ShallowOrWithoutGit_CannotShowIt()
+    {
+        var deployed = Deploy();
+        Commit(Ours, "third");
+        Clone("--depth", "1");
+
+        Assert.Contains("shallow", deployed.WhyUnknownIn(Theirs), StringComparison.Ordinal);
+        Assert.Contains("without git", deployed.WhyUnknownIn(_folder.Path), StringComparison.Ordinal);
+        Assert.Null(DeployedCommit.Of(_folder.Path, ignoresEdits: false));
+    }
+
+    [Fact]
+    public void Edits_ThatWereDeployed_AreKnownOnlyWhereTheyWereMade()
+    {
+        Clone();
+        _folder.Write("ours/edit", "");
+        var deployed = Deploy();
+
+        Assert.Null(deployed.WhyUnknownIn(Ours));
+        Assert.Contains("uncommitted", deployed.WhyUnknownIn(Theirs), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("refs/heads/main", "", "work/search", true, false)]
+    [InlineData("refs/heads/feature", "", "work", false, false)]
+    [InlineData("refs/pull/7/merge", "main", "work", false, true)]
+    [InlineData("refs/heads/main", "", "elsewhere", false, false)]
+    public void Workflow_OnARef_IsTheMainBranchOnlyInItsOwnCheckout(
+        string reference, string target, string root, bool isMain, bool isPreview)
+    {
+        var variables = new Dictionary<string, string>
+        {
+            ["GITHUB_ACTIONS"] = "true",
+            ["GITHUB_WORKSPACE"] = _folder["work"],
+            ["GITHUB_REF"] = reference,
+            ["GITHUB_BASE_REF"] = target,
+        };
+
+        var main = new MainBranch("main", _folder[root], variables.GetValueOrDefault);
+
+        Assert.Equal((isMain, isPreview), (main.IsCheckedOut, main.IsPreviewed));
+    }
+
+    [Fact]
+    public void Parse_AnyText_GivesOnlyAnIdThatGitCannotTakeForAnOption()
+    {
+        string[] words = [new('a', 40), new('-', 40), "edited-in", "--all", "", "\n", "é", "0f"];
+        var random = new Random(56);
+        var texts = Enumerable.Range(0, 2000).Select(_ => string.Join(' ', random.GetItems(words, random.Next(5))));
+
+        var parsed = texts.Select(DeployedCommit.Parse).OfType<DeployedCommit>().ToList();
+
+        Assert.NotEmpty(parsed);
+        Assert.All(parsed, commit => Assert.Matches("^[0-9a-f]{40}$", commit.Id));
+        Assert.All(parsed, commit => Assert.Equal(commit, DeployedCommit.Parse($"{commit}")));
+    }
+
+    private static void Run(string folder, params string[] arguments) => Assert.Equal(0, Git.Run(folder, arguments));
+
+    private static void Commit(string folder, string subject) => Run(
+        folder, "-c", "user.name=Test", "-c", "user.email=test@example.com",
+        "commit", "--quiet", "--no-gpg-sign", "--allow-empty", "--message", subject);
+
+    private DeployedCommit Deploy() => DeployedCommit.Parse($"{DeployedCommit.Of(Ours, ignoresEdits: false)}")!;
+
+    private void Clone(params string[] options) =>
+        Run(_folder.Path, ["clone", "--quiet", "--no-local", .. options, "ours", "theirs"]);
+}
