@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Quorum.ContainerTests.BadDays.Lab;
 using Quorum.ContainerTests.Parity;
 using Quorum.ContainerTests.Roles;
+using Quorum.ContainerTests.Seeds;
 using Quorum.Foundation;
 
 namespace Quorum.ContainerTests;
@@ -35,12 +36,16 @@ public static class ContainerTestRunner
             .. RoleTests.All,
             .. RestoreTests.All,
             ParityTests.SameAnswers,
+            RestoreSeed.OnSharedCluster,
         ],
         RoleTests.OnNextMajor,
     ];
 
     public static IEnumerable<string> Names =>
         [.. Sequences.SelectMany(sequence => sequence).Select(test => test.Name), .. DayTrials.Names];
+
+    /// <summary>Beside <see cref="Names"/>, any seed of a restore is a trial.</summary>
+    public static bool Knows(string name) => Names.Contains(name) || DayTrials.SeedsOf(name).Any();
 
     /// <param name="kept">Told all rows so far after each: a run of an hour that is ended has not been for nothing.</param>
     public static async Task<IReadOnlyList<ContainerTestRow>> RunAsync(
@@ -51,9 +56,10 @@ public static class ContainerTestRunner
     {
         var rows = new List<ContainerTestRow>();
         await using var days = new DayTrials(options);
+        var only = options.Only.Union(options.Only.SelectMany(DayTrials.SeedsOf).Select(DayTrials.NameOf)).ToList();
         foreach (var sequence in Sequences.Concat(days.Sequences))
         {
-            var named = sequence.Where(test => options.Only.Contains(test.Name)).ToList();
+            var named = sequence.Where(test => only.Contains(test.Name)).ToList();
             var chosen = options.Only.Count > 0 ? named : sequence.Where(test => !options.Short || test.Short).ToList();
             await using var lab = chosen.Count == 0 ? null : new TestLab(options.Repository, options.Runtime);
             ContainerTestRow? first = null;

@@ -44,7 +44,7 @@ public interface ITestContainers : IStage
         var unknown = small
             ? []
             : names
-                .Except(ContainerTestRunner.Names)
+                .Where(name => !ContainerTestRunner.Knows(name))
                 .Select(name => new InputProblem(nameof(Trials), name, $"short, or of: {string.Join(", ", ContainerTestRunner.Names)}"))
                 .ToList();
         if (unknown.Count > 0) throw new InputException(unknown);

@@ -17,7 +17,7 @@ internal sealed class IndexChoice(RestCall call, Route route)
 
     private bool TakesClosed => call.Query("expand_wildcards") is { } kinds
         ? kinds.Split(',').Intersect(["all", "closed"]).Any()
-        : !route.NeedsOpen;
+        : !route.NeedsOpen && !route.SkipsClosed;
 
     public IEnumerable<IndexState> Of(ClusterState state) => state.Indices.Where(Takes);
 

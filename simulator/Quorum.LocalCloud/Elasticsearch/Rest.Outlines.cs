@@ -10,8 +10,14 @@ public sealed partial class Rest
 
     private Route[] OutlineRoutes =>
     [
-        new("GET", "/{index}", "indices:admin/get", FromState(Described), "flat_settings expand_wildcards"),
-        new("GET", "/{index}/_mapping", "indices:admin/mappings/get", FromState(MappingsOf), "expand_wildcards"),
+        new("GET", "/{index}", "indices:admin/get", FromState(Described), "flat_settings expand_wildcards")
+        {
+            SkipsClosed = true,
+        },
+        new("GET", "/{index}/_mapping", "indices:admin/mappings/get", FromState(MappingsOf), "expand_wildcards")
+        {
+            SkipsClosed = true,
+        },
         new("PUT|POST", "/{index}/_mapping", "indices:admin/mapping/put", Change(PutMappings), "timeout"),
         new("POST", "/{index}/_close", "indices:admin/close", CloseAsync, Waiting),
         new("POST", "/{index}/_open", "indices:admin/open", OpenAsync, Waiting),

@@ -124,7 +124,10 @@ public sealed partial class Rest
         new("GET|POST", "/{index?}/_flush", "indices:admin/flush", FlushAsync, "force wait_if_ongoing") { NeedsOpen = true },
 
         new("GET", "/_resolve/index/{index}", "indices:admin/resolve/index", FromState(Resolve), "expand_wildcards"),
-        new("GET", "/{index?}/_settings", "indices:monitor/settings/get", FromState(IndexSettings), "local flat_settings expand_wildcards"),
+        new("GET", "/{index?}/_settings", "indices:monitor/settings/get", FromState(IndexSettings), "local flat_settings expand_wildcards")
+        {
+            SkipsClosed = true,
+        },
         new("PUT", "/{index}/_settings", "indices:admin/settings/update", PutIndexSettingsAsync, "timeout"),
         new("PUT", "/{index}/_block/write", "indices:admin/block/add", BlockWritesAsync, "timeout"),
         new("HEAD", "/{index}", "indices:admin/get", FromState(Exists), "local"),

@@ -22,6 +22,9 @@ internal sealed class Route(
     /// <summary>Its wildcards find hidden indices without being asked to.</summary>
     public bool TakesHidden { get; init; }
 
+    /// <summary>Its wildcards pass over closed indices unless they are asked for.</summary>
+    public bool SkipsClosed { get; init; }
+
     /// <summary>Its wildcards pass over closed indices, and a name must be that of an open one.</summary>
     public bool NeedsOpen { get; init; }
 

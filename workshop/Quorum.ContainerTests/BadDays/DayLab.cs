@@ -16,7 +16,8 @@ namespace Quorum.ContainerTests.BadDays;
 internal sealed record DayRun(string Command, bool Succeeded, string Output);
 
 /// <summary>A checkout with an embedded AWS of its own. It runs command lines as the build does, but in this process.</summary>
-internal sealed partial class DayLab(string runtime, CancellationToken cancellation) : IAsyncDisposable
+/// <param name="borrowed">The checkout of somebody else, who also ends its cluster. Null for a new one.</param>
+internal sealed partial class DayLab(string runtime, CancellationToken cancellation, string? borrowed = null) : IAsyncDisposable
 {
     public const string ClusterName = "quorum-days", ParameterFile = ".nuke/parameters.json";
     public const string ConfigFile = "images/elasticsearch/config/elasticsearch.yml";
@@ -39,7 +40,7 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
     private CancellationTokenSource _end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
     private DayRun? _last;
 
-    public string Root { get; } = Directory.CreateTempSubdirectory("quorum-day-").FullName;
+    public string Root { get; } = borrowed ?? Directory.CreateTempSubdirectory("quorum-day-").FullName;
 
     /// <summary>Every wait of the lab goes by this clock, so that it can run in virtual time.</summary>
     public IClock Clock { get; init; } = SystemClock.Instance;
@@ -57,6 +58,16 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
     public string Printed => _printed.ToString();
 
     public CancellationToken Cancellation => _end.Token;
+
+    /// <summary>Runs command lines on the cluster of another lab, which keeps its parameters in memory.</summary>
+    public static DayLab Beside(TestLab other, CancellationToken cancellation)
+    {
+        var lab = new DayLab(other.Runtime, cancellation, other.Root);
+        foreach (var (name, value) in other.Parameters) lab.Set(name, value);
+        lab.Set("ElasticsearchVersion", other.Version);
+        lab.Set("SlotsPerZone", $"{other.SlotsPerZone}");
+        return lab;
+    }
 
     public static void Copy(string from, string to)
     {
@@ -129,6 +140,9 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
 
     public async ValueTask DisposeAsync()
     {
+        _end.Dispose();
+        if (borrowed is not null) return;
+
         var clouds = new DirectoryInfo(At(".nuke/temp/local"));
         foreach (var profile in clouds.Exists ? clouds.GetDirectories() : [])
         {
@@ -136,7 +150,6 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
             await new LocalCloudProcess(Settings, Clock).StopAsync(forget: true, CancellationToken.None);
         }
         Directory.Delete(Root, recursive: true);
-        _end.Dispose();
     }
 
     private static QuorumSettings SettingsOf(BuildInput input) =>

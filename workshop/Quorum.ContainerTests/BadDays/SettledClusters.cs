@@ -17,6 +17,9 @@ internal sealed class SettledClusters(string repository, string runtime) : IAsyn
     /// <summary>Days with the same parameters get the same cluster, so they must come one after the other.</summary>
     public bool Shares { get; init; } = runtime != "simulated";
 
+    /// <summary>The days from now on do not mind the data streams of earlier ones.</summary>
+    public bool KeepsStreams { get; set; }
+
     /// <summary>The version of every cluster whose day names none.</summary>
     public string Version { get; init; } = runtime == "simulated" ? "8.17.2" : TestLab.UsualVersion;
 
@@ -74,7 +77,7 @@ internal sealed class SettledClusters(string repository, string runtime) : IAsyn
         if (_kept is null) return "the first";
         if (_kept.Key != key) return "other parameters";
 
-        return await _kept.State.PutBackAsync(_kept.WasBroken, cancellation);
+        return await _kept.State.PutBackAsync(_kept.WasBroken, KeepsStreams, cancellation);
     }
 
     private async Task ReplaceKeptAsync((string Name, string Value)[] parameters, CancellationToken cancellation)

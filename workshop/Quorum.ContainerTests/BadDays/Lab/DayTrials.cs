@@ -1,7 +1,11 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Quorum.ContainerTests.Seeds;
+
 namespace Quorum.ContainerTests.BadDays.Lab;
 
-/// <summary>The bad days as trials of one run of <c>TestContainers</c>, which share their clusters.</summary>
-internal sealed class DayTrials(ContainerTestOptions options) : IAsyncDisposable
+/// <summary>The bad days and the seeds of restores as trials of one run of <c>TestContainers</c>, which share their clusters.</summary>
+internal sealed partial class DayTrials(ContainerTestOptions options) : IAsyncDisposable
 {
     /// <summary>Among the trials, this word gives the days nodes of the next major version.</summary>
     public const string OnNextMajor = "on-9.5";
@@ -18,11 +22,33 @@ internal sealed class DayTrials(ContainerTestOptions options) : IAsyncDisposable
     public IEnumerable<IReadOnlyList<ContainerTest>> Sequences => Days
         .OrderBy(day => string.Join(' ', day.Parameters), StringComparer.Ordinal)
         .ThenBy(day => options.Only.ToList().IndexOf(NameOf(day)))
-        .Select(day => (ContainerTest[])[TrialOf(day)]);
+        .Select(day => (ContainerTest[])[TrialOf(day)])
+        .Concat(options.Only.SelectMany(SeedsOf).Distinct().Select(seed => (ContainerTest[])[TrialOf(seed)]));
 
     private static IEnumerable<BadDay> Days => BadDay.All.Where(day => day.OnRealNodes);
 
     public ValueTask DisposeAsync() => _clusters.DisposeAsync();
+
+    /// <summary>The seeds that <c>restore-seed-7</c> or <c>restore-seed-7-20</c> means; none for any other name.</summary>
+    public static IEnumerable<int> SeedsOf(string trial)
+    {
+        var numbers = SeedTrial().Match(trial).Groups["number"].Captures
+            .Select(number => int.Parse(number.Value, CultureInfo.InvariantCulture))
+            .ToList();
+        return numbers is [] ? [] : Enumerable.Range(numbers[0], Math.Max(0, numbers[^1] - numbers[0] + 1));
+    }
+
+    public static string NameOf(int seed) => $"restore-seed-{seed}";
+
+    [GeneratedRegex(@"\Arestore-seed(-(?<number>[0-9]{1,5})){1,2}\z")]
+    private static partial Regex SeedTrial();
+
+    private ContainerTest TrialOf(int seed) => new(NameOf(seed), RestoreSeed.Promise, async (_, cancellation) =>
+    {
+        _clusters.KeepsStreams = true;
+        return new Sight(await _clusters.LendAsync(
+            [], lab => new RestoreSeed(seed, lab, options.Repository).PlayAsync(cancellation), cancellation));
+    });
 
     private static string NameOf(BadDay day) => $"day-{day.Name}";
 

@@ -23,12 +23,13 @@ internal sealed class SettledContent(DayLab lab)
         _named = await NamedAsync();
     }
 
+    /// <param name="keepsStreams">Data streams may stay, each with the template of its name.</param>
     /// <exception cref="PromiseBrokenException">Something cannot be put back.</exception>
-    public async Task PutBackAsync()
+    public async Task PutBackAsync(bool keepsStreams)
     {
         await PutSettingsBackAsync();
-        await DeleteIndicesAsync();
-        await PutNamedBackAsync();
+        var streams = await DeleteIndicesAsync(keepsStreams);
+        await PutNamedBackAsync([.. streams.Select(stream => $"/_index_template/{stream}")]);
         await DeleteSnapshotsAsync();
         await lab.FillAsync(DayLab.Books, DayLab.BookCount, replicas: 1);
         await lab.MustAsync("Snapshot");
@@ -58,17 +59,21 @@ internal sealed class SettledContent(DayLab lab)
         return [.. listed.AsArray().Select(row => $"{row!["index"]}")];
     }
 
-    private async Task DeleteIndicesAsync()
+    /// <returns>The data streams that stay.</returns>
+    private async Task<List<string>> DeleteIndicesAsync(bool keepsStreams)
     {
-        var resolved = await lab.GetAsync("/_resolve/index/*?expand_wildcards=all");
-        foreach (var stream in resolved["data_streams"]!.AsArray())
+        var streams = (await lab.GetAsync("/_resolve/index/*?expand_wildcards=all"))["data_streams"]!.AsArray();
+        if (!keepsStreams)
         {
-            Require(!lab.IsReal, "the last day made a data stream, which the test images cannot delete");
-            await lab.SendAsync("DELETE", $"/_data_stream/{stream!["name"]}");
+            Require(!lab.IsReal || streams.Count == 0, "the last day made a data stream, which test nodes cannot delete");
+            foreach (var stream in streams) await lab.SendAsync("DELETE", $"/_data_stream/{stream!["name"]}");
+            streams.Clear();
         }
 
-        var kept = _indices.Except([DayLab.Books]);
+        var backing = streams.SelectMany(stream => stream!["backing_indices"]!.AsArray()).Select(index => $"{index}");
+        var kept = _indices.Except([DayLab.Books]).Concat(backing);
         foreach (var index in (await IndicesAsync()).Except(kept)) await lab.SendAsync("DELETE", $"/{index}");
+        return [.. streams.Select(stream => $"{stream!["name"]}")];
     }
 
     /// <returns>Each definition by its path, without what changes by itself.</returns>
@@ -88,10 +93,10 @@ internal sealed class SettledContent(DayLab lab)
         static KeyValuePair<string, JsonNode?> ByName(JsonNode? template) => new($"{template!["name"]}", template);
     }
 
-    private async Task PutNamedBackAsync()
+    private async Task PutNamedBackAsync(string[] kept)
     {
         var present = await NamedAsync();
-        foreach (var path in present.Keys.Except(_named.Keys)) await lab.SendAsync("DELETE", path);
+        foreach (var path in present.Keys.Except(_named.Keys).Except(kept)) await lab.SendAsync("DELETE", path);
         foreach (var (path, definition) in _named)
         {
             // The command Snapshot puts Quorum's own policy again.

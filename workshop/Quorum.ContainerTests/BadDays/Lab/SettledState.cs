@@ -35,7 +35,7 @@ internal sealed class SettledState(DayLab lab)
 
     /// <param name="wasBroken">The last day failed, so a command may have left its record.</param>
     /// <returns>Why the cluster cannot be used again; null when it is as it was.</returns>
-    public async Task<string?> PutBackAsync(bool wasBroken, CancellationToken cancellation)
+    public async Task<string?> PutBackAsync(bool wasBroken, bool keepsStreams, CancellationToken cancellation)
     {
         lab.Begin(Limit);
         try
@@ -48,7 +48,7 @@ internal sealed class SettledState(DayLab lab)
             lab.ForgetDetachedVolumes();
             await lab.StartAsync(_slots);
             await lab.UntilAsync(status => DayLab.Slots(status).All(slot => slot.InCluster));
-            await _content.PutBackAsync();
+            await _content.PutBackAsync(keepsStreams);
             await lab.UntilAsync(DayLab.IsWhole);
             var advice = PrintedAdvice.First((await lab.MustAsync("Status")).Output);
             Require(advice is null, $"Status still advised: {advice?.Line.Trim()}");
