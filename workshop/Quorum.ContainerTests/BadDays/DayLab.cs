@@ -5,6 +5,7 @@ using Quorum.Build.Engine;
 using Quorum.Build.Targets;
 using Quorum.Commands;
 using Quorum.Foundation;
+using Quorum.Input.Settings;
 using Quorum.Local;
 using Quorum.Pipeline;
 using Quorum.Reporting;
@@ -131,6 +132,7 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
         if (words.SkipWhile(word => word != "--profile").ElementAtOrDefault(1) is { } named) Profile = named;
         else if (Profile != DefaultProfile) words = [.. words, "--profile", Profile];
         using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(Cancellation, ctrlC);
+        using var typed = new TypedCommand(Profile, words);
         using var screen = new Screen(interruptAt, interrupt);
         var succeeded = await RunAsync(Read(words), screen, interrupt.Token);
         var run = new DayRun(command, succeeded, NextCommand.For(screen.ToString(), Profile, words));
@@ -183,6 +185,22 @@ internal sealed partial class DayLab(string runtime, CancellationToken cancellat
 
     private BuildInput Read(IReadOnlyList<string> words) => InputReader.Read(
         Shape, InputSources.OfThisProcess() with { Arguments = words, Variables = new Dictionary<string, string>(), WorkingFolder = Root });
+
+    /// <summary>
+    /// Inside the build, advice would repeat the command line of <c>TestContainers</c>. So the day's command takes its
+    /// place for a while. There the days run one at a time; a test program, which runs several, has no such line.
+    /// </summary>
+    private sealed class TypedCommand : IDisposable
+    {
+        private readonly Invocation? _ofBuild = Invocation.OfThisProcess;
+
+        public TypedCommand(string profile, string[] words)
+        {
+            if (_ofBuild is not null) Invocation.OfThisProcess = Setting.Run(profile, words);
+        }
+
+        public void Dispose() => Invocation.OfThisProcess = _ofBuild;
+    }
 
     private sealed class Screen(string? interruptAt, CancellationTokenSource interrupt) : StringWriter
     {
