@@ -1,0 +1,39 @@
+using Quorum.Models.Kernel;
+
+namespace Quorum.Interruptions;
+
+/// <summary>
+/// Which points are played: <c>all</c>, <c>sample</c>, or names joined by +. A name is a situation's, or a point's,
+/// such as <c>rollback:7-after</c>.
+/// </summary>
+internal sealed class Choice(string text)
+{
+    private const string All = "all", Sample = "sample";
+    private const int SampledOfEachKind = 1;
+    private const ulong Seed = 56;
+
+    private readonly string[][] _names = [.. text.Split('+').Select(name => name.Split(':', 2))];
+
+    public IEnumerable<string> Unknown => text is All or Sample
+        ? []
+        : _names.Select(name => name[0]).Except(Situations.All.Select(situation => situation.Name));
+
+    public bool Has(Situation situation) => text is All or Sample || _names.Any(name => name[0] == situation.Name);
+
+    public List<Point> Among(List<Point> points, Situation situation)
+    {
+        if (text == All) return points;
+        if (text == Sample) return Sampled(points, situation);
+
+        var names = _names.Where(name => name[0] == situation.Name).ToList();
+        return points.FindAll(point => names.Exists(name => name is [_] || name[1] == point.Name));
+    }
+
+    /// <summary>Takes points of each kind, and none at the lock, where a command has not begun or is done.</summary>
+    private static List<Point> Sampled(List<Point> points, Situation situation)
+    {
+        var chance = new SeededRandom(Seed).Fork(situation.Name);
+        var kinds = points.Where(point => !point.Write.IsOfTheLock).GroupBy(point => point.Name.Split('-')[1]);
+        return [.. kinds.SelectMany(kind => kind.OrderBy(_ => chance.NextUInt64()).Take(SampledOfEachKind))];
+    }
+}
