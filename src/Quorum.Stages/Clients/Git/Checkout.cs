@@ -34,8 +34,12 @@ internal sealed class Checkout(string root)
         try
         {
             using var git = Process.Start(start)!;
-            git.BeginErrorReadLine();
+
+            // Warnings must not fill their pipe. They get a thread of their own, because the pool may have none free.
+            var warnings = new Thread(() => git.StandardError.ReadToEnd());
+            warnings.Start();
             var printed = git.StandardOutput.ReadToEnd();
+            warnings.Join();
             git.WaitForExit();
             return git.ExitCode == 0 ? printed.Trim() : null;
         }

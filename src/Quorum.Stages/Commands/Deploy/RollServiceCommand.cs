@@ -113,7 +113,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
             await cluster.Connections.Bastion.AwaitAsync(isNew, run.Progress, run.Cancellation);
         }
 
-        using var downloads = new HttpClient(new SocketsHttpHandler());
+        using var downloads = new HttpClient(Wire.Through(new SocketsHttpHandler()));
         var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, downloads, run.Context.Clock);
         var facts = await reader.ReadForARollAsync(image.ByDigest, run.Cancellation);
         return Preflight.Require(facts, Preflight.BeforeTheRoll, skipped, run.Progress);
