@@ -74,6 +74,7 @@ internal sealed class Law(Checkout checkout, string repository, Choice choice)
     {
         await lab.MustAsync("Deploy");
         await lab.FillAsync(DayLab.Books, DayLab.BookCount, replicas: 1);
+        await lab.SendAsync("POST", "/_aliases", """{"actions":[{"add":{"index":"books","alias":"library"}}]}""");
         await lab.MustAsync("Snapshot");
     }
 

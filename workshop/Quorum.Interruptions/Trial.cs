@@ -2,7 +2,7 @@ using Quorum.ContainerTests;
 using Quorum.ContainerTests.BadDays;
 using Quorum.Interruptions.Ends;
 using Quorum.Interruptions.Machine;
-using Quorum.Roll;
+using Quorum.Rollout;
 using static Quorum.ContainerTests.PromiseBrokenException;
 
 namespace Quorum.Interruptions;
@@ -16,7 +16,7 @@ internal sealed class Trial(Checkout checkout, Situation situation, SavedState s
     private const string Status = "Status";
 
     /// <summary>In virtual time. No situation needs half of it.</summary>
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<string, Facts> _ends = [];
     private Origin _origin = null!;
@@ -52,7 +52,7 @@ internal sealed class Trial(Checkout checkout, Situation situation, SavedState s
         await runner.RunAsync(() => Lab.RunAsync(Command));
         Require(runner.IsDead && runner.Writes[^1] == point.Write, "the command wrote in another order than before");
 
-        await Lab.Clock.Delay(RollPolicies.For(Lab.Settings).Lock.Expiry * 1.1, Lab.Cancellation);
+        await Lab.Clock.Delay(Policy.Default.Lock.Expiry, Lab.Cancellation);
         await WithinLimitAsync(() => RecoverAsync(point.Other));
 
         var printed = Lab.Printed;

@@ -6,7 +6,7 @@ using Quorum.Rehearsal.Scenarios;
 
 namespace Quorum.Workshop;
 
-/// <summary>The roll's own decisions and driver against the models, in virtual time, under faults.</summary>
+/// <summary>Rolls under faults, and commands whose runner dies, against the models and in virtual time.</summary>
 public interface IRehearse : IStage
 {
     private const int DefaultSeeds = 1000;
@@ -26,11 +26,21 @@ public interface IRehearse : IStage
     [Parameter("Rehearse: play reshapings (slots come, go and change their roles) instead of rolls")]
     bool Reshaping => TryGetValue<bool?>(() => Reshaping) ?? false;
 
+    [Parameter("Rehearse: interrupts commands instead of playing rolls: all, sample, or names such as rollback:7-after")]
+    string? Interruptions => TryGetValue(() => Interruptions);
+
+    private bool ChoosesRolls => (Seeds ?? Seed ?? Replay) is not null || FromLive || Reshaping;
+
     Target Rehearse => _ => _
-        .Description("Simulates thousands of rolling restarts with random faults")
+        .Description("Simulates thousands of rolling restarts with random faults, and interrupts every command")
         .Executes(() => Session.ShowAsync(nameof(Rehearse), async run =>
         {
             var options = Options();
+            if (Interruptions is not null)
+            {
+                Interrupt(Interruptions);
+                return;
+            }
             if (FromLive)
             {
                 var cluster = await run.ClusterAsync();
@@ -38,11 +48,18 @@ public interface IRehearse : IStage
             }
             var report = await Session.ProgressAsync(progress => RehearsalRunner.RunAsync(options, progress, run.Cancellation));
             Console.WriteLine(string.Join(Environment.NewLine, (IEnumerable<string>)[.. report.Timeline, report.ToString()]));
+            if (report.Passed && !ChoosesRolls) Interrupt("all");
             if (report.Passed) return;
             Session.ExitCode = report.ExitCode;
             throw new StageException(
                 $"{report.Failures.Count} rehearsals failed.", "each line FAILED above names its seed and how to play it again");
         }));
+
+    private void Interrupt(string choice) => OwnProgram.Run(
+        RootDirectory,
+        ["workshop/Quorum.Interruptions/Quorum.Interruptions.csproj"],
+        [choice],
+        "each line FAILED above names its point and how to play it again");
 
     private RehearsalOptions Options()
     {
@@ -56,6 +73,8 @@ public interface IRehearse : IStage
         if (Reshaping && FromLive)
             problems.Add(new(
                 nameof(Reshaping), "true", "expected either --reshaping or --from-live: a reshaping seed makes its own cluster"));
+        if (Interruptions is not null && ChoosesRolls)
+            problems.Add(new(nameof(Interruptions), Interruptions, "expected either this or the options of rolls"));
         if (problems.Count > 0) throw new InputException(problems);
         return new RehearsalOptions(
             first,

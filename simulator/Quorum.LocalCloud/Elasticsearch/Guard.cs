@@ -18,7 +18,7 @@ internal sealed class Guard(World world)
     private static readonly TimeSpan CacheLife = TimeSpan.FromMinutes(20);
 
     // Caches password checks, as Elasticsearch's realm does: deriving the hash for each request would dominate a write proof.
-    private readonly ConcurrentDictionary<string, bool> _seen = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, bool> Seen = new(StringComparer.Ordinal);
 
     /// <summary>What a client may log in with; also as headers of a 401.</summary>
     public static string[] Challenges { get; } = ["Basic realm=\"security\", charset=\"UTF-8\"", "Bearer realm=\"security\"", "ApiKey"];
@@ -112,9 +112,9 @@ internal sealed class Guard(World world)
     private bool Matches(string hash, string password, Func<string, bool> check)
     {
         var key = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{hash}\n{password}")));
-        if (_seen.TryGetValue(key, out var known)) return known;
-        if (_seen.Count >= MaxSeen) _seen.Clear();
-        return _seen[key] = check(password);
+        if (Seen.TryGetValue(key, out var known)) return known;
+        if (Seen.Count >= MaxSeen) Seen.Clear();
+        return Seen[key] = check(password);
     }
 
     private static bool Same(string given, string wanted) =>

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Amazon.ECS;
 using Quorum.Aws;
@@ -9,10 +10,19 @@ namespace Quorum.Interruptions.Ends;
 /// <summary>The parameters, resources, services and revisions.</summary>
 internal sealed partial class AwsFacts(Checkout checkout, Origin origin, Facts facts)
 {
+    /// <summary>A record that lists nothing is as good as none.</summary>
+    private const string EmptyList = "[]";
+
+    /// <summary>The next command acts on these fields of the roll's record. The others only tell how it went.</summary>
+    private static readonly string[] RollFields = ["end", "back", "open", "allocation", "previous"];
+
     public async Task AddAsync(Dictionary<string, string> parameters)
     {
         foreach (var (name, value) in parameters.Where(parameter => !Diary.IsMatch(parameter.Key)))
-            facts.Add($"parameter {name}", Describe(name, value));
+        {
+            if (name.EndsWith("/roll/record", StringComparison.Ordinal)) AddRoll(JsonNode.Parse(value)!);
+            else if (value != EmptyList) facts.Add($"parameter {name}", Describe(name, value));
+        }
 
         var inventory = checkout.World.Get<Inventory>();
         facts.Add("resources", $"{inventory.Applied.Count}, {Facts.Digest(inventory.Applied.Keys)}");
@@ -20,6 +30,11 @@ internal sealed partial class AwsFacts(Checkout checkout, Origin origin, Facts f
             facts.Add($"instance of {instance.Group}", $"{instance.Type}, {origin.Age(instance.Id)}");
 
         if (inventory.Instances.Exists(instance => instance.Runs)) await AddServicesAsync();
+    }
+
+    private void AddRoll(JsonNode record)
+    {
+        foreach (var field in RollFields) facts.Add($"'{field}' of the last roll", $"{record[field]?.ToJsonString()}");
     }
 
     private string Describe(string name, string value)

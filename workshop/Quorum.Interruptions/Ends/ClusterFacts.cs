@@ -12,6 +12,8 @@ internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
         "/_cluster/settings?flat_settings=true",
         "/_cluster/state/metadata?filter_path=metadata.cluster_coordination.voting_config_exclusions",
         "/_nodes/shutdown",
+        "/_alias",
+        "/*/_mapping",
         "/_security/user",
         "/_security/role",
         "/_snapshot",

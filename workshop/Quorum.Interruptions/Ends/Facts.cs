@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Quorum.ContainerTests;
 
 namespace Quorum.Interruptions.Ends;
 
@@ -26,7 +27,7 @@ internal sealed class Facts
         }
         catch (HttpRequestException unanswered)
         {
-            facts.Add("the cluster", $"unreadable: {unanswered.Message}");
+            throw new PromiseBrokenException($"the cluster is unreadable: {unanswered.Message}\n\n{checkout.Lab.Printed}");
         }
         return facts;
     }

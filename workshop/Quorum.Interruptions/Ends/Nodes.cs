@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Quorum.Foundation;
+using Quorum.Clients.Aws;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.LocalCloud.Resources;
 using Quorum.Secrets;

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Quorum.Foundation;
+using Quorum.Clients.Aws;
 using Quorum.LocalCloud.Foundation;
 
 namespace Quorum.Interruptions.Machine;

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Quorum.Clients.Access;
+using Quorum.Clients.Aws;
 using Quorum.Foundation;
 
 namespace Quorum.Access;

@@ -9,7 +9,6 @@ using Amazon.SecurityToken;
 using Amazon.SimpleSystemsManagement;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
-using Quorum.Foundation;
 using Quorum.Settings;
 
 namespace Quorum.Aws;

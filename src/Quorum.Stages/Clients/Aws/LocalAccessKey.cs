@@ -1,6 +1,5 @@
 using Amazon.Runtime;
 using Quorum.Clients.Aws;
-using Quorum.Foundation;
 
 namespace Quorum.Aws;
 

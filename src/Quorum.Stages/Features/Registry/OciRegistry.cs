@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Polly;
 using Polly.Retry;
+using Quorum.Clients.Aws;
 using Quorum.Features.Images;
 using Quorum.Foundation;
 using Quorum.Images;

@@ -1,4 +1,4 @@
-namespace Quorum.Foundation;
+namespace Quorum.Clients.Aws;
 
 /// <summary>The last handler of a client. A rehearsal puts its own there, so that it needs no sockets.</summary>
 internal static class Wire
