@@ -17,6 +17,7 @@ internal static class Situations
         new("rotate-secrets", "RotateSecrets"),
         new("refresh-instances", "RefreshInstances") { SetUp = ChangeInstancesAsync },
         new("wipe-slot", "WipeSlot --slot-to-wipe es-a1") { SetUp = lab => lab.StopAsync("es-a1") },
+        new("start-slots", "StartSlots") { SetUp = lab => lab.StopAsync("es-a1", "es-b1"), Others = ["Deploy"] },
         new("smoke", "Smoke"),
         new("drill", "Drill --drill-kind node"),
         new("drill-disk", "Drill --drill-kind disk"),

@@ -1,7 +1,6 @@
 using System.Net;
 using Amazon.Runtime;
 using Amazon.Runtime.Internal;
-using Quorum.Foundation;
 
 namespace Quorum.Clients.Aws;
 
