@@ -86,7 +86,16 @@ public static class HaltReason
                 + $"\nsee {Advice.Docs("slot-will-not-start")}");
     }
 
-    public static Finding SlotFailed(RollView view, int slot) => new(
+    public static Finding SlotFailed(RollView view, int slot) =>
+        view.Policy.TakesBack ? EarlierRevisionFailed(view, slot) : NewRevisionFailed(view, slot);
+
+    private static Finding EarlierRevisionFailed(RollView view, int slot) => new(
+        "slot-failed",
+        $"{view.NameOf(slot)} did not start with the earlier revision{SlotFailure.Why(view, slot)}",
+        $"{Advice.Deploy} goes forward again; or correct the cause, then {Advice.Rollback}\n{LogsOf(view, slot)}"
+            + $"\nsee {Advice.Docs("slot-will-not-start")}");
+
+    private static Finding NewRevisionFailed(RollView view, int slot) => new(
         "slot-failed",
         $"{view.NameOf(slot)} did not start with the new revision{SlotFailure.Why(view, slot)}",
         $"{Advice.Rollback}, or correct images/elasticsearch and run again; {LogsOf(view, slot)}"

@@ -192,7 +192,9 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         return AwsFailures.OrElse(unread => Without(unread.Message), async () =>
         {
             var works = await context.UnderWay.ReadAsync(cancellation);
-            return works is null ? Without($"{context.UnderWay.Parameter} is damaged") : status with { UnderWay = works };
+            if (works is null) return Without($"{context.UnderWay.Parameter} is damaged");
+
+            return status with { UnderWay = works };
         });
 
         ClusterStatus Without(string why) =>

@@ -116,7 +116,8 @@ internal sealed class CommandRunner : IAsyncDisposable
     private async Task<StageOutcome> PreviewAsync(Command command, CommandRun run)
     {
         if (_ownsContext && command.HoldsLock) await Context.ResolveSettingsAsync(run.Cancellation);
-        return await command.PreviewAsync(run);
+        var outcome = await command.PreviewAsync(run);
+        return await WorkKeeper.PreviewAsync(command, run, outcome);
     }
 
     private async Task<StageOutcome> CarryOutAsync(Command command, CommandRun run, CancellationToken interrupt)

@@ -21,8 +21,9 @@ internal static class TestLeftovers
             await WriterProof.RemoveAbandonedAsync(client, cancellation);
 
             var indices = await client.IndexSettingsAsync(cancellation);
-            var probes = indices.Where(index => index.Name.StartsWith(WriteProbe.IndexPrefix, StringComparison.Ordinal));
-            foreach (var probe in probes) await client.DeleteIndexAsync(probe.Name, cancellation);
+            var names = indices.Select(index => index.Name);
+            var probes = names.Where(name => name.StartsWith(WriteProbe.IndexPrefix, StringComparison.Ordinal));
+            foreach (var probe in probes) await client.DeleteIndexAsync(probe, cancellation);
         }
         catch (ElasticsearchException)
         {

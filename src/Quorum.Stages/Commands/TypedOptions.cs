@@ -42,7 +42,8 @@ internal static class TypedOptions
         var typed = Invocation.OfThisProcess?.Shaping(command) ?? [];
         var options = typed.Select(option => new WorkOption(option.Name, option.Value)).ToList();
 
-        if (settings.AllowVersions.Count > 0) options.Add(new("--allow-versions", string.Join('+', settings.AllowVersions)));
+        var versions = string.Join('+', settings.AllowVersions);
+        if (versions.Length > 0) options.Add(new("--allow-versions", versions));
         if (settings.ClientsRestarted) options.Add(new("--clients-restarted"));
         return options;
     }

@@ -29,7 +29,8 @@ internal sealed class Work
 
         Resumed = _met[Meeting.Resumes].FirstOrDefault(earlier => earlier.Command == own.Command);
         _own = own with { Goal = Resumed?.Goal };
-        if (Resumed is not null && Resumed.Commit == own.Commit) _own = _own with { By = Resumed.By, Since = Resumed.Since };
+        if (Resumed is not null && Resumed.Commit == own.Commit)
+            _own = _own with { By = Resumed.By, Since = Resumed.Since };
     }
 
     private Work() => _met = _found.ToLookup(_ => Meeting.Leaves);

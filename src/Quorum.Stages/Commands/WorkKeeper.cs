@@ -66,6 +66,26 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         }
     }
 
+    /// <summary>Adds to a preview what the command would drop, and refuses one that would have to wait.</summary>
+    public static async Task<StageOutcome> PreviewAsync(Command command, CommandRun run, StageOutcome outcome)
+    {
+        // Some previews need no credentials, and must not begin to here.
+        var asksAws = run.Results.Found is not null || (command.DeploysAs is not null && run.Results.Image is not null);
+        if (!command.IsRecorded || !asksAws) return outcome;
+        if (await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
+
+        var found = await AwsFailures.OrElse(_ => null, () => run.Context.UnderWay.ReadAsync(run.Cancellation));
+        foreach (var earlier in found ?? [])
+        {
+            var meeting = command.Meet(earlier);
+            if (meeting == Meeting.Waits) throw MustWait(earlier);
+            if (meeting == Meeting.Drops)
+                outcome = outcome.With(StageOutcome.Warning, $"would drop the unfinished {earlier}, {earlier.Origin}");
+        }
+
+        return outcome;
+    }
+
     /// <summary>Stops watching the clients, and leaves the record as it is.</summary>
     public void Leave()
     {
@@ -73,6 +93,10 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         _context = null;
         _open = null;
     }
+
+    private static StageException MustWait(WorkRecord earlier) => new(
+        $"Nothing was changed, because {earlier} is not finished. It was {earlier.Origin}.",
+        $"{earlier.Finish}, then {Advice.Again}");
 
     /// <summary>
     /// Says whether the command has ended by its own decision. After a call without an answer, or an update that Pulumi
@@ -111,10 +135,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         };
 
         var work = new Work(context.UnderWay, own, await ReadAsync(run), Meet);
-        if (work.Met(Meeting.Waits) is [var first, ..])
-            throw new StageException(
-                $"Nothing was changed, because {first} is not finished. It was {first.Origin}.",
-                $"{first.Finish}, then {Advice.Again}");
+        if (work.Met(Meeting.Waits) is [var first, ..]) throw MustWait(first);
 
         foreach (var earlier in work.Met(Meeting.Resumes))
             run.Output.Say($"This run takes over the unfinished {earlier}, {earlier.Origin}.");

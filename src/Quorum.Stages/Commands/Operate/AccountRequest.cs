@@ -107,6 +107,19 @@ public sealed partial record AccountRequest(
     internal Advice AdviceTo(LoginAction action) =>
         action == LoginAction.Create ? Named : Named.With("--login-action", $"{action}".ToLowerInvariant());
 
+    /// <summary>The command with all its options. A key is chosen by a word, so none of them is a secret.</summary>
+    internal Advice Typed
+    {
+        get
+        {
+            var command = AdviceTo(Action);
+            var indices = string.Join('+', Indices);
+            if (indices.Length > 0) command = command.With($"--{Kind}-indices".ToLowerInvariant(), indices);
+            if (Rights is { } rights) command = command.With("--application-rights", ApplicationRole.Word(rights));
+            return Key is null ? command : command.With("--login-key", Key);
+        }
+    }
+
     private Advice Named => Advice.To($"{Kind}").With($"--{Kind}-name".ToLowerInvariant(), Name?.ToLowerInvariant());
 
     [GeneratedRegex("""^(?![-_+])[^\p{Lu}\p{C}\s\\/"<>|,#:]{1,255}\z""")]

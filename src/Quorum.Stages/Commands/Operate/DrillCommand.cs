@@ -1,5 +1,6 @@
 using Quorum.Drills;
 using Quorum.Features.Drills;
+using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Secrets;
@@ -17,6 +18,17 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
 
     public override void Check() => ReadKind();
 
+    /// <summary>A drill breaks only a cluster in which nothing else is half done.</summary>
+    public override Meeting Meet(WorkRecord earlier) => earlier.Command switch
+    {
+        _ when earlier.Is(Finish) => Meeting.Resumes,
+        "Application" or "Reader" or "Shipper" or "Snapshot" or "Smoke" or "RestoreDrill" => Meeting.Leaves,
+        _ => Meeting.Waits,
+    };
+
+    /// <summary>A drill that fails has mended its damage, and another one would only do more.</summary>
+    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
+
     /// <exception cref="StageException">The drill has failed, or it was refused and nothing was done.</exception>
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
@@ -28,13 +40,24 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         };
         strikes.Require(kind);
 
-        var slots = ChooseSlots(kind, await cluster.ObserveAsync(run.Cancellation), cluster.PresentGoal);
+        var struck = run.Work.Resumed?.Goal?.Split(' ');
+        var slots = struck ?? ChooseSlots(kind, await cluster.ObserveAsync(run.Cancellation), cluster.PresentGoal);
+        await run.Work.AimAsync(string.Join(' ', slots));
+
         var client = await cluster.ClientAsync(ClusterUse.Deploy, run.Cancellation);
         var nodeCount = cluster.PresentGoal.Slots.Length;
         var exercise = new DrillExercise(client, strikes, kind, slots, nodeCount, run.Context.Clock, run.Progress)
         {
             Outages = cluster.Connections.Outages,
         };
+        if (struck is not null)
+        {
+            await exercise.EndAsync(run.Cancellation);
+            return StageOutcome
+                .Changed(Name, $"ended the interrupted drill on {Words.List(slots)}; the cluster is green")
+                .With(StageOutcome.Warning, "that drill has proved nothing; the next run begins a new one");
+        }
+
         var result = await exercise.RunAsync(run.Cancellation);
 
         run.Context.Artifacts.WriteText($"drill-{result.Kind}.json", result.ToJson() + "\n");

@@ -1,6 +1,7 @@
 using Quorum.Applications;
 using Quorum.Clients.Access;
 using Quorum.Features.Secrets;
+using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
@@ -47,7 +48,15 @@ internal abstract record LoginCommand : Command
         _ => $"would delete the role, users and login of {request.Name}, and no index",
     });
 
+    public override Advice Finish => Request.Typed;
+
     public override void Check() => _ = Request;
+
+    public override Meeting Meet(WorkRecord earlier) => LoginMeeting.Of(Request, earlier);
+
+    /// <summary>A login's own refusals say what to do instead. Only a call that was refused leaves it half made.</summary>
+    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
+        Task.FromResult(failure is not StageException { InnerException: null });
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
@@ -82,7 +91,7 @@ internal abstract record LoginCommand : Command
 
         var outcome = Request.Action == LoginAction.Create
             ? await CreateAsync(accounts, wanted, present, run.Cancellation)
-            : await ChangeAsync(accounts, name, present, run.Cancellation);
+            : await ChangeAsync(run, accounts, name, present);
         return accounts.Keys.AddTo(outcome);
     }
 
@@ -172,8 +181,11 @@ internal abstract record LoginCommand : Command
     }
 
     private async Task<StageOutcome> ChangeAsync(
-        ClusterAccounts accounts, string name, Account? present, CancellationToken cancellation)
+        CommandRun run, ClusterAccounts accounts, string name, Account? present)
     {
+        var cancellation = run.Cancellation;
+        if (present is null && Request.Action == LoginAction.Remove && run.Work.Resumed is not null)
+            return Outcome(changed: false, $"the interrupted run has removed {name} already");
         if (present is null)
             throw new StageException($"{name} has no login.", $"{Advice.To(Name)} lists those that exist");
         if (present.IsDisabled && Request.Action != LoginAction.Remove)
@@ -183,7 +195,7 @@ internal abstract record LoginCommand : Command
         switch (Request.Action)
         {
             case LoginAction.Rotate:
-                return await RotateAsync(accounts, name, cancellation);
+                return await RotateAsync(run, accounts, name);
             case LoginAction.Retire:
                 var hadFormer = await accounts.RetireAsync(name, cancellation);
                 return Outcome(hadFormer, $"only the present login of {name} works");
@@ -193,12 +205,24 @@ internal abstract record LoginCommand : Command
         }
     }
 
-    private async Task<StageOutcome> RotateAsync(ClusterAccounts accounts, string name, CancellationToken cancellation)
+    /// <summary>The goal is the user that is replaced. With two users, nothing else says which of them is the new one.</summary>
+    private async Task<StageOutcome> RotateAsync(CommandRun run, ClusterAccounts accounts, string name)
     {
         Remedy retire = $"restart what uses {name}, then {Request.AdviceTo(LoginAction.Retire)}";
-        if (!await accounts.RotateAsync(name, cancellation))
-            throw new StageException(
-                $"The last rotation of {name} is not finished: clients may use either login.", retire);
+        if (run.Work.Resumed?.Goal is { } former)
+        {
+            await accounts.FinishRotationAsync(name, former, run.Cancellation);
+        }
+        else
+        {
+            var cluster = await run.ClusterAsync();
+            var login = await cluster.Secrets.Logins.CredentialsAsync(name, run.Cancellation);
+            if (login?.User is { } inUse) await run.Work.AimAsync(inUse);
+
+            if (!await accounts.RotateAsync(name, run.Cancellation))
+                throw new StageException(
+                    $"The last rotation of {name} is not finished: clients may use either login.", retire);
+        }
 
         return Outcome(changed: true, $"{name} has a new login; the former one still works").Advising(retire);
     }

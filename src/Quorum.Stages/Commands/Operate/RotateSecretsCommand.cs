@@ -1,5 +1,6 @@
 using Quorum.Cluster;
 using Quorum.Cluster.Losses;
+using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Registry;
@@ -9,12 +10,18 @@ using Quorum.Secrets;
 namespace Quorum.Commands.Operate;
 
 /// <summary>
-/// Gives the cluster new passwords, and then new certificates of a new CA in three rolls. A second run goes on where
-/// the first one stopped.
+/// Gives the cluster new passwords, and then new certificates of a new CA in three rolls. After an interruption the
+/// next run goes to the same <see cref="RotationGoal"/>.
 /// </summary>
 internal sealed record RotateSecretsCommand : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
+
+    public override Meeting Meet(WorkRecord earlier) =>
+        earlier.Command is "Rollback" or "Destroy" ? Meeting.Waits : base.Meet(earlier);
+
+    /// <summary>A roll that went back by itself has taken back neither the passwords nor the new CA.</summary>
+    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(true);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
@@ -28,18 +35,25 @@ internal sealed record RotateSecretsCommand : Command
         var nodes = await cluster.NodesAsync(run.Cancellation);
         var users = cluster.Secrets.Users(login => cluster.Connect(login, nodes));
         var kibana = cluster.Kibana;
-        if (kibana is not null) await kibana.AddTokenAsync(run.Cancellation);
+
+        var state = await StateAsync(cluster, run.Cancellation);
+        var inUse = await RotationGoal.UsersInUseAsync(cluster, run.Cancellation);
+        var goal = RotationGoal.Parse(run.Work.Resumed?.Goal) ?? RotationGoal.From(state, inUse);
+        await run.Work.AimAsync($"{goal}");
+        if (goal.HasCertificates(state)) return await RetireAloneAsync(run, cluster, users) with { Started = started };
+
+        // Kibana's token is added before the first user is replaced.
+        List<string> replaced = [.. inUse.Except(goal.FormerUsers)];
+        if (kibana is not null && replaced is []) await kibana.AddTokenAsync(run.Cancellation);
 
         run.Progress.Report(new("passwords", "rotating"));
-        var rotated = Words.List(await users.RotateAsync(run.Cancellation));
+        var rotated = Words.List(await users.RotateAsync(replaced, run.Cancellation));
         run.Progress.Report(new("passwords", "rotated", Detail: rotated));
 
         var (until, lastRoll) = await RotateCertificatesAsync(run, cluster, image, version);
 
         // Whoever read the former users' passwords has had at least a roll's time to finish.
-        await users.RetireAsync(run.Cancellation);
-        cluster.ForgetLogins();
-        if (kibana is not null) await kibana.RenewAsync(run.Progress, run.Cancellation);
+        await RetireAsync(run, cluster, users);
 
         var outcome = until is null ? WaitsForClients(rotated) : Finished(rotated, until.Value);
         if (kibana is not null) outcome = outcome.With("Kibana", "a new service token; its encryption keys stay");
@@ -51,11 +65,7 @@ internal sealed record RotateSecretsCommand : Command
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var state = await cluster.Secrets.Material.StateAsync(run.Cancellation);
-        if (state is null)
-            throw new StageException(
-                "This cluster has no certificates to rotate.", $"{Advice.Deploy} forms it, with them");
-
+        var state = await StateAsync(cluster, run.Cancellation);
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
         const string lastRoll = "roll to trust only the new CA";
@@ -69,6 +79,27 @@ internal sealed record RotateSecretsCommand : Command
         var users = $"{LoginReader.Superuser} and {Words.List(ClusterRoles.All.Select(each => each.Role.Name))}";
         var summary = $"would give new passwords to {users}; would {certificates}; would drop the former users";
         return StageOutcome.Planned(Name, summary);
+    }
+
+    private static async Task<TlsState> StateAsync(ProvisionedCluster cluster, CancellationToken cancellation) =>
+        await cluster.Secrets.Material.StateAsync(cancellation)
+        ?? throw new StageException(
+            "This cluster has no certificates to rotate.", $"{Advice.Deploy} forms it, with them");
+
+    private static async Task RetireAsync(CommandRun run, ProvisionedCluster cluster, ClusterUsers users)
+    {
+        await users.RetireAsync(run.Cancellation);
+        cluster.ForgetLogins();
+        if (cluster.Kibana is { } kibana) await kibana.RenewAsync(run.Progress, run.Cancellation);
+    }
+
+    /// <summary>Ends a rotation that was interrupted after its last roll.</summary>
+    private async Task<StageOutcome> RetireAloneAsync(CommandRun run, ProvisionedCluster cluster, ClusterUsers users)
+    {
+        await RetireAsync(run, cluster, users);
+        return StageOutcome
+            .Changed(Name, "finished the interrupted rotation: it had made all secrets, and the former users are gone")
+            .With(StageOutcome.Warning, "this run made no new secret; if one has leaked since, run it once more");
     }
 
     /// <returns>The end of the new certificates' life, or null while applications must restart first.</returns>

@@ -1,4 +1,5 @@
 using Quorum.Cluster;
+using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Roll;
@@ -7,11 +8,22 @@ using Quorum.Secrets;
 
 namespace Quorum.Commands.Recover;
 
-/// <summary>Takes every slot back to what it ran before the last roll, under the same rules and write proof.</summary>
+/// <summary>
+/// Takes every slot to its last good revision, under the same rules and write proof. A second run has the same goal,
+/// whether the first one ended or not. Only a deployment goes forward again.
+/// </summary>
 /// <param name="EcsAlone">Goes on while Elasticsearch does not answer. It is only for a cluster that is down.</param>
 internal sealed record RollbackCommand(bool EcsAlone) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
+
+    public override Meeting Meet(WorkRecord earlier) => earlier.Command switch
+    {
+        "Rollback" => Meeting.Resumes,
+        "Deploy" or "RollService" => Meeting.Drops,
+        "Destroy" => Meeting.Waits,
+        _ => Meeting.Leaves,
+    };
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
@@ -22,11 +34,18 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
         if (!isDown) await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
         var goal = await GoalAsync(cluster, register: true, run.Cancellation);
-        var policy = PolicyOf(run) with { EcsAlone = EcsAlone, AutomaticRollback = !EcsAlone };
+        var policy = PolicyOf(run) with { EcsAlone = EcsAlone, AutomaticRollback = false };
         var roll = new ProvedRoll(run.Context, cluster);
         var (outcome, rolled) = await roll.RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
 
         run.Results.Rolled = rolled;
+        if (outcome.Result == StageResult.Unchanged)
+        {
+            const string summary = "no slot was restarted: each runs the last good revision that Quorum knows";
+            return (outcome with { Summary = summary })
+                .Advising("to go further back, revert the change in the repository and deploy it");
+        }
+
         return outcome with
         {
             Next = ["the next Deploy brings the rejected change back: revert it in the repository first"],

@@ -14,6 +14,9 @@ namespace Quorum.Commands.Recover;
 /// </summary>
 internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
 {
+    /// <summary>This goal is recorded once the volume is empty.</summary>
+    private const string Emptied = "emptied";
+
     private const string Rights = "ecs:UpdateService, ecs:RegisterTaskDefinition, ecs:StartTask, ssm:PutParameter";
 
     public override Effect Effect => Effect.ChangesCluster;
@@ -30,7 +33,8 @@ internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var goal = await AwsFailures.Explain($"{SlotToWipe} could not be wiped", Rights, () => WipeAsync(run, cluster));
+        var (goal, isEmptied) = await AwsFailures.Explain(
+            $"{SlotToWipe} could not be wiped", Rights, () => WipeAsync(run, cluster));
 
         var policy = RollPolicies.For(run.Settings) with { AutomaticRollback = false };
         var roll = new ProvedRoll(run.Context, cluster);
@@ -43,7 +47,9 @@ internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
         if (version != configured)
             remedy = $"the next Deploy tries {configured} again: fix the cause, or configure {version}";
 
-        var summary = $"{SlotToWipe} was emptied and has joined with {version}; the cluster is green";
+        var summary = isEmptied
+            ? $"{SlotToWipe} was emptied and has joined with {version}; the cluster is green"
+            : $"{SlotToWipe} has joined since the interrupted run, so it was left as it is";
         return outcome with { Summary = summary, Next = remedy };
     }
 
@@ -61,11 +67,41 @@ internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
         return StageOutcome.Planned(Name, $"{what}; every shard has a started copy elsewhere");
     }
 
-    /// <returns>The goal with which the slot starts again.</returns>
-    private async Task<Goal> WipeAsync(CommandRun run, ProvisionedCluster cluster)
+    /// <returns>The goal with which the slot starts again, and whether its volume is known to have been emptied.</returns>
+    private async Task<(Goal Goal, bool IsEmptied)> WipeAsync(CommandRun run, ProvisionedCluster cluster)
     {
         var present = cluster.PresentGoal;
         var slot = IndexIn(present);
+        var record = await cluster.Site.Store.ReadRecordAsync(present, run.Cancellation);
+
+        var goal = await GoalIfJoinedAsync(run, cluster, slot);
+        var isEmptied = goal is null || run.Work.Resumed?.Goal == Emptied;
+        goal ??= await EmptyAsync(run, cluster, slot, record);
+        if (record is null) return (goal, isEmptied);
+
+        // The rule same-node must not expect the former node. A rollback that failed on the former data must not go on.
+        record = record with { Nodes = [.. record.Nodes.Select((node, index) => index == slot ? null : node)] };
+        if (RollRecords.GoesOn(record, goal)) record = record.TurnForward();
+        await cluster.Site.Store.WriteRecordAsync(present, record, run.Cancellation);
+        return (goal, isEmptied);
+    }
+
+    /// <summary>
+    /// Returns a goal that leaves the slot as it is, when it has joined since an interrupted run. That run's work is
+    /// done then, and a member is never wiped. Returns null when there is still a volume to empty.
+    /// </summary>
+    private static async Task<Goal?> GoalIfJoinedAsync(CommandRun run, ProvisionedCluster cluster, int slot)
+    {
+        if (run.Work.Resumed is null) return null;
+
+        var seen = await cluster.ObserveAsync(run.Cancellation);
+        var hasJoined = seen.Cluster.Joined.Contains(slot) && seen.Ecs.Slots[slot].Desired > 0;
+        return hasJoined ? new WipeDecision(cluster.PresentGoal, slot).GoalOf(seen, record: null) : null;
+    }
+
+    private async Task<Goal> EmptyAsync(CommandRun run, ProvisionedCluster cluster, int slot, RollRecord? record)
+    {
+        var present = cluster.PresentGoal;
         var wipe = new VolumeWipe(run.Context.Aws.Ecs, run.Settings.EcsClusterName, run.Context.Clock);
 
         await RequireSafeAsync(cluster, slot, run.Cancellation);
@@ -73,18 +109,12 @@ internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
 
         // Another node may have failed meanwhile.
         var seen = await RequireSafeAsync(cluster, slot, run.Cancellation);
-        var record = await cluster.Site.Store.ReadRecordAsync(present, run.Cancellation);
         var goal = new WipeDecision(present, slot).GoalOf(seen, record);
 
         var instance = seen.Ecs.Slots[slot].ReadyInstance!;
         await wipe.RunAsync(present.ClusterName, SlotToWipe!, instance, SlotIn(goal).Target!, run.Cancellation);
+        await run.Work.AimAsync(Emptied);
         run.Progress.Report(new(SlotToWipe!, "emptied"));
-        if (record is null) return goal;
-
-        // The rule same-node must not expect the former node. A rollback that failed on the former data must not go on.
-        record = record with { Nodes = [.. record.Nodes.Select((node, index) => index == slot ? null : node)] };
-        if (RollRecords.GoesOn(record, goal)) record = record.TurnForward();
-        await cluster.Site.Store.WriteRecordAsync(present, record, run.Cancellation);
         return goal;
     }
 

@@ -70,6 +70,14 @@ internal sealed class DrillExercise(
                 "the proof's indices are kept: compare their copies before you do anything else");
     }
 
+    /// <summary>Mends what an interrupted drill may have left broken, and waits until the cluster has recovered.</summary>
+    public async Task EndAsync(CancellationToken cancellation)
+    {
+        await strikes.MendAsync(kind, slots);
+        progress.Report(new(_names, "waiting until all nodes are back and the cluster is green"));
+        await UntilWholeAsync(cancellation);
+    }
+
     // Whatever happens in between, the damage is undone.
     private async Task<(string Noticed, TimeSpan Held)> StrikeAsync(
         IReadOnlyDictionary<string, DateTimeOffset?> started, IProgress<StageProgress> told, CancellationToken cancellation)

@@ -88,21 +88,22 @@ internal sealed class RollSite(
             IsBalanced = slot.Balanced,
         }));
 
-    /// <summary>What every slot ran before the last roll.</summary>
+    /// <summary>The last good revision of every slot: what it ran before the last roll that went forward.</summary>
     /// <exception cref="StageException">There is no earlier revision, or an older version would get a newer data path.</exception>
     public Task<Goal> EarlierGoalAsync(CancellationToken cancellation) => AwsFailures.Explain(
         "The last roll could not be read", "ssm:GetParameter, ecs:Describe*", async () =>
     {
         var record = await Store.ReadRecordAsync(Present, cancellation);
-        if (record is null || record.TouchedSlots.IsEmpty)
+        var now = (await Ecs.ReadAsync(Present, cancellation)).Slots;
+        var back = record is null ? SlotSet.Empty : SlotsToTakeBack.Of(record, Present, now);
+        if (record is null || (record.TouchedSlots | back).IsEmpty)
             throw new StageException("There is no roll to take back", $"{Advice.Plan} shows what runs and what would change");
         await RequireCertificatesAsync(
             record.Previous.Select(previous => previous?.TaskDefinition).OfType<string>().Distinct(), cancellation);
-        var now = (await Ecs.ReadAsync(Present, cancellation)).Slots;
-        foreach (var slot in record.TouchedSlots)
+        foreach (var slot in back)
             await RequireSameRolesAsync(Present.Slots[slot].Name, now[slot], record.PreviousOf(slot), cancellation);
         await RequireMoreThanARotationAsync(record, cancellation);
-        var started = Present.All.Where(index => now[index].Exists) | record.TouchedSlots;
+        var started = Present.All.Where(index => now[index].Exists) | back;
         return new Goal(infra.ClusterName, started.AsEnumerable().Select(index =>
         {
             var slot = Present.Slots[index];
@@ -110,7 +111,7 @@ internal sealed class RollSite(
             {
                 IsBalanced = slot.IsBalanced,
             };
-            if (!record.TouchedSlots.Contains(index) || record.PreviousOf(index) is not { } previous) return present;
+            if (!back.Contains(index) || record.PreviousOf(index) is not { } previous) return present;
             var former = present with { Target = previous.TaskDefinition, Version = previous.Version };
             if (previous.Version.IsKnown && previous.Version == present.Version) return former;
             // A slot that came up with the new version stays there. One that did not may try its former one.

@@ -202,6 +202,21 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         return true;
     }
 
+    /// <summary>Finishes a rotation from this user to its twin, wherever an earlier run has ended.</summary>
+    internal async Task FinishRotationAsync(string account, string former, CancellationToken cancellation)
+    {
+        var login = await new LoginReader(store, names).CredentialsAsync(account, cancellation);
+        var users = await UsersAsync(account, cancellation);
+        var present = users.FirstOrDefault(user => user.Username == former);
+        if (present is not null && login?.User == former)
+        {
+            var next = Twins(account).Single(name => name != former);
+            await PublishAsync(account, present with { Username = next }, Passwords.Make(), cancellation);
+        }
+
+        await AlignKeysAsync(account, cancellation);
+    }
+
     /// <summary>Deletes the user that the published login does not name, and ends its API keys.</summary>
     /// <returns>False when there is none.</returns>
     /// <exception cref="StageException">

@@ -50,7 +50,10 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
     /// refused tries that one.
     /// </summary>
     /// <exception cref="StageException">The cluster has no users.</exception>
-    public async Task<IReadOnlyList<string>> RotateAsync(CancellationToken cancellation)
+    public Task<IReadOnlyList<string>> RotateAsync(CancellationToken cancellation) => RotateAsync([], cancellation);
+
+    /// <param name="done">The users that an interrupted run has put in use. They stay.</param>
+    internal async Task<IReadOnlyList<string>> RotateAsync(IReadOnlyList<string> done, CancellationToken cancellation)
     {
         var login = await AdminAsync(cancellation)
             ?? throw new StageException(
@@ -61,7 +64,8 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         {
             await admin.PutRoleIfOtherAsync(role.Name, role.ToJson(), cancellation);
             var active = await store.ReadAsync(names.ActiveUser(ClusterRoles.Of(use)), cancellation);
-            now.Add(await SwitchAsync(login, use, role, active, cancellation));
+            var isDone = active is not null && done.Contains(active);
+            now.Add(isDone ? active! : await SwitchAsync(login, use, role, active, cancellation));
         }
         await store.WriteSecretAsync(names.NextElasticPassword, Passwords.Make(), overwrite: false, cancellation);
         await TakeNextAsync(login, cancellation);

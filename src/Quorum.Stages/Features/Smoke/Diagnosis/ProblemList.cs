@@ -12,7 +12,8 @@ internal static class ProblemList
     private const string Page = "runner-died";
 
     /// <summary>Only time cures these.</summary>
-    private static readonly string[] Passing = ["starting", "no-instance", "recovering", "partial-answer", "disk-growing"];
+    private static readonly string[] Passing =
+        ["starting", "no-instance", "recovering", "partial-answer", "disk-growing"];
 
     /// <summary>These commands start the slots that are stopped, and end what an interrupted roll has set.</summary>
     private static readonly string[] Rolling =
