@@ -38,7 +38,9 @@ internal sealed class Work
     /// <summary>Stands in where nothing is recorded: in a dry run, and for a command that only reads.</summary>
     public static Work None { get; } = new();
 
-    /// <summary>The record of the earlier run of this command that this run finishes. It is null in a first run.</summary>
+    /// <summary>
+    /// The record of the earlier run of this command that this run finishes. It is null in a first run.
+    /// </summary>
     public WorkRecord? Resumed { get; }
 
     /// <summary>This run has changed the cluster, or an earlier run of the same work may have.</summary>

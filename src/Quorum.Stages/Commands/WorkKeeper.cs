@@ -30,7 +30,9 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         return _open;
     }
 
-    /// <summary>Clears the record after a command that has succeeded, unless a later stage goes on with the work.</summary>
+    /// <summary>
+    /// Clears the record after a command that has succeeded, unless a later stage goes on with the work.
+    /// </summary>
     public async Task<StageOutcome> CloseAsync(Command command, CommandRun run, StageOutcome outcome)
     {
         if (_open is not { } work || StagesFrom(command) is [_, { HoldsLock: true }, ..]) return outcome;
@@ -157,7 +159,9 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         return [];
     }
 
-    /// <returns>Null when a value is a known secret, because the other options alone would mean something else.</returns>
+    /// <returns>
+    /// Null when a value is a known secret, because the other options alone would mean something else.
+    /// </returns>
     private static IReadOnlyList<WorkOption>? WithoutSecrets(IReadOnlyList<WorkOption> options)
     {
         var words = string.Join(' ', options.Select(option => $"{option.Name} {option.Value}"));

@@ -1,6 +1,8 @@
 namespace Quorum.Clients.Changes;
 
-/// <summary>Announces the writes of an Elasticsearch client. A call that is not known to be harmless counts as one.</summary>
+/// <summary>
+/// Announces the writes of an Elasticsearch client. A call that is not known to be harmless counts as one.
+/// </summary>
 internal sealed class ElasticsearchChanges(ChangeWatch watch) : DelegatingHandler
 {
     /// <summary>These APIs change nothing that a person could notice, although they are not called with GET.</summary>

@@ -15,7 +15,9 @@ internal sealed class Checkout(string root)
     /// <summary>Says whether this clone lacks older commits, as the one of a CI job usually does.</summary>
     public bool IsShallow() => Ask("rev-parse", "--is-shallow-repository") == "true";
 
-    /// <summary>Says whether HEAD is this commit or follows it. It is false for a commit that the clone lacks.</summary>
+    /// <summary>
+    /// Says whether HEAD is this commit or follows it. It is false for a commit that the clone lacks.
+    /// </summary>
     public bool Contains(string commit) =>
         commit.All(char.IsAsciiHexDigit) && Ask("merge-base", "--is-ancestor", commit, "HEAD") is not null;
 

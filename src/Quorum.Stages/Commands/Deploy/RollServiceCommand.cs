@@ -28,7 +28,9 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
     public override string DeploysAs => Name;
 
-    /// <summary>A deployment goes where its checkout says, so it also takes the place of work that went elsewhere.</summary>
+    /// <summary>
+    /// A deployment goes where its checkout says, so it also takes the place of work that went elsewhere.
+    /// </summary>
     public override Meeting Meet(WorkRecord earlier) => earlier.Command switch
     {
         "Deploy" or "PushToEcr" or "ProvisionInfra" or "RollService" => Meeting.Resumes,

@@ -54,7 +54,9 @@ internal abstract record LoginCommand : Command
 
     public override Meeting Meet(WorkRecord earlier) => LoginMeeting.Of(Request, earlier);
 
-    /// <summary>A login's own refusals say what to do instead. Only a call that was refused leaves it half made.</summary>
+    /// <summary>
+    /// A login's own refusals say what to do instead. Only a call that was refused leaves it half made.
+    /// </summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
         Task.FromResult(failure is not StageException { InnerException: null });
 
@@ -205,7 +207,9 @@ internal abstract record LoginCommand : Command
         }
     }
 
-    /// <summary>The goal is the user that is replaced. With two users, nothing else says which of them is the new one.</summary>
+    /// <summary>
+    /// The goal is the user that is replaced. With two users, nothing else says which of them is the new one.
+    /// </summary>
     private async Task<StageOutcome> RotateAsync(CommandRun run, ClusterAccounts accounts, string name)
     {
         Remedy retire = $"restart what uses {name}, then {Request.AdviceTo(LoginAction.Retire)}";

@@ -12,7 +12,9 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
-    /// <summary>Every run takes a new snapshot, because whoever asks for one relies on its having today's data.</summary>
+    /// <summary>
+    /// Every run takes a new snapshot, because whoever asks for one relies on its having today's data.
+    /// </summary>
     public override Meeting Meet(WorkRecord earlier) => earlier.Command == Name ? Meeting.Resumes : Meeting.Leaves;
 
     /// <summary>A snapshot that failed has left the cluster as it was.</summary>

@@ -67,7 +67,9 @@ internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
         return StageOutcome.Planned(Name, $"{what}; every shard has a started copy elsewhere");
     }
 
-    /// <returns>The goal with which the slot starts again, and whether its volume is known to have been emptied.</returns>
+    /// <returns>
+    /// The goal with which the slot starts again, and whether its volume is known to have been emptied.
+    /// </returns>
     private async Task<(Goal Goal, bool IsEmptied)> WipeAsync(CommandRun run, ProvisionedCluster cluster)
     {
         var present = cluster.PresentGoal;

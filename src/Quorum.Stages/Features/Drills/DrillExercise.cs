@@ -70,7 +70,9 @@ internal sealed class DrillExercise(
                 "the proof's indices are kept: compare their copies before you do anything else");
     }
 
-    /// <summary>Mends what an interrupted drill may have left broken, and waits until the cluster has recovered.</summary>
+    /// <summary>
+    /// Mends what an interrupted drill may have left broken, and waits until the cluster has recovered.
+    /// </summary>
     public async Task EndAsync(CancellationToken cancellation)
     {
         await strikes.MendAsync(kind, slots);

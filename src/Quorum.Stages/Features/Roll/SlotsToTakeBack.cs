@@ -11,7 +11,9 @@ internal static class SlotsToTakeBack
     /// Returns the slots that the last roll touched, and those that still run what an unfinished roll or a rollback
     /// found there. Returns none when the last roll was the rollback of a release.
     /// </summary>
-    /// <exception cref="StageException">That rollback was interrupted, so nothing says where the others must go.</exception>
+    /// <exception cref="StageException">
+    /// That rollback was interrupted, so nothing says where the others must go.
+    /// </exception>
     public static SlotSet Of(RollRecord record, Goal present, ImmutableArray<SlotService> now)
     {
         var unproven = present.All.Where(
@@ -26,7 +28,9 @@ internal static class SlotsToTakeBack
             $"revert the change in the repository, then {Advice.Deploy}");
     }
 
-    /// <summary>A release noted the rejected revision as the way back. Only a rollback moves to a lower number.</summary>
+    /// <summary>
+    /// A release noted the rejected revision as the way back. Only a rollback moves to a lower number.
+    /// </summary>
     private static bool IsOlder(SlotService service, PreviousRevision? previous) =>
         previous is { Found: null } && NumberOf(service.TaskDefinition) < NumberOf(previous.TaskDefinition);
 

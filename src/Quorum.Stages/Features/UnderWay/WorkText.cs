@@ -13,7 +13,9 @@ internal static class WorkText
     private static readonly JsonSerializerOptions Format =
         new(JsonFormats.Strict) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Returns the text. SSM refuses a value with two opening braces in a row, so the second is escaped.</summary>
+    /// <summary>
+    /// Returns the text. SSM refuses a value with two opening braces in a row, so the second is escaped.
+    /// </summary>
     public static string Write(IReadOnlyList<WorkRecord> works) =>
         JsonSerializer.Serialize(works, Format).Replace("{{", @"{\u007B", StringComparison.Ordinal);
 

@@ -32,7 +32,9 @@ internal static class Diagnosis
     public static DiagnosedProblem? Of(Symptoms seen) =>
         InOrder.Select(find => find(seen)).FirstOrDefault(found => found is not null);
 
-    /// <summary>Returns every problem that applies, causes first. Later ones may be mere effects of the first.</summary>
+    /// <summary>
+    /// Returns every problem that applies, causes first. Later ones may be mere effects of the first.
+    /// </summary>
     public static IEnumerable<DiagnosedProblem> All(Symptoms seen) =>
         InOrder.Select(find => find(seen)).OfType<DiagnosedProblem>();
 

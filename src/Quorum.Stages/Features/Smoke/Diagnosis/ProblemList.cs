@@ -73,7 +73,9 @@ internal static class ProblemList
 
     private static bool IsRotation(WorkRecord work) => work.Command == Advice.RotateSecrets.Target;
 
-    /// <summary>What a run at work does to the cluster is no problem, so only the lock is told, with the command.</summary>
+    /// <summary>
+    /// What a run at work does to the cluster is no problem, so only the lock is told, with the command.
+    /// </summary>
     private static DiagnosedProblem[] WhileLocked(List<DiagnosedProblem> problems, IReadOnlyList<WorkRecord> works)
     {
         var locked = problems[0];
