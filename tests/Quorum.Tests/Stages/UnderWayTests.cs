@@ -1,6 +1,4 @@
 using System.Text;
-using Amazon.ECS.Model;
-using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Clients.Changes;
 using Quorum.Commands;
 using Quorum.Commands.Deploy;
@@ -11,6 +9,7 @@ using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Ssm = Amazon.SimpleSystemsManagement.Model;
 
 namespace Quorum.Tests.Stages;
 
@@ -101,11 +100,11 @@ public sealed class UnderWayTests
     [Fact]
     public void Call_ToAws_CountsAsAChangeUnlessItIsKnownNotTo()
     {
-        Assert.Equal(Change.None, AwsChanges.Of(new PutParameterRequest { Name = "/quorum/a/roll/lock" }));
-        Assert.Equal(Change.None, AwsChanges.Of(new SendCommandRequest()));
+        Assert.Equal(Change.None, AwsChanges.Of(new Ssm.PutParameterRequest { Name = "/quorum/a/roll/lock" }));
+        Assert.Equal(Change.None, AwsChanges.Of(new Ssm.SendCommandRequest()));
         Assert.Equal(Change.Prepares, AwsChanges.Of(new Amazon.ECR.Model.PutImageRequest()));
-        Assert.Equal(Change.Lasts, AwsChanges.Of(new PutParameterRequest { Name = "/quorum/a/elastic-password" }));
-        Assert.Equal(Change.Lasts, AwsChanges.Of(new UpdateServiceRequest()));
+        Assert.Equal(Change.Lasts, AwsChanges.Of(new Ssm.PutParameterRequest { Name = "/quorum/a/tls/state" }));
+        Assert.Equal(Change.Lasts, AwsChanges.Of(new Amazon.ECS.Model.UpdateServiceRequest()));
     }
 
     [Theory]
