@@ -72,11 +72,7 @@ internal sealed class Work
     });
 
     /// <summary>Takes this work out of the record, with the earlier ones that it has finished or dropped.</summary>
-    public Task FinishAsync() => InTurnAsync(async () =>
-    {
-        await SaveAsync(Met(Meeting.Leaves));
-        if (_change != Change.Lasts) SayWhatIsDropped();
-    });
+    public Task FinishAsync() => InTurnAsync(() => SaveAsync(Met(Meeting.Leaves)));
 
     /// <summary>Takes this work out of the record after a failure that has left nothing to finish.</summary>
     public Task GiveUpAsync() => InTurnAsync(() => SaveAsync(Others(_change)));

@@ -44,6 +44,8 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         await work.FinishAsync();
         Leave();
 
+        foreach (var dropped in work.Met(Meeting.Drops))
+            outcome = outcome.With(StageOutcome.Warning, $"dropped the unfinished {dropped}");
         foreach (var left in work.Met(Meeting.Leaves))
             outcome = outcome.With(StageOutcome.Warning, $"{left} is still not finished: {left.Finish}");
         return outcome;

@@ -63,12 +63,14 @@ internal static class SecretDays
         Require(broken is [], string.Join("; ", broken));
     }
 
-    /// <summary>Those releases ended after the second roll, with this state.</summary>
+    /// <summary>Those releases ended after the second roll, with this state and no record of their work.</summary>
     private static async Task RotateAsEarlierAsync(DayLab lab)
     {
         await lab.RunAsync(Rotate, interruptAt: "roll 3");
         await lab.OnClusterAsync(cluster => cluster.Secrets.Store.WriteAsync(
             cluster.Secrets.Names.TlsState, """{"trust":2,"certificates":2}""", overwrite: true, lab.Cancellation));
+        using var context = new StageContext(lab.Settings, lab.Clock);
+        await context.UnderWay.DeleteAsync();
         Require((await TrustedCasAsync(lab)).Count == 2, "the nodes do not trust two CAs to begin with");
     }
 

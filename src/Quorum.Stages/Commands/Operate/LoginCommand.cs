@@ -219,9 +219,8 @@ internal abstract record LoginCommand : Command
         }
         else
         {
-            var cluster = await run.ClusterAsync();
-            var login = await cluster.Secrets.Logins.CredentialsAsync(name, run.Cancellation);
-            if (login?.User is { } inUse) await run.Work.AimAsync(inUse);
+            var only = await accounts.OnlyUserAsync(name, run.Cancellation);
+            if (only is not null) await run.Work.AimAsync(only);
 
             if (!await accounts.RotateAsync(name, run.Cancellation))
                 throw new StageException(

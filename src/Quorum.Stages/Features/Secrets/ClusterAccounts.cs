@@ -202,6 +202,13 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         return true;
     }
 
+    /// <summary>Returns the name of the account's user, or null during a rotation, when it has two.</summary>
+    internal async Task<string?> OnlyUserAsync(string account, CancellationToken cancellation)
+    {
+        var users = await UsersAsync(account, cancellation);
+        return users is [var only] ? only.Username : null;
+    }
+
     /// <summary>Finishes a rotation from this user to its twin, wherever an earlier run has ended.</summary>
     internal async Task FinishRotationAsync(string account, string former, CancellationToken cancellation)
     {
