@@ -40,7 +40,10 @@ internal static class TypedOptions
     public static IReadOnlyList<WorkOption> Of(QuorumSettings settings, Advice command)
     {
         var typed = Invocation.OfThisProcess?.Shaping(command) ?? [];
-        var options = typed.Select(option => new WorkOption(option.Name, option.Value)).ToList();
+        var options = typed
+            .Where(option => command.Options.All(own => own.Name != option.Name))
+            .Select(option => new WorkOption(option.Name, option.Value))
+            .ToList();
 
         var versions = string.Join('+', settings.AllowVersions);
         if (versions.Length > 0) options.Add(new("--allow-versions", versions));

@@ -57,7 +57,7 @@ internal static class InterruptedDays
         },
         new("drill-died", "the runner of a drill dies while a node is paused", async lab =>
         {
-            await lab.RunAsync("Drill --drill-kind pause --drill-slot es-b1", interruptAt: "striking");
+            await lab.RunAsync("Drill --drill-kind pause --drill-slot es-b1 --write-probe", interruptAt: "striking");
 
             // Ctrl+C lets the drill mend its damage, which a runner that dies cannot do.
             await lab.StrikeAsync("es-b1", "pause");
