@@ -96,15 +96,17 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         Assert.Contains("es-a1 is over 80 % full: ./build.sh Docs disk-full", (await _deployment.StatusAsync()).Alarms);
         var full = await Assert.ThrowsAsync<StageException>(() => _deployment.SmokeAsync());
         Assert.Contains("disk-below-low-watermark: es-a1 uses 97 %", full.Message, StringComparison.Ordinal);
-        var larger = _deployment.By(page.Take("./build.sh Plan --profile prod --volume-size 1000"));
+        _deployment.Copy.Configure(("VolumeSize", "1000"));
+        var larger = _deployment.By(page.Take("./build.sh Plan --profile prod"));
         var plan = await _deployment.OnClusterAsync(
             (context, _) => new DeploymentPlanner(context).MakeAsync(null, default), larger);
         Assert.Contains("to change", plan.Infra, StringComparison.Ordinal);
         var tasks = await _deployment.TasksAsync();
-        var provision = _deployment.By(page.Take("./build.sh ProvisionInfra --profile prod --volume-size 1000"));
+        var provision = _deployment.By(page.Take("./build.sh ProvisionInfra --profile prod"));
         using (var context = new StageContext(provision, SystemClock.Instance))
             await new ProvisionInfraCommand().RunOnAsync(context);
         // As the page says: a volume never shrinks.
+        _deployment.Copy.Configure(("VolumeSize", "100"));
         var smaller = await Assert.ThrowsAsync<StageException>(() => _deployment.DeployAsync());
         Assert.Contains("es-a1 has 1000 GiB, the settings ask for 100", smaller.Message, StringComparison.Ordinal);
         var unguarded = await Assert.ThrowsAsync<StageException>(
