@@ -159,7 +159,7 @@ internal static class SnapshotDays
         await lab.SendAsync("DELETE", $"/books,{Alerts}-000001,{Alerts}-000002");
         await lab.SendAsync("PUT", $"/{Alerts}-000001", $$"""{"aliases":{{alias}},"settings":{ {{hidden}} } }""");
 
-        var interrupted = await lab.RunAsync("RestoreData", interruptAt: "global-state restored");
+        var interrupted = await lab.RunAsync("RestoreData", interruptAt: "global-state: restored");
         Require(!interrupted.Succeeded, "the restore was not interrupted");
         var kibana = await lab.OnClusterAsync(cluster => cluster.Kibana!.Service.ReadAsync(lab.Cancellation));
         Require(kibana.Service?.DesiredCount == 1, "Kibana stays stopped");
