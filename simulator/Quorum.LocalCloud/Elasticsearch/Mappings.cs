@@ -5,7 +5,9 @@ using Quorum.LocalCloud.Elasticsearch.Security;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-/// <summary>Merges mappings, adds the fields of documents to them, and leaves out of a source what they exclude.</summary>
+/// <summary>
+/// Merges mappings, adds the fields of documents to them, and leaves out of a source what they exclude.
+/// </summary>
 internal static partial class Mappings
 {
     private const string Properties = "properties";
@@ -35,7 +37,8 @@ internal static partial class Mappings
         foreach (var (field, type) in Types(change, ""))
         {
             if (present.GetValueOrDefault(field, type) != type)
-                throw RestError.Argument($"mapper [{field}] cannot be changed from type [{present[field]}] to [{type}]");
+                throw RestError.Argument(
+                    $"mapper [{field}] cannot be changed from type [{present[field]}] to [{type}]");
         }
     }
 

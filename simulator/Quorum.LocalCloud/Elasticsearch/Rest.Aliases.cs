@@ -67,7 +67,8 @@ public sealed partial class Rest
         var alias = new JsonObject();
         foreach (var field in AliasFields)
         {
-            var value = given?[field] ?? (field.EndsWith("_routing", StringComparison.Ordinal) ? given?["routing"] : null);
+            var value = given?[field]
+                ?? (field.EndsWith("_routing", StringComparison.Ordinal) ? given?["routing"] : null);
             if (value is not null) alias[field] = value.DeepClone();
         }
         return alias.ToJsonString();
@@ -87,7 +88,8 @@ public sealed partial class Rest
     /// <exception cref="RestError">The aliases would not fit together afterwards.</exception>
     private static void RequireFittingAliases(ClusterState state, Dictionary<string, IndexOutline> changed)
     {
-        var all = changed.UnionBy(state.Indices.Select(index => KeyValuePair.Create(index.Name, index.Outline)), i => i.Key)
+        var all = changed
+            .UnionBy(state.Indices.Select(index => KeyValuePair.Create(index.Name, index.Outline)), i => i.Key)
             .ToList();
         foreach (var alias in changed.Values.SelectMany(outline => outline.Aliases.Keys).Distinct())
         {
@@ -95,9 +97,10 @@ public sealed partial class Rest
                 throw Unfit($"index, alias, and data stream names need to be unique, but [{alias}] is used twice");
 
             var behind = all.FindAll(index => index.Value.Aliases.ContainsKey(alias));
-            var writing = behind.FindAll(index => $"{AliasField(index.Value, alias, IsWriteIndex)}" == "true");
+            var writing = behind.FindAll(index => $"{AliasField(index.Value, alias, IsWriteIndex)}" == "true")
+                .ConvertAll(index => index.Key);
             if (writing.Count > 1)
-                throw Unfit($"alias [{alias}] has more than one write index [{string.Join(',', writing.Select(i => i.Key))}]");
+                throw Unfit($"alias [{alias}] has more than one write index [{string.Join(',', writing)}]");
             if (behind.DistinctBy(index => $"{AliasField(index.Value, alias, "is_hidden")}" == "true").Count() > 1)
                 throw Unfit($"alias [{alias}] has is_hidden set to true on some indices, and not on others");
         }
@@ -135,7 +138,8 @@ public sealed partial class Rest
 
         var named = Definitions.Names(about["index"] ?? about["indices"]);
         var aliases = Definitions.Names(about["alias"] ?? about["aliases"]);
-        Authorization.Require(call.Caller, ChangeAliases, [.. named.Concat(aliases).Where(name => !name.Contains('*'))]);
+        Authorization.Require(
+            call.Caller, ChangeAliases, [.. named.Concat(aliases).Where(name => !name.Contains('*'))]);
         foreach (var name in named) RefuseAlias(state, name);
 
         var indices = Find(state, string.Join(',', named)).ToList();

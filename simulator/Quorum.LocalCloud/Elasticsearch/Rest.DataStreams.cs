@@ -80,8 +80,10 @@ public sealed partial class Rest
         var settings = Definitions.SettingsFor(state, stream);
         settings["index.hidden"] = "true";
         settings.TryAdd(IndexState.TierSetting, "data_hot");
-        var outline = NewOutline(state, stream, JsonNode.Parse(TimestampMapping)) with { Aliases = IndexOutline.None.Aliases };
-        return CreateIndex(call, $".ds-{stream}-{world.UtcNow.UtcDateTime:yyyy'.'MM'.'dd}-{generation:D6}", settings, outline);
+        var outline =
+            NewOutline(state, stream, JsonNode.Parse(TimestampMapping)) with { Aliases = IndexOutline.None.Aliases };
+        return CreateIndex(
+            call, $".ds-{stream}-{world.UtcNow.UtcDateTime:yyyy'.'MM'.'dd}-{generation:D6}", settings, outline);
     }
 
     private UpdateOutcome DeleteStreams(RestCall call, ClusterState state) =>
@@ -99,8 +101,11 @@ public sealed partial class Rest
 
                 old = Target(state).Name;
                 if (old == name)
-                    throw RestError.Argument("rollover target is a [concrete index] but one of [alias,data_stream] was expected");
-                return Behind(state, name) is [] ? AddBackingIndex(call, state, name) : RollAliasOver(call, state, name);
+                    throw RestError.Argument(
+                        "rollover target is a [concrete index] but one of [alias,data_stream] was expected");
+                return Behind(state, name) is []
+                    ? AddBackingIndex(call, state, name)
+                    : RollAliasOver(call, state, name);
             },
             state => new
             {
@@ -123,7 +128,7 @@ public sealed partial class Rest
         if (index.Name == write.Index)
             return StreamOf(index) is { } stream && write.Operation != WriteOperation.Delete
                 ? throw RestError.Argument(
-                    $"index request targeting backing indices is disallowed, target corresponding data stream [{stream}] instead")
+                    $"index request targeting backing indices is disallowed, target data stream [{stream}] instead")
                 : write;
         if (write.Operation != WriteOperation.Create)
             throw RestError.Argument("only write ops with an op_type of create are allowed in data streams");

@@ -38,7 +38,8 @@ public sealed partial class Rest
             : call["id"] is null || call["_create"] is not null || call.Query("op_type") == "create" ? WriteOperation.Create
             : WriteOperation.Index;
         var options = OptionsOf(operation, call.Query);
-        var write = new Write(operation, call["index"]!, call["id"] ?? NewDocumentId(), call.Body) { Options = options };
+        var write =
+            new Write(operation, call["index"]!, call["id"] ?? NewDocumentId(), call.Body) { Options = options };
         var (status, line) = await WriteAsync(call, write);
         return RestReply.Of(line, status);
     }
@@ -140,7 +141,8 @@ public sealed partial class Rest
                 RequireOpen(index);
                 RequireRouting(index, write.Id, write.Options.Routing);
                 result = model.Write(call.Node, index, write.Id, write.Source, write.Operation, wait, write.Options);
-                if (result is { Outcome: WriteOutcome.Acknowledged, Document.Deleted: false }) LearnFields(call, index, write.Source);
+                if (result is { Outcome: WriteOutcome.Acknowledged, Document.Deleted: false })
+                    LearnFields(call, index, write.Source);
                 if (result.Outcome == WriteOutcome.Acknowledged && call.Query("refresh") is "" or "true" or "wait_for")
                     foreach (var copy in result.Group.Copies) copy.Stored?.Refresh();
                 return Refusal(write, result) is { } refusal ? throw refusal
@@ -190,7 +192,9 @@ public sealed partial class Rest
             throw new RestError(400, "document_parsing_exception", "[1:1] failed to parse: not a JSON object");
     }
 
-    /// <summary>Simulated mappings are too rough to tell. But an empty document adds nothing to an index that is in use.</summary>
+    /// <summary>
+    /// Simulated mappings are too rough to tell. But an empty document adds nothing to an index that is in use.
+    /// </summary>
     private void RequireRightToAddFields(RestCall call, Write write)
     {
         if (write.Operation == WriteOperation.Delete || call.Caller?.MayAddFields(write.Index) != false) return;
@@ -205,14 +209,17 @@ public sealed partial class Rest
     private async Task EnsureIndexAsync(RestCall call, Write write, TimeSpan timeout)
     {
         var there = await UntilAsync(
-            call, () => IsInUse(call.Node.Cluster, write.Index) ? "yes" : model.HasMaster(call.Node) ? "no" : null, timeout);
+            call,
+            () => IsInUse(call.Node.Cluster, write.Index) ? "yes" : model.HasMaster(call.Node) ? "no" : null,
+            timeout);
         if (there == "yes") return;
         if (there is null) throw RestError.NoMasterBlock();
         if (write.Operation == WriteOperation.Delete) throw RestError.IndexNotFound(write.Index);
         Authorization.RequireOnOne(call.Caller, "indices:admin/auto_create", write.Index);
         CheckName(write.Index);
         await UpdateAsync(
-            call, state => IsInUse(state, write.Index) ? UpdateOutcome.Done : CreateIndex(call, state, write.Index, []));
+            call,
+            state => IsInUse(state, write.Index) ? UpdateOutcome.Done : CreateIndex(call, state, write.Index, []));
     }
 
     /// <summary>The error of a write that no waiting helps; null otherwise.</summary>
@@ -264,7 +271,8 @@ public sealed partial class Rest
     {
         var index = SingleIndex(call);
         var name = index.Name;
-        if (call["_mget"] is not null) Authorization.Require(call.Caller, "indices:data/read/mget[shard]", call["index"]!);
+        if (call["_mget"] is not null)
+            Authorization.Require(call.Caller, "indices:data/read/mget[shard]", call["index"]!);
         RequireOpen(index);
         RequireRouting(index, id, call.Query("routing"));
         var shard = Models.Elasticsearch.Routing.Shard(call.Query("routing") ?? id, index.Shards.Length);

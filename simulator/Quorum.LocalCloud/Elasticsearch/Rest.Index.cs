@@ -42,7 +42,8 @@ public sealed partial class Rest
         var missing = Array.Find(wanted, name => IsName(name) && !IsInUse(state, name));
         if (missing is not null && !ignoresMissing) throw RestError.IndexNotFound(missing);
 
-        return state.Indices.Where(index => IsChosen(wanted, [index.Name, StreamOf(index), .. index.Outline.Aliases.Keys]));
+        return state.Indices.Where(index =>
+            IsChosen(wanted, [index.Name, StreamOf(index), .. index.Outline.Aliases.Keys]));
     }
 
     /// <summary>The indices that the call's path means.</summary>
@@ -102,15 +103,17 @@ public sealed partial class Rest
         RefuseNameOfAlias(state, name);
         if (IsStream(state, name))
             throw RestError.Argument(
-                $"cannot create index with name [{name}], because it matches with template [{Definitions.TemplateFor(state, name).Key}] "
-                    + "that creates data streams only, use create data stream api instead");
+                $"cannot create index with name [{name}], because it matches with template "
+                    + $"[{Definitions.TemplateFor(state, name).Key}] that creates data streams only, "
+                    + "use create data stream api instead");
     }
 
     private static void RefuseNameOfAlias(ClusterState state, string name)
     {
         if (Behind(state, name) is []) return;
 
-        throw new RestError(400, "invalid_index_name_exception", $"Invalid index name [{name}], already exists as alias");
+        throw new RestError(
+            400, "invalid_index_name_exception", $"Invalid index name [{name}], already exists as alias");
     }
 
     private UpdateOutcome CreateIndex(
@@ -124,7 +127,8 @@ public sealed partial class Rest
         return CreateIndex(call, name, settings, outline);
     }
 
-    private UpdateOutcome CreateIndex(RestCall call, string name, Dictionary<string, string> settings, IndexOutline outline)
+    private UpdateOutcome CreateIndex(
+        RestCall call, string name, Dictionary<string, string> settings, IndexOutline outline)
     {
         var (shards, replicas) = TakeCounts(settings);
         settings.TryAdd(CreationDate, $"{world.UtcNow.ToUnixTimeMilliseconds()}");
@@ -184,7 +188,8 @@ public sealed partial class Rest
             throw RestError.Argument($"unknown setting [{key}] {NodeSettings.PleaseCheck}");
         if (!Matches(ObeyedIndexSettings, key))
             call.StoresOnly(Matches(["index.analysis.*"], key) ? "index.analysis" : $"the setting {key}");
-        if (open is { Outline.IsClosed: false } && Vocabulary.CoreIndexSettings.Has(key) && !Vocabulary.DynamicSettings.Has(key))
+        if (open is { Outline.IsClosed: false } && Vocabulary.CoreIndexSettings.Has(key)
+            && !Vocabulary.DynamicSettings.Has(key))
             throw RestError.Argument($"Can't update non dynamic settings [[{key}]] for open indices [[{open.Name}/{open.Uuid}]]");
     }
 
@@ -246,7 +251,8 @@ public sealed partial class Rest
             var indices = Find(state, call).ToArray();
             foreach (var index in indices) foreach (var key in changes.Keys) CheckIndexSetting(call, key, index);
             var all = new Dictionary<string, string?>(changes);
-            if (changes.GetValueOrDefault(IndexState.WriteBlockSetting, "true") != "true") all[IndexState.VerifiedSetting] = null;
+            if (changes.GetValueOrDefault(IndexState.WriteBlockSetting, "true") != "true")
+                all[IndexState.VerifiedSetting] = null;
             return Each(indices, index => model.PutIndexSettings(call.Node, index, all));
         });
     }

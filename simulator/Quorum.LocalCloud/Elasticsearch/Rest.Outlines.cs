@@ -49,7 +49,9 @@ public sealed partial class Rest
             changed[index.Name] = index.Outline with { Mappings = mappings.ToJsonString() };
         }
 
-        return changed.Count > 0 ? model.PutOutlines(call.Node, changed) : throw RestError.IndexNotFound(call["index"]!);
+        if (changed.Count == 0) throw RestError.IndexNotFound(call["index"]!);
+
+        return model.PutOutlines(call.Node, changed);
     }
 
     private void LearnFields(RestCall call, IndexState index, string source)
@@ -119,7 +121,8 @@ public sealed partial class Rest
             var stored = changed.SelectMany(index => index.Shards).SelectMany(shard => shard.Copies);
             foreach (var copy in stored) copy.Stored?.Refresh();
 
-            var outlines = changed.ToDictionary(index => index.Name, index => index.Outline with { IsClosed = isClosed });
+            var outlines =
+                changed.ToDictionary(index => index.Name, index => index.Outline with { IsClosed = isClosed });
             return model.PutOutlines(call.Node, outlines);
         });
         return changed;
@@ -132,7 +135,8 @@ public sealed partial class Rest
 
         var shards = indices.SelectMany(index => index.Shards);
         var limit = call.Time("timeout", DefaultTimeout);
-        return await UntilAsync(call, () => shards.All(shard => shard.Primary.Active) ? "active" : null, limit) is not null;
+        return await UntilAsync(
+            call, () => shards.All(shard => shard.Primary.Active) ? "active" : null, limit) is not null;
     }
 
     private object ShardStores(RestCall call, ClusterState state)
@@ -144,7 +148,10 @@ public sealed partial class Rest
         {
             indices = shards.GroupBy(shard => shard.Index.Name).ToDictionary(
                 index => index.Key,
-                index => new { shards = index.ToDictionary(each => $"{each.Number}", each => new { stores = Stores(each) }) }),
+                index => new
+                {
+                    shards = index.ToDictionary(each => $"{each.Number}", each => new { stores = Stores(each) }),
+                }),
         };
 
         static string HealthOf(ShardGroup shard)

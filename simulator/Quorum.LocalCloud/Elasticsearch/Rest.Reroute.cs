@@ -38,7 +38,7 @@ public sealed partial class Rest
         if ($"{command["accept_data_loss"]}" != "true")
             throw RestError.Argument($"[{kind}] a new primary for {shard} loses data, and needs accept_data_loss");
 
-        // The master chooses the node itself. A real one begins on the node that is named, and may move the shard later.
+        // The master chooses the node itself. A real one begins on the named node, and may move the shard later.
         if (kind == EmptyPrimary) return () => model.GiveUp(call.Node, shard);
 
         var stored = node.Volume.Find(index.Uuid, shard.Number) ?? throw RestError.Argument(

@@ -17,7 +17,9 @@ public sealed partial class Rest
     private static readonly string[] FixedSettings =
         ["index.number_of_shards", "index.uuid", "index.history.uuid", CreationDate, IndexState.CreatedSetting];
 
-    /// <summary>Whether names and wildcards mean any of these names. After a wildcard, <c>-name</c> takes out again.</summary>
+    /// <summary>
+    /// Whether names and wildcards mean any of these names. After a wildcard, <c>-name</c> takes out again.
+    /// </summary>
     private static bool IsChosen(string[] terms, params string?[] names)
     {
         var isChosen = terms is [['-', ..], ..];
@@ -61,7 +63,9 @@ public sealed partial class Rest
             {
                 IsClosed = false,
                 IsOutsideStream = stream is null && !staysInStream,
-                Aliases = $"{json["include_aliases"]}" == "false" ? (today?.Outline ?? IndexOutline.None).Aliases : saved.Aliases,
+                Aliases = $"{json["include_aliases"]}" == "false"
+                    ? (today?.Outline ?? IndexOutline.None).Aliases
+                    : saved.Aliases,
             };
             restored.Add(WithSettings(call, json, index) with { Name = name, Outline = outline });
         }
@@ -113,7 +117,8 @@ public sealed partial class Rest
         var closed = master.Cluster!.Index(index.Name);
         if (closed is not null)
         {
-            settings["index.history.uuid"] = Identifiers.Base64Url(world.Random.NextUInt64(), world.Random.NextUInt64());
+            settings["index.history.uuid"] =
+                Identifiers.Base64Url(world.Random.NextUInt64(), world.Random.NextUInt64());
             model.DeleteIndex(master, index.Name);
         }
 

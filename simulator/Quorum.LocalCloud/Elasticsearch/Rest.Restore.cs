@@ -19,7 +19,8 @@ public sealed partial class Rest
         {
             indices =
                 from index in found
-                where IsChosen(terms, index.Name) && (!index.Outline.IsClosed || withClosed || terms.Contains(index.Name))
+                where IsChosen(terms, index.Name)
+                    && (!index.Outline.IsClosed || withClosed || terms.Contains(index.Name))
                 select new
                 {
                     name = index.Name,
@@ -73,7 +74,8 @@ public sealed partial class Rest
         });
     }
 
-    private async Task<RestReply> RestoreAsync(RestCall call, JsonObject json, Func<SnapshotIndex, SnapshotIndex> change)
+    private async Task<RestReply> RestoreAsync(
+        RestCall call, JsonObject json, Func<SnapshotIndex, SnapshotIndex> change)
     {
         List<SnapshotIndex> restored = [];
         await UpdateAsync(call, state =>
@@ -104,7 +106,8 @@ public sealed partial class Rest
                 restored.AddRange(content.Where(index => index.Name == SecurityDocuments.Index));
             }
             var outcome = model.RestoreState(master, asked);
-            var isDone = outcome == UpdateOutcome.Done && restored.TrueForAll(index => Create(master, index, kept.StartedMillis));
+            var isDone = outcome == UpdateOutcome.Done
+                && restored.TrueForAll(index => Create(master, index, kept.StartedMillis));
             return isDone ? outcome : UpdateOutcome.NoMaster;
         });
         if (!call.Flag("wait_for_completion")) return RestReply.Of(new { accepted = true });

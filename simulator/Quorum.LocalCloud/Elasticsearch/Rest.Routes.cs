@@ -114,17 +114,23 @@ public sealed partial class Rest
         new("POST|PUT", "/{index?}/_bulk", Bulk, BulkAsync, $"{Writing} pipeline"),
         new("GET|POST", "/{index}/_mget", "indices:data/read/mget", Here(MultiGet), "preference realtime _source"),
         new("GET", "/{index}/_doc/{id}", "indices:data/read/get", Here(Get), "preference realtime routing"),
-        new("PUT|POST", "/{index}/_doc/{id?}", $"indices:data/write/index {Bulk}", WriteAsync, $"{Writing} {Versioned} op_type"),
+        new("PUT|POST", "/{index}/_doc/{id?}", $"indices:data/write/index {Bulk}", WriteAsync,
+            $"{Writing} {Versioned} op_type"),
         new("PUT|POST", "/{index}/_create/{id}", $"indices:data/write/index {Bulk}", WriteAsync, Writing),
         new("DELETE", "/{index}/_doc/{id}", $"indices:data/write/delete {Bulk}", WriteAsync, $"{Writing} {Versioned}"),
-        new("GET|POST", "/{index?}/_refresh", "indices:admin/refresh", Here(call => OnCopies(call, copy => copy.Refresh())))
+        new("GET|POST", "/{index?}/_refresh", "indices:admin/refresh",
+            Here(call => OnCopies(call, copy => copy.Refresh())))
         {
             NeedsOpen = true,
         },
-        new("GET|POST", "/{index?}/_flush", "indices:admin/flush", FlushAsync, "force wait_if_ongoing") { NeedsOpen = true },
+        new("GET|POST", "/{index?}/_flush", "indices:admin/flush", FlushAsync, "force wait_if_ongoing")
+        {
+            NeedsOpen = true,
+        },
 
         new("GET", "/_resolve/index/{index}", "indices:admin/resolve/index", FromState(Resolve), "expand_wildcards"),
-        new("GET", "/{index?}/_settings", "indices:monitor/settings/get", FromState(IndexSettings), "local flat_settings expand_wildcards")
+        new("GET", "/{index?}/_settings", "indices:monitor/settings/get", FromState(IndexSettings),
+            "local flat_settings expand_wildcards")
         {
             SkipsClosed = true,
         },

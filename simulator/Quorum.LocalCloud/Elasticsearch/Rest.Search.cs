@@ -17,7 +17,8 @@ public sealed partial class Rest
     private readonly Dictionary<string, Found> _scrolls = new(StringComparer.Ordinal);
     private long _lastScroll;
 
-    private sealed record Found(Queue<(IndexState Index, Document Document)> Hits, int Total, int PageSize, object Shards)
+    private sealed record Found(
+        Queue<(IndexState Index, Document Document)> Hits, int Total, int PageSize, object Shards)
     {
         public TimeSpan Until { get; set; }
 
@@ -37,7 +38,8 @@ public sealed partial class Rest
 
     private object Search(RestCall call)
     {
-        var json = call.Json("query", "size", "from", "track_total_hits", "sort", "version", "seq_no_primary_term", "_source");
+        var json = call.Json(
+            "query", "size", "from", "track_total_hits", "sort", "version", "seq_no_primary_term", "_source");
         if (json["sort"]?.ToJsonString() is { } sort and not "[\"_doc\"]") throw RestError.NotModelled(call, $"sort {sort}");
         var found = Find(call, json) with { Asked = json, WithVectors = ShowsVectors(call, json["_source"]) };
         if (call.Query("scroll") is { } keep) return OpenScroll(found with { Owner = ScrollOwner(call) }, RestCall.Time("scroll", keep));

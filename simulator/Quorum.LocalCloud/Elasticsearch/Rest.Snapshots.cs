@@ -77,7 +77,8 @@ public sealed partial class Rest
         var found = FindRepositories(call, state)
             .Where(repository => name != "_current" || !repository.IsReadOnly())
             .SelectMany(repository => SnapshotsOf(state, repository).Select(snapshot => (Repository: repository, Snapshot: snapshot)))
-            .Where(each => Matches(name.Split(','), each.Snapshot.Name) || name == "_current" && each.Snapshot.EndedAt is null)
+            .Where(each => Matches(name.Split(','), each.Snapshot.Name)
+                || name == "_current" && each.Snapshot.EndedAt is null)
             .ToArray();
         return found.Length > 0 || name == "_current" || !IsName(name) || call.Flag("ignore_unavailable")
             ? found
@@ -166,7 +167,8 @@ public sealed partial class Rest
     private async Task<RestReply> TakeSnapshotAsync(RestCall call)
     {
         var name = call["snapshot"]!;
-        var json = call.Json("indices", "include_global_state", "feature_states", "ignore_unavailable", "metadata", "partial");
+        var json = call.Json(
+            "indices", "include_global_state", "feature_states", "ignore_unavailable", "metadata", "partial");
         if (System.Text.Encoding.UTF8.GetByteCount(json["metadata"]?.ToJsonString() ?? "") > MostMetadataBytes)
             throw RestError.Invalid($"metadata must be smaller than {MostMetadataBytes} bytes");
         await UpdateAsync(call, state =>
@@ -177,7 +179,8 @@ public sealed partial class Rest
                     400,
                     "invalid_snapshot_name_exception",
                     $"[{repository.Name}:{name}] Invalid snapshot name [{name}], snapshot with the same name already exists");
-            return Take(model, files, state, repository, name, null, json) is null ? UpdateOutcome.NoMaster : UpdateOutcome.Done;
+            var taken = Take(model, files, state, repository, name, null, json);
+            return taken is null ? UpdateOutcome.NoMaster : UpdateOutcome.Done;
         });
         if (!call.Flag("wait_for_completion")) return RestReply.Of(new { accepted = true });
         return await UntilAsync(
@@ -210,7 +213,8 @@ public sealed partial class Rest
             var other when IsOfKibana(other) => Saves(KibanaFeature),
             _ => ordinary.Contains(index),
         });
-        var streams = indices.Select(StreamOf).OfType<string>().Distinct().Where(each => IsChosen(wanted.Split(','), each));
+        var streams = indices.Select(StreamOf).OfType<string>().Distinct()
+            .Where(each => IsChosen(wanted.Split(','), each));
         var missing = indices.Where(index => Array.Exists(index.Shards, shard => !shard.Primary.Active)).ToArray();
         if (missing.Length > 0 && (bool?)request?["partial"] != true)
             throw new RestError(

@@ -63,7 +63,8 @@ internal sealed class VolumeStore : IDisposable
     /// <summary>Somebody deleted its files, or put another volume's there, while no node had it.</summary>
     public bool WasReplaced(Volume volume)
     {
-        if (volume.IsEmpty || volume.LockedBy is not null || !_folders.TryGetValue(volume, out var folder)) return false;
+        if (volume.IsEmpty || volume.LockedBy is not null || !_folders.TryGetValue(volume, out var folder))
+            return false;
 
         var file = Path.Combine(folder, NodeFile);
         return !File.Exists(file)

@@ -21,7 +21,8 @@ public sealed partial class ClusterModel
     {
         if (!HasMaster(via) || !CanCommit(via.Cluster!) || via.Cluster!.Index(name) is not null) return null;
         var state = via.Cluster;
-        var index = new IndexState(name, uuid ?? NewId(), shards, replicas, Now) { Outline = outline ?? IndexOutline.None };
+        var index =
+            new IndexState(name, uuid ?? NewId(), shards, replicas, Now) { Outline = outline ?? IndexOutline.None };
         index.Settings[IndexState.TierSetting] = "data_content";
         var oldest = state.Nodes.Min(node => node.Version);
         index.Settings[IndexState.CreatedSetting] = oldest.IndexVersion.ToString(CultureInfo.InvariantCulture);

@@ -26,7 +26,8 @@ public sealed partial class ClusterModel
 
     /// <summary>Writes or deletes a document through a node.</summary>
     public WriteResult Write(
-        ElasticsearchNode via, IndexState index, string id, string? source, WriteOperation operation, int? waitForActive = null,
+        ElasticsearchNode via, IndexState index, string id, string? source, WriteOperation operation,
+        int? waitForActive = null,
         WriteOptions options = default)
     {
         var group = index.Shards[Routing.Shard(options.Routing ?? id, index.Shards.Length)];
@@ -34,7 +35,8 @@ public sealed partial class ClusterModel
     }
 
     private WriteResult Replicate(
-        ElasticsearchNode via, ShardGroup group, int? waitForActive, WriteOperation operation, string? id, string? source,
+        ElasticsearchNode via, ShardGroup group, int? waitForActive, WriteOperation operation, string? id,
+        string? source,
         WriteOptions options = default)
     {
         if (!via.Joined || via.Cluster!.Master is null) return Fail(WriteOutcome.NoMaster);
@@ -77,7 +79,8 @@ public sealed partial class ClusterModel
                 || (current is not null && current.Version == options.Version && !options.TakesSameVersion);
             if (isOld) return new WriteResult(WriteOutcome.Conflict, group, current, false, 0);
             var version = options.Version ?? (current?.Version ?? 0) + 1;
-            document = new Document(id, source ?? "", version, group.NextSequence, group.PrimaryTerm, operation == WriteOperation.Delete)
+            document = new Document(
+                id, source ?? "", version, group.NextSequence, group.PrimaryTerm, operation == WriteOperation.Delete)
             {
                 Routing = options.Routing,
             };

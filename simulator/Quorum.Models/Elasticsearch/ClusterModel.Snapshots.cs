@@ -51,7 +51,9 @@ public sealed partial class ClusterModel
     public static IReadOnlyList<SnapshotIndex> Content(IEnumerable<IndexState> indices)
     {
         return [.. indices.Select(index =>
-            new SnapshotIndex(index.Name, index.Replicas, new Dictionary<string, string>(index.Settings), [.. index.Shards.Select(Live)])
+            new SnapshotIndex(
+                index.Name, index.Replicas, new Dictionary<string, string>(index.Settings),
+                [.. index.Shards.Select(Live)])
             {
                 Outline = index.Outline,
             })];

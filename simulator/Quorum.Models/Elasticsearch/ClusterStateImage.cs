@@ -24,7 +24,8 @@ public sealed record ClusterStateImage(
 }
 
 public sealed record IndexImage(
-    string Name, string Uuid, int Replicas, IReadOnlyDictionary<string, string> Settings, IReadOnlyList<ShardImage> Shards)
+    string Name, string Uuid, int Replicas, IReadOnlyDictionary<string, string> Settings,
+    IReadOnlyList<ShardImage> Shards)
 {
     /// <summary>Absent in images of earlier versions.</summary>
     public IndexOutline? Outline { get; init; }

@@ -1,6 +1,8 @@
 namespace Quorum.Models.Elasticsearch;
 
-/// <summary>What an index has beside its settings and documents. The model keeps it; the REST API gives it meaning.</summary>
+/// <summary>
+/// What an index has beside its settings and documents. The model keeps it; the REST API gives it meaning.
+/// </summary>
 public sealed record IndexOutline
 {
     public static readonly IndexOutline None = new();

@@ -173,7 +173,8 @@ public sealed class StoredCopy(Volume volume, string indexUuid, int shard)
 
 /// <summary>One version of a document; a deletion keeps its version for as long as the copy lives.</summary>
 /// <param name="Source">The JSON as sent.</param>
-public sealed record Document(string Id, string Source, long Version, long SequenceNumber, long PrimaryTerm, bool Deleted = false)
+public sealed record Document(
+    string Id, string Source, long Version, long SequenceNumber, long PrimaryTerm, bool Deleted = false)
 {
     /// <summary>What chose its shard in the place of its id.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -18,7 +18,8 @@ internal sealed record DayRun(string Command, bool Succeeded, string Output);
 
 /// <summary>A checkout with an embedded AWS of its own. It runs command lines as the build does, but in this process.</summary>
 /// <param name="borrowed">The checkout of somebody else, who also ends its cluster. Null for a new one.</param>
-internal sealed partial class DayLab(string runtime, CancellationToken cancellation, string? borrowed = null) : IAsyncDisposable
+internal sealed partial class DayLab(string runtime, CancellationToken cancellation, string? borrowed = null)
+    : IAsyncDisposable
 {
     public const string ClusterName = "quorum-days", ParameterFile = ".nuke/parameters.json";
     public const string ConfigFile = "images/elasticsearch/config/elasticsearch.yml";

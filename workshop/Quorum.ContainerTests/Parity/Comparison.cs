@@ -82,7 +82,8 @@ internal sealed class Comparison(AskedNode real, AskedNode simulated, Login supe
 
     private static bool HaveSameContent(Answer real, Answer simulated) =>
         real.Status == simulated.Status
-        && (real.IsSuccess ? JsonNode.DeepEquals(real.Fields, simulated.Fields) : real.ErrorType == simulated.ErrorType);
+        && real.ErrorType == simulated.ErrorType
+        && (!real.IsSuccess || JsonNode.DeepEquals(real.Fields, simulated.Fields));
 
     private static string? JsonText(Answer answer, string field) => answer.Field(field)?.ToJsonString();
 }

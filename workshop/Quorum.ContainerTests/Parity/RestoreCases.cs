@@ -94,7 +94,8 @@ internal static class RestoreCases
     {
         try
         {
-            foreach (var line in Script.ReplaceLineEndings("\n").Replace("\n   ", "", StringComparison.Ordinal).Split('\n'))
+            var joined = Script.ReplaceLineEndings("\n").Replace("\n   ", "", StringComparison.Ordinal);
+            foreach (var line in joined.Split('\n'))
             {
                 var parts = line.Split(' ', 3);
                 var request = new Request(parts[0], parts[1], parts.ElementAtOrDefault(2)) { ComparesContent = true };

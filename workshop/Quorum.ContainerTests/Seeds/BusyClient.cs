@@ -3,7 +3,9 @@ using Quorum.ContainerTests.BadDays;
 
 namespace Quorum.ContainerTests.Seeds;
 
-/// <summary>Goes on writing while data is brought back. Its writes may be refused, but none that was taken may be lost.</summary>
+/// <summary>
+/// Goes on writing while data is brought back. Its writes may be refused, but none that was taken may be lost.
+/// </summary>
 internal sealed class BusyClient(DayLab lab, PlainClient client, IReadOnlyList<string> indices)
 {
     private const string Prefix = "busy-";

@@ -5,10 +5,14 @@ namespace Quorum.ContainerTests.Seeds;
 
 /// <summary>All that a client can read of one open index.</summary>
 /// <param name="Definition">Its aliases, mappings and settings, and its data stream.</param>
-/// <param name="Shards">The documents of each shard by id, with their version, routing and the searches that find them.</param>
+/// <param name="Shards">
+/// The documents of each shard by id, with their version, routing and the searches that find them.
+/// </param>
 internal sealed record IndexReading(JsonObject Definition, IReadOnlyList<Dictionary<string, JsonObject>> Shards)
 {
-    /// <summary>From 9.2 on, a vector that is read and written again may move by the last digit of a 32-bit number.</summary>
+    /// <summary>
+    /// From 9.2 on, a vector that is read and written again may move by the last digit of a 32-bit number.
+    /// </summary>
     private const double Rounding = 1e-6;
 
     /// <summary>Elasticsearch changes these in every restore onto a closed index, or in every closing.</summary>
@@ -31,7 +35,8 @@ internal sealed record IndexReading(JsonObject Definition, IReadOnlyList<Diction
         {
             [SeededIndex.Secret] = await FindAsync(client, index, """{"match":{"secret":"kept"}}"""),
         };
-        if (client.IsReal) searches[SeededIndex.Vector] = await FindAsync(client, index, """{"exists":{"field":"vector"}}""");
+        if (client.IsReal)
+            searches[SeededIndex.Vector] = await FindAsync(client, index, """{"exists":{"field":"vector"}}""");
 
         var shards = new List<Dictionary<string, JsonObject>>();
         for (var shard = 0; shard < count; shard++)
@@ -78,7 +83,8 @@ internal sealed record IndexReading(JsonObject Definition, IReadOnlyList<Diction
 
     private static async Task<HashSet<string>> FindAsync(PlainClient client, string index, string query)
     {
-        var found = await client.SendAsync("POST", $"/{index}/_search", $$"""{"size":2000,"_source":false,"query":{{query}}}""");
+        var found = await client.SendAsync(
+            "POST", $"/{index}/_search", $$"""{"size":2000,"_source":false,"query":{{query}}}""");
         return [.. Hits(found).Select(IdOf)];
     }
 

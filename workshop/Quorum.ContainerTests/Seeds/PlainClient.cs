@@ -6,7 +6,9 @@ using static Quorum.ContainerTests.PromiseBrokenException;
 
 namespace Quorum.ContainerTests.Seeds;
 
-/// <summary>Asks one node as <c>elastic</c>, past Quorum's client, so that a fault of that cannot hide itself.</summary>
+/// <summary>
+/// Asks one node as <c>elastic</c>, past Quorum's client, so that a fault of that cannot hide itself.
+/// </summary>
 internal sealed class PlainClient(HttpClient http, DayLab lab) : IDisposable
 {
     public bool IsReal => lab.IsReal;

@@ -17,7 +17,9 @@ internal sealed class RestoreLaws(DayLab lab, PlainClient client, SeededHistory 
     /// <summary>What became of each lost shard, in a word or two.</summary>
     public List<string> Fates { get; } = [];
 
-    /// <summary>Law 2: only a confirmed command gives up a shard or replaces an index, and a warning comes first.</summary>
+    /// <summary>
+    /// Law 2: only a confirmed command gives up a shard or replaces an index, and a warning comes first.
+    /// </summary>
     public async Task BeforeAsync(string command)
     {
         var traces = await TracesAsync();
@@ -41,24 +43,30 @@ internal sealed class RestoreLaws(DayLab lab, PlainClient client, SeededHistory 
                 continue;
             }
 
-            if (history.Closed.Contains(name) != (state == "close")) Broken.Add($"law 1: {name} is now in the state {state}");
+            if (history.Closed.Contains(name) != (state == "close"))
+                Broken.Add($"law 1: {name} is now in the state {state}");
             if (state == "close") await client.SendAsync("POST", $"/{name}/_open");
 
             var after = await IndexReading.ReadAsync(client, name);
             Compare($"laws 1 and 4: of {name},", before.Definition, after.Definition);
             for (var shard = 0; shard < before.Shards.Count; shard++) await JudgeShardAsync(name, shard, after);
 
-            var missing = busy.Acknowledged.FindAll(each => each.Index == name && !after.Shards.Any(s => s.ContainsKey(each.Id)));
-            if (missing.Count > 0) Broken.Add($"law 3: {name} lacks {missing.Count} writes that it took during the restore");
+            var missing = busy.Acknowledged.FindAll(
+                each => each.Index == name && !after.Shards.Any(s => s.ContainsKey(each.Id)));
+            if (missing.Count > 0)
+                Broken.Add($"law 3: {name} lacks {missing.Count} writes that it took during the restore");
         }
 
         var snapshots = (await client.GetAsync("/_snapshot/quorum/_all"))["snapshots"]!.AsArray();
-        var scratch = snapshots.Select(each => $"{each!["snapshot"]}").Where(name => name.Contains("refill", StringComparison.Ordinal));
+        var scratch = snapshots.Select(each => $"{each!["snapshot"]}")
+            .Where(name => name.Contains("refill", StringComparison.Ordinal));
         foreach (var name in present.Keys.Except(history.Before.Keys).Except(_copies).Concat(scratch))
             Broken.Add($"{name} is left behind");
     }
 
-    /// <summary>Laws 4 and 5: a deleted index comes back from its best snapshot, and takes no alias from another.</summary>
+    /// <summary>
+    /// Laws 4 and 5: a deleted index comes back from its best snapshot, and takes no alias from another.
+    /// </summary>
     public async Task JudgeRestoredAsync(string deleted)
     {
         var restored = await IndexReading.ReadAsync(client, deleted);
@@ -71,9 +79,11 @@ internal sealed class RestoreLaws(DayLab lab, PlainClient client, SeededHistory 
             Compare($"law 4: of {name},", aliases, (await IndexReading.DefinitionAsync(client, name))["aliases"]);
 
             // The old index of a rollover shares the alias for reading. That must not change who gets the writes.
-            foreach (var (alias, today) in aliases.Where(alias => restored.Definition["aliases"]![alias.Key] is not null))
+            var shared = aliases.Where(alias => restored.Definition["aliases"]![alias.Key] is not null);
+            foreach (var (alias, today) in shared)
             {
-                if ($"{today!["is_write_index"]}" != "true") Broken.Add($"law 4: {deleted} has {name}'s alias {alias} again");
+                if ($"{today!["is_write_index"]}" != "true")
+                    Broken.Add($"law 4: {deleted} has {name}'s alias {alias} again");
             }
         }
     }
@@ -99,7 +109,8 @@ internal sealed class RestoreLaws(DayLab lab, PlainClient client, SeededHistory 
         if (!owner.ExcludesFields || !hasSurvivors)
         {
             Fates.Add(owner.GetsOutdated ? "from an outdated copy" : "in place");
-            Compare($"laws 5 and 6: in the lost {label},", saved.Content(shard), after.Content(shard), allowsRounding: true);
+            var where = $"laws 5 and 6: in the lost {label},";
+            Compare(where, saved.Content(shard), after.Content(shard), allowsRounding: true);
             return;
         }
 
@@ -113,7 +124,8 @@ internal sealed class RestoreLaws(DayLab lab, PlainClient client, SeededHistory 
         }
 
         _copies.Add(copy);
-        Compare($"law 6: in {copy}[{shard}],", saved.Content(shard), (await IndexReading.ReadAsync(client, copy)).Content(shard));
+        var beside = await IndexReading.ReadAsync(client, copy);
+        Compare($"law 6: in {copy}[{shard}],", saved.Content(shard), beside.Content(shard));
     }
 
     private void Compare(string where, JsonNode? wanted, JsonNode? found, bool allowsRounding = false)

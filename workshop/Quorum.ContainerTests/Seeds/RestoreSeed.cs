@@ -10,7 +10,8 @@ namespace Quorum.ContainerTests.Seeds;
 /// <remarks>The seed fixes all but the places of the shards, which Elasticsearch chooses.</remarks>
 internal sealed class RestoreSeed(int seed, DayLab lab, string repository)
 {
-    public const string Promise = "a volume is lost among indices of many kinds: the printed commands make nothing worse";
+    public const string Promise =
+        "a volume is lost among indices of many kinds: the printed commands make nothing worse";
 
     private const int MostShown = 12;
 
@@ -40,7 +41,8 @@ internal sealed class RestoreSeed(int seed, DayLab lab, string repository)
             var trials = version == TestLab.NextMajor ? $"restore-seed-{seed}+on-9.5" : $"restore-seed-{seed}";
             throw new PromiseBrokenException(
                 $"seed {seed} on {version}; replay it with ./build.sh TestContainers --trials {trials}\n"
-                    + $"{(broken is PromiseBrokenException ? broken.Message : broken)}\n{string.Join('\n', history.Indices)}");
+                    + $"{(broken is PromiseBrokenException ? broken.Message : broken)}\n"
+                    + string.Join('\n', history.Indices));
         }
         finally
         {
@@ -54,15 +56,18 @@ internal sealed class RestoreSeed(int seed, DayLab lab, string repository)
     {
         await using var lab = DayLab.Beside(shared, cancellation);
         var seen = new List<string>();
-        foreach (var seed in Fixed) seen.Add(await new RestoreSeed(seed, lab, shared.Repository).PlayAsync(cancellation));
+        foreach (var seed in Fixed)
+            seen.Add(await new RestoreSeed(seed, lab, shared.Repository).PlayAsync(cancellation));
         return new(string.Join("; ", seen));
     }
 
-    private async Task<string> GetDataBackAsync(PlainClient client, SeededHistory history, CancellationToken cancellation)
+    private async Task<string> GetDataBackAsync(
+        PlainClient client, SeededHistory history, CancellationToken cancellation)
     {
         var lost = await client.LostShardsAsync();
         var laws = new RestoreLaws(lab, client, history, lost);
-        var damaged = history.Before.Keys.Where(name => lost.Exists(shard => shard.StartsWith($"{name}[", StringComparison.Ordinal)));
+        var damaged = history.Before.Keys
+            .Where(name => lost.Exists(shard => shard.StartsWith($"{name}[", StringComparison.Ordinal)));
         var busy = new BusyClient(lab, client, [.. damaged.Where(name => name[0] != '.')]);
         var loss = Day("loss") with
         {
@@ -88,7 +93,8 @@ internal sealed class RestoreSeed(int seed, DayLab lab, string repository)
 
         var fates = laws.Fates.CountBy(fate => fate).Select(fate => $"{fate.Value} {fate.Key}");
         return $"seed {seed}: {history.Before.Count} indices, {lost.Count} shards lost ({string.Join(", ", fates)}), "
-            + $"{busy.Acknowledged.Count} writes meanwhile{(deleted is null ? "" : $", {deleted} deleted and restored")}";
+            + $"{busy.Acknowledged.Count} writes meanwhile"
+            + (deleted is null ? "" : $", {deleted} deleted and restored");
     }
 
     /// <summary>Deletes a saved index whose alias has gone on to another, and asks for it back.</summary>
@@ -96,7 +102,8 @@ internal sealed class RestoreSeed(int seed, DayLab lab, string repository)
     private async Task<string?> RestoreDeletedAsync(
         PlainClient client, SeededHistory history, RestoreLaws laws, CancellationToken cancellation)
     {
-        var name = history.Indices.Find(index => index is { Naming: Naming.MovedAlias or Naming.RolledOver, IsYoung: false })?.First;
+        var name = history.Indices
+            .Find(index => index is { Naming: Naming.MovedAlias or Naming.RolledOver, IsYoung: false })?.First;
         if (name is null || laws.Broken.Count > 0) return null;
 
         var deletion = Day("deletion") with

@@ -5,7 +5,9 @@ using static Quorum.ContainerTests.PromiseBrokenException;
 
 namespace Quorum.ContainerTests.Seeds;
 
-/// <summary>Lives a seed's life up to the loss of a volume, and notes what could be read at each snapshot and at the end.</summary>
+/// <summary>
+/// Lives a seed's life up to the loss of a volume, and notes what could be read at each snapshot and at the end.
+/// </summary>
 /// <param name="victim">The slot whose volume is lost.</param>
 internal sealed class SeededHistory(DayLab lab, PlainClient client, int seed, string victim)
 {
@@ -27,7 +29,8 @@ internal sealed class SeededHistory(DayLab lab, PlainClient client, int seed, st
 
     public HashSet<string> Closed { get; } = [];
 
-    public SeededIndex OwnerOf(string index) => Indices.Single(each => index.Contains(each.Name, StringComparison.Ordinal));
+    public SeededIndex OwnerOf(string index) =>
+        Indices.Single(each => index.Contains(each.Name, StringComparison.Ordinal));
 
     public async Task LiveAsync()
     {
@@ -48,7 +51,9 @@ internal sealed class SeededHistory(DayLab lab, PlainClient client, int seed, st
         await LoseAsync();
     }
 
-    /// <summary>Deletes the seed's indices. The test nodes cannot delete a data stream, so it stays empty and safe.</summary>
+    /// <summary>
+    /// Deletes the seed's indices. The test nodes cannot delete a data stream, so it stays empty and safe.
+    /// </summary>
     public async Task ClearAsync()
     {
         var kept = new List<string>();
@@ -59,7 +64,8 @@ internal sealed class SeededHistory(DayLab lab, PlainClient client, int seed, st
             if (isRolled) kept.Add($"{JsonNode.Parse(text)!["new_index"]}");
         }
 
-        foreach (var index in (await client.IndicesAsync(Mark)).Keys.Except(kept)) await client.SendAsync("DELETE", $"/{index}");
+        foreach (var index in (await client.IndicesAsync(Mark)).Keys.Except(kept))
+            await client.SendAsync("DELETE", $"/{index}");
     }
 
     private async Task CreateAsync(List<SeededIndex> indices)
@@ -69,7 +75,8 @@ internal sealed class SeededHistory(DayLab lab, PlainClient client, int seed, st
             var definition = index.Definition(victim);
             var alias = index.Naming == Naming.RolledOver ? new JsonObject { ["is_write_index"] = true } : [];
             if (index.Naming is Naming.MovedAlias or Naming.RolledOver)
-                definition["aliases"] = new JsonObject { [index.Name] = alias, [$"{index.Name}-all"] = new JsonObject() };
+                definition["aliases"] =
+                    new JsonObject { [index.Name] = alias, [$"{index.Name}-all"] = new JsonObject() };
 
             if (index.Naming == Naming.DataStream) await PutTemplateAsync(index, definition);
             else await client.SendAsync("PUT", $"/{index.First}", definition);
@@ -78,7 +85,8 @@ internal sealed class SeededHistory(DayLab lab, PlainClient client, int seed, st
         await WriteAsync(indices);
         foreach (var index in indices)
         {
-            var free = new JsonObject { ["routing.allocation.require._name"] = null, ["number_of_replicas"] = index.Replicas };
+            var free =
+                new JsonObject { ["routing.allocation.require._name"] = null, ["number_of_replicas"] = index.Replicas };
             await client.SendAsync("PUT", $"/{index.Name}/_settings", free);
         }
 
@@ -112,7 +120,8 @@ internal sealed class SeededHistory(DayLab lab, PlainClient client, int seed, st
         if (lines.Length == 0) return;
 
         var answer = await client.SendAsync("POST", "/_bulk", lines.ToString());
-        var refused = answer["items"]!.AsArray().Select(item => item![0]!["error"]).FirstOrDefault(error => error is not null);
+        var refused = answer["items"]!.AsArray().Select(item => item![0]!["error"])
+            .FirstOrDefault(error => error is not null);
         Require(refused is null, $"a write of the seed was refused: {refused?.ToJsonString()}");
     }
 
@@ -132,7 +141,8 @@ internal sealed class SeededHistory(DayLab lab, PlainClient client, int seed, st
 
     private async Task MoveOnAsync(SeededIndex index)
     {
-        if (index.Naming is Naming.RolledOver or Naming.DataStream) await client.SendAsync("POST", $"/{index.Name}/_rollover");
+        if (index.Naming is Naming.RolledOver or Naming.DataStream)
+            await client.SendAsync("POST", $"/{index.Name}/_rollover");
         if (index.Naming != Naming.MovedAlias) return;
 
         var next = $"{index.Name}-v2";
@@ -167,11 +177,13 @@ internal sealed class SeededHistory(DayLab lab, PlainClient client, int seed, st
     {
         foreach (var name in (await client.IndicesAsync(Mark)).Keys.Order(StringComparer.Ordinal))
         {
-            var settings = new JsonObject { ["refresh_interval"] = $"{_random.Next(2, 9)}s", ["max_result_window"] = null };
+            var settings =
+                new JsonObject { ["refresh_interval"] = $"{_random.Next(2, 9)}s", ["max_result_window"] = null };
             if (OwnerOf(name).RefusesWrites) settings["blocks.write"] = true;
 
             var isMapped = _random.Next(2) == 0 && name[0] != '.';
-            if (isMapped) await client.SendAsync("PUT", $"/{name}/_mapping", """{"properties":{"added":{"type":"long"}}}""");
+            if (isMapped)
+                await client.SendAsync("PUT", $"/{name}/_mapping", """{"properties":{"added":{"type":"long"}}}""");
             await client.SendAsync("PUT", $"/{name}/_settings", settings);
         }
     }

@@ -45,7 +45,8 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
     public static List<SeededIndex> Of(int seed, Random random)
     {
         var indices = Enumerable.Range(0, PerSeed).Select(number => Draw($"seed{seed}-{number}", random)).ToList();
-        var outdated = new SeededIndex($"seed{seed}-stale", Naming.Plain, Shards: 1, Replicas: 1) { GetsOutdated = true };
+        var outdated =
+            new SeededIndex($"seed{seed}-stale", Naming.Plain, Shards: 1, Replicas: 1) { GetsOutdated = true };
         if (random.Next(3) == 0) indices.Add(outdated);
         return indices;
     }
@@ -82,7 +83,8 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
             ["by"] = new JsonObject { ["tags"] = new JsonArray("a", $"b{random.Next(9)}"), ["absent"] = null },
             [Secret] = "kept",
         };
-        if (HasVectors) document[Vector] = new JsonArray(random.NextSingle() + 1, random.NextSingle(), -random.NextSingle());
+        if (HasVectors)
+            document[Vector] = new JsonArray(random.NextSingle() + 1, random.NextSingle(), -random.NextSingle());
         return document;
     }
 

@@ -4,7 +4,9 @@ using Quorum.ContainerTests.Seeds;
 
 namespace Quorum.ContainerTests.BadDays.Lab;
 
-/// <summary>The bad days and the seeds of restores as trials of one run of <c>TestContainers</c>, which share their clusters.</summary>
+/// <summary>
+/// The bad days and the seeds of restores as trials of one run of <c>TestContainers</c>, which share their clusters.
+/// </summary>
 internal sealed partial class DayTrials(ContainerTestOptions options) : IAsyncDisposable
 {
     /// <summary>Among the trials, this word gives the days nodes of the next major version.</summary>
@@ -29,7 +31,9 @@ internal sealed partial class DayTrials(ContainerTestOptions options) : IAsyncDi
 
     public ValueTask DisposeAsync() => _clusters.DisposeAsync();
 
-    /// <summary>The seeds that <c>restore-seed-7</c> or <c>restore-seed-7-20</c> means; none for any other name.</summary>
+    /// <summary>
+    /// The seeds that <c>restore-seed-7</c> or <c>restore-seed-7-20</c> means; none for any other name.
+    /// </summary>
     public static IEnumerable<int> SeedsOf(string trial)
     {
         var numbers = SeedTrial().Match(trial).Groups["number"].Captures

@@ -65,7 +65,8 @@ internal sealed class SettledContent(DayLab lab)
         var streams = (await lab.GetAsync("/_resolve/index/*?expand_wildcards=all"))["data_streams"]!.AsArray();
         if (!keepsStreams)
         {
-            Require(!lab.IsReal || streams.Count == 0, "the last day made a data stream, which test nodes cannot delete");
+            Require(
+                !lab.IsReal || streams.Count == 0, "the last day made a data stream, which test nodes cannot delete");
             foreach (var stream in streams) await lab.SendAsync("DELETE", $"/_data_stream/{stream!["name"]}");
             streams.Clear();
         }
