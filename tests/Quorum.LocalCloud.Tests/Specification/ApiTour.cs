@@ -202,6 +202,8 @@ internal sealed class ApiTour(RecordedCluster cluster)
         foreach (var path in new[] { "/_license", "/_xpack", $"/_nodes/{node.Id}/shutdown", $"/_nodes/{node.Id}/stats" })
             await cluster.SucceedAsync("GET", path);
         await cluster.SucceedAsync("HEAD", "/books");
+        foreach (var part in new[] { "_alias", "_mapping", "_shard_stores" })
+            await cluster.SucceedAsync("GET", $"/books/{part}");
         await cluster.SucceedAsync("PUT", "/copy-books/_block/write");
     }
 
