@@ -228,15 +228,20 @@ public sealed partial class Rest
     private static UpdateOutcome Each(IEnumerable<IndexState> indices, Func<IndexState, UpdateOutcome> change) =>
         indices.ToArray().Select(change).FirstOrDefault(outcome => outcome != UpdateOutcome.Done, UpdateOutcome.Done);
 
-    private SortedDictionary<string, string> AllSettings(IndexState index) => new(index.Settings, StringComparer.Ordinal)
+    private SortedDictionary<string, string> AllSettings(IndexState index)
     {
-        // A restored index keeps an earlier date.
-        [CreationDate] = index.Settings.GetValueOrDefault(CreationDate) ?? $"{Millis(index.CreatedAt)}",
-        ["index.number_of_replicas"] = $"{index.Replicas}",
-        ["index.number_of_shards"] = $"{index.Shards.Length}",
-        [ProvidedName] = index.Settings.GetValueOrDefault(ProvidedName) ?? index.Name,
-        ["index.uuid"] = index.Uuid,
-    };
+        var all = new SortedDictionary<string, string>(index.Settings, StringComparer.Ordinal)
+        {
+            // A restored index keeps an earlier date.
+            [CreationDate] = index.Settings.GetValueOrDefault(CreationDate) ?? $"{Millis(index.CreatedAt)}",
+            ["index.number_of_replicas"] = $"{index.Replicas}",
+            ["index.number_of_shards"] = $"{index.Shards.Length}",
+            [ProvidedName] = index.Settings.GetValueOrDefault(ProvidedName) ?? index.Name,
+            ["index.uuid"] = index.Uuid,
+        };
+        if (index.Outline.IsClosed) all["index.verified_before_close"] = "true";
+        return all;
+    }
 
     private object IndexSettings(RestCall call, ClusterState state) =>
         Find(state, call).ToDictionary(index => index.Name, index => new { settings = call.Nest(AllSettings(index)) });

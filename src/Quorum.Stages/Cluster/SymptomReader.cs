@@ -3,6 +3,7 @@ using Quorum.Clients.Logs;
 using Quorum.Elasticsearch;
 using Quorum.Features.Secrets.Certificates;
 using Quorum.Features.Smoke.Diagnosis;
+using Quorum.Features.Snapshots.Mending;
 using Quorum.Logs;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
@@ -20,6 +21,7 @@ namespace Quorum.Cluster;
 internal sealed class SymptomReader(StageContext context, ProvisionedCluster cluster, ElasticsearchClient client)
 {
     private const int IndicesExplained = 20;
+    private const int ShardsSearched = 5;
 
     /// <summary>
     /// A file system has a little less room than its volume. With much less, it has not followed an enlargement yet.
@@ -60,6 +62,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             Unfinished = unfinished,
             Cramped = await CrampedAsync(seen, record, cancellation),
             Unassigned = await UnassignedAsync(seen.Shards.Value ?? [], cancellation),
+            Mending = await MendingAsync(uuid, seen, cancellation),
             ReadOnly = slots.Any(slot => slot.IsFull) ? await ReadOnlyAsync(cancellation) : [],
             Expiring = expiring,
             Rotation = expected.Tls ? (await site.Store.ReadTlsAsync(cancellation))?.Step : null,
@@ -193,12 +196,33 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         try
         {
             var (isLost, why) = await client.DiagnoseAsync(index.First(), cancellation);
-            return new UnassignedShards(index.Key, shards, isLost, why);
+            var outdated = isLost ? await OutdatedAsync(index, cancellation) : [];
+            return new UnassignedShards(index.Key, shards, isLost, why) { Outdated = outdated };
         }
         catch (ElasticsearchException unread)
         {
             return new UnassignedShards(index.Key, shards, IsLost: false, unread.Message);
         }
+    }
+
+    private async Task<string[]> OutdatedAsync(IEnumerable<ShardCopy> lost, CancellationToken cancellation)
+    {
+        var copies = lost.Take(ShardsSearched).ToList();
+        var searches = await Task.WhenAll(
+            copies.Select(copy => client.SearchForShardAsync(copy.Index, copy.Shard, cancellation)));
+        var found = copies.Zip(searches).Where(shard => shard.Second.OutdatedOn is not null);
+        return [.. found.Select(shard => $"{shard.Second.OutdatedOn} has an outdated one of {shard.First.ShardName}")];
+    }
+
+    /// <summary>A role that may not read the record sees no unfinished mending.</summary>
+    private async Task<string[]> MendingAsync(string? uuid, SmokeObservation seen, CancellationToken cancellation)
+    {
+        if (uuid is null || seen.Shards.Value is not { } shards) return [];
+
+        var store = new MendStore(context.Aws.Ssm, cluster.Infra.ParameterPath, uuid);
+        var record = await AwsFailures.OrElse(
+            _ => store.Record, () => store.ReadAsync(name => shards.Any(copy => copy.Index == name), cancellation));
+        return [.. record.Open.Select(mend => mend.Index)];
     }
 
     /// <summary>

@@ -11,13 +11,16 @@ namespace Quorum.Pipeline;
 public sealed class RestoreData(
     StageContext context, ProvisionedCluster cluster, RestoreRequest request, Action<string> say)
 {
-    private readonly RestoreDataCommand _command = RestoreDataCommand.For(request);
+    /// <summary>The cluster's name. A restore that gives up a shard is refused without it.</summary>
+    public string? Confirm { get; init; }
+
+    private RestoreDataCommand Command => RestoreDataCommand.For(request) with { Confirm = Confirm };
 
     public Task<StageOutcome> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
         new SingleRun(context, cluster) { Display = new(progress) { WhenSaid = say } }
-            .RunAsync(_command, cancellation);
+            .RunAsync(Command, cancellation);
 
     public Task<StageOutcome> PreviewAsync(CancellationToken cancellation) =>
         new SingleRun(context, cluster) { Display = new() { WhenSaid = say }, DryRun = true }
-            .RunAsync(_command, cancellation);
+            .RunAsync(Command, cancellation);
 }

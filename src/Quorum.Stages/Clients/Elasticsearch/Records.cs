@@ -197,6 +197,12 @@ public sealed record FoundDocument(
     [JsonInclude, JsonPropertyName("_routing")]
     internal string? Routing { get; init; }
 
+    [JsonInclude, JsonPropertyName("_version")]
+    internal long Version { get; init; }
+
+    /// <summary>In JSON, a line break can only stand between values, so a space can replace it.</summary>
+    internal string OneLine => Text.Replace('\n', ' ').Replace('\r', ' ').Trim();
+
     /// <summary>As JSON; empty when it was not found.</summary>
     public string Text => Source is { ValueKind: not JsonValueKind.Undefined } source ? source.GetRawText() : "";
 }

@@ -48,15 +48,20 @@ internal sealed record RestoreDataCommand(
 
         return await PlanAndAsync(run, cluster, changes: true, ConfirmedAsync);
 
-        async Task<StageOutcome> ConfirmedAsync(RestoreSession session, RestorePlans plans)
+        async Task<StageOutcome> ConfirmedAsync(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans)
         {
-            plans.RequireConfirmed(Confirm, run.Settings.ClusterName);
+            inPlace.RequireConfirmed(Confirm);
+            plans?.RequireConfirmed(Confirm, run.Settings.ClusterName);
+            await inPlace.AdoptRefillsAsync();
+            if (plans is null) return await OnlyMendAsync(session, inPlace);
+
             var outcome = await new StateRestore(session).WithKibanaBackAsync(plans.First, async () =>
             {
-                var restored = await RestoreAsync(session, plans);
+                var restored = await RestoreAsync(session, inPlace, plans);
                 return declarations is null ? restored : await PutBackAsync(run, cluster, declarations, restored);
             });
 
+            inPlace.RequireAllMended();
             plans.RequireAllSaved(session.Repository);
             return outcome;
         }
@@ -80,8 +85,12 @@ internal sealed record RestoreDataCommand(
         await using var hold = Request.From is null ? null : await run.Context.Lock.HoldAsync(run.Cancellation);
         return await PlanAndAsync(run, cluster, changes: false, Describe);
 
-        Task<StageOutcome> Describe(RestoreSession session, RestorePlans plans) =>
-            Task.FromResult(StageOutcome.Planned(Name, $"would restore {plans}"));
+        Task<StageOutcome> Describe(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans)
+        {
+            string?[] parts = [inPlace.Plan.Mends ? $"{inPlace.Plan}" : null, plans?.ToString()];
+            var restored = Words.List(parts.OfType<string>(), none: "nothing");
+            return Task.FromResult(StageOutcome.Planned(Name, $"would restore {restored}"));
+        }
     }
 
     /// <summary>Makes and shows the plan, and hands it on. A foreign repository is open only meanwhile.</summary>
@@ -89,7 +98,7 @@ internal sealed record RestoreDataCommand(
         CommandRun run,
         ProvisionedCluster cluster,
         bool changes,
-        Func<RestoreSession, RestorePlans, Task<StageOutcome>> then)
+        Func<RestoreSession, InPlaceRestore, RestorePlans?, Task<StageOutcome>> then)
     {
         RestoreSession? session = null;
         try
@@ -98,9 +107,11 @@ internal sealed record RestoreDataCommand(
             if (changes) await session.RegainLoginAsync();
             await session.OpenSourceAsync(changes);
 
-            var plans = await session.PlanAsync();
-            foreach (var line in plans.Lines()) run.Output.Say(line);
-            return await then(session, plans);
+            var site = await RestoreSite.ReadAsync(session.Client, run.Cancellation);
+            var (inPlace, others) = await InPlaceRestore.PlanAsync(session, Request, site);
+            var plans = others is null ? null : await session.PlanAsync(others, site);
+            foreach (var line in inPlace.Plan.Lines().Concat(plans?.Lines() ?? [])) run.Output.Say(line);
+            return await then(session, inPlace, plans);
         }
         catch (Exception e) when (e is ElasticsearchException or TransientPortException or RefusedPortException)
         {
@@ -116,7 +127,18 @@ internal sealed record RestoreDataCommand(
         }
     }
 
-    private async Task<StageOutcome> RestoreAsync(RestoreSession session, RestorePlans plans)
+    private async Task<StageOutcome> OnlyMendAsync(RestoreSession session, InPlaceRestore inPlace)
+    {
+        await inPlace.RunAsync();
+        await session.ClearRecordAsync();
+        inPlace.RequireAllMended();
+        if (inPlace.Results is []) return StageOutcome.Unchanged(Name, "nothing is left to restore");
+
+        return StageOutcome.Changed(Name, string.Join("; ", inPlace.Results), ("Snapshot", inPlace.Plan.Snapshots))
+            .With([.. session.Warnings]);
+    }
+
+    private async Task<StageOutcome> RestoreAsync(RestoreSession session, InPlaceRestore inPlace, RestorePlans plans)
     {
         var run = session.Run;
 
@@ -125,12 +147,11 @@ internal sealed record RestoreDataCommand(
         record = await new StateRestore(session).RunAsync(plans.First, record);
 
         // Red indices are mended in place, and then the missing ones come back.
+        await inPlace.RunAsync();
         var restore = new IndexRestore(session.Client, session.Repository, session.Watch, session.Warn);
-        var refilled = new List<string>();
         var proofs = new List<RestoreProof>();
         foreach (var plan in plans.All)
         {
-            refilled.AddRange(await MendAsync(session, plan, record, restore));
             await restore.RunAsync(plan, run.Cancellation);
             proofs.AddRange(await RestoreProof.ReadAsync(session.Client, plan, run.Progress, run.Cancellation));
         }
@@ -141,57 +162,11 @@ internal sealed record RestoreDataCommand(
         RequireProved(proofs, record);
         if (record.Undo is not null) run.Output.Say($"The replaced state is kept in snapshot {record.Undo}");
 
-        string[] results = proofs.Count == 0 ? [.. refilled] : [.. refilled, RestoreProof.Summary(proofs)];
+        string[] results = proofs.Count == 0 ? [.. inPlace.Results] : [.. inPlace.Results, RestoreProof.Summary(proofs)];
         var summary = results.Length == 0 ? $"restored {plans}" : $"restored {plans}: {string.Join("; ", results)}";
         var proofFacts = proofs.Select(proof => KeyValuePair.Create($"Index {proof.Index}", $"{proof}"));
         return StageOutcome.Changed(Name, summary, ("Snapshot", record.Snapshot))
             .With([.. proofFacts, .. session.Warnings]);
-    }
-
-    /// <summary>Mends the red indices. None is touched before a copy of it has been restored and proved.</summary>
-    /// <returns>What each refilled index holds now.</returns>
-    private static async Task<List<string>> MendAsync(
-        RestoreSession session, RestorePlan plan, RestoreRecord record, IndexRestore restore)
-    {
-        if (plan.Damaged.Count == 0) return [];
-
-        var lost = session.LostShards;
-        await RestoreCopiesAsync(session, LostShards.CopiesOf(plan), record, restore);
-
-        var results = new List<string>();
-        foreach (var index in plan.Damaged)
-        {
-            var holds = await lost.MendAsync(index, NoteAsync, session.Run.Cancellation);
-            if (holds is not null) results.Add(holds);
-
-            var taken = Durations.Day(plan.Snapshot.Started);
-            session.Warn($"the snapshot lacks what was written to {index} after {taken}; that is lost");
-
-            Task NoteAsync(int[] shards)
-            {
-                record.Refilling[index.Name] = shards;
-                return session.SaveAsync(record);
-            }
-        }
-
-        return results;
-    }
-
-    private static async Task RestoreCopiesAsync(
-        RestoreSession session, RestorePlan copies, RestoreRecord record, IndexRestore restore)
-    {
-        var run = session.Run;
-        await session.LostShards.DeleteCopiesAsync(run.Cancellation);
-        await restore.RunAsync(copies, run.Cancellation);
-
-        var proofs = await RestoreProof.ReadAsync(session.Client, copies, run.Progress, run.Cancellation);
-        var wrong = proofs.FirstOrDefault(proof => proof.Fails);
-        if (wrong is null) return;
-
-        await session.LostShards.DeleteCopiesAsync(run.Cancellation);
-        throw new StageException(
-            $"The red indices are as they were. Their copy from {record.Snapshot} has {wrong}.",
-            "choose another snapshot with --restore-snapshot");
     }
 
     private static void RequireProved(IEnumerable<RestoreProof> proofs, RestoreRecord record)

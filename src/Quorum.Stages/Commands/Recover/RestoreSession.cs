@@ -2,6 +2,7 @@ using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Features.Roll;
 using Quorum.Features.Snapshots.Choice;
+using Quorum.Features.Snapshots.Mending;
 using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -18,27 +19,27 @@ internal sealed class RestoreSession
 {
     private readonly RestoreRequest _request;
 
-    /// <summary>
-    /// Identifies this request on this cluster. A record with another key belongs to another restore.
-    /// </summary>
-    private readonly string _key;
-
     private bool _mustCloseSource;
 
+    /// <summary>The records of all unfinished restores, as SSM has them.</summary>
+    private RestoreRecord? _stored;
+
     private RestoreSession(
-        CommandRun run, ProvisionedCluster cluster, RestoreRequest request, ElasticsearchClient client, string key)
+        CommandRun run, ProvisionedCluster cluster, RestoreRequest request, ElasticsearchClient client, string uuid)
     {
         Run = run;
         Cluster = cluster;
         Client = client;
+        ClusterUuid = uuid;
         Watch = new(client, run.Context.Clock, run.Progress);
         _request = request;
-        _key = key;
     }
 
     public CommandRun Run { get; }
 
     public ProvisionedCluster Cluster { get; }
+
+    public string ClusterUuid { get; }
 
     /// <summary>The superuser's client.</summary>
     public ElasticsearchClient Client { get; }
@@ -54,13 +55,14 @@ internal sealed class RestoreSession
     /// <summary>The record of an interrupted run of the same request, or null.</summary>
     public RestoreRecord? Record { get; private set; }
 
+    /// <summary>An earlier run of the same request may have done a part of it, or all of it.</summary>
+    public bool Resumes { get; private set; }
+
     public List<KeyValuePair<string, string>> Warnings { get; } = [];
 
     public bool IsFromOwnRepository => Source is null;
 
     public string Repository => Source?.Repository.Name ?? RepositoryGoal.DefaultName;
-
-    public LostShards LostShards => LostShardsWith(Run.Progress);
 
     public ClusterSnapshots OwnSnapshots =>
         new(Client, RepositoryGoal.For(Run.Settings, Cluster.Infra), Run.Context.Clock);
@@ -70,7 +72,8 @@ internal sealed class RestoreSession
 
     private CancellationToken Cancellation => Run.Cancellation;
 
-    private string RecordName => $"{Cluster.Infra.ParameterPath}/roll/restore";
+    /// <summary>Identifies this request on this cluster. A record with another key belongs to another restore.</summary>
+    private string Key => $"{ClusterUuid} {_request.Key}";
 
     public static async Task<RestoreSession> ConnectAsync(
         CommandRun run, ProvisionedCluster cluster, RestoreRequest request)
@@ -83,7 +86,7 @@ internal sealed class RestoreSession
 
         var login = await cluster.LoginAsync(ClusterUse.Admin, run.Cancellation);
         var nodes = await cluster.NodesAsync(run.Cancellation);
-        var session = new RestoreSession(run, cluster, request, cluster.Connect(login, nodes), $"{uuid} {request.Key}")
+        var session = new RestoreSession(run, cluster, request, cluster.Connect(login, nodes), uuid)
         {
             Source = source,
         };
@@ -95,9 +98,9 @@ internal sealed class RestoreSession
             session.Keys = new(session.Client, run.Context.Clock.Now);
         }
 
-        var stored = await run.Context.Aws.Ssm.FindAsync(session.RecordName, run.Cancellation);
-        var record = RestoreRecord.Parse(stored?.Value);
-        if (record?.Request == session._key) session.Record = record;
+        session._stored = await ReadRecordsAsync(run, cluster);
+        session.Record = session._stored?.Of(session.Key);
+        session.Resumes = session.Record is not null;
         return session;
     }
 
@@ -124,21 +127,17 @@ internal sealed class RestoreSession
         if (_mustCloseSource) await Source!.CloseAsync(Client);
     }
 
+    /// <param name="request">The part of this session's request that is not mended in place.</param>
     /// <exception cref="StageException">The restore is refused, and nothing was changed.</exception>
-    public async Task<RestorePlans> PlanAsync()
+    public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite site)
     {
-        var site = await RestoreSite.ReadAsync(Client, Cancellation);
-        var snapshots = await SnapshotsAsync();
-        var request = Record is { SnapshotsUntil: null } ? _request with { Snapshot = Record.Snapshot } : _request;
-        var choice = SnapshotChoice.For(snapshots, request, site.Oldest);
+        var all = await Client.SnapshotContentsAsync(Repository, null, Cancellation);
+        if (Record is not null && !await RecordHoldsAsync(request, site, all)) Record = null;
 
-        // An interrupted refill has emptied its shards, so they no longer look lost.
-        var lost = site.Lost.ToDictionary();
-        foreach (var (index, shards) in Record?.Refilling ?? [])
-            lost[index] = [.. shards.Union(lost.GetValueOrDefault(index, [])).Order()];
-
-        var plans = new List<RestorePlan>();
-        foreach (var part in choice.Parts) plans.Add(await PlanAsync(part, site with { Lost = lost }));
+        // An interrupted run chooses among the same snapshots as before.
+        var snapshots = all.Where(each => each.EndTimeInMillis <= (Record?.SnapshotsUntil ?? long.MaxValue)).ToList();
+        var choice = Choose(request, site, snapshots);
+        var plans = await PlansOfAsync(choice, site);
 
         if (Record is not { HasState: true }) await RequireSafeStateAsync(plans[0]);
         var state = await new StateRestore(this).LookAsync(plans[0]);
@@ -150,7 +149,7 @@ internal sealed class RestoreSession
     {
         var plan = plans.First;
         var undo = plan.Features.Count > 0 ? await SaveReplacedStateAsync() : null;
-        var record = new RestoreRecord(_key, plan.Snapshot.Snapshot, await PlacementAsync(), undo)
+        var record = new RestoreRecord(Key, plan.Snapshot.Snapshot, await PlacementAsync(), undo)
         {
             SnapshotsUntil = plans.SnapshotsUntil,
         };
@@ -161,17 +160,26 @@ internal sealed class RestoreSession
         return record;
     }
 
-    /// <summary>Removes the scratch copies, waits for the replicas, and clears the record.</summary>
+    /// <summary>Waits for the replicas, and clears the record.</summary>
     public async Task FinishAsync(RestorePlans plans)
     {
-        await LostShards.DeleteCopiesAsync(Cancellation);
-
         var restored = plans.All.SelectMany(plan => plan.Indices).Select(index => index.As);
-        string[] names = [.. restored, .. plans.All.SelectMany(plan => plan.Refilled).Select(index => index.Name)];
-        var whyYellow = await Watch.ReplicasAsync(names, Cancellation);
+        var whyYellow = await Watch.ReplicasAsync(restored, Cancellation);
         if (whyYellow is not null) Warn(whyYellow);
 
-        await WriteAsync(RestoreRecord.None);
+        await ClearRecordAsync();
+    }
+
+    public async Task ClearRecordAsync()
+    {
+        if (_stored?.Of(Key) is not null) await WriteAsync(_stored.Without(Key));
+    }
+
+    /// <summary>Moves an earlier release's refills to the record of the mendings, before anything else is written.</summary>
+    public async Task AdoptRefillsAsync(MendStore mendings)
+    {
+        if (await mendings.AdoptRefillsAsync(Cancellation)) await WriteAsync(_stored! with { Refilling = [] });
+        if (Record is not null) Record = Record with { Refilling = [] };
     }
 
     /// <summary>Returns the persistent settings that decide where shards may go.</summary>
@@ -181,44 +189,51 @@ internal sealed class RestoreSession
         return settings.Persistent.Where(setting => RestoreRecord.IsPlacement(setting.Key)).ToDictionary();
     }
 
-    public Task SaveAsync(RestoreRecord record) => WriteAsync($"{record}");
+    public Task SaveAsync(RestoreRecord record) => WriteAsync(record.Before(_stored?.Without(Key)));
 
     public void Warn(string text) => Warnings.Add(new(StageOutcome.Warning, text));
 
-    /// <summary>An interrupted run chooses among the same snapshots as before, unless its own is gone.</summary>
-    private async Task<List<SnapshotContent>> SnapshotsAsync()
+    private static async Task<RestoreRecord?> ReadRecordsAsync(CommandRun run, ProvisionedCluster cluster)
     {
-        var all = await Client.SnapshotContentsAsync(Repository, null, Cancellation);
-        if (all.All(each => each.Snapshot != Record?.Snapshot)) Record = null;
-
-        return [.. all.Where(each => each.EndTimeInMillis <= (Record?.SnapshotsUntil ?? long.MaxValue))];
+        var name = RestoreRecord.NameIn(cluster.Infra.ParameterPath);
+        var stored = await run.Context.Aws.Ssm.FindAsync(name, run.Cancellation);
+        return RestoreRecord.Parse(stored?.Value);
     }
 
-    private async Task<RestorePlan> PlanAsync(RestorePart part, RestoreSite site)
+    /// <summary>
+    /// Elasticsearch finishes a restore whose runner has ended, so a record can outlive its work by months. What is
+    /// missing or lost after that is a new loss, and must come from the newest snapshot.
+    /// </summary>
+    private async Task<bool> RecordHoldsAsync(RestoreRequest request, RestoreSite site, IReadOnlyList<SnapshotContent> all)
     {
-        var snapshot = (await Client.SnapshotContentsAsync(Repository, part.Snapshot.Snapshot, Cancellation)).Single();
-        var cleared = await HiddenIndices.MakeWayAsync(Client, part.Request, snapshot, site, Cancellation);
+        var recorded = all.FirstOrDefault(each => each.Snapshot == Record!.Snapshot);
+        if (recorded is null) return false;
+        if (request.IsWholeCluster) return true;
+        if (request.Features.Length > 0) return !Record!.IsLostAgain(request.Features, site, recorded, all);
 
-        var plan = new RestorePlan(part.Request, snapshot, cleared, resumes: Record is not null);
-        await RequireMendableAsync(plan);
-        return plan;
+        var earlier = all.Where(each => each.EndTimeInMillis <= (Record!.SnapshotsUntil ?? long.MaxValue)).ToList();
+        var plans = await PlansOfAsync(Choose(request, site, earlier), site);
+        return plans.TrueForAll(plan => plan.Pending.Count == 0);
     }
 
-    private async Task RequireMendableAsync(RestorePlan plan)
+    private SnapshotChoice Choose(RestoreRequest request, RestoreSite site, List<SnapshotContent> snapshots)
     {
-        if (plan.Damaged.Count == 0) return;
+        var asked = Record is { SnapshotsUntil: null } ? request with { Snapshot = Record.Snapshot } : request;
+        return SnapshotChoice.For(snapshots, asked, site.Oldest);
+    }
 
-        var lost = LostShardsWith(new SynchronousProgress<StageProgress>(_ => { }));
-        foreach (var index in plan.Damaged) await lost.RequireLostAsync(index, Cancellation);
+    private async Task<List<RestorePlan>> PlansOfAsync(SnapshotChoice choice, RestoreSite site)
+    {
+        var plans = new List<RestorePlan>();
+        foreach (var part in choice.Parts)
+        {
+            var found = await Client.SnapshotContentsAsync(Repository, part.Snapshot.Snapshot, Cancellation);
+            var snapshot = found.Single();
+            var cleared = await HiddenIndices.MakeWayAsync(Client, part.Request, snapshot, site, Cancellation);
+            plans.Add(new(part.Request, snapshot, cleared, Resumes));
+        }
 
-        // Planning the copies refuses when there is no room for them.
-        _ = LostShards.CopiesOf(plan);
-        if (!plan.Refilled.Any() || !Cluster.Connections.ByCommands) return;
-
-        throw new StageException(
-            "Nothing was changed: a refill copies documents through this machine, "
-                + "and RunCommand would keep them in its history.",
-            $"install session-manager-plugin, then {Advice.Again}\nor restore beside the index: {Advice.Docs("red")}");
+        return plans;
     }
 
     /// <summary>Refuses a state that would stop the nodes, or lock Quorum out.</summary>
@@ -248,9 +263,10 @@ internal sealed class RestoreSession
         return taken.Snapshot;
     }
 
-    private LostShards LostShardsWith(IProgress<StageProgress> progress) =>
-        new(Client, Cluster.Infra.Slots.Select(slot => slot.Name), Run.Context.Clock, progress);
-
-    private Task<long?> WriteAsync(string record) =>
-        Run.Context.Aws.Ssm.WriteAsync(RecordName, record, overwrite: true, Cancellation);
+    private async Task WriteAsync(RestoreRecord? records)
+    {
+        var name = RestoreRecord.NameIn(Cluster.Infra.ParameterPath);
+        await Run.Context.Aws.Ssm.WriteAsync(name, records?.ToString() ?? RestoreRecord.None, overwrite: true, Cancellation);
+        _stored = records;
+    }
 }

@@ -134,10 +134,16 @@ public sealed partial class ElasticsearchClient
         ScrollAsync(index, "", pageSize, cancellation);
 
     private async IAsyncEnumerable<FoundDocument> ScrollAsync(
-        string index, string query, int pageSize, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation)
+        string index,
+        string query,
+        int pageSize,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation,
+        JsonObject? search = null)
     {
         const string keep = "1m";
-        var all = new JsonObject { ["size"] = pageSize, ["sort"] = new JsonArray("_doc") };
+        var all = search ?? [];
+        all["size"] = pageSize;
+        all["sort"] = new JsonArray("_doc");
         var path = $"/{Escape(index)}/_search?scroll={keep}{query}";
         var page = await PageAsync(new(HttpMethod.Post, path) { Body = Json(all) }, cancellation);
         try

@@ -1,52 +1,40 @@
 using System.Net;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
 
-// This part gives up a lost shard of an index, and fills it again.
+// This part mends an index that has lost shards.
 public sealed partial class ElasticsearchClient
 {
     private const int CopiedAtOnce = 500;
 
     private static readonly TimeSpan BulkTime = TimeSpan.FromSeconds(60);
 
-    /// <returns>
-    /// Why the shard may still get its primary back. It is null when no node has a readable copy, not even an old one.
-    /// </returns>
-    internal async Task<string?> WhyNotLostAsync(string index, int shard, CancellationToken cancellation)
+    internal async Task<ShardSearch> SearchForShardAsync(string index, int shard, CancellationToken cancellation)
     {
         var said = await ExplainAsync(index, shard, primary: true, cancellation);
-        if ($"{said["can_allocate"]}" != "no_valid_shard_copy")
-            return $"{said["allocate_explanation"] ?? "it has a primary again"}";
+        var canAllocate = $"{said["can_allocate"]}";
+        return new(
+            shard,
+            IsLost: canAllocate == "no_valid_shard_copy",
+            IsUndecided: canAllocate is "" or "yes" or "awaiting_info" or "throttled",
+            OutdatedOn: HolderOfACopy(said),
+            Why: $"{said["allocate_explanation"] ?? "it has a primary again"}");
+    }
 
-        var nodes = said["node_allocation_decisions"] as JsonArray ?? [];
+    /// <returns>The name of a node that has readable files of the shard; null when none has.</returns>
+    private static string? HolderOfACopy(JsonObject explanation)
+    {
+        var nodes = explanation["node_allocation_decisions"] as JsonArray ?? [];
         var holder = nodes.FirstOrDefault(node => IsReadableCopy(node!["store"]));
-        if (holder is null) return null;
-
-        return $"{holder["node_name"]} has an outdated copy, which may be newer than the snapshot";
+        return holder?["node_name"]?.ToString();
     }
 
     private static bool IsReadableCopy(JsonNode? store) =>
         store?["allocation_id"] is not null && store["store_exception"] is null;
-
-    /// <summary>Starts a lost shard again without documents. A copy that comes back afterwards is deleted.</summary>
-    internal async Task AllocateEmptyPrimaryAsync(string index, int shard, string node, CancellationToken cancellation)
-    {
-        var allocation = new JsonObject
-        {
-            ["index"] = index,
-            ["shard"] = shard,
-            ["node"] = node,
-            ["accept_data_loss"] = true,
-        };
-        var command = new JsonObject { ["allocate_empty_primary"] = allocation };
-        var body = new JsonObject { ["commands"] = new JsonArray(command) };
-
-        var path = await ReroutePathAsync(cancellation);
-        await _transport.SendAsync(new(HttpMethod.Post, path, MayRepeat: false) { Body = Json(body) }, cancellation);
-    }
 
     /// <summary>
     /// Versions before 9 answer a reroute with the whole cluster state, which the filter leaves out. Version 8 also
@@ -60,33 +48,78 @@ public sealed partial class ElasticsearchClient
         return isVersion8 ? $"{path}&metric=none" : path;
     }
 
+    internal async Task<IndexDefinition> DefinitionOfAsync(string index, CancellationToken cancellation)
+    {
+        var path = $"/{Escape(index)}?flat_settings=true";
+        var byName = await GetAsync<Dictionary<string, IndexDefinition>>(path, cancellation);
+        return byName[index];
+    }
+
+    internal Task PutMappingsAsync(string index, JsonObject mappings, CancellationToken cancellation) =>
+        ChangeAsync(HttpMethod.Put, $"/{Escape(index)}/_mapping", mappings, cancellation);
+
+    internal Task AllowWritesAsync(string index, CancellationToken cancellation) =>
+        ChangeAsync(HttpMethod.Put, $"/{Escape(index)}/_settings", new() { ["index.blocks.write"] = null }, cancellation);
+
+    /// <summary>It does not wait for the shards, because a lost one never starts.</summary>
+    internal Task OpenIndexAsync(string index, CancellationToken cancellation) =>
+        ChangeAsync(HttpMethod.Post, $"/{Escape(index)}/_open?wait_for_active_shards=0", null, cancellation);
+
+    /// <inheritdoc cref="OpenIndexAsync"/>
+    internal Task CloseIndexAsync(string index, CancellationToken cancellation) =>
+        ChangeAsync(HttpMethod.Post, $"/{Escape(index)}/_close?wait_for_active_shards=0", null, cancellation, BulkTime);
+
+    /// <summary>Starts the restore, and does not wait for it.</summary>
+    internal Task RestoreIndexAsync(string repository, string snapshot, IndexOrder order, CancellationToken cancellation)
+    {
+        var body = new JsonObject
+        {
+            ["indices"] = new JsonArray(order.Name),
+            ["feature_states"] = new JsonArray("none"),
+            ["include_global_state"] = false,
+            ["include_aliases"] = false,
+            ["partial"] = order.IsPartial,
+            ["rename_pattern"] = "^(.+)$",
+            ["rename_replacement"] = order.As.Replace("$", @"\$", StringComparison.Ordinal),
+            ["index_settings"] = order.Settings.DeepClone(),
+            ["ignore_index_settings"] = JsonSerializer.SerializeToNode(order.Ignored),
+        };
+        return StartAsync(HttpMethod.Post, repository, snapshot, "/_restore", body, cancellation);
+    }
+
     internal async Task<long> CountInAsync(string index, IEnumerable<int> shards, CancellationToken cancellation)
     {
         var page = await PageAsync(new(HttpMethod.Get, $"/{Escape(index)}/_count?{InShards(shards)}"), cancellation);
         return page.Count;
     }
 
+    /// <summary>Reads the documents of some shards, each with its routing and version.</summary>
+    /// <param name="asksForVectors">From 9.2 on, a search leaves vectors out unless it asks for them.</param>
     internal IAsyncEnumerable<FoundDocument[]> PagesInAsync(
-        string index, IEnumerable<int> shards, CancellationToken cancellation) =>
-        ScrollAsync(index, $"&{InShards(shards)}", CopiedAtOnce, cancellation).Chunk(CopiedAtOnce);
+        string index, IEnumerable<int> shards, bool asksForVectors, CancellationToken cancellation)
+    {
+        var search = new JsonObject { ["version"] = true };
+        if (asksForVectors) search["_source"] = new JsonObject { ["exclude_vectors"] = false };
 
-    /// <summary>
-    /// Creates the documents as they were read. It skips one whose id is taken, because the existing document is newer.
-    /// </summary>
-    internal async Task CreateMissingAsync(
+        return ScrollAsync(index, $"&{InShards(shards)}", CopiedAtOnce, cancellation, search).Chunk(CopiedAtOnce);
+    }
+
+    /// <summary>Writes the documents as they were read, with their routing and version.</summary>
+    internal async Task CopyDocumentsAsync(
         string index, IEnumerable<FoundDocument> documents, CancellationToken cancellation)
     {
-        // No pipeline runs, because the index's default pipeline has already run on these documents.
+        // No pipeline runs, because the index's pipelines have already run on these documents.
         var call = new ElasticsearchCall(HttpMethod.Post, $"/{Escape(index)}/_bulk?pipeline=_none")
         {
-            Body = BulkCreateBody(documents),
+            Body = BulkCopyBody(documents),
             ContentType = "application/x-ndjson",
             Waits = BulkTime,
             ReadsItself = [PartialAnswer.Errors],
         };
         var answer = await SendAsync<JsonObject>(call, cancellation);
 
-        var items = answer["items"]!.AsArray().Select(item => item!["create"]!);
+        // A conflict means that the call was repeated, and the document is there already.
+        var items = answer["items"]!.AsArray().Select(item => item!["index"]!);
         var refused = items.FirstOrDefault(item => (int)item["status"]! is >= 300 and not (int)HttpStatusCode.Conflict);
         if (refused is null) return;
 
@@ -96,20 +129,22 @@ public sealed partial class ElasticsearchClient
         throw new ElasticsearchException(call.Name, Nodes[0], status, type, "a document was refused");
     }
 
-    private static byte[] BulkCreateBody(IEnumerable<FoundDocument> documents)
+    private static byte[] BulkCopyBody(IEnumerable<FoundDocument> documents)
     {
         var lines = new StringBuilder();
         foreach (var document in documents)
         {
-            var head = new JsonObject { ["_id"] = document.Id };
+            var head = new JsonObject
+            {
+                ["_id"] = document.Id,
+                ["version"] = document.Version,
+                ["version_type"] = "external",
+            };
             if (document.Routing is { } routing) head["routing"] = routing;
-            var action = new JsonObject { ["create"] = head };
-
-            // In JSON, a line break can only stand between values, so a space can replace it.
-            var source = document.Text.Replace('\n', ' ').Replace('\r', ' ');
+            var action = new JsonObject { ["index"] = head };
 
             lines.Append(action.ToJsonString()).Append('\n');
-            lines.Append(source).Append('\n');
+            lines.Append(document.OneLine).Append('\n');
         }
 
         return Encoding.UTF8.GetBytes(lines.ToString());

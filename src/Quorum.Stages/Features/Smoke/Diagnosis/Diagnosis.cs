@@ -22,7 +22,7 @@ internal static class Diagnosis
     [
         BeingChanged, PartlyAnswered, MastersDeleted, QuorumLost,
         Stopped, WithoutInstance, OtherClustersData, Failing, Starting, NoMaster, NotJoined,
-        SecurityLost, ShardsLost, DiskFull, Cramped, Unfinished, NotGreen,
+        SecurityLost, LostData.UnfinishedMend, LostData.ShardsLost, DiskFull, Cramped, Unfinished, NotGreen,
         Rotating, FormerCa, Expiring,
     ];
 
@@ -174,32 +174,6 @@ internal static class Diagnosis
             + "nodes will refuse every user, applications too";
         Remedy remedy = Advice.To("RestoreData").With("--restore-features", "security");
         return new(SecurityIsLost, "the security index is lost", why, remedy, "red") { IsLasting = true };
-    }
-
-    private static DiagnosedProblem? ShardsLost(Symptoms seen)
-    {
-        var lost = seen.Unassigned.Where(index => index.IsLost).ToList();
-        if (lost.Count == 0) return null;
-
-        var youngest = seen.Slots.FirstOrDefault(slot => slot.IsYoungest);
-        var suspect = youngest is null ? "" : $"; {youngest.Name} started last, and has probably lost its volume";
-
-        var what = $"{Listed(lost.SelectMany(index => index.Shards))} lost";
-        var why = $"every slot is in the cluster, and none has a copy{suspect}";
-        return new("shards-lost", what, why, RestoreOf(lost), "red") { IsLasting = true };
-    }
-
-    /// <summary>
-    /// Returns the command that restores the users' indices first. The next diagnosis finds the features that are still
-    /// missing.
-    /// </summary>
-    private static Advice RestoreOf(List<UnassignedShards> lost)
-    {
-        var indices = lost.Where(index => index.Feature is null).Select(index => index.Index).ToList();
-        if (indices.Count > 0) return Advice.To("RestoreData").With("--restore-indices", string.Join('+', indices));
-
-        var features = lost.Select(index => index.Feature).Distinct();
-        return Advice.To("RestoreData").With("--restore-features", string.Join('+', features));
     }
 
     private static DiagnosedProblem? DiskFull(Symptoms seen)

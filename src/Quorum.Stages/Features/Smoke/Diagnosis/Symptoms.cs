@@ -39,6 +39,9 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     /// <summary>An index whose settings keep copies off the nodes, or keep a roll from going on.</summary>
     public CrampedIndex? Cramped { get; init; }
 
+    /// <summary>The indices that a restore has begun to mend, and has not finished.</summary>
+    public IReadOnlyList<string> Mending { get; init; } = [];
+
     /// <summary>Indices that a full disk has blocked.</summary>
     public IReadOnlyList<string> ReadOnly { get; init; } = [];
 
@@ -59,6 +62,9 @@ internal sealed record UnassignedShards(string Index, IReadOnlyList<string> Shar
     /// The feature that a system index belongs to; null for other indices. Only the whole feature can be restored.
     /// </summary>
     public string? Feature { get; init; }
+
+    /// <summary>Says for each lost shard with an outdated copy where that is.</summary>
+    public IReadOnlyList<string> Outdated { get; init; } = [];
 
     /// <summary>True for the index that holds the users and roles.</summary>
     public bool IsSecurityIndex => IsSecurity(Index);

@@ -1,5 +1,4 @@
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using static Quorum.Snapshots.RestoreRequest;
@@ -12,12 +11,6 @@ namespace Quorum.Snapshots;
 /// </summary>
 public sealed class RestorePlan
 {
-    /// <summary>These settings keep documents from being copied into an index unchanged.</summary>
-    private static readonly string[] Hindrances =
-    [
-        "index.blocks.write", "index.blocks.read_only", "index.blocks.read_only_allow_delete", "index.final_pipeline",
-    ];
-
     private readonly RestoreSite _site;
     private readonly bool _resumes;
 
@@ -30,9 +23,7 @@ public sealed class RestorePlan
         _site = site;
         _resumes = resumes;
 
-        var asked = RestoreSelection.Indices(snapshot, request).Where(index => !IsClustersOwn(index)).ToList();
-        Damaged = [.. asked.Select(DamageOf).OfType<DamagedIndex>()];
-        Indices = [.. asked.Where(index => !Refilled.Any(damaged => damaged.Name == index.As))];
+        Indices = [.. RestoreSelection.Indices(snapshot, request).Where(index => !IsClustersOwn(index))];
         Pending = [.. Indices.Where(index => !IsRestored(index))];
         Features = request.IsWholeCluster
             ? [.. RestoreSelection.Features(snapshot).Except([Security])]
@@ -53,9 +44,6 @@ public sealed class RestorePlan
     /// <summary>The features to restore. The global state counts as a feature.</summary>
     public IReadOnlyList<string> Features { get; }
 
-    /// <summary>The red indices. One that has surviving shards stays, and is not among <see cref="Indices"/>.</summary>
-    internal IReadOnlyList<DamagedIndex> Damaged { get; }
-
     internal RestoreSite Site => _site;
 
     /// <summary>
@@ -75,11 +63,8 @@ public sealed class RestorePlan
     public override string ToString()
     {
         var restored = Indices.Select(index => Request.Prefix + NameOf(index));
-        var refilled = Refilled.Select(index => $"{index}");
-        return $"{Listed([.. restored, .. refilled, .. Features])} from {Snapshot.Snapshot}";
+        return $"{Listed([.. restored, .. Features])} from {Snapshot.Snapshot}";
     }
-
-    internal IEnumerable<DamagedIndex> Refilled => Damaged.Where(index => !index.IsAllLost);
 
     public IEnumerable<string> Lines()
     {
@@ -94,7 +79,6 @@ public sealed class RestorePlan
             if (dead.Length > 0) yield return $"          without {Listed(dead)}, which no node matches";
         }
 
-        foreach (var index in Damaged) yield return DamageLine(index);
         foreach (var feature in Features) yield return $"  replace {ContentOf(feature)}";
 
         if (Request.IsWholeCluster)
@@ -128,10 +112,6 @@ public sealed class RestorePlan
         var bytes = details.Sum(detail => detail.SizeInBytes);
         return $"{Words.Count(shards, "shard")}, {RestoreSite.Size(bytes)}";
     }
-
-    private static string DamageLine(DamagedIndex index) => index.IsAllLost
-        ? $"  delete  the red {index.Name}, which has no shard left, once a copy from the snapshot is proved"
-        : $"  refill  {index}, once a copy from the snapshot is proved; the other shards stay as they are";
 
     private static string ContentOf(string feature) => feature switch
     {
@@ -169,29 +149,11 @@ public sealed class RestorePlan
         return long.TryParse(creationDate, out var created) && created <= Snapshot.EndTimeInMillis;
     }
 
-    /// <returns>Null unless the index has lost shards, and the snapshot can mend it in place.</returns>
-    private DamagedIndex? DamageOf(RestoredIndex index)
-    {
-        var isAskedUnderOwnName = Request is { Prefix: "", Indices: not [], From: null };
-        if (!isAskedUnderOwnName || !IsUserData(index.Name)) return null;
-
-        // A backing index cannot be refilled, because it takes documents only through its data stream.
-        if (index.Stream is not null) return null;
-        if (!_site.Lost.TryGetValue(index.Name, out var lost) || !PredatesSnapshot(index.Name)) return null;
-
-        var saved = Snapshot.IndexDetails.GetValueOrDefault(index.Name);
-        if (saved is null) return null;
-
-        var hasSameShards = _site.Indices[index.Name]["index.number_of_shards"] == $"{saved.ShardCount}";
-        return hasSameShards ? new(index.Name, saved.ShardCount, lost) : null;
-    }
-
     private void RequireNoObstacles()
     {
         List<Problem> obstacles =
         [
             .. ContentProblems(),
-            .. RefillProblems(),
             .. VersionProblems(),
             .. NameProblems(),
             .. RoomProblems(),
@@ -224,18 +186,6 @@ public sealed class RestorePlan
         foreach (var absent in Absent(Snapshot, Request)) yield return new(absent, chooseAnother);
     }
 
-    private IEnumerable<Problem> RefillProblems()
-    {
-        foreach (var index in Refilled)
-        {
-            var settings = _site.Indices[index.Name];
-            foreach (var setting in Hindrances.Where(name => settings[name] is not (null or "false" or "_none")))
-                yield return new(
-                    $"{index.Name} has the setting {setting}, so documents cannot be copied into it unchanged",
-                    $"set it to null for now, or restore beside it: {Advice.Docs("red")}");
-        }
-    }
-
     private IEnumerable<Problem> VersionProblems()
     {
         var version = ElasticsearchVersion.Parse(Snapshot.Version);
@@ -254,7 +204,7 @@ public sealed class RestorePlan
             .Select(index => Request.Prefix + NameOf(index))
             .Concat(Pending.Select(index => index.As))
             .Where(_site.Names.Contains)
-            .Except(Damaged.Select(index => index.Name))
+            .Distinct()
             .ToList();
         if (taken.Count > 0)
         {

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Quorum.Elasticsearch;
+using Quorum.Snapshots;
 
 namespace Quorum.Features.Snapshots.Restore;
 
@@ -19,6 +21,8 @@ internal sealed record RestoreRecord(
     /// </summary>
     public const string None = "none";
 
+    private const int MostCharacters = 4096;
+
     private static readonly string[] Placing =
     [
         "allocation.enable", "rebalance.enable",
@@ -26,8 +30,7 @@ internal sealed record RestoreRecord(
     ];
 
     /// <summary>
-    /// The shards that are being refilled, by index. They are recorded because they look like any other shard once they
-    /// have started empty.
+    /// The shards that an earlier release has started empty and was refilling, by index. This release only reads them.
     /// </summary>
     public Dictionary<string, int[]> Refilling { get; init; } = [];
 
@@ -42,6 +45,39 @@ internal sealed record RestoreRecord(
     /// must not be chosen. Null means that everything comes from <see cref="Snapshot"/>.
     /// </summary>
     public long? SnapshotsUntil { get; init; }
+
+    /// <summary>Another restore that was unfinished when this one began. It is the record again afterwards.</summary>
+    public RestoreRecord? Earlier { get; init; }
+
+    public static string NameIn(string parameterPath) => $"{parameterPath}/roll/restore";
+
+    /// <summary>Returns true when a feature has lost an index, although this restore had visibly brought it back.</summary>
+    /// <param name="recorded">This record's snapshot.</param>
+    public bool IsLostAgain(string[] features, RestoreSite site, SnapshotContent recorded, IEnumerable<SnapshotContent> all)
+    {
+        var asked = recorded.FeatureStates.Where(feature => features.Contains(feature.FeatureName));
+        var lost = asked.SelectMany(feature => feature.Indices).Where(site.Lost.ContainsKey).ToList();
+        if (lost.Count == 0) return false;
+
+        var later = all.Where(each => each.EndTimeInMillis > (SnapshotsUntil ?? recorded.EndTimeInMillis));
+        return HasState || later.Any(each => each.State == "SUCCESS" && lost.Exists(each.Indices.Contains));
+    }
+
+    /// <summary>Returns the record of this request, or null.</summary>
+    public RestoreRecord? Of(string request) => Request == request ? this with { Earlier = null } : Earlier?.Of(request);
+
+    /// <summary>Returns the records of the other requests, or null.</summary>
+    public RestoreRecord? Without(string request) =>
+        Request == request ? Earlier : this with { Earlier = Earlier?.Without(request) };
+
+    /// <summary>Puts this record before the others. The oldest of them go when SSM has no room for them.</summary>
+    public RestoreRecord Before(RestoreRecord? others)
+    {
+        var all = this with { Earlier = others };
+        return others is null || $"{all}".Length <= MostCharacters ? all : Before(others.WithoutOldest());
+    }
+
+    private RestoreRecord? WithoutOldest() => Earlier is null ? null : this with { Earlier = Earlier.WithoutOldest() };
 
     /// <summary>
     /// Returns true for a setting that places shards. A snapshot's value must not be kept: it may be from the middle of

@@ -1,0 +1,148 @@
+using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Mending;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Commands.Recover;
+
+/// <summary>
+/// The part of a restore that mends indices which exist and have lost shards. It saves each that can be saved, and names
+/// the others with their own next steps.
+/// </summary>
+internal sealed class InPlaceRestore(RestoreSession session, MendSite site, MendStore store, MendPlan plan)
+{
+    private readonly List<LeftIndex> _left = [.. plan.Left];
+
+    public MendPlan Plan => plan;
+
+    /// <summary>What each mended index holds now.</summary>
+    public List<string> Results { get; } = [];
+
+    private CancellationToken Cancellation => session.Run.Cancellation;
+
+    /// <returns>This part, and the request for all that is not mended in place; null when there is nothing else.</returns>
+    public static async Task<(InPlaceRestore InPlace, RestoreRequest? Others)> PlanAsync(
+        RestoreSession session, RestoreRequest request, RestoreSite seen)
+    {
+        var run = session.Run;
+        var infra = session.Cluster.Infra;
+        var slots = infra.Slots.Select(slot => slot.Name).ToList();
+        var site = new MendSite(session.Client, seen, run.Settings.ClusterName, slots, run.Context.Clock)
+        {
+            Progress = run.Progress,
+            ByCommands = session.Cluster.Connections.ByCommands,
+        };
+        var store = new MendStore(run.Context.Aws.Ssm, infra.ParameterPath, session.ClusterUuid);
+        var record = await store.ReadAsync(seen.Names.Contains, run.Cancellation);
+        if (!AskedIndices.MayMend(request)) return (new(session, site, store, new()), request);
+
+        var snapshots = await session.Client.SnapshotContentsAsync(MendSite.Repository, null, run.Cancellation);
+        var asked = AskedIndices.Split(request, seen, record, snapshots, IsDone);
+        var plan = await new MendPlanner(site, record, snapshots, request.Snapshot).PlanAsync(asked.ToMend, run.Cancellation);
+        return (new(session, site, store, plan), asked.Rest);
+
+        bool IsDone(IndexSettings index)
+        {
+            // An index that a client has made meanwhile is younger than every snapshot.
+            _ = long.TryParse(index["index.creation_date"], out var created);
+            if (!session.Resumes || snapshots.All(each => each.EndTimeInMillis < created)) return false;
+
+            // An open record still waits for the indices that were missing. One that was mended has a new history.
+            return session.Record is null || index["index.history.uuid"] is not null;
+        }
+    }
+
+    /// <exception cref="StageException">A shard would be given up, and the cluster's name was not given.</exception>
+    public void RequireConfirmed(string? confirm)
+    {
+        if (plan.Damaged.Count == 0 || confirm == site.ClusterName) return;
+
+        var shards = RestoreSelection.Listed(plan.Damaged.Select(index => $"{index}"));
+        throw new StageException(
+            $"Nothing was changed: what {shards} got after the snapshot would be given up for good.",
+            $"if no volume has it any more: {Advice.Again.With("--confirm", site.ClusterName)}");
+    }
+
+    /// <inheritdoc cref="RestoreSession.AdoptRefillsAsync"/>
+    public Task AdoptRefillsAsync() => session.AdoptRefillsAsync(store);
+
+    public async Task RunAsync()
+    {
+        foreach (var mend in plan.Replaced)
+        {
+            await MendOf(mend.Index).ResumeAsync(Cancellation);
+            await FinishAsync(mend.Index);
+        }
+
+        foreach (var mend in plan.Abandoned) await AbandonAsync(mend.Index);
+        foreach (var index in plan.Damaged) await MendAsync(index);
+
+        string[] names = [.. plan.Replaced.Select(mend => mend.Index), .. plan.Damaged.Select(index => index.Name)];
+        var mended = names.Except(_left.Select(left => left.Name)).ToList();
+        var whyYellow = mended.Count == 0 ? null : await session.Watch.ReplicasAsync(mended, Cancellation);
+        if (whyYellow is not null) session.Warn(whyYellow);
+    }
+
+    /// <exception cref="StageException">An index is not mended. Each has its own next step.</exception>
+    public void RequireAllMended()
+    {
+        if (_left.Count == 0) return;
+
+        foreach (var warning in session.Warnings) session.Run.Output.Say(warning.Value);
+        var names = RestoreSelection.Listed(_left.Select(left => left.Name));
+        var reasons = string.Concat(_left.Select(left => $"{Environment.NewLine}  {left.Problem.What}"));
+        var remedies = _left.Select(left => left.Problem.Remedy).DistinctBy(remedy => remedy.ToString());
+        throw new StageException($"Not mended, and left unchanged: {names}{reasons}", Remedy.Join(remedies));
+    }
+
+    private async Task MendAsync(DamagedIndex index)
+    {
+        var mend = MendOf(index.Name);
+        try
+        {
+            await mend.PrepareAsync(index, Cancellation);
+            await mend.ReplaceAsync(Cancellation);
+        }
+        catch (Exception failure) when (failure is StageException || IsRefusal(failure))
+        {
+            // Once the index is replaced, only the proved copy has its surviving shards.
+            if (store.Record.Of(index.Name) is null || await mend.HasReplacedAsync(Cancellation)) throw;
+
+            _left.Add(Left(index, failure));
+            await AbandonAsync(index.Name);
+            return;
+        }
+
+        await FinishAsync(index.Name);
+        var taken = Durations.Day(index.Snapshot.Started);
+        session.Warn($"the snapshot lacks what was written to {index} after {taken}; that is lost");
+    }
+
+    /// <summary>After a call without a whole answer, nobody knows what it has done. The record then stays.</summary>
+    private static bool IsRefusal(Exception failure) =>
+        failure is ElasticsearchException { Status: not null, Type: not ElasticsearchException.TypePartial };
+
+    private LeftIndex Left(DamagedIndex index, Exception failure) => failure switch
+    {
+        UnfaithfulCopyException => new OtherWays(site).Unfaithful(index, failure.Message),
+        StageException stopped => new(index.Name, new($"{index}: {stopped.Message}", stopped.Remedy)),
+        _ => new(index.Name, new($"{index}: {failure.Message}", $"remove the cause, then {Advice.Again}")),
+    };
+
+    private async Task FinishAsync(string index)
+    {
+        var result = await MendOf(index).FinishAsync(Cancellation);
+        session.Run.Output.Say(result);
+        Results.Add(result);
+    }
+
+    private Task AbandonAsync(string index)
+    {
+        var left = _left.Find(each => each.Name == index);
+        if (left is { KeepsCopy: true }) return store.RemoveAsync(index, Cancellation);
+
+        return MendOf(index).TakeBackAsync(keepsRefill: left is { IsForGood: false }, Cancellation);
+    }
+
+    private IndexMend MendOf(string index) => new(site, store, index, session.Warn);
+}

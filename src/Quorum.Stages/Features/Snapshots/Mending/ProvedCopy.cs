@@ -1,0 +1,117 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Features.Snapshots.Mending;
+
+/// <summary>
+/// Builds and proves what replaces a damaged index, and changes nothing in that index. Surviving shards move only by
+/// snapshot, so they stay the same files. Only the documents of lost shards pass through this machine.
+/// </summary>
+internal sealed class ProvedCopy(MendSite site, DamagedIndex index, IndexDefinition today, MendSettings settings)
+{
+    private readonly Scratch _scratch = new(site, index.Name);
+    private readonly ShardContent _content = new(site);
+
+    /// <summary>Restores the snapshot beside the index. Writes need not be held for this.</summary>
+    /// <exception cref="StageException">The copy differs from the checksum that the snapshot has noted.</exception>
+    public async Task RestoreSavedAsync(CancellationToken cancellation)
+    {
+        var order = settings.ForCopy(index.Name, _scratch.SavedCopy);
+        await _scratch.RestoreAsync(index.Snapshot.Snapshot, order, cancellation);
+
+        var noted = SnapshotChecksums.Noted(index.Snapshot, index.Name);
+        if (noted is null) return;
+
+        var digest = await IndexDigest.ReadUpToAsync(site.Client, order.As, IndexDigest.MostDocuments, cancellation);
+        if (SnapshotChecksums.Text(digest) == noted) return;
+
+        throw new StageException(
+            $"Its copy differs from the checksum in {index.Snapshot.Snapshot}.",
+            $"choose another snapshot with --restore-snapshot: {Advice.Docs("restore")}");
+    }
+
+    /// <summary>Makes the replacement. Writes to the index must be held, and its readable shards must be open.</summary>
+    /// <exception cref="UnfaithfulCopyException">The documents did not arrive as they were.</exception>
+    public async Task<Replacement> CompleteAsync(CancellationToken cancellation)
+    {
+        if (index.IsAllLost) return await WithTodaysMappingsAsync(cancellation);
+
+        var whole = _scratch.WholeCopy;
+        await _scratch.SnapshotAsync(_scratch.SurvivorsSnapshot, index.Name, index.Missing.Length, cancellation);
+        var order = settings.ForCopy(index.Name, whole) with { IsPartial = true };
+        await _scratch.RestoreAsync(_scratch.SurvivorsSnapshot, order, cancellation);
+
+        foreach (var shard in index.Lost) await RefillAsync(shard, cancellation);
+        var replacement = await SaveAsync(whole, cancellation);
+
+        // This comes last, so that it also finds a write that was under way when the block was set.
+        if (await _content.AreSameAsync(index.Name, whole, index.Surviving, cancellation)) return replacement;
+
+        throw new StageException(
+            "Its other shards changed while they were copied.", $"stop its writers, then {Advice.Again}");
+    }
+
+    private async Task<Replacement> WithTodaysMappingsAsync(CancellationToken cancellation)
+    {
+        var copy = _scratch.SavedCopy;
+        var saved = await site.Client.DefinitionOfAsync(copy, cancellation);
+        if (JsonNode.DeepEquals(saved.Mappings, today.Mappings)) return new(index.Snapshot.Snapshot, index.Name, copy);
+
+        // A restore brings its snapshot's mappings, so today's have to be in a snapshot first.
+        await site.Client.PutMappingsAsync(copy, today.Mappings, cancellation);
+        return await SaveAsync(copy, cancellation);
+    }
+
+    private async Task<Replacement> SaveAsync(string copy, CancellationToken cancellation)
+    {
+        await _scratch.SnapshotAsync(_scratch.ProvedSnapshot, copy, missing: 0, cancellation);
+        return new(_scratch.ProvedSnapshot, copy, copy);
+    }
+
+    private async Task RefillAsync(int shard, CancellationToken cancellation)
+    {
+        var whole = _scratch.WholeCopy;
+        var allowsRounding = site.HidesVectors && Faithfulness.HasDenseVectors(today);
+        var expected = new ContentSum(allowsRounding);
+
+        // A shard that an earlier release has emptied has documents. Those may be newer than the snapshot's, and stay.
+        var present = new HashSet<string>();
+        await foreach (var page in _content.PagesAsync(whole, [shard], "reading", cancellation))
+        {
+            present.UnionWith(page.Select(document => document.Id));
+            foreach (var document in page) expected.Add(document);
+        }
+
+        await foreach (var page in _content.PagesAsync(_scratch.SavedCopy, [shard], "refilling", cancellation))
+        {
+            var lacking = page.Where(document => !present.Contains(document.Id)).ToList();
+            lacking.ForEach(expected.Add);
+            if (lacking.Count > 0) await CopyAsync(lacking, cancellation);
+        }
+
+        await site.Client.RefreshAsync(whole, cancellation);
+        var found = await _content.SumAsync(whole, [shard], allowsRounding, cancellation);
+        if (!found.Matches(expected))
+            throw new UnfaithfulCopyException(
+                $"the {expected.Count} documents of shard {shard} were read back as {found.Count}, and not the same");
+    }
+
+    private async Task CopyAsync(List<FoundDocument> documents, CancellationToken cancellation)
+    {
+        try
+        {
+            await site.Client.CopyDocumentsAsync(_scratch.WholeCopy, documents, cancellation);
+        }
+        catch (ElasticsearchException e) when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge)
+        {
+            throw new UnfaithfulCopyException($"today's index refuses documents of the snapshot ({e.Type})");
+        }
+    }
+}
+
+/// <summary>The lost shards' documents cannot be copied as they are.</summary>
+internal sealed class UnfaithfulCopyException(string why) : StageException(why, Advice.Docs("restore"));
