@@ -36,7 +36,7 @@ public interface IRecover : ILocalCloud
     Target RestoreData => _ => _
         .Description(
             "Restores indices, feature states or a whole cluster from a snapshot and checks them; "
-            + "overwrites no index")
+            + "mends a red index in place")
         .Executes(() => Session.RunAsync(Session.Commands.RestoreData));
 
     Target WipeSlot => _ => _

@@ -21,9 +21,8 @@ internal static class Recovery
         this Deployment deployment, string[] arguments, QuorumSettings? settings = null, IProgress<StageProgress>? progress = null)
     {
         var request = RestoreRequest.Read(Given("Snapshot"), Given("Indices"), Given("Features"), Given("Prefix"), Given("From"));
-        return deployment.OnClusterAsync(
-            (context, cluster) => RestoreDataCommand.For(request).RunOnAsync(context, cluster, progress),
-            settings);
+        var command = RestoreDataCommand.For(request) with { Confirm = Page.Given(arguments, "Confirm") };
+        return deployment.OnClusterAsync((context, cluster) => command.RunOnAsync(context, cluster, progress), settings);
 
         string? Given(string name) => Page.Given(arguments, $"Restore{name}");
     }

@@ -34,8 +34,8 @@ public sealed class RescueTests(DeployedCluster shared) : IClassFixture<Deployed
         var slot = shards.Single(copy => copy.Index == Security).NodeName!;
         var lost = shards.Single(copy => copy.Index == "notes" && copy.NodeName == slot).Shard;
         await client.RefreshAsync("notes", default);
-        var written = await client.PagesInAsync("notes", [lost], default).SingleAsync();
-        string[] command = ["--restore-indices", "notes"];
+        var written = await client.PagesInAsync("notes", [lost], false, default).SingleAsync();
+        string[] command = ["--restore-indices", "notes", "--confirm", _deployment.Settings.ClusterName];
 
         await RunAsync(slot, tasks: 0);
         await Assert.ThrowsAsync<ElasticsearchException>(() => client.AuthenticateAsync(default));
@@ -47,7 +47,7 @@ public sealed class RescueTests(DeployedCluster shared) : IClassFixture<Deployed
         Assert.Contains("all other indices are saved", (await Assert.ThrowsAsync<StageException>(SnapshotAsync)).Message);
         await _deployment.RestoreAsync(["--restore-features", "security"]);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
-            _deployment.RestoreAsync(command, progress: Recovery.EndsAt($"notes[{lost}]")));
+            _deployment.RestoreAsync(command, progress: Recovery.EndsAt($"quorum-refill-notes[{lost}]")));
         var mended = await _deployment.RestoreAsync(command);
 
         Assert.Contains(mended.Facts, fact => fact.Value.StartsWith($"the snapshot lacks what was written to notes[{lost}] after"));

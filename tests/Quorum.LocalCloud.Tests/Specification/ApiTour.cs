@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.LocalCloud.Tests.Elasticsearch;
 using Quorum.Secrets;
@@ -58,11 +59,24 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.CountAsync("books", default));
         await Call(() => Client.CountInAsync("books", [0], default));
         await Call(() => Client.AllDocumentsAsync("books", 1, default).ToListAsync().AsTask());
-        var pages = await Call(() => Client.PagesInAsync("books", [0], default).ToListAsync().AsTask());
+        var pages = await Call(() => Client.PagesInAsync("books", [0], false, default).ToListAsync().AsTask());
         await Call(() => Client.DeleteDocumentAsync("books", "2", refresh: true, default));
-        await Call(() => Client.CreateMissingAsync("books", pages[0], default));
+        await Call(() => Client.CopyDocumentsAsync("books", pages[0], default));
         await Call(() => Client.FlushAsync(default));
         await cluster.SucceedAsync("PUT", "/books/_doc/3", "{}");
+    }
+
+    private async Task MendingAsync()
+    {
+        var order = new IndexOrder("books", "mended", new() { ["index.number_of_replicas"] = "0" }, ["index.blocks.*"]);
+        await Call(() => Client.RestoreIndexAsync("backup", "first", order, default));
+        await Client.WaitAsync("wait_for_status=green", Minute, default);
+        var definition = await Call(() => Client.DefinitionOfAsync("mended", default));
+        await Call(() => Client.PutMappingsAsync("mended", definition.Mappings, default));
+        await Call(() => Client.CloseIndexAsync("mended", default));
+        await Call(() => Client.OpenIndexAsync("mended", default));
+        await Call(() => Client.AllowWritesAsync("mended", default));
+        await Client.DeleteIndexAsync("mended", default);
     }
 
     private async Task SecurityAsync()
@@ -146,6 +160,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
             """);
         await Call(() => Client.WaitAsync("wait_for_status=green", Minute, default));
         await Call(() => Client.DeleteIndexAsync("mounted", default));
+        await MendingAsync();
         await Call(() => Client.PutSlmPolicyAsync(new("yearly", "<y-{now/d}>", "0 0 0 1 1 ? 2099", "backup", "30d", 1, 5, null), default));
         await Call(() => Client.SlmPolicyAsync("yearly", default));
         await Call(() => Client.SlmStatusAsync(default));
@@ -217,9 +232,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         var homeless = settled.Copies.First(copy => copy.State == ShardState.Unassigned);
         await Call(() => Client.DiagnoseAsync(homeless, default));
         await Call(() => Client.WhyUnassignedAsync(homeless, default));
-        await Call(() => Client.WhyNotLostAsync("crowded", 0, default));
-        // The shard is not lost, so this shows the request and a refusal.
-        await Call(() => RequireRefusalAsync(Client.AllocateEmptyPrimaryAsync("crowded", 0, node.Name, default)));
+        await Call(() => Client.SearchForShardAsync("crowded", 0, default));
         await Call(() => Client.RetryFailedCopiesAsync(default));
         var settings = new Dictionary<string, string?> { ["cluster.routing.allocation.enable"] = "all" };
         await Call(() => Client.PutSettingsAsync(settings, default));
@@ -230,21 +243,6 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.ShutdownsAsync(default));
         await Call(() => Client.PutRemovalAsync(node.Id, "test", default));
         await Call(() => Client.DeleteShutdownAsync(node.Id, default));
-    }
-
-    /// <summary>Accepts only the node's refusal. Any other failure of the call, such as a partial answer, is passed on.</summary>
-    private static async Task RequireRefusalAsync(Task call)
-    {
-        try
-        {
-            await call;
-        }
-        catch (ElasticsearchException refused) when ((int?)refused.Status == 400)
-        {
-            return;
-        }
-
-        Assert.Fail("The node did not refuse the call.");
     }
 
     private static JsonObject Json(string text) => JsonNode.Parse(text)!.AsObject();

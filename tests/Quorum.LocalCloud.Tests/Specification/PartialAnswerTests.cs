@@ -35,7 +35,7 @@ public sealed class PartialAnswerTests(ITestOutputHelper output)
         [nameof(ElasticsearchClient.CreateDocumentAsync)] = ["shard", "absent shard"],
         // They judge each item.
         [nameof(ElasticsearchClient.BulkCreateAsync)] = ["errors"],
-        [nameof(ElasticsearchClient.CreateMissingAsync)] = ["errors"],
+        [nameof(ElasticsearchClient.CopyDocumentsAsync)] = ["errors"],
         // The result says that no node gave a usable answer.
         [nameof(ElasticsearchClient.WhyAwayAsync)] = [.. Signs.Keys],
         [nameof(ElasticsearchClient.ClusterOfAsync)] = [.. Signs.Keys],

@@ -18,9 +18,8 @@ public sealed class RerouteTests : HttpMessageHandler
         var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")]);
 
         await client.RetryFailedCopiesAsync(default);
-        await client.AllocateEmptyPrimaryAsync("books", 0, "es-a1", default);
 
-        Assert.Equal([hasMetric, hasMetric], _queries.Select(query => query.Contains("metric=none")));
+        Assert.Equal([hasMetric], _queries.Select(query => query.Contains("metric=none")));
     }
 
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

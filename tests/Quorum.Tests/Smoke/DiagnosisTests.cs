@@ -38,6 +38,10 @@ public sealed class DiagnosisTests
         ["lost"] = (
             Red(With(Member, Member with { IsYoungest = true }), Lost, Lost with { Index = "notes" }, new("x", [], false, "")),
             @"^shards-lost! \| books\[0\], books\[2\].*b started last.*RestoreData --restore-indices books\+notes$"),
+        ["outdated copy"] = (
+            Red(With(), Lost with { Outdated = ["b has an outdated one of books[0]"] }),
+            @"none has a current copy \(b has an outdated one.*only detached.*--restore-indices books$"),
+        ["half mended"] = (With() with { Mending = ["books"] }, "^restore-unfinished .*--restore-indices books$"),
         ["security lost"] = (Red(With(), Lost, Security), "^security-lost! .*RestoreData --restore-features security$"),
         ["security lost, seen without the rescue login"] = (Partly(Refused, members: 4), "^security-lost! "),
         ["security away with a slot"] = (Partly(Refused, members: 3), "^login-refused .*security_exception.*rescue login.*Status$"),

@@ -106,31 +106,6 @@ public sealed class RestorePlanTests
     }
 
     [Theory]
-    [InlineData(1, 2, Ended, null, "books[0] from nightly", 0)]
-    [InlineData(2, 2, Ended, null, "books from nightly", 1)]
-    [InlineData(1, 3, Ended, null, null, 0)]
-    [InlineData(1, 2, Ended + 1, null, null, 0)]
-    [InlineData(1, 2, Ended, "other", null, 0)]
-    public void RedIndex_OnlyIfItIsTheSnapshotsOwn_IsMended(int lost, int shards, long created, string? from, string? told, int pending)
-    {
-        var site = Site("books", created: created) with
-        {
-            Lost = new Dictionary<string, int[]> { ["books"] = [.. Enumerable.Range(0, lost)] },
-        };
-        var request = RestoreRequest.Read(indices: "books", from: from);
-        var snapshot = Taken with { IndexDetails = new() { ["books"] = new(shards, 1) } };
-        if (told is null)
-        {
-            Assert.Contains("these exist: books", Refusal(request, snapshot, site));
-            return;
-        }
-        var plan = new RestorePlan(request, snapshot, site, resumes: true);
-        Assert.Equal((told, pending), ($"{plan}", plan.Pending.Count));
-        Assert.Equal("quorum-refill-books", LostShards.CopiesOf(plan).Pending.Single().As);
-        Assert.Empty(new RestorePlan(request with { Prefix = "x-" }, snapshot, site).Damaged);
-    }
-
-    [Theory]
     [InlineData("books", "nightly")]
     [InlineData("logs", "partial")]
     public void Snapshot_Partial_IsChosenForWhatItHoldsWhole(string index, string chosen)

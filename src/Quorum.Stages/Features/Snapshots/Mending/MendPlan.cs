@@ -24,7 +24,7 @@ internal sealed class MendPlan
     public IEnumerable<string> Lines()
     {
         foreach (var mend in Replaced) yield return $"Finish {mend}: compare it with its proved copy, and allow writes";
-        foreach (var mend in Abandoned) yield return $"Leave {mend.Index} as it was before an earlier run began on it";
+        foreach (var mend in Abandoned) yield return $"End the unfinished restore of {mend.Index}, without replacing it";
         foreach (var line in Damaged.SelectMany(LinesOf)) yield return line;
         foreach (var left in Left) yield return $"Skip {left.Name}: {left.Problem}";
 

@@ -1,0 +1,82 @@
+using System.Text.Json;
+using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Restore;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+using Quorum.Tests.Smoke;
+
+namespace Quorum.Tests.Snapshots;
+
+/// <summary>What a restore deletes and restores again, against one node that answers from these fields.</summary>
+public sealed class IndexRestoreTests : HttpMessageHandler
+{
+    private const string Box = "index.routing.allocation.require.box", Gone = """{"can_allocate":"no_valid_shard_copy"}""";
+
+    private readonly List<string> _changes = [];
+    private readonly List<string> _shards = ["other 0 p UNASSIGNED x"];
+    private string _settings = "{}";
+
+    private ElasticsearchClient Client => new(new(this, disposeHandler: false), [new("http://127.0.0.1:1")]);
+
+    private static SynchronousProgress<StageProgress> Quiet => new(_ => { });
+
+    [Theory]
+    [InlineData("UNASSIGNED NEW_INDEX_RESTORED", "gone", "POST restore,DELETE /books,POST restore without,warned")]
+    [InlineData("UNASSIGNED NEW_INDEX_RESTORED", "warm", "POST restore,DELETE /books,failed")]
+    [InlineData("UNASSIGNED NODE_LEFT", "gone", "POST restore,failed")]
+    [InlineData("STARTED NEW_INDEX_RESTORED", "gone", "POST restore,failed")]
+    public async Task RestoredIndex_ThatFindsNoNode_IsDeletedOnlyIfNoShardEverStarted(string first, string box, string changes)
+    {
+        _shards.AddRange([$"books 0 p {first}", "books 0 r UNASSIGNED x", "books 1 p UNASSIGNED NEW_INDEX_RESTORED"]);
+        _settings = JsonSerializer.Serialize(new { books = new { settings = new Dictionary<string, string> { [Box] = box } } });
+        var plan = new RestorePlan(RestoreRequest.Read(indices: "books"), RestorePlanTests.Taken, RestorePlanTests.Site());
+        var restore = new IndexRestore(Client, "r", new(Client, new HurriedClock(), Quiet), _ => _changes.Add("warned"));
+
+        if (await Record.ExceptionAsync(() => restore.RunAsync(plan, default)) is StageException) _changes.Add("failed");
+
+        Assert.Equal(changes, string.Join(',', _changes));
+    }
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var path = request.RequestUri!.AbsolutePath;
+        var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
+        var answer = path switch
+        {
+            "/_cat/shards" => JsonSerializer.Serialize(_shards.Select(row => row.Split(' ')).Select(row => new Dictionary<string, string>
+            {
+                ["index"] = row[0],
+                ["shard"] = row[1],
+                ["prirep"] = row[2],
+                ["state"] = row[3],
+                ["unassigned.reason"] = row[4],
+            })),
+            "/_cat/recovery" => "[]",
+            "/*,-.*/_settings" => _settings,
+            "/_cluster/state/metadata/.*" => "{}",
+            "/_cluster/allocation/explain" => Gone,
+            "/_resolve/index/*" => """{"indices":[{"name":"books"}]}""",
+            _ when request.Method == HttpMethod.Get => """{"nodes":{"n":{"name":"es-a1"}}}""",
+            _ => Change(),
+        };
+        return new() { Content = new StringContent(answer) };
+
+        string Change()
+        {
+            _changes.Add($"{request.Method} {(path.EndsWith("_restore") ? "restore" : path)}{(body.Contains(Box) ? " without" : "")}");
+            if (body.Contains(Box)) _shards.RemoveAll(row => row.StartsWith("books"));
+            return "{}";
+        }
+    }
+
+    private sealed class HurriedClock : IClock
+    {
+        public DateTimeOffset Now { get; private set; } = Healthy.Now;
+
+        public Task Delay(TimeSpan time, CancellationToken cancellation)
+        {
+            Now += time * 100;
+            return Task.CompletedTask;
+        }
+    }
+}
