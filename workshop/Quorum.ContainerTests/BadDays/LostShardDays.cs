@@ -152,6 +152,16 @@ internal static class LostShardDays
             Documents = [("young", 0)],
             Afterwards = RequireMendedAsync,
         },
+        new("backing-index", "the write index of a data stream loses a shard", LoseShardOfStreamAsync)
+        {
+            OnRealNodes = true,
+            Prints = [@"Mend \.ds-events-"],
+            Afterwards = async lab =>
+            {
+                await RequireMendedAsync(lab, await BackingIndexAsync(lab));
+                await WriteEventsAsync(lab, 46, 46);
+            },
+        },
     ];
 
     /// <summary>Makes an index of three shards and 30 documents, and takes a snapshot.</summary>
@@ -191,6 +201,30 @@ internal static class LostShardDays
         var snapshots = await lab.SendAsync("GET", "/_snapshot/quorum/_all");
         Require(!snapshots.Contains("quorum-refill-", StringComparison.Ordinal), "a scratch snapshot is left behind");
     }
+
+    private static async Task LoseShardOfStreamAsync(DayLab lab)
+    {
+        await lab.SendAsync("PUT", "/_index_template/events", """
+            {"index_patterns":["events"],"data_stream":{},"template":{"settings":{"number_of_shards":3,"number_of_replicas":0}}}
+            """);
+        await WriteEventsAsync(lab, 1, 30);
+        var backing = new WatchedIndex(lab, await BackingIndexAsync(lab));
+        await backing.NoteDocumentsAsync(Saved);
+        await lab.MustAsync("Snapshot");
+
+        await WriteEventsAsync(lab, 31, 45);
+        await backing.NoteDocumentsAsync(Last);
+        await LoseAsync(lab, backing);
+    }
+
+    private static async Task WriteEventsAsync(DayLab lab, int from, int to)
+    {
+        for (var id = from; id <= to; id++)
+            await lab.SendAsync("PUT", $"/events/_create/{id}", $$"""{"@timestamp":"2027-01-31T00:00:00Z","n":{{id}}}""");
+    }
+
+    private static async Task<string> BackingIndexAsync(DayLab lab) =>
+        $"{(await lab.GetAsync("/_resolve/index/events"))["data_streams"]![0]!["backing_indices"]![0]}";
 
     private static async Task PinAsync(DayLab lab, string index, string slot)
     {

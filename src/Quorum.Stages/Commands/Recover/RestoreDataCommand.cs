@@ -26,6 +26,16 @@ internal sealed record RestoreDataCommand(
 
     public override string Example => "--restore-indices books --restore-prefix restored-";
 
+    /// <summary>It is made from the request, because a program gives that without the options.</summary>
+    public override Advice Finish => TypedOptions.Of(new RestoreDataCommand(
+        Request.Snapshot,
+        Joined(Request.Indices),
+        Joined(Request.Features),
+        Request.Prefix == "" ? null : Request.Prefix,
+        Request.From));
+
+    private bool ReplacesState => Request.IsWholeCluster || Request.Features.Length > 0;
+
     /// <summary>The options, read and checked.</summary>
     private RestoreRequest Request
     {
@@ -40,11 +50,17 @@ internal sealed record RestoreDataCommand(
 
     public override void Check() => _ = Request;
 
+    /// <summary>
+    /// A failure names a next step for each index, and the same command would only fail again. Only a state that is half
+    /// replaced has to be finished. An unfinished mending has its own record.
+    /// </summary>
+    public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
+        ReplacesState && await RestoreSession.IsOpenAsync(run, Request);
+
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var replacesState = Request.IsWholeCluster || Request.Features.Length > 0;
-        var declarations = replacesState ? new ClusterDeclarations(run.Context) : null;
+        var declarations = ReplacesState ? new ClusterDeclarations(run.Context) : null;
 
         return await PlanAndAsync(run, cluster, changes: true, ConfirmedAsync);
 
@@ -168,6 +184,8 @@ internal sealed record RestoreDataCommand(
         return StageOutcome.Changed(Name, summary, ("Snapshot", record.Snapshot))
             .With([.. proofFacts, .. session.Warnings]);
     }
+
+    private static string? Joined(string[] names) => names.Length == 0 ? null : string.Join('+', names);
 
     private static void RequireProved(IEnumerable<RestoreProof> proofs, RestoreRecord record)
     {

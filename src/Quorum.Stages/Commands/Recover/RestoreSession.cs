@@ -100,8 +100,17 @@ internal sealed class RestoreSession
 
         session._stored = await ReadRecordsAsync(run, cluster);
         session.Record = session._stored?.Of(session.Key);
-        session.Resumes = session.Record is not null;
+        session.Resumes = session.Record is not null || run.Work.Resumed is not null;
         return session;
+    }
+
+    /// <summary>Returns true while the request has a record.</summary>
+    public static async Task<bool> IsOpenAsync(CommandRun run, RestoreRequest request)
+    {
+        var cluster = await run.ClusterAsync();
+        var uuid = await cluster.Site.Store.ReadBootstrappedAsync(run.Cancellation);
+        var records = await ReadRecordsAsync(run, cluster);
+        return records?.Of($"{uuid} {request.Key}") is not null;
     }
 
     /// <summary>

@@ -114,5 +114,6 @@ internal static class ProblemList
     }
 
     private static bool IsAboutLostData(string problem) =>
-        problem is "shards-lost" or "login-refused" or "unassigned" or Diagnosis.SecurityIsLost;
+        problem is "shards-lost" or "login-refused" or "unassigned"
+            or Diagnosis.SecurityIsLost or LostData.MendIsUnfinished;
 }
