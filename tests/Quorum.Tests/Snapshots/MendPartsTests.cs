@@ -73,10 +73,11 @@ public sealed class MendPartsTests
         Assert.Equal(text, $"{MendRecord.Parse(text, "uuid")}");
         Assert.Empty(MendRecord.Parse(text, "another").Open);
 
-        Gen.Select(Gen.Int[0, text.Length - 1], Gen.Int[0, 20], Gen.OneOfConst("", "null", "[]", "0")).Sample(
+        string[] fillers = ["", "null", "[]", "0"];
+        Gen.Select(Gen.Int[0, text.Length - 1], Gen.Int[0, 20], Gen.Int[0, 3]).Sample(
             (at, length, instead) =>
             {
-                var damaged = text.Remove(at, Math.Min(length, text.Length - at)).Insert(at, instead);
+                var damaged = text.Remove(at, Math.Min(length, text.Length - at)).Insert(at, fillers[instead]);
                 return MendRecord.Parse(damaged, "uuid").Open.All(open => $"{open}".Length > 0);
             },
             seed: "0000000000a1", iter: 2000, threads: 1);

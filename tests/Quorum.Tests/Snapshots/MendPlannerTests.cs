@@ -6,7 +6,9 @@ using Quorum.Snapshots;
 
 namespace Quorum.Tests.Snapshots;
 
-/// <summary>What is planned for the index <c>books</c> of two shards, against one node that answers from these fields.</summary>
+/// <summary>
+/// What is planned for the index <c>books</c> of two shards, against one node that answers from these fields.
+/// </summary>
 public sealed class MendPlannerTests : HttpMessageHandler
 {
     private const string Gone = """{"can_allocate":"no_valid_shard_copy"}""";

@@ -82,7 +82,9 @@ internal static class BrokenRestoreDays
         await lab.MustAsync("Snapshot");
     }
 
-    /// <summary>Takes the steps of a release by hand: the copy, the record, the empty shards, and one document.</summary>
+    /// <summary>
+    /// Takes the steps of a release by hand: the copy, the record, the empty shards, and one document.
+    /// </summary>
     private static async Task HalfRefillAsync(DayLab lab)
     {
         var notes = await SaveNotesAsync(lab);

@@ -18,7 +18,9 @@ internal sealed record IndexDefinition(JsonObject Mappings, JsonObject Settings)
     public string? this[string setting] => Settings[setting]?.ToString();
 }
 
-/// <summary>Restores one index without the snapshot's aliases. If the target is a closed index, it keeps its own.</summary>
+/// <summary>
+/// Restores one index without the snapshot's aliases. If the target is a closed index, it keeps its own.
+/// </summary>
 /// <param name="Settings">These replace the snapshot's.</param>
 /// <param name="Ignored">The snapshot's settings that are left out. They may contain <c>*</c>.</param>
 internal sealed record IndexOrder(string Name, string As, JsonObject Settings, IReadOnlyList<string> Ignored)

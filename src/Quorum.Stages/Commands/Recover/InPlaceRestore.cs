@@ -6,8 +6,8 @@ using Quorum.Snapshots;
 namespace Quorum.Commands.Recover;
 
 /// <summary>
-/// The part of a restore that mends indices which exist and have lost shards. It saves each that can be saved, and names
-/// the others with their own next steps.
+/// The part of a restore that mends indices which exist and have lost shards. It saves each that can be saved, and
+/// names the others with their own next steps.
 /// </summary>
 internal sealed class InPlaceRestore(RestoreSession session, MendSite site, MendStore store, MendPlan plan)
 {
@@ -20,7 +20,7 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
 
     private CancellationToken Cancellation => session.Run.Cancellation;
 
-    /// <returns>This part, and the request for all that is not mended in place; null when there is nothing else.</returns>
+    /// <returns>This part, and the request for everything else; that is null when there is nothing else.</returns>
     public static async Task<(InPlaceRestore InPlace, RestoreRequest? Others)> PlanAsync(
         RestoreSession session, RestoreRequest request, RestoreSite seen)
     {
@@ -38,7 +38,8 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
 
         var snapshots = await session.Client.SnapshotContentsAsync(MendSite.Repository, null, run.Cancellation);
         var asked = AskedIndices.Split(request, seen, record, snapshots, IsDone);
-        var plan = await new MendPlanner(site, record, snapshots, request.Snapshot).PlanAsync(asked.ToMend, run.Cancellation);
+        var planner = new MendPlanner(site, record, snapshots, request.Snapshot);
+        var plan = await planner.PlanAsync(asked.ToMend, run.Cancellation);
         return (new(session, site, store, plan), asked.Rest);
 
         bool IsDone(IndexSettings index)

@@ -51,8 +51,8 @@ internal sealed record RestoreDataCommand(
     public override void Check() => _ = Request;
 
     /// <summary>
-    /// A failure names a next step for each index, and the same command would only fail again. Only a state that is half
-    /// replaced has to be finished. An unfinished mending has its own record.
+    /// A failure names a next step for each index, and the same command would only fail again. Only a state that is
+    /// half replaced has to be finished. An unfinished mending has its own record.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
         ReplacesState && await RestoreSession.IsOpenAsync(run, Request);
@@ -125,7 +125,7 @@ internal sealed record RestoreDataCommand(
 
             var site = await RestoreSite.ReadAsync(session.Client, run.Cancellation);
             var (inPlace, others) = await InPlaceRestore.PlanAsync(session, Request, site);
-            var plans = others is null ? null : await session.PlanAsync(others, site);
+            var plans = others is null ? null : await new RestorePlanner(session).PlanAsync(others, site);
             foreach (var line in inPlace.Plan.Lines().Concat(plans?.Lines() ?? [])) run.Output.Say(line);
             return await then(session, inPlace, plans);
         }
@@ -178,7 +178,8 @@ internal sealed record RestoreDataCommand(
         RequireProved(proofs, record);
         if (record.Undo is not null) run.Output.Say($"The replaced state is kept in snapshot {record.Undo}");
 
-        string[] results = proofs.Count == 0 ? [.. inPlace.Results] : [.. inPlace.Results, RestoreProof.Summary(proofs)];
+        var mended = inPlace.Results;
+        string[] results = proofs.Count == 0 ? [.. mended] : [.. mended, RestoreProof.Summary(proofs)];
         var summary = results.Length == 0 ? $"restored {plans}" : $"restored {plans}: {string.Join("; ", results)}";
         var proofFacts = proofs.Select(proof => KeyValuePair.Create($"Index {proof.Index}", $"{proof}"));
         return StageOutcome.Changed(Name, summary, ("Snapshot", record.Snapshot))

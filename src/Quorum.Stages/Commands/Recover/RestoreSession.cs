@@ -1,7 +1,5 @@
 using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
-using Quorum.Features.Roll;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Mending;
 using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
@@ -13,7 +11,7 @@ using Quorum.Snapshots;
 namespace Quorum.Commands.Recover;
 
 /// <summary>
-/// What the steps of one restore share: the connection, the repository, the plan's checks and the record.
+/// What the steps of one restore share: the connection, the repository and the record.
 /// </summary>
 internal sealed class RestoreSession
 {
@@ -72,7 +70,9 @@ internal sealed class RestoreSession
 
     private CancellationToken Cancellation => Run.Cancellation;
 
-    /// <summary>Identifies this request on this cluster. A record with another key belongs to another restore.</summary>
+    /// <summary>
+    /// Identifies this request on this cluster. A record with another key belongs to another restore.
+    /// </summary>
     private string Key => $"{ClusterUuid} {_request.Key}";
 
     public static async Task<RestoreSession> ConnectAsync(
@@ -136,22 +136,8 @@ internal sealed class RestoreSession
         if (_mustCloseSource) await Source!.CloseAsync(Client);
     }
 
-    /// <param name="request">The part of this session's request that is not mended in place.</param>
-    /// <exception cref="StageException">The restore is refused, and nothing was changed.</exception>
-    public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite site)
-    {
-        var all = await Client.SnapshotContentsAsync(Repository, null, Cancellation);
-        if (Record is not null && !await RecordHoldsAsync(request, site, all)) Record = null;
-
-        // An interrupted run chooses among the same snapshots as before.
-        var snapshots = all.Where(each => each.EndTimeInMillis <= (Record?.SnapshotsUntil ?? long.MaxValue)).ToList();
-        var choice = Choose(request, site, snapshots);
-        var plans = await PlansOfAsync(choice, site);
-
-        if (Record is not { HasState: true }) await RequireSafeStateAsync(plans[0]);
-        var state = await new StateRestore(this).LookAsync(plans[0]);
-        return new(plans, choice, state, snapshots.Max(each => each.EndTimeInMillis));
-    }
+    /// <summary>Makes this run begin anew, because its record has outlived its work.</summary>
+    public void DropRecord() => Record = null;
 
     /// <summary>Saves the state that the restore replaces, and writes the record.</summary>
     public async Task<RestoreRecord> BeginAsync(RestorePlans plans)
@@ -184,7 +170,9 @@ internal sealed class RestoreSession
         if (_stored?.Of(Key) is not null) await WriteAsync(_stored.Without(Key));
     }
 
-    /// <summary>Moves an earlier release's refills to the record of the mendings, before anything else is written.</summary>
+    /// <summary>
+    /// Moves an earlier release's refills to the record of the mendings, before anything else is written.
+    /// </summary>
     public async Task AdoptRefillsAsync(MendStore mendings)
     {
         if (await mendings.AdoptRefillsAsync(Cancellation)) await WriteAsync(_stored! with { Refilling = [] });
@@ -209,55 +197,6 @@ internal sealed class RestoreSession
         return RestoreRecord.Parse(stored?.Value);
     }
 
-    /// <summary>
-    /// Elasticsearch finishes a restore whose runner has ended, so a record can outlive its work by months. What is
-    /// missing or lost after that is a new loss, and must come from the newest snapshot.
-    /// </summary>
-    private async Task<bool> RecordHoldsAsync(RestoreRequest request, RestoreSite site, IReadOnlyList<SnapshotContent> all)
-    {
-        var recorded = all.FirstOrDefault(each => each.Snapshot == Record!.Snapshot);
-        if (recorded is null) return false;
-        if (request.IsWholeCluster) return true;
-        if (request.Features.Length > 0) return !Record!.IsLostAgain(request.Features, site, recorded, all);
-
-        var earlier = all.Where(each => each.EndTimeInMillis <= (Record!.SnapshotsUntil ?? long.MaxValue)).ToList();
-        var plans = await PlansOfAsync(Choose(request, site, earlier), site);
-        return plans.TrueForAll(plan => plan.Pending.Count == 0);
-    }
-
-    private SnapshotChoice Choose(RestoreRequest request, RestoreSite site, List<SnapshotContent> snapshots)
-    {
-        var asked = Record is { SnapshotsUntil: null } ? request with { Snapshot = Record.Snapshot } : request;
-        return SnapshotChoice.For(snapshots, asked, site.Oldest);
-    }
-
-    private async Task<List<RestorePlan>> PlansOfAsync(SnapshotChoice choice, RestoreSite site)
-    {
-        var plans = new List<RestorePlan>();
-        foreach (var part in choice.Parts)
-        {
-            var found = await Client.SnapshotContentsAsync(Repository, part.Snapshot.Snapshot, Cancellation);
-            var snapshot = found.Single();
-            var cleared = await HiddenIndices.MakeWayAsync(Client, part.Request, snapshot, site, Cancellation);
-            plans.Add(new(part.Request, snapshot, cleared, Resumes));
-        }
-
-        return plans;
-    }
-
-    /// <summary>Refuses a state that would stop the nodes, or lock Quorum out.</summary>
-    private async Task RequireSafeStateAsync(RestorePlan plan)
-    {
-        if (plan.Features.Contains(RestoreRequest.GlobalState))
-            await ReadinessPort.RequireSafeAsync(Run.Context.EcsCluster, Cluster.Infra, Cancellation);
-        if (Logins is null) return;
-
-        var password = await Run.Context.Aws.Ssm.FindAsync(Cluster.Secrets.Names.ElasticPassword, Cancellation);
-        var isOlderThanSnapshot = password?.LastModifiedDate?.ToUniversalTime() < plan.Snapshot.Started.UtcDateTime;
-        var keepsPassword = IsFromOwnRepository && isOlderThanSnapshot;
-        if (!keepsPassword) await Logins.RequireWayBackInAsync(Cancellation);
-    }
-
     /// <returns>The name of the snapshot that has it, or null when none could be taken.</returns>
     private async Task<string?> SaveReplacedStateAsync()
     {
@@ -275,7 +214,8 @@ internal sealed class RestoreSession
     private async Task WriteAsync(RestoreRecord? records)
     {
         var name = RestoreRecord.NameIn(Cluster.Infra.ParameterPath);
-        await Run.Context.Aws.Ssm.WriteAsync(name, records?.ToString() ?? RestoreRecord.None, overwrite: true, Cancellation);
+        var text = records?.ToString() ?? RestoreRecord.None;
+        await Run.Context.Aws.Ssm.WriteAsync(name, text, overwrite: true, Cancellation);
         _stored = records;
     }
 }

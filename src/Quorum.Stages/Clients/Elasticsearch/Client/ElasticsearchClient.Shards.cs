@@ -58,8 +58,11 @@ public sealed partial class ElasticsearchClient
     internal Task PutMappingsAsync(string index, JsonObject mappings, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Put, $"/{Escape(index)}/_mapping", mappings, cancellation);
 
-    internal Task AllowWritesAsync(string index, CancellationToken cancellation) =>
-        ChangeAsync(HttpMethod.Put, $"/{Escape(index)}/_settings", new() { ["index.blocks.write"] = null }, cancellation);
+    internal Task AllowWritesAsync(string index, CancellationToken cancellation)
+    {
+        var withoutBlock = new JsonObject { ["index.blocks.write"] = null };
+        return ChangeAsync(HttpMethod.Put, $"/{Escape(index)}/_settings", withoutBlock, cancellation);
+    }
 
     /// <summary>It does not wait for the shards, because a lost one never starts.</summary>
     internal Task OpenIndexAsync(string index, CancellationToken cancellation) =>
@@ -70,7 +73,8 @@ public sealed partial class ElasticsearchClient
         ChangeAsync(HttpMethod.Post, $"/{Escape(index)}/_close?wait_for_active_shards=0", null, cancellation, BulkTime);
 
     /// <summary>Starts the restore, and does not wait for it.</summary>
-    internal Task RestoreIndexAsync(string repository, string snapshot, IndexOrder order, CancellationToken cancellation)
+    internal Task RestoreIndexAsync(
+        string repository, string snapshot, IndexOrder order, CancellationToken cancellation)
     {
         var body = new JsonObject
         {

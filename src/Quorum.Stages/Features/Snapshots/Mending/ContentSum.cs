@@ -11,8 +11,8 @@ namespace Quorum.Features.Snapshots.Mending;
 /// none of them.
 /// </summary>
 /// <param name="allowsRounding">
-/// From 9.2 on, Elasticsearch computes a vector back from its index, and the last digit may change with each copy. Lists
-/// of numbers are then compared by a weighted sum.
+/// From 9.2 on, Elasticsearch computes a vector back from its index, and the last digit may change with each copy.
+/// Lists of numbers are then compared by a weighted sum.
 /// </param>
 internal sealed class ContentSum(bool allowsRounding = false)
 {
@@ -47,7 +47,8 @@ internal sealed class ContentSum(bool allowsRounding = false)
     }
 
     public bool Matches(ContentSum other) =>
-        Count == other.Count && _hashes == other._hashes && Math.Abs(_numbers - other._numbers) <= Rounding * _magnitude;
+        Count == other.Count && _hashes == other._hashes
+        && Math.Abs(_numbers - other._numbers) <= Rounding * _magnitude;
 
     /// <summary>Writes a value to the text, except for its lists of numbers.</summary>
     private static void Split(JsonElement value, StringBuilder text, List<double> numbers)

@@ -9,7 +9,9 @@ internal sealed record DamagedIndex(string Name, int Shards, int[] Missing, Snap
     /// <summary>The shards that an earlier release has started empty, and has not finished filling.</summary>
     public int[] Emptied { get; init; } = [];
 
-    /// <summary>The nodes with an outdated copy of a missing shard. A person has chosen the snapshot over them.</summary>
+    /// <summary>
+    /// The nodes with an outdated copy of a missing shard. A person has chosen the snapshot over them.
+    /// </summary>
     public string[] OutdatedOn { get; init; } = [];
 
     /// <summary>The shards that get the snapshot's documents.</summary>

@@ -17,8 +17,10 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
 
     private OpenMend Open => store.Record.Of(name)!;
 
-    /// <summary>Proves the replacement. An interrupted run is begun again, because the index still has all it had.</summary>
-    /// <exception cref="StageException">The index must not be replaced. <see cref="TakeBackAsync"/> tidies up.</exception>
+    /// <summary>
+    /// Proves the replacement. An interrupted run is begun again, because the index still has all it had.
+    /// </summary>
+    /// <exception cref="StageException">The index must not be replaced.</exception>
     public async Task PrepareAsync(DamagedIndex index, CancellationToken cancellation)
     {
         var today = await Client.DefinitionOfAsync(name, cancellation);
@@ -62,7 +64,9 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
     public async Task<bool> HasReplacedAsync(CancellationToken cancellation) =>
         Open.Replacement is not null && Open.HasReplaced(await Client.DefinitionOfAsync(name, cancellation));
 
-    /// <summary>Continues after <see cref="ReplaceAsync"/> of an earlier run, whose restore may have failed since.</summary>
+    /// <summary>
+    /// Continues after <see cref="ReplaceAsync"/> of an earlier run, whose restore may have failed since.
+    /// </summary>
     public async Task ResumeAsync(CancellationToken cancellation)
     {
         var today = await Client.DefinitionOfAsync(name, cancellation);
@@ -79,7 +83,9 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         if (today.IsClosed || !await StartsAsync(cancellation)) await ReplaceAsync(cancellation);
     }
 
-    /// <summary>Compares the index with the proved copy. Only then may clients write, and is the copy deleted.</summary>
+    /// <summary>
+    /// Compares the index with the proved copy. Only then may clients write, and is the copy deleted.
+    /// </summary>
     /// <returns>What the index holds now.</returns>
     public async Task<string> FinishAsync(CancellationToken cancellation)
     {

@@ -22,7 +22,8 @@ internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searc
     public static async Task<LostShards> ReadAsync(MendSite site, string index, CancellationToken cancellation)
     {
         var searches = new List<ShardSearch>();
-        await foreach (var _ in site.WaitFor($"the search for the shards of {index}", SearchLimit).LooksAsync(cancellation))
+        var wait = site.WaitFor($"the search for the shards of {index}", SearchLimit);
+        await foreach (var _ in wait.LooksAsync(cancellation))
         {
             searches.Clear();
             var primaries = await site.PrimariesAsync(index, cancellation);

@@ -24,7 +24,7 @@ internal sealed class MendPlan
     public IEnumerable<string> Lines()
     {
         foreach (var mend in Replaced) yield return $"Finish {mend}: compare it with its proved copy, and allow writes";
-        foreach (var mend in Abandoned) yield return $"End the unfinished restore of {mend.Index}, without replacing it";
+        foreach (var mend in Abandoned) yield return $"End the unfinished restore of {mend.Index}, and leave it";
         foreach (var line in Damaged.SelectMany(LinesOf)) yield return line;
         foreach (var left in Left) yield return $"Skip {left.Name}: {left.Problem}";
 
@@ -45,6 +45,6 @@ internal sealed class MendPlan
 
         if (index.OutdatedOn.Length > 0) yield return $"  deletes the outdated copy on {Words.List(index.OutdatedOn)}";
         if (index.Emptied.Length > 0) yield return "  keeps   what clients have written since an earlier refill began";
-        if (!index.IsAllLost) yield return "  refuses writes meanwhile, and reads while the proved copy takes its place";
+        if (!index.IsAllLost) yield return "  refuses writes meanwhile, and reads while the index is replaced";
     }
 }

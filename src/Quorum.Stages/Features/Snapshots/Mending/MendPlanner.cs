@@ -4,10 +4,13 @@ using Quorum.Snapshots;
 
 namespace Quorum.Features.Snapshots.Mending;
 
-/// <summary>Decides for each damaged index by itself, so that one which cannot be mended keeps no other from it.</summary>
+/// <summary>
+/// Decides for each damaged index by itself, so that one which cannot be mended keeps no other from it.
+/// </summary>
 /// <param name="snapshots">All snapshots of the cluster's own repository.</param>
 /// <param name="named">The name of the snapshot that was asked for, or its beginning. Null means the newest.</param>
-internal sealed class MendPlanner(MendSite site, MendRecord record, IReadOnlyList<SnapshotContent> snapshots, string? named)
+internal sealed class MendPlanner(
+    MendSite site, MendRecord record, IReadOnlyList<SnapshotContent> snapshots, string? named)
 {
     /// <summary>With one of these, an index cannot be read or cannot be closed.</summary>
     private static readonly string[] Blocks = ["index.blocks.read_only", "index.blocks.read", "index.blocks.metadata"];
@@ -84,7 +87,8 @@ internal sealed class MendPlanner(MendSite site, MendRecord record, IReadOnlyLis
     }
 
     /// <summary>An older snapshot with an index of this name has an earlier index, which was deleted since.</summary>
-    private async Task<SnapshotContent?> NewestAsync(IndexSettings index, string? wanted, CancellationToken cancellation)
+    private async Task<SnapshotContent?> NewestAsync(
+        IndexSettings index, string? wanted, CancellationToken cancellation)
     {
         _ = long.TryParse(index["index.creation_date"], out var created);
         var newest = snapshots
@@ -113,7 +117,8 @@ internal sealed class MendPlanner(MendSite site, MendRecord record, IReadOnlyLis
         return AskedIndices.Matches(wanted, snapshot) || AskedIndices.Matches($"{wanted.TrimEnd('-')}-*", snapshot);
     }
 
-    private async Task<LeftIndex?> ObstacleAsync(DamagedIndex index, IndexSettings settings, CancellationToken cancellation)
+    private async Task<LeftIndex?> ObstacleAsync(
+        DamagedIndex index, IndexSettings settings, CancellationToken cancellation)
     {
         var block = Blocks.FirstOrDefault(settings.IsOn);
         if (block is not null) return _ways.Blocked(index.Name, block);

@@ -19,9 +19,11 @@ internal sealed record MendRecord(string Cluster, IReadOnlyList<OpenMend> Open)
     /// <summary>Returns an empty record for a text that is none, or that belongs to another cluster.</summary>
     public static MendRecord Parse(string? text, string cluster)
     {
+        if (text is null or RestoreRecord.None) return new(cluster, []);
+
         try
         {
-            var record = text is null or RestoreRecord.None ? null : JsonSerializer.Deserialize<MendRecord>(text, Strict);
+            var record = JsonSerializer.Deserialize<MendRecord>(text, Strict);
             var isOurs = record?.Cluster == cluster && record.Open.All(mend => mend is not null);
             return isOurs ? record! : new(cluster, []);
         }

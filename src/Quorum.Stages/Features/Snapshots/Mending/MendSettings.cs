@@ -25,11 +25,14 @@ internal sealed class MendSettings(IndexDefinition today, IReadOnlyList<string> 
         "index.routing.allocation.*",
     ];
 
-    /// <summary>A copy has these as the index has them today, so that it finds the same nodes and takes its mappings.</summary>
+    /// <summary>
+    /// A copy has these as the index has them today, so that it finds the same nodes and takes its mappings.
+    /// </summary>
     private static readonly string[] Shared =
     [
-        "index.routing.allocation.require.*", "index.routing.allocation.include.*", "index.routing.allocation.exclude.*",
-        "index.analysis.*", "index.similarity.*", "index.mapping.*.limit", "index.max_*_diff",
+        "index.routing.allocation.require.*", "index.routing.allocation.include.*",
+        "index.routing.allocation.exclude.*", "index.analysis.*", "index.similarity.*",
+        "index.mapping.*.limit", "index.max_*_diff",
     ];
 
     public IndexOrder ForCopy(string name, string copy)

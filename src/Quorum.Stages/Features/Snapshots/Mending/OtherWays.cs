@@ -13,7 +13,9 @@ internal sealed record LeftIndex(string Name, Problem Problem, bool IsForGood = 
     public bool KeepsCopy { get; init; }
 }
 
-/// <summary>Words the next steps for an index that cannot be mended, each with what it loses. The safest is first.</summary>
+/// <summary>
+/// Words the next steps for an index that cannot be mended, each with what it loses. The safest is first.
+/// </summary>
 internal sealed class OtherWays(MendSite site)
 {
     public const string LookFirst =
@@ -82,7 +84,8 @@ internal sealed class OtherWays(MendSite site)
     private Remedy Beside(DamagedIndex index)
     {
         var restore = RestoreOf(index.Name, index.Snapshot).With("--restore-prefix", "restored-");
-        if (index.Missing.Length == 0) return $"restore the snapshot beside it, and take from there what it lacks: {restore}";
+        if (index.Missing.Length == 0)
+            return $"restore the snapshot beside it, and take from there what it lacks: {restore}";
 
         var giveUp = GiveUp(index.Name, index.Missing);
         Remedy both = $"restore the snapshot beside it, and start {index} empty";

@@ -34,7 +34,9 @@ internal sealed class ProvedCopy(MendSite site, DamagedIndex index, IndexDefinit
             $"choose another snapshot with --restore-snapshot: {Advice.Docs("restore")}");
     }
 
-    /// <summary>Makes the replacement. Writes to the index must be held, and its readable shards must be open.</summary>
+    /// <summary>
+    /// Makes the replacement. Writes to the index must be held, and its readable shards must be open.
+    /// </summary>
     /// <exception cref="UnfaithfulCopyException">The documents did not arrive as they were.</exception>
     public async Task<Replacement> CompleteAsync(CancellationToken cancellation)
     {
@@ -106,7 +108,8 @@ internal sealed class ProvedCopy(MendSite site, DamagedIndex index, IndexDefinit
         {
             await site.Client.CopyDocumentsAsync(_scratch.WholeCopy, documents, cancellation);
         }
-        catch (ElasticsearchException e) when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge)
+        catch (ElasticsearchException e)
+            when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge)
         {
             throw new UnfaithfulCopyException($"today's index refuses documents of the snapshot ({e.Type})");
         }

@@ -8,8 +8,8 @@ namespace Quorum.Features.Snapshots.Mending;
 internal sealed class ShardContent(MendSite site)
 {
     /// <summary>
-    /// Shards that a snapshot has moved are only counted above this size. Elasticsearch has checked each of their files,
-    /// and writes are held while they are read.
+    /// Shards that a snapshot has moved are only counted above this size. Elasticsearch has checked each of their
+    /// files, and writes are held while they are read.
     /// </summary>
     private const long MostCompared = 1_000_000;
 
@@ -20,17 +20,19 @@ internal sealed class ShardContent(MendSite site)
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation)
     {
         var total = await site.Client.CountInAsync(index, shards, cancellation);
+        var label = DamagedIndex.Label(index, shards);
         var read = 0L;
         await foreach (var page in site.Client.PagesInAsync(index, shards, site.HidesVectors, cancellation))
         {
             var share = (double)read / Math.Max(1, total);
-            site.Progress.Report(new(DamagedIndex.Label(index, shards), activity, share, $"{read} of {total} documents"));
+            site.Progress.Report(new(label, activity, share, $"{read} of {total} documents"));
             yield return page;
             read += page.Length;
         }
     }
 
-    public async Task<ContentSum> SumAsync(string index, int[] shards, bool allowsRounding, CancellationToken cancellation)
+    public async Task<ContentSum> SumAsync(
+        string index, int[] shards, bool allowsRounding, CancellationToken cancellation)
     {
         var sum = new ContentSum(allowsRounding);
         await foreach (var page in PagesAsync(index, shards, "comparing", cancellation))

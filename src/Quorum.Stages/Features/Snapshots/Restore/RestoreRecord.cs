@@ -51,7 +51,9 @@ internal sealed record RestoreRecord(
 
     public static string NameIn(string parameterPath) => $"{parameterPath}/roll/restore";
 
-    /// <summary>Returns true when a feature has lost an index, although this restore had visibly brought it back.</summary>
+    /// <summary>
+    /// Returns true when a feature has lost an index, although this restore had visibly brought it back.
+    /// </summary>
     /// <param name="recorded">This record's snapshot.</param>
     public bool IsLostAgain(string[] features, RestoreSite site, SnapshotContent recorded, IEnumerable<SnapshotContent> all)
     {

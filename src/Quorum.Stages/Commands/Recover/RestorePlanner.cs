@@ -1,0 +1,86 @@
+using Quorum.Clients.Aws;
+using Quorum.Elasticsearch;
+using Quorum.Features.Roll;
+using Quorum.Features.Snapshots.Choice;
+using Quorum.Features.Snapshots.Restore;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Commands.Recover;
+
+/// <summary>Chooses the snapshots of a restore, and checks its plans. It changes nothing.</summary>
+internal sealed class RestorePlanner(RestoreSession session)
+{
+    private RestoreRecord? Record => session.Record;
+
+    private CancellationToken Cancellation => session.Run.Cancellation;
+
+    /// <param name="request">The part of the session's request that is not mended in place.</param>
+    /// <exception cref="StageException">The restore is refused, and nothing was changed.</exception>
+    public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite site)
+    {
+        var all = await session.Client.SnapshotContentsAsync(session.Repository, null, Cancellation);
+        if (Record is not null && !await RecordHoldsAsync(request, site, all)) session.DropRecord();
+
+        // An interrupted run chooses among the same snapshots as before.
+        var snapshots = all.Where(each => each.EndTimeInMillis <= (Record?.SnapshotsUntil ?? long.MaxValue)).ToList();
+        var choice = Choose(request, site, snapshots);
+        var plans = await PlansOfAsync(choice, site);
+
+        if (Record is not { HasState: true }) await RequireSafeStateAsync(plans[0]);
+        var state = await new StateRestore(session).LookAsync(plans[0]);
+        return new(plans, choice, state, snapshots.Max(each => each.EndTimeInMillis));
+    }
+
+    /// <summary>
+    /// Elasticsearch finishes a restore whose runner has ended, so a record can outlive its work by months. What is
+    /// missing or lost after that is a new loss, and must come from the newest snapshot.
+    /// </summary>
+    private async Task<bool> RecordHoldsAsync(
+        RestoreRequest request, RestoreSite site, IReadOnlyList<SnapshotContent> all)
+    {
+        var recorded = all.FirstOrDefault(each => each.Snapshot == Record!.Snapshot);
+        if (recorded is null) return false;
+        if (request.IsWholeCluster) return true;
+        if (request.Features.Length > 0) return !Record!.IsLostAgain(request.Features, site, recorded, all);
+
+        var earlier = all.Where(each => each.EndTimeInMillis <= (Record!.SnapshotsUntil ?? long.MaxValue)).ToList();
+        var plans = await PlansOfAsync(Choose(request, site, earlier), site);
+        return plans.TrueForAll(plan => plan.Pending.Count == 0);
+    }
+
+    private SnapshotChoice Choose(RestoreRequest request, RestoreSite site, List<SnapshotContent> snapshots)
+    {
+        var asked = Record is { SnapshotsUntil: null } ? request with { Snapshot = Record.Snapshot } : request;
+        return SnapshotChoice.For(snapshots, asked, site.Oldest);
+    }
+
+    private async Task<List<RestorePlan>> PlansOfAsync(SnapshotChoice choice, RestoreSite site)
+    {
+        var plans = new List<RestorePlan>();
+        foreach (var part in choice.Parts)
+        {
+            var name = part.Snapshot.Snapshot;
+            var found = await session.Client.SnapshotContentsAsync(session.Repository, name, Cancellation);
+            var snapshot = found.Single();
+            var cleared = await HiddenIndices.MakeWayAsync(session.Client, part.Request, snapshot, site, Cancellation);
+            plans.Add(new(part.Request, snapshot, cleared, session.Resumes));
+        }
+
+        return plans;
+    }
+
+    /// <summary>Refuses a state that would stop the nodes, or lock Quorum out.</summary>
+    private async Task RequireSafeStateAsync(RestorePlan plan)
+    {
+        if (plan.Features.Contains(RestoreRequest.GlobalState))
+            await ReadinessPort.RequireSafeAsync(session.Run.Context.EcsCluster, session.Cluster.Infra, Cancellation);
+        if (session.Logins is null) return;
+
+        var name = session.Cluster.Secrets.Names.ElasticPassword;
+        var password = await session.Run.Context.Aws.Ssm.FindAsync(name, Cancellation);
+        var isOlderThanSnapshot = password?.LastModifiedDate?.ToUniversalTime() < plan.Snapshot.Started.UtcDateTime;
+        var keepsPassword = session.IsFromOwnRepository && isOlderThanSnapshot;
+        if (!keepsPassword) await session.Logins.RequireWayBackInAsync(Cancellation);
+    }
+}
