@@ -98,7 +98,7 @@ public sealed class MendPartsTests
     public void RestoreRecord_ThatWouldNotFit_LosesTheOldest()
     {
         var large = new RestoreRecord("large", "nightly", [], new string('x', 3900));
-        var stored = new RestoreRecord("new", "s", [], null).Before(new RestoreRecord("small", "s", [], null).Before(null));
+        var stored = new RestoreRecord("new", "s", [], null).Before(new("small", "s", [], null));
 
         Assert.Null(large.Before(stored).Of("small"));
         Assert.InRange($"{large.Before(stored)}".Length, 3900, 4096);

@@ -13,7 +13,8 @@ public sealed class MendPlannerTests : HttpMessageHandler
 {
     private const string Gone = """{"can_allocate":"no_valid_shard_copy"}""";
     private const string Outdated = """
-        {"can_allocate":"no_valid_shard_copy","node_allocation_decisions":[{"node_name":"b","store":{"allocation_id":"x"}}]}
+        {"can_allocate":"no_valid_shard_copy",
+         "node_allocation_decisions":[{"node_name":"b","store":{"allocation_id":"x"}}]}
         """;
 
     private static readonly SnapshotContent Old = Taken("nightly-1", at: 10);
@@ -163,7 +164,8 @@ public sealed class MendPlannerTests : HttpMessageHandler
         Assert.Equal(rest, asked.Rest is null ? null : string.Join('+', asked.Rest.Indices));
     }
 
-    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    protected override Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var path = request.RequestUri!.AbsolutePath;
         var answer = path switch

@@ -16,7 +16,7 @@ internal static class BrokenRestoreDays
 
     public static readonly BadDay[] All =
     [
-        new("old-record", "Elasticsearch finished an interrupted restore, and later the index loses a shard", async lab =>
+        new("old-record", "a record has outlived its restore, and the index loses a shard", async lab =>
         {
             await OutliveRecordAsync(lab);
             await LoseAsync(lab, new(lab, Notes));
@@ -29,7 +29,7 @@ internal static class BrokenRestoreDays
                 Require(await RecordAsync(lab) == "none", "the old record is still open");
             },
         },
-        new("old-record-deleted", "Elasticsearch finished an interrupted restore, and later the index is deleted", async lab =>
+        new("old-record-deleted", "a record has outlived its restore, and the index is deleted", async lab =>
         {
             await OutliveRecordAsync(lab);
             await new WatchedIndex(lab, Notes).NoteBeforeLossAsync();
@@ -45,7 +45,7 @@ internal static class BrokenRestoreDays
             await ChangeAndLoseAsync(lab);
 
             const string confirmed = $"{Restore} --confirm {DayLab.ClusterName}";
-            Require(!(await lab.RunAsync(confirmed, interruptAt: "refilling")).Succeeded, "the refill was not interrupted");
+            Require(!(await lab.RunAsync(confirmed, interruptAt: "refilling")).Succeeded, "it was not interrupted");
             await RequireWritesHeldAsync(lab);
             await lab.MustAsync("Status");
 
@@ -97,7 +97,8 @@ internal static class BrokenRestoreDays
         await WriteReleasedRecordAsync(lab, new() { [Notes] = lost });
         foreach (var shard in lost)
             await lab.SendAsync("POST", "/_cluster/reroute?metric=none", $$$"""
-                {"commands":[{"allocate_empty_primary":{"index":"notes","shard":{{{shard}}},"node":"es-a1","accept_data_loss":true}}]}
+                {"commands":[{"allocate_empty_primary":
+                  {"index":"notes","shard":{{{shard}}},"node":"es-a1","accept_data_loss":true}}]}
                 """);
         await lab.SendAsync("GET", "/_cluster/health?wait_for_status=green&timeout=60s");
 

@@ -73,7 +73,9 @@ internal static class LostShardDays
             await lab.SendAsync("POST", "/_aliases", """
                 {"actions":[{"remove":{"index":"shop-v1","alias":"shop"}},{"add":{"index":"shop-v2","alias":"shop"}}]}
                 """);
-            await lab.SendAsync("PUT", "/shop-v1/_settings", """{"index.max_result_window":null,"index.blocks.write":true}""");
+            await lab.SendAsync("PUT", "/shop-v1/_settings", """
+                {"index.max_result_window":null,"index.blocks.write":true}
+                """);
             await LoseAsync(lab, old);
         })
         {
@@ -205,7 +207,8 @@ internal static class LostShardDays
     private static async Task LoseShardOfStreamAsync(DayLab lab)
     {
         await lab.SendAsync("PUT", "/_index_template/events", """
-            {"index_patterns":["events"],"data_stream":{},"template":{"settings":{"number_of_shards":3,"number_of_replicas":0}}}
+            {"index_patterns":["events"],"data_stream":{},
+             "template":{"settings":{"number_of_shards":3,"number_of_replicas":0}}}
             """);
         await WriteEventsAsync(lab, 1, 30);
         var backing = new WatchedIndex(lab, await BackingIndexAsync(lab));
@@ -220,7 +223,7 @@ internal static class LostShardDays
     private static async Task WriteEventsAsync(DayLab lab, int from, int to)
     {
         for (var id = from; id <= to; id++)
-            await lab.SendAsync("PUT", $"/events/_create/{id}", $$"""{"@timestamp":"2027-01-31T00:00:00Z","n":{{id}}}""");
+            await lab.SendAsync("PUT", $"/events/_create/{id}", $$"""{"@timestamp":"2027-01-31","n":{{id}}}""");
     }
 
     private static async Task<string> BackingIndexAsync(DayLab lab) =>
@@ -228,7 +231,8 @@ internal static class LostShardDays
 
     private static async Task PinAsync(DayLab lab, string index, string slot)
     {
-        await lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"index.routing.allocation.require._name":"{{slot}}"}""");
+        var filter = $$"""{"index.routing.allocation.require._name":"{{slot}}"}""";
+        await lab.SendAsync("PUT", $"/{index}/_settings", filter);
         await lab.UntilAsync(async () => await lab.SlotOfAsync(index) == slot);
     }
 }

@@ -60,8 +60,8 @@ internal sealed class WatchedIndex(DayLab lab, string name)
     {
         var slot = await lab.SlotOfAsync(name);
         var copies = await lab.GetAsync($"/_cat/shards/{name}?format=json&h=shard,node");
-        var lost = copies.AsArray().Where(copy => $"{copy!["node"]}" == slot).Select(copy => copy!["shard"]!.DeepClone());
-        Keep("lost", new JsonArray([.. lost]));
+        var lost = copies.AsArray().Where(copy => $"{copy!["node"]}" == slot);
+        Keep("lost", new JsonArray([.. lost.Select(copy => copy!["shard"]!.DeepClone())]));
         Keep("definition", await DefinitionAsync());
         return slot;
     }
@@ -97,7 +97,8 @@ internal sealed class WatchedIndex(DayLab lab, string name)
     /// <summary>From 9.2 on, the last digit of a vector may change whenever it is read and written again.</summary>
     private static JsonNode? Rounded(JsonNode? node) => node switch
     {
-        JsonObject members => new JsonObject(members.Select(each => KeyValuePair.Create(each.Key, Rounded(each.Value)))),
+        JsonObject members =>
+            new JsonObject(members.Select(each => KeyValuePair.Create(each.Key, Rounded(each.Value)))),
         JsonArray numbers => new JsonArray([.. numbers.Select(number => (JsonNode)Math.Round((double)number!, 3))]),
         _ => node?.DeepClone(),
     };
@@ -124,7 +125,8 @@ internal sealed class WatchedIndex(DayLab lab, string name)
         {
             var answer = await lab.SendAsync("POST", $"/{index}/_search?preference=_shards:{shard}", search);
             var hits = JsonNode.Parse(answer)!["hits"]!["hits"]!.AsArray();
-            byShard[$"{shard}"] = new JsonObject(hits.Select(hit => KeyValuePair.Create($"{hit!["_id"]}", Essence(hit))));
+            var byId = hits.Select(hit => KeyValuePair.Create($"{hit!["_id"]}", Essence(hit)));
+            byShard[$"{shard}"] = new JsonObject(byId);
         }
 
         return byShard;

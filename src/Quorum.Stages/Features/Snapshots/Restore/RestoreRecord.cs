@@ -55,7 +55,8 @@ internal sealed record RestoreRecord(
     /// Returns true when a feature has lost an index, although this restore had visibly brought it back.
     /// </summary>
     /// <param name="recorded">This record's snapshot.</param>
-    public bool IsLostAgain(string[] features, RestoreSite site, SnapshotContent recorded, IEnumerable<SnapshotContent> all)
+    public bool IsLostAgain(
+        string[] features, RestoreSite site, SnapshotContent recorded, IEnumerable<SnapshotContent> all)
     {
         var asked = recorded.FeatureStates.Where(feature => features.Contains(feature.FeatureName));
         var lost = asked.SelectMany(feature => feature.Indices).Where(site.Lost.ContainsKey).ToList();
@@ -66,7 +67,8 @@ internal sealed record RestoreRecord(
     }
 
     /// <summary>Returns the record of this request, or null.</summary>
-    public RestoreRecord? Of(string request) => Request == request ? this with { Earlier = null } : Earlier?.Of(request);
+    public RestoreRecord? Of(string request) =>
+        Request == request ? this with { Earlier = null } : Earlier?.Of(request);
 
     /// <summary>Returns the records of the other requests, or null.</summary>
     public RestoreRecord? Without(string request) =>
