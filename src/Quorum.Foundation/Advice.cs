@@ -53,7 +53,9 @@ internal sealed record Advice(string Target, string? Argument = null)
     {
         if (Invocation.OfThisProcess is { } run) return run.Write(this);
 
-        string?[] words = [Invocation.Script, Target, Argument, .. Words()];
+        // A shell would take a JSON body apart.
+        var options = Words().Select(word => word.StartsWith('{') ? $"'{word}'" : word);
+        string?[] words = [Invocation.Script, Target, Argument, .. options];
         return string.Join(' ', words.OfType<string>());
     }
 

@@ -13,7 +13,8 @@ public interface IDestroy : ILocalCloud
     sealed string? DeleteData => TryGetValue(() => DeleteData);
 
     [Parameter(
-        "Destroy, Curl, Deploy: the cluster's name; it answers Destroy's question, lets Curl send a write, "
+        "Destroy, Curl, Deploy, RestoreData: the cluster's name; it answers Destroy's question, "
+        + "lets Curl send a write, lets RestoreData give up data, "
         + "and lets Deploy remove things from a checkout that is behind")]
     sealed string? Confirm => TryGetValue(() => Confirm);
 

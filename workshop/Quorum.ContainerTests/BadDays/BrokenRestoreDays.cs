@@ -93,7 +93,8 @@ internal static class BrokenRestoreDays
         var client = await lab.ClientAsync();
         var copies = await client.ShardsAsync(lab.Cancellation);
         int[] lost = [.. copies.Where(copy => copy.Index == Notes && !copy.Serves).Select(copy => copy.Shard)];
-        await client.RestoreAsync("quorum", await NewestAsync(lab), new([Notes], Copy), lab.Cancellation);
+        var snapshot = await SnapshotOfNotesAsync(lab);
+        await client.RestoreAsync("quorum", snapshot, new([Notes], Copy), lab.Cancellation);
         await WriteReleasedRecordAsync(lab, new() { [Notes] = lost });
         foreach (var shard in lost)
             await lab.SendAsync("POST", "/_cluster/reroute?metric=none", $$$"""
@@ -126,10 +127,10 @@ internal static class BrokenRestoreDays
         throw new PromiseBrokenException("a client could write in the middle of the refill");
     }
 
-    private static async Task<string> NewestAsync(DayLab lab)
+    private static async Task<string> SnapshotOfNotesAsync(DayLab lab)
     {
         var snapshots = await (await lab.ClientAsync()).SnapshotsAsync("quorum", lab.Cancellation);
-        return snapshots.MaxBy(snapshot => snapshot.Ended)!.Snapshot;
+        return snapshots.Single(snapshot => snapshot.Indices.Contains(Notes)).Snapshot;
     }
 
     private static async Task WriteReleasedRecordAsync(DayLab lab, Dictionary<string, int[]> refilling)
@@ -138,7 +139,7 @@ internal static class BrokenRestoreDays
         var record = JsonSerializer.Serialize(new
         {
             Request = $"{uuid} {RestoreRequest.Read(indices: Notes).Key}",
-            Snapshot = await NewestAsync(lab),
+            Snapshot = await SnapshotOfNotesAsync(lab),
             Placement = new { },
             Undo = (string?)null,
             HasState = false,

@@ -40,10 +40,10 @@ internal static class LostShardDays
         })
         {
             OnRealNodes = true,
-            Prints = [@"loses +for good what was written to notes\[", "and its other shards kept their"],
+            Prints = [@"loses +for good every write and delete in notes\[", "and its other shards kept their"],
             Afterwards = RequireMendedAsync,
         },
-        new("rolled-over", "an index loses its only shard after it was rolled over", async lab =>
+        new("rolled-over-lost", "an index loses its only shard after it was rolled over", async lab =>
         {
             var first = new WatchedIndex(lab, "logs-000001");
             await first.CreateAsync(shards: 1, more: ""","aliases":{"logs":{"is_write_index":true}}""");
@@ -61,7 +61,7 @@ internal static class LostShardDays
             Documents = [("logs", 31)],
             Afterwards = lab => RequireMendedAsync(lab, "logs-000001"),
         },
-        new("alias-moved", "an index loses its only shard after its alias has moved on", async lab =>
+        new("alias-moved-lost", "an index loses its only shard after its alias has moved on", async lab =>
         {
             var old = new WatchedIndex(lab, "shop-v1");
             await old.CreateAsync(shards: 1, more: ""","aliases":{"shop":{}}""");
@@ -139,7 +139,7 @@ internal static class LostShardDays
             Documents = [(Notes, 60)],
             Afterwards = lab => new WatchedIndex(lab, Notes).RequireCopyAsync(Notes),
         },
-        new("younger-index", "one of two lost indices is younger than the snapshot", async lab =>
+        new("younger-index-lost", "one of two lost indices is younger than the snapshot", async lab =>
         {
             await SaveNotesAsync(lab);
             var young = new WatchedIndex(lab, "young");

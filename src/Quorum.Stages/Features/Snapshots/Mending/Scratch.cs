@@ -14,6 +14,8 @@ internal sealed class Scratch(MendSite site, string index)
 {
     public const string Prefix = "quorum-refill-";
 
+    private static readonly TimeSpan ListedWithin = TimeSpan.FromMinutes(1);
+
     /// <summary>The index as the snapshot has it.</summary>
     public string SavedCopy => SavedCopyOf(index);
 
@@ -44,11 +46,12 @@ internal sealed class Scratch(MendSite site, string index)
         await site.Client.CreateSnapshotAsync(MendSite.Repository, snapshot, of, cancellation);
 
         SnapshotInfo? taken = null;
-        await foreach (var _ in site.WaitFor($"the snapshot of {of}", Wait.NoLimit).LooksAsync(cancellation))
+        await foreach (var waited in site.WaitFor($"the snapshot of {of}", Wait.NoLimit).LooksAsync(cancellation))
         {
             var all = await site.Client.SnapshotsAsync(MendSite.Repository, cancellation);
             taken = all.FirstOrDefault(each => each.Snapshot == snapshot);
-            if (taken?.State is not ("IN_PROGRESS" or "STARTED")) break;
+            var hasEnded = taken is null ? waited > ListedWithin : taken.State is not ("IN_PROGRESS" or "STARTED");
+            if (hasEnded) break;
         }
 
         if (taken is { State: "SUCCESS" or "PARTIAL" } && taken.FailedShards == missing) return;
