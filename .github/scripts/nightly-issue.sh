@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# One open issue while the nightly fails, and one while the disks last under 14 days: opened on the first night, a comment on each
-# further one, closed on recovery.
-# RESULT: success, or what failed; ROOM: enough, the forecast, or empty when it is not known; RUN_URL; GH_TOKEN with issues: write.
+# One open issue while the nightly fails, one while the disks last under 14 days, and one while something of cluster/ is changed by hand:
+# opened on the first night, a comment on each further one, closed on recovery.
+# RESULT: success, or what failed; ROOM: enough, the forecast, or empty when it is not known;
+# DRIFT: none, the changes, or empty when it is not known; RUN_URL; GH_TOKEN with issues: write.
 set -euo pipefail
 
 # Title, a new issue's body (empty when all is well), and the comment for an open one.
@@ -18,6 +19,7 @@ keep_issue() {
 }
 
 readonly failing='The nightly checks fail' filling='The disks of prod last less than 14 days'
+readonly drifting='Something in prod was changed by hand'
 
 if [ "$RESULT" = success ]; then
   keep_issue "$failing" '' "The nightly checks pass again: $RUN_URL"
@@ -39,4 +41,17 @@ $RUN_URL"
 
 At the low watermark, nodes take no new copies. Make the change in \`.nuke/parameters.prod.json\` and deploy it, or delete old data.
 This issue is closed by the first nightly that finds enough room." "$forecast"
+fi
+
+if [ "${DRIFT:-}" = none ]; then
+  keep_issue "$drifting" '' "Prod is as it was deployed again: $RUN_URL"
+elif [ -n "${DRIFT:-}" ]; then
+  changes="\`\`\`
+$DRIFT
+\`\`\`
+$RUN_URL"
+  keep_issue "$drifting" "$changes
+
+To keep a change, write it into \`cluster/\` before the next deployment. \`./build.sh Plan --profile prod\` shows the values.
+This issue is closed by the first nightly that finds no such change." "$changes"
 fi

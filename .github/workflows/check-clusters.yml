@@ -24,6 +24,7 @@ jobs:
       id-token: write # to assume the read-only role by OIDC
     outputs:
       room: ${{ steps.smoke.outputs.room }}
+      drift: ${{ steps.smoke.outputs.drift }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -109,7 +110,7 @@ jobs:
     timeout-minutes: 5
     permissions:
       contents: read # to check the code out
-      issues: write # one issue while a check fails, one while the disks fill up
+      issues: write # one issue while a check fails, one while the disks fill up, one for changes by hand
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -125,4 +126,5 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           RESULT: ${{ needs.smoke.result == 'success' && needs.restore.result == 'success' && 'success' || format('smoke test {0}, restore drill {1}', needs.smoke.result, needs.restore.result) }}
           ROOM: ${{ needs.smoke.outputs.room }}
+          DRIFT: ${{ needs.smoke.outputs.drift }}
           RUN_URL: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}

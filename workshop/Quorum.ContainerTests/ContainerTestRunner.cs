@@ -3,6 +3,7 @@ using Quorum.ContainerTests.BadDays.Lab;
 using Quorum.ContainerTests.Parity;
 using Quorum.ContainerTests.Roles;
 using Quorum.ContainerTests.Seeds;
+using Quorum.ContainerTests.Verdicts;
 using Quorum.Foundation;
 
 namespace Quorum.ContainerTests;
@@ -31,6 +32,7 @@ public static class ContainerTestRunner
             RollTests.Small,
             TunnelTests.Roll,
             ClusterFolderTests.Applied,
+            VerdictTests.SameAsTheNode,
             ApplicationTests.Samples,
             .. ApiKeyTests.All,
             .. RoleTests.All,

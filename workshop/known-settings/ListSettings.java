@@ -1,7 +1,14 @@
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.jar.JarFile;
 import org.elasticsearch.common.settings.ClusterSettings;
 import org.elasticsearch.common.settings.IndexScopedSettings;
@@ -12,10 +19,12 @@ import org.elasticsearch.threadpool.ThreadPool;
 
 /**
  * Lists the settings that the jars on the class path declare: those of a node, those of an index, and those of either that can change.
+ * It also lists the values that each changeable cluster setting takes, and the privileges if the jars have security.
  * Arguments: the folder to write to, then the jars of the modules.
  */
 class ListSettings {
     static final TreeSet<String> names = new TreeSet<>(), ofIndices = new TreeSet<>(), dynamic = new TreeSet<>();
+    static final TreeMap<String, String> changeable = new TreeMap<>();
 
     public static void main(String[] arguments) throws Exception {
         try {
@@ -31,6 +40,8 @@ class ListSettings {
         Files.write(Path.of(arguments[0], "node"), names);
         Files.write(Path.of(arguments[0], "index"), ofIndices);
         Files.write(Path.of(arguments[0], "dynamic"), dynamic);
+        Files.write(Path.of(arguments[0], "changeable"), changeable.values());
+        writePrivileges(Path.of(arguments[0], "privileges"));
         System.exit(0); // the thread pool's threads would keep the program alive
     }
 
@@ -39,6 +50,23 @@ class ListSettings {
         if (setting.hasNodeScope()) names.add(name);
         if (setting.hasIndexScope()) ofIndices.add(name);
         if (setting.isDynamic()) dynamic.add(name);
+        if (setting.isDynamic() && setting.hasNodeScope()) changeable.put(name, (name + " " + new Values(setting).form()).trim());
+    }
+
+    static void writePrivileges(Path file) throws Exception {
+        try {
+            var lines = new TreeSet<String>();
+            for (var name : privileges("ClusterPrivilegeResolver")) lines.add("cluster " + name);
+            for (var name : privileges("IndexPrivilege")) lines.add("index " + name);
+            Files.write(file, lines);
+        } catch (ClassNotFoundException withoutSecurity) {
+            // Such a version uses the list of the closest one.
+        }
+    }
+
+    static Collection<?> privileges(String type) throws Exception {
+        var found = Class.forName("org.elasticsearch.xpack.core.security.authz.privilege." + type);
+        return (Collection<?>) found.getMethod("names").invoke(null);
     }
 
     /** The pools' settings exist only in a pool, and its constructor differs from version to version. */
@@ -73,6 +101,99 @@ class ListSettings {
                 } catch (LinkageError error) {
                     System.err.println("not read: " + name + ": " + error);
                 }
+            }
+        }
+    }
+
+    /**
+     * Finds out what a setting takes by trying values on its parser. The result is a form, its least and greatest value if it has
+     * numbers, and the words that it takes besides. It is empty if any text will do, or if the form is none of those that Plan knows.
+     */
+    record Values(Setting<?> setting) {
+        static final List<String> SAMPLES = List.of("true", "1", "10", "100", "1000", "100000", "0.5", "1s", "1m", "1h", "1d", "1mb", "1gb");
+
+        String form() {
+            if (setting.getKey().endsWith(".") || parsed("nonsense") != null || parsed("[]") != null) return "";
+
+            var sample = SAMPLES.stream().map(this::parsed).filter(each -> each != null).findFirst().orElseGet(this::preset);
+            if (sample instanceof Enum<?> constant) return "word" + taken(spellings(constant));
+            return switch (sample == null ? "" : sample.getClass().getSimpleName()) {
+                case "Boolean" -> "flag";
+                case "Integer", "Long" -> "whole" + range(number -> parsed("" + number) != null) + taken(List.of("-1", "0"));
+                case "Float", "Double" -> "thousandths" + range(number -> parsed("" + number / 1000.0) != null);
+                case "TimeValue" -> "time" + range(number -> number >= 0 && parsed(number + "ms") != null) + taken(List.of("-1", "0"));
+                case "ByteSizeValue" -> parsed("10%") != null
+                    ? "memory"
+                    : "size" + range(number -> number >= 0 && parsed(number + "b") != null) + taken(List.of("-1", "0"));
+                case "RelativeByteSizeValue" -> "share";
+                default -> "";
+            };
+        }
+
+        static List<String> spellings(Enum<?> constant) {
+            var words = new TreeSet<>(List.of("true", "false"));
+            for (var each : constant.getDeclaringClass().getEnumConstants()) {
+                words.addAll(List.of(each.name(), each.name().toLowerCase(Locale.ROOT), each.toString()));
+            }
+            return new ArrayList<>(words);
+        }
+
+        String taken(List<String> words) {
+            return words.stream().filter(word -> parsed(word) != null).map(word -> " " + word).reduce("", String::concat);
+        }
+
+        /** A star stands for an end that is too far away to matter. */
+        static String range(LongPredicate takes) {
+            final long far = 1L << 52;
+            for (long inside = 1; inside < far; inside *= 2) {
+                if (takes.test(inside)) return " " + end(takes, inside, -far) + " " + end(takes, inside, far);
+            }
+            return " * *";
+        }
+
+        static String end(LongPredicate takes, long inside, long outside) {
+            if (takes.test(outside)) return "*";
+            while (Math.abs(outside - inside) > 1) {
+                var middle = (inside + outside) / 2;
+                if (takes.test(middle)) inside = middle;
+                else outside = middle;
+            }
+            return "" + inside;
+        }
+
+        Object preset() {
+            try {
+                return concrete().getDefault(Settings.EMPTY);
+            } catch (RuntimeException needsOthers) {
+                return null;
+            }
+        }
+
+        /** Returns null if the setting refuses the text by itself. What it demands of other settings is left out. */
+        @SuppressWarnings("unchecked")
+        Object parsed(String text) {
+            var parser = (Function<String, Object>) field("parser");
+            var validator = (Setting.Validator<Object>) field("validator");
+            try {
+                var value = parser.apply(text);
+                validator.validate(value);
+                return value;
+            } catch (RuntimeException | AssertionError refused) {
+                return null;
+            }
+        }
+
+        Setting<?> concrete() {
+            return setting instanceof Setting.AffixSetting<?> affix ? affix.getConcreteSettingForNamespace("any") : setting;
+        }
+
+        Object field(String name) {
+            try {
+                var field = Setting.class.getDeclaredField(name);
+                field.setAccessible(true);
+                return field.get(concrete());
+            } catch (ReflectiveOperationException changed) {
+                throw new IllegalStateException(changed);
             }
         }
     }

@@ -56,6 +56,10 @@ internal static class ClusterSettings
             throw RestError.Argument(
                 "No enum constant org.elasticsearch.cluster.routing.allocation.decider.EnableAllocationDecider.Allocation."
                     + value.ToUpperInvariant());
+        var changeable = ChangeableSettings.For(call.Version);
+        var form = changeable.List.DistanceTo(call.Version) == 0 ? changeable.Find(key) : null;
+        if (value is not null && form?.Expected(value) is not null)
+            throw RestError.Argument($"Failed to parse value [{value}] for setting [{key}]");
         var isAbsolute = key.Contains(".disk.watermark.") && value?.EndsWith('%') == false && !double.TryParse(value, out _);
         if (value is not null && (!isObeyed || isAbsolute)) call.StoresOnly($"the setting {key}");
     }

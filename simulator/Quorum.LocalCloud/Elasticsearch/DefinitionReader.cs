@@ -20,8 +20,12 @@ internal static class DefinitionReader
     /// <summary>The lists of field types and processors are complete up to here. Later versions keep adding to them.</summary>
     private const int LastMajorKnown = 8;
 
-    public static JsonObject ComponentTemplate(RestCall call, ClusterState state) =>
-        Rewritten(call, Fields(call.Json(), "component_template", Common, required: "template"));
+    public static JsonObject ComponentTemplate(RestCall call, ClusterState state)
+    {
+        var body = Rewritten(call, Fields(call.Json(), "component_template", Common, required: "template"));
+        Analyzers.RequireOfComponent(state, call["name"]!, body);
+        return body;
+    }
 
     public static JsonObject IndexTemplate(RestCall call, ClusterState state)
     {
@@ -34,6 +38,7 @@ internal static class DefinitionReader
             foreach (var flag in (string[])["hidden", "allow_custom_routing"]) stream.TryAdd(flag, false);
         if (Required(body).Except(Of(state, Component).Keys).FirstOrDefault() is { } missing)
             throw InvalidTemplate(call, $"index template [{name}] specifies component templates [{missing}] that do not exist");
+        Analyzers.RequireOfTemplate(Of(state, Component), body);
         var rivals =
             from other in Of(state, Template)
             where other.Key != name && Priority(other.Value) == priority
@@ -51,7 +56,8 @@ internal static class DefinitionReader
         foreach (var (name, given) in Fields(policy["phases"], "phases", "hot warm cold frozen delete"))
         {
             var phase = Fields(given, "phase", "min_age", required: "actions");
-            RestCall.Time("min_age", $"{phase["min_age"] ??= "0ms"}");
+            var age = $"{phase["min_age"] ??= "0ms"}";
+            if (EsValue.Milliseconds(age) is null) RestCall.Time("min_age", age);
             var actions = Fields(phase["actions"], name, name switch
             {
                 "hot" => "downsample forcemerge readonly rollover searchable_snapshot set_priority shrink unfollow",

@@ -94,8 +94,8 @@ public sealed partial class Rest
         var json = call.Json("persistent", "transient");
         var (persistent, transient) = (RestCall.Flatten(json["persistent"]), RestCall.Flatten(json["transient"]));
         if (persistent.Count + transient.Count == 0) throw RestError.Invalid("no settings to update");
-        foreach (var (key, value) in persistent) ClusterSettings.Check(call, "persistent", key, value);
         foreach (var (key, value) in transient) ClusterSettings.Check(call, "transient", key, value);
+        foreach (var (key, value) in persistent) ClusterSettings.Check(call, "persistent", key, value);
         return UpdateAsync(
             call,
             _ => model.PutSettings(call.Node, persistent, transient),

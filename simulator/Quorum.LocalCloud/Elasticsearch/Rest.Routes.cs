@@ -70,6 +70,8 @@ public sealed partial class Rest
         new("PUT|POST", "/_security/user/{name}", "cluster:admin/xpack/security/user/put", PutUserAsync, "refresh"),
         new("PUT|POST", "/_security/user/{name}/_password", "cluster:admin/xpack/security/user/change_password", PutPasswordAsync,
             "refresh"),
+        new("PUT|POST", "/_security/user/{name}/_enable", "cluster:admin/xpack/security/user/set_enabled",
+            EnableUserAsync, "refresh"),
         new("DELETE", "/_security/user/{name}", "cluster:admin/xpack/security/user/delete", DeleteUserAsync, "refresh"),
         new("GET", "/_security/role/{name?}", "cluster:admin/xpack/security/role/get", FromState(Role)),
         new("PUT|POST", "/_security/role/{name}", "cluster:admin/xpack/security/role/put", PutRoleAsync, "refresh"),

@@ -170,9 +170,11 @@ public sealed partial class Rest
         if (role.Indices.Any(index => index.Names.Count == 0 || index.Privileges.Count == 0))
             throw RestError.Parse($"failed to parse indices privileges for role [{name}]. missing [names] or [privileges]");
         foreach (var pattern in role.Indices.SelectMany(index => index.Names)) CheckIndexPattern(call, pattern);
-        if (role.Cluster.FirstOrDefault(privilege => !Privileges.IsKnown("cluster:", privilege)) is { } cluster)
+        var version = call.Version;
+        if (role.Cluster.FirstOrDefault(each => !Privileges.IsKnown("cluster:", each, version)) is { } cluster)
             throw RestError.Invalid($"unknown cluster privilege [{cluster}]");
-        if (role.Indices.SelectMany(i => i.Privileges).FirstOrDefault(each => !Privileges.IsKnown("indices:", each)) is { } other)
+        var ofIndices = role.Indices.SelectMany(rights => rights.Privileges);
+        if (ofIndices.FirstOrDefault(each => !Privileges.IsKnown("indices:", each, version)) is { } other)
             throw RestError.Invalid($"unknown index privilege [{other}]");
         return role;
     }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.LocalCloud.Elasticsearch.Security;
+using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
@@ -16,6 +17,23 @@ public sealed partial class Rest
         if (isPrintable && name.Length is > 0 and <= MaxSecurityName && name.Trim() == name) return;
 
         throw RestError.Invalid($"{kind} names must have 1 to {MaxSecurityName} printable ASCII characters, and no blank at either end");
+    }
+
+    private Task<RestReply> EnableUserAsync(RestCall call)
+    {
+        Known(call);
+        var name = call["name"]!;
+        if (name == call.Caller?.Name)
+            throw RestError.Argument("users may not update the enabled status of their own account");
+
+        return PutAsync(call, SecurityDocuments.UserId(name), Enabled, _ => new { });
+
+        StoredUser Enabled(ClusterState state)
+        {
+            var present = SecurityDocuments.User(state, name)
+                ?? throw RestError.Invalid("only existing users can be enabled");
+            return present with { Enabled = true };
+        }
     }
 
     /// <returns>Null when the body has none.</returns>

@@ -46,6 +46,9 @@ public sealed class RestCall(ElasticsearchNode node, HttpRequest request, string
 
     public string? Query(string name) => request.Query.TryGetValue(name, out var value) ? value.ToString() : null;
 
+    /// <summary>The node's version, in the form that the lists of settings and privileges take.</summary>
+    public Version Version => new(Node.Version.Major, Node.Version.Minor, Node.Version.Patch);
+
     /// <summary>A parameter without value counts as true.</summary>
     public bool Flag(string name, bool otherwise = false) => Query(name) is { } text ? text is "" or "true" : otherwise;
 

@@ -93,6 +93,7 @@ internal sealed class RunReports(QuorumSettings settings, RunResults results, IA
         }
 
         if (results.Room is not null) github.SetOutput("room", results.Room.ForTheIssue);
+        if (results.Drift is not null) github.SetOutput("drift", results.Drift.ForTheIssue);
         github.SetOutput("result", report.Succeeded ? "succeeded" : "failed");
     }
 }

@@ -42,6 +42,8 @@ internal sealed class RunResults
 
     public RoomReport? Room { get; set; }
 
+    public Cluster.Declarations.DriftReport? Drift { get; set; }
+
     public VerifyResult? Verified { get; set; }
 
     public DrillResult? Drill { get; set; }

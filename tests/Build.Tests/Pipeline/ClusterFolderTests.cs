@@ -84,11 +84,17 @@ public sealed class ClusterFolderTests : IAsyncDisposable
         Write(Events, _page.Files[Events].Replace("month", "moth"));
         Assert.Contains("there is no lifecycle policy moth", (await Assert.ThrowsAsync<StageException>(PlanAsync)).Message);
 
-        Write(Events, _page.Files[Events].Replace("keyword", "string"));
+        Write(Events, _page.Files[Events].Replace("keyword", "nothing"));
         Write("cluster/settings.json", """{"search.max_buckets": 1, "cluster.max_shards_per_node": 900}""");
         var before = await GetAsync("/_cluster/settings");
+        var early = await Assert.ThrowsAsync<StageException>(DeployAsync);
+        Assert.Matches($@"^{Events} line 1: Elasticsearch refuses .* type \[nothing\]", early.Message);
+
+        // A new plugin might bring the type, so only the rolled nodes can refuse it.
+        Write("images/elasticsearch/plugins.txt", "mapper-size\n");
         var refused = await Assert.ThrowsAsync<AfterRollException>(DeployAsync);
-        Assert.Matches($@"^The roll is done, .*\s+{Events} line 1: Elasticsearch refuses .* type \[string\]", refused.Message);
+        Assert.Matches(
+            $@"^The roll is done, .*\s+{Events} line 1: Elasticsearch refuses .* type \[nothing\]", refused.Message);
         Assert.Equal(before, await GetAsync("/_cluster/settings"));
         foreach (var (path, text) in _page.Files) Write(path, text);
     }

@@ -55,6 +55,27 @@ public sealed class ScriptTests
     }
 
     [Theory]
+    [InlineData("role a", "", "create [--title] [Something in prod was changed by hand] [--body] [```\nrole a\n")]
+    [InlineData("none", "19\n", "close [19] [--comment] [Prod is as it was deployed again: https://run]")]
+    [InlineData("", "19\n", null)]
+    public async Task NightlyIssue_OfChangesByHand_FollowsTheSmokeTest(string drift, string open, string? expected)
+    {
+        using var folder = Folder();
+        folder.Write("bin/answer-issue-list", open);
+
+        var run = await RunAsync(
+            folder,
+            "nightly-issue.sh",
+            folder.Path,
+            new() { ["RESULT"] = "success", ["DRIFT"] = drift, ["RUN_URL"] = "https://run" });
+
+        Assert.True(run.ExitCode == 0, run.All);
+        var calls = await File.ReadAllTextAsync(folder.At("bin/calls"));
+        if (expected is null) Assert.DoesNotContain("by hand", calls, StringComparison.Ordinal);
+        else Assert.Contains($"issue {expected}", calls, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(
         "v1.2.0", 0,
         "release create [v1.2.0] [--verify-tag] [--title] [Quorum 1.2.0] [--notes] [* New.] [artifacts/packages/Quorum.Build.1.2.0.nupkg]")]

@@ -188,7 +188,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.StatsAsync(default));
         await Call(() => Client.MasterAsync(default));
         await Call(() => Client.SettingsAsync(default));
-        await Call(() => Client.PersistentSettingsAsync(default));
+        await Call(() => Client.GivenSettingsAsync(default));
         await Call(() => Client.PendingTasksAsync(default));
         await Call(() => Client.OldestPendingTaskAsync(default));
         await Call(() => Client.WhyAwayAsync(default));

@@ -131,8 +131,8 @@ public sealed class SettingsFileTests : IDisposable
 
     [Fact]
     public void Setting_OfXPack_IsReportedAsNotChecked() => Assert.Equal(
-        [KeyValuePair.Create("name not checked", "xpack.ml.enabled")],
-        _folder.Write(Yml, "xpack.ml.enabled: false\nhttp.compression: true").Read().Facts);
+        [KeyValuePair.Create("name not checked", "xpack.ml.max_open_jobs")],
+        _folder.Write(Yml, "xpack.ml.max_open_jobs: 9\nhttp.compression: true").Read().Facts);
 
     [Fact]
     public void Refusal_OfAPassword_DoesNotShowIt() =>

@@ -68,12 +68,13 @@ public static class Privileges
             known.Name.Equals(privilege, StringComparison.OrdinalIgnoreCase) && Covers(known.Actions, action));
 
     /// <param name="scope"><c>cluster:</c> or <c>indices:</c>.</param>
-    public static bool IsKnown(string scope, string privilege)
+    public static bool IsKnown(string scope, string privilege, Version version)
     {
+        var known = KnownPrivileges.For(version);
         var ofCluster = scope == "cluster:";
         return privilege.Contains(':')
             ? InScope(privilege)
-            : (ofCluster ? Vocabulary.ClusterPrivileges : Vocabulary.IndexPrivileges).Has(privilege.ToLowerInvariant());
+            : (ofCluster ? known.OfCluster : known.OfIndices).Has(privilege.ToLowerInvariant());
 
         bool InScope(string action) => IsOfCluster(action) ? ofCluster : action.StartsWith(scope, StringComparison.Ordinal);
     }

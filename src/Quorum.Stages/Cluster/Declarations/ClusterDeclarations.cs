@@ -86,7 +86,7 @@ internal sealed class ClusterDeclarations(StageContext context)
 
         try
         {
-            if (await cluster.HasFormedAsync(cancellation)) await Deployer.CheckedChangesAsync(cluster, cancellation);
+            if (await cluster.HasFormedAsync(cancellation)) await Deployer.RequireAsync(cluster, cancellation);
         }
         catch (ElasticsearchException)
         {

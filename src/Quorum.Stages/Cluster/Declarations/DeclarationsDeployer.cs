@@ -1,5 +1,6 @@
 using Quorum.Elasticsearch;
 using Quorum.Features.Declarations;
+using Quorum.Features.Declarations.Simulation;
 using Quorum.Features.Secrets;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -12,13 +13,37 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 {
     public const string Title = ClusterFolder.Name + "/";
 
-    /// <returns>The changes to make, or null if nothing is declared and no earlier run left a receipt.</returns>
+    /// <summary>Refuses before the roll what the running nodes refuse, unless the deployment may cure it.</summary>
     /// <exception cref="StageException">A change cannot be made.</exception>
-    public async Task<ChangeSet?> CheckedChangesAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    public async Task RequireAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
+        if (content is null) return;
+
+        var set = await CheckedChangesAsync(cluster, content, cancellation);
+        var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
+        var refusals = await new Trial(deploy, superuser).RefusalsAsync(set, content, cancellation);
+        if (refusals.Count == 0) return;
+
+        var outlook = await Outlook.OfAsync(context, keepsImage: false, changed: [], cancellation);
+        refusals.RemoveAll(outlook.MayCure);
+        if (refusals.Count > 0) throw ClusterFolder.Refused(refusals);
+    }
+
+    /// <returns>The changes to make, or null if nothing is declared and no earlier run left a receipt.</returns>
+    private async Task<ChangeSet?> ChangesAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
         if (content is null) return null;
 
+        await LoginProbe.TryAsync(cluster, content, declared, cancellation);
+        return await CheckedChangesAsync(cluster, content, cancellation);
+    }
+
+    private async Task<ChangeSet> CheckedChangesAsync(
+        ProvisionedCluster cluster, ClusterContent content, CancellationToken cancellation)
+    {
         var set = ChangeSet.Between(content, declared, ProfileNames.Of(context.Settings));
 
         var users = await UsersAsync(cluster, cancellation);
@@ -36,7 +61,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         ChangeSet? set;
         try
         {
-            set = await CheckedChangesAsync(cluster, cancellation);
+            set = await ChangesAsync(cluster, cancellation);
         }
         catch (ElasticsearchException) when (!Directory.Exists(Path.Combine(context.Settings.Root, ClusterFolder.Name)))
         {
@@ -46,7 +71,13 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
         if (set is null) return outcome;
 
-        var warnings = set.Acts ? await ApplyChangesAsync(cluster, set, cancellation) : [];
+        IEnumerable<string> warnings = [];
+        if (set.Acts)
+        {
+            var applier = await ApplierAsync(cluster, cancellation);
+            warnings = await applier.ApplyAsync(set, cancellation);
+            set = set with { Changes = [.. set.Changes.Except(applier.NotRemoved)] };
+        }
 
         var done = set.Changes.Where(change => change.Acts).ToList();
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
@@ -76,13 +107,12 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         return keys.AddTo(outcome);
     }
 
-    private static async Task<IEnumerable<string>> ApplyChangesAsync(
-        ProvisionedCluster cluster, ChangeSet set, CancellationToken cancellation)
+    private static async Task<Applier> ApplierAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
         var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
         var users = await UsersAsync(cluster, cancellation);
-        return await new Applier(deploy, superuser, users).ApplyAsync(set, cancellation);
+        return new(deploy, superuser, users);
     }
 
     private static StageOutcome WithChanges(

@@ -33,9 +33,12 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (whyUnread is not null) return PlanWithoutCluster(whyUnread, isNew && whyUnread == NoCluster);
         if (content is null) return ("", false);
 
+        var triedLogins = await LoginProbe.TryAsync(cluster, content, declared, cancellation);
+        string[] notCompared = triedLogins ? [] : ["not compared: the users' passwords, which this run cannot try"];
+
         var set = ChangesThatFit(content);
         var simulationWarnings = await SimulateAsync(cluster, content, keepsImage, cancellation);
-        return (Text([.. set.Lines(), .. Warnings(content), .. simulationWarnings]), set.Acts);
+        return (Text([.. set.Lines(), .. notCompared, .. Warnings(content), .. simulationWarnings]), set.Acts);
     }
 
     /// <summary>
@@ -44,9 +47,10 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     /// <exception cref="StageException">A file is refused.</exception>
     public IEnumerable<string> WarningsWithoutCluster(bool isNew)
     {
-        var config = Path.Combine(settings.Root, "images/elasticsearch/config/elasticsearch.yml");
-        var asksForTrial = File.Exists(config) && File.ReadAllText(config).Contains("self_generated");
-        return Warnings(new ClusterContent { IsKnown = isNew, IsBasic = !asksForTrial });
+        var nodeSettings = DeclarationsReader.NodeSettings(settings);
+        var licence = nodeSettings.GetValueOrDefault("xpack.license.self_generated.type");
+        var asksForTrial = string.Equals(licence, "trial", StringComparison.OrdinalIgnoreCase);
+        return Warnings(new ClusterContent { IsKnown = isNew, IsBasic = !asksForTrial, NodeSettings = nodeSettings });
     }
 
     private async Task<(ClusterContent? Content, string? WhyUnread)> TryReadAsync(
@@ -112,17 +116,18 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     }
 
     /// <summary>
-    /// Lets the cluster try the changed definitions. A refusal is only a warning if the image or a setting changes,
-    /// because that change may bring what the cluster lacks.
+    /// Lets the cluster judge the changed definitions. What the deployment may cure is only a warning.
     /// </summary>
     private async Task<IEnumerable<string>> SimulateAsync(
         ProvisionedCluster cluster, ClusterContent content, bool keepsImage, CancellationToken cancellation)
     {
-        var changed = declared.Where(definition => !content.Has(definition)).ToList();
-        var refusals = await DeclarationsSimulation.RefusalsAsync(cluster, changed, cancellation);
+        var refusals = await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation);
+        if (refusals.Count == 0) return [];
 
-        var clusterWillChange = !keepsImage || changed.Exists(definition => definition.Id.Kind == Kind.Setting);
-        if (refusals.Count > 0 && !clusterWillChange) throw ClusterFolder.Refused(refusals);
+        var changed = declared.Where(definition => !content.Has(definition));
+        var outlook = await Outlook.OfAsync(cluster.Context, keepsImage, changed, cancellation);
+        var certain = refusals.FindAll(refusal => !outlook.MayCure(refusal));
+        if (certain.Count > 0) throw ClusterFolder.Refused(certain);
 
         return refusals.Select(refusal => $"{WarningPrefix}as it runs now, {refusal}");
     }

@@ -1,8 +1,11 @@
 using System.Text;
 using Quorum.Clients.Access;
 using Quorum.Features.Declarations;
+using Quorum.Features.Images.Config;
+using Quorum.Input.Text;
 using Quorum.Pipeline;
 using Quorum.Secrets;
+using Quorum.Settings;
 
 namespace Quorum.Cluster.Declarations;
 
@@ -15,8 +18,22 @@ internal static class DeclarationsReader
     {
         var client = await cluster.ClientAsync(use, cancellation);
         var content = await ClusterContent.ReadAsync(client, declared, cancellation);
-        if (cluster.Connections.ByCommands) content?.TooLarge = TooLargeForACommand;
+        if (content is null) return null;
+
+        if (cluster.Connections.ByCommands) content.TooLarge = TooLargeForACommand;
+        content.NodeSettings = NodeSettings(cluster.Context.Settings);
         return content;
+    }
+
+    /// <summary>
+    /// Returns the settings of <c>elasticsearch.yml</c>. The image's own checks tell what is wrong there.
+    /// </summary>
+    public static Dictionary<string, string> NodeSettings(QuorumSettings settings)
+    {
+        var path = Path.Combine(settings.ImageFolder, SettingsFile.Path);
+        var file = File.Exists(path) ? TextFile.Read(SettingsFile.Path, File.ReadAllBytes(path), new()) : null;
+        var given = file is null ? [] : SettingsFile.Read(file, new());
+        return given.Where(each => each.Values.Count == 1).ToDictionary(each => each.Name, each => each.Values[0]);
     }
 
     private static string? TooLargeForACommand(Definition definition)

@@ -1,4 +1,5 @@
 using Quorum.Cluster;
+using Quorum.Cluster.Declarations;
 using Quorum.Elasticsearch;
 using Quorum.Features.Room;
 using Quorum.Features.Smoke;
@@ -46,7 +47,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
             if (!ForecastsRoom) return outcome;
 
             run.Results.Room = new RoomReport(await cluster.Status.RoomAsync(run.Cancellation));
-            return outcome.With([.. run.Results.Room.Facts]);
+            run.Results.Drift = await DriftReport.ReadAsync(cluster, run.Cancellation);
+            return outcome.With([.. run.Results.Room.Facts, .. run.Results.Drift.Facts]);
         }
         finally
         {

@@ -12,39 +12,36 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
 {
     private readonly List<string> _warnings = [];
 
-    /// <returns>The distinct warnings of simulated nodes about features that they only store.</returns>
-    /// <exception cref="StageException">The cluster refused a change.</exception>
+    /// <summary>The removals that the cluster refused. They keep their receipts, so the next run tries again.</summary>
+    public List<Change> NotRemoved { get; } = [];
+
+    /// <returns>The distinct warnings: of removals that were refused, and of what simulated nodes only store.</returns>
+    /// <exception cref="StageException">The cluster refused a change. What the run had applied is undone.</exception>
     public async Task<IEnumerable<string>> ApplyAsync(ChangeSet set, CancellationToken cancellation)
     {
         var changes = set.Changes.Where(change => change.Acts).ToList();
         var puts = changes.FindAll(change => change.Wanted is not null);
         await WriteReceiptsAsync(puts, PendingReceipt, cancellation);
 
-        var steps = StepsOf(changes);
-        await ApplyAllOrNoneAsync(steps.Where(CanBeUndone), puts, cancellation);
-        await ApplyOneByOneAsync(steps.Where(step => !CanBeUndone(step)), cancellation);
+        var steps = Steps.Of(changes).ToLookup(step => step[0].Wanted is null);
+        await PutAllOrNoneAsync([.. steps[false]], set, puts, cancellation);
+        await RemoveAsync(steps[true], cancellation);
 
         var applied = await ClusterContent.ReadAsync(deploy, [.. puts.Select(change => change.Wanted!)], cancellation);
-        await WriteReceiptsAsync(changes, change => FinalReceipt(change, applied), cancellation);
+        var done = changes.Except(NotRemoved).ToList();
+        await WriteReceiptsAsync(done, change => FinalReceipt(change, applied), cancellation);
         return _warnings.Distinct();
     }
 
     /// <summary>
-    /// Gives each change its own step. Settings share one step, because Elasticsearch checks them against each other.
+    /// It keeps the hash of the former file, which shows that an earlier run has finished the definition.
     /// </summary>
-    private static List<Change[]> StepsOf(List<Change> changes) => changes
-        .Where(change => change.Verb != Verb.Release)
-        .GroupBy(change => change.Id.Kind == Kind.Setting ? null : change.Id)
-        .Select(step => step.ToArray())
-        .ToList();
-
-    private static bool CanBeUndone(Change[] step) => step[0].Wanted is not null && step[0].Id.Kind != Kind.User;
-
     private static Receipt PendingReceipt(Change change)
     {
         // Quorum made every account, whether a file or a command asked for it.
         var isAccount = change.Id.Kind == Kind.User;
-        return new(change.Id, Made: change.Verb == Verb.Create || change.Receipt is { Made: true } || isAccount);
+        var isMade = change.Verb == Verb.Create || change.Receipt is { Made: true } || isAccount;
+        return new(change.Id, isMade, change.Receipt?.Declared ?? Receipt.Pending);
     }
 
     private static Receipt? FinalReceipt(Change change, ClusterContent? applied)
@@ -55,47 +52,68 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         return PendingReceipt(change) with { Declared = change.Wanted.Hash, Stored = stored?.Hash ?? Receipt.Pending };
     }
 
-    private async Task ApplyAllOrNoneAsync(
-        IEnumerable<Change[]> steps, List<Change> pending, CancellationToken cancellation)
+    private async Task PutAllOrNoneAsync(
+        List<Change[]> steps, ChangeSet set, List<Change> pending, CancellationToken cancellation)
+    {
+        var refused = await PutOrUndoAsync(steps, cancellation);
+        if (refused is not null && Steps.IsOfComponent(refused.Step) && Steps.Bridged(steps, set) is { } bridged)
+            refused = await PutOrUndoAsync(bridged, cancellation);
+        if (refused is null) return;
+
+        await WriteReceiptsAsync(pending, change => change.Receipt, cancellation);
+        throw new StageException(refused.Why, $"correct this, then {Advice.Again}; nothing of cluster/ was applied");
+    }
+
+    /// <returns>Null if all steps succeeded.</returns>
+    private async Task<Refusal?> PutOrUndoAsync(List<Change[]> steps, CancellationToken cancellation)
     {
         var done = new Stack<Change[]>();
         foreach (var step in steps)
         {
-            var refusal = await TryAsync(step, cancellation);
-            if (refusal is not null)
-            {
-                await UndoAsync(done, refusal, cancellation);
-                await WriteReceiptsAsync(pending, change => change.Receipt, cancellation);
-                throw new StageException(
-                    refusal, "correct cluster/ and run again; what this run had applied of it was undone");
-            }
+            // A user takes several requests, so a part of a refused one may have been applied.
+            var why = await TryAsync(step, cancellation);
+            if (why is null || step[0].Id.Kind == Kind.User) done.Push(step);
+            if (why is null) continue;
 
-            done.Push(step);
+            await UndoAsync(done, why, cancellation);
+            return new(step, why);
         }
+
+        return null;
     }
 
     private async Task UndoAsync(Stack<Change[]> done, string refusal, CancellationToken cancellation)
     {
+        var failures = new List<string>();
         foreach (var step in done)
         {
-            Change[] reversed = [.. step.Select(change => change with { Wanted = change.Stored })];
-            var undoRefusal = await TryAsync(reversed, cancellation);
-            if (undoRefusal is null) continue;
-
-            throw new StageException(
-                $"{refusal}{Environment.NewLine}Not all earlier changes could be undone. {undoRefusal}",
-                "correct cluster/ and run again");
+            var failure = await TryAsync([.. step.Select(Reversed)], cancellation);
+            if (failure is not null) failures.Add(failure);
         }
+
+        if (failures.Count == 0) return;
+
+        string[] lines = [refusal, "Not all earlier changes could be undone.", .. failures];
+        throw new StageException(string.Join(Environment.NewLine, lines), $"correct this, then {Advice.Again}");
     }
 
-    private async Task ApplyOneByOneAsync(IEnumerable<Change[]> steps, CancellationToken cancellation)
+    private static Change Reversed(Change change) =>
+        change.Id.Kind == Kind.User ? DeclaredUsers.Reversed(change) : change with { Wanted = change.Stored };
+
+    /// <summary>Every file is in force by now. So what cannot be removed stays, and does not fail the run.</summary>
+    private async Task RemoveAsync(IEnumerable<Change[]> steps, CancellationToken cancellation)
     {
         foreach (var step in steps)
         {
             var refusal = await TryAsync(step, cancellation);
             if (refusal is null) continue;
 
-            throw new StageException(refusal, $"the changes before it were applied; correct this, then {Advice.Again}");
+            // A login that should have ended must not go on working in silence.
+            if (step[0].Id.Kind == Kind.User)
+                throw new StageException(refusal, $"the files were applied; correct this, then {Advice.Again}");
+
+            NotRemoved.AddRange(step);
+            _warnings.Add($"{refusal}; it stays, and the next Deploy tries again");
         }
     }
 
@@ -111,6 +129,11 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         catch (ElasticsearchException error) when (!error.IsTemporary)
         {
             return DescribeRefusal(step, error);
+        }
+        catch (StageException refused) when (refused.InnerException is null)
+        {
+            // With an inner exception AWS is out of reach. The next run then goes on where this one stopped.
+            return $"{refused.Message} → {refused.WayOut}";
         }
     }
 
@@ -150,4 +173,6 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         var settings = changes.ToDictionary(change => Receipt.SettingOf(change.Id), change => receiptOf(change)?.Text);
         return deploy.PutSettingsAsync(settings, cancellation);
     }
+
+    private sealed record Refusal(Change[] Step, string Why);
 }

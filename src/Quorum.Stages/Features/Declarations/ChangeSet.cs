@@ -2,13 +2,19 @@ using Quorum.Foundation;
 
 namespace Quorum.Features.Declarations;
 
-/// <summary>What a change does. <see cref="Release"/> deletes the receipt and nothing else.</summary>
-internal enum Verb { Create, Update, Adopt, Remove, Release, Keep, Skip, Disable, Enable }
+/// <summary>
+/// What a change does. <see cref="Release"/> deletes the receipt and nothing else. <see cref="Leave"/> only tells of
+/// something that a person has changed.
+/// </summary>
+internal enum Verb { Create, Update, Adopt, Remove, Release, Keep, Skip, Disable, Enable, Leave }
 
 internal sealed record Change(
     Verb Verb, Id Id, Definition? Wanted, Definition? Stored, Receipt? Receipt, string? Why = null)
 {
-    public bool Acts => Verb is not (Verb.Keep or Verb.Skip);
+    public bool Acts => Verb is not (Verb.Keep or Verb.Skip or Verb.Leave);
+
+    /// <summary>Whether this is a user whose login in SSM does not work.</summary>
+    public bool ResetsPassword { get; init; }
 
     /// <summary>What the change does not reach. The plan shows it below the differences.</summary>
     public string? Note { get; init; }
@@ -23,6 +29,12 @@ internal sealed record Change(
 /// <param name="ByHand">The definitions that have neither a file nor a receipt, and are not built in.</param>
 internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id> ByHand)
 {
+    /// <summary>What the cluster has.</summary>
+    public IReadOnlyDictionary<Id, Definition> Before { get; private init; } = new Dictionary<Id, Definition>();
+
+    /// <summary>What the cluster will have.</summary>
+    public IReadOnlyDictionary<Id, Definition> After { get; private init; } = new Dictionary<Id, Definition>();
+
     public bool Acts => Changes.Any(change => change.Acts);
 
     /// <summary>Names what is removed or disabled, for the result line. It is empty if nothing is.</summary>
@@ -54,7 +66,8 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             .Select(stored => stored.Id)
             .Except(declaredIds)
             .Except(content.Receipts.Keys);
-        return new([.. puts, .. removals], [.. byHand]);
+        var left = declared.SelectMany(definition => Drift.ToLeave(definition, content));
+        return new([.. puts, .. removals, .. left], [.. byHand]) { Before = content.Stored, After = after };
     }
 
     public IEnumerable<string> Lines()
@@ -87,10 +100,15 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
 
         if (receipt is null) return To(Verb.Adopt, "it was made by hand, and follows its file from now on");
         if (receipt.Stored == Receipt.Pending) return To(Verb.Update, "an earlier run was interrupted");
+        if (Drift.ToMend(stored, content) is { } drift) return To(Verb.Update, drift);
         if (receipt.Stored != stored.Hash) return To(Verb.Update, "it was changed in the cluster");
         return receipt.Declared == wanted.Hash ? null : To(Verb.Update);
 
-        Change To(Verb verb, string? why = null) => new(verb, wanted.Id, wanted, stored, receipt, why);
+        Change To(Verb verb, string? why = null) =>
+            new(verb, wanted.Id, wanted, stored, receipt, why)
+            {
+                ResetsPassword = content.BrokenLogins.ContainsKey(wanted.Id),
+            };
     }
 
     /// <summary>Decides about each definition that has a receipt but no file.</summary>

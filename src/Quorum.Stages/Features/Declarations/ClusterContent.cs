@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorum.Elasticsearch;
 
@@ -9,6 +10,15 @@ internal sealed partial class ClusterContent
     public Dictionary<Id, Definition> Stored { get; } = [];
 
     public Dictionary<Id, Receipt> Receipts { get; } = [];
+
+    /// <summary>The transient settings. Each is in force instead of the persistent one of its name.</summary>
+    public Dictionary<string, JsonNode?> Transient { get; } = [];
+
+    /// <summary>Why a user's login in SSM does not work. Only a run that may read the logins can know.</summary>
+    public Dictionary<Id, string> BrokenLogins { get; } = [];
+
+    /// <summary>The settings of the planned <c>elasticsearch.yml</c> that have a single value.</summary>
+    public IReadOnlyDictionary<string, string> NodeSettings { get; set; } = new Dictionary<string, string>();
 
     /// <summary>The kinds for which this Elasticsearch has no API, such as roles without security.</summary>
     public HashSet<Kind> Unsupported { get; } = [];
@@ -91,7 +101,9 @@ internal sealed partial class ClusterContent
 
     private async Task ReadSettingsAndReceiptsAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        foreach (var (name, value) in await client.PersistentSettingsAsync(cancellation))
+        var settings = await client.GivenSettingsAsync(cancellation);
+        foreach (var (name, value) in settings["transient"] as JsonObject ?? []) Transient[name] = value;
+        foreach (var (name, value) in settings["persistent"] as JsonObject ?? [])
         {
             var setting = new Definition(new(Kind.Setting, name), value!);
             if (!name.StartsWith(Receipt.Prefix, StringComparison.Ordinal)) Stored[setting.Id] = setting;
@@ -109,7 +121,7 @@ internal sealed partial class ClusterContent
         }
 
         var definitions = kind.Read(answer);
-        if (kind == Kind.User) definitions = DeclaredUsers.Join(definitions, Stored);
+        if (kind == Kind.User) definitions = DeclaredUsers.Join(definitions, this);
         foreach (var definition in definitions) Stored[definition.Id] = definition;
     }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Quorum.Features.Declarations.Checks;
 using Quorum.Foundation;
 using Quorum.Input.Text;
 using Quorum.Rollout;
@@ -76,14 +77,18 @@ internal static class ClusterFolder
         if (root is null) return [];
 
         var kind = listed.Kind;
-        var review = new Review(file);
-        if (kind == Kind.Setting) return new SettingReview(file, version).Read(root);
-        if (kind == Kind.User) return root.Select(user => review.ReadUser(user.Key, user.Value)).OfType<Definition>();
+        var number = new Version(version.Major, version.Minor, version.Patch);
+        if (kind == Kind.Setting) return new SettingReview(file, number).Read(root);
+        if (kind == Kind.User)
+        {
+            var users = new UserReview(file, new(file, number));
+            return root.Select(user => users.Read(user.Key, user.Value)).OfType<Definition>();
+        }
 
         var body = PastedBody.Read(kind, root, file);
         if (body is null) return [];
 
-        var definition = review.Read(new(kind, listed.Name), body);
+        var definition = new Review(file, number).Read(new(kind, listed.Name), body);
         return definition is null ? [] : [definition with { Profile = listed.Profile }];
     }
 

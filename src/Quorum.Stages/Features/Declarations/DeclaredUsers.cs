@@ -55,26 +55,61 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>Joins the two users of each account, so that a password rotation does not count as a change.</summary>
-    public static IEnumerable<Definition> Join(
-        IEnumerable<Definition> users, IReadOnlyDictionary<Id, Definition> stored)
+    public static IEnumerable<Definition> Join(IEnumerable<Definition> users, ClusterContent content)
     {
-        foreach (var account in users.GroupBy(user => user.Body["metadata"]?[ClusterAccounts.AccountKey]?.ToString()))
+        foreach (var account in users.GroupBy(user => MarkOf(user) ?? FormerAccountOf(user, content)))
         {
-            var roles = account.SelectMany(user => user.Uses).ToList();
-            var ownRoleId = roles.Find(role => role.IsQuorums);
-            var ownRole = ownRoleId is null ? null : stored.GetValueOrDefault(ownRoleId);
-            var key = KeyChoice.In(account.First().Body["metadata"]);
-
             if (account.Key is null)
             {
                 foreach (var user in account) yield return user with { Id = user.Id with { Kind = Kind.OtherUser } };
                 continue;
             }
 
+            var roles = account.SelectMany(user => user.Uses).ToList();
+            var ownRoleId = roles.Find(role => role.IsQuorums);
+            var ownRole = ownRoleId is null ? null : content.Stored.GetValueOrDefault(ownRoleId);
+            var key = KeyChoice.In(account.First().Body["metadata"]);
+
             var body = Body(roles.Select(role => role.Name), ownRole?.Body, key);
-            var isDisabled = account.Any(user => user.Body["metadata"]?[ClusterAccounts.DisabledKey] is not null);
-            yield return new(new(Kind.User, account.Key), body) { IsDisabled = isDisabled };
+            yield return new(new(Kind.User, account.Key), body)
+            {
+                IsDisabled = account.Any(user => user.Body["metadata"]?[ClusterAccounts.DisabledKey] is not null),
+                DisabledUsers = [.. account.Where(IsDisabledByHand).Select(user => user.Id.Name)],
+                UnmarkedUsers = [.. account.Where(user => MarkOf(user) is null).Select(user => user.Id.Name)],
+            };
         }
+    }
+
+    private static string? MarkOf(Definition user) => user.Body["metadata"]?[ClusterAccounts.AccountKey]?.ToString();
+
+    /// <summary>A user without Quorum's mark still belongs to an account of its name that a Deploy has made.</summary>
+    private static string? FormerAccountOf(Definition user, ClusterContent content)
+    {
+        if (user.Id.Name is not [.. var account, '-', 'a' or 'b']) return null;
+
+        return content.Receipts.GetValueOrDefault(new(Kind.User, account)) is { Declared: not Receipt.Pending }
+            ? account
+            : null;
+    }
+
+    private static bool IsDisabledByHand(Definition user) =>
+        $"{user.Body["enabled"]}" == "false"
+        && $"{user.Body["metadata"]?[ClusterAccounts.DisabledKey]}" != ClusterAccounts.ByQuorum;
+
+    /// <summary>
+    /// Returns the change that takes this one back. A new user is only disabled, so no password is lost.
+    /// </summary>
+    public static Change Reversed(Change change)
+    {
+        if (change.Stored is not { IsDisabled: false } stored)
+            return change with { Verb = Verb.Disable, Wanted = null };
+
+        var account = new Account(stored.Id.Name, [.. JsonTree.Texts(stored.Body["roles"])])
+        {
+            Declared = change.Receipt is not null,
+            Key = KeyChoice.Parse(stored.Body[KeyField]?.ToString()) ?? KeyChoice.None,
+        };
+        return change with { Verb = Verb.Update, Wanted = stored with { Account = account } };
     }
 
     /// <summary>Tells how to enable or delete each login that these changes disable.</summary>
@@ -92,7 +127,11 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     /// <exception cref="StageException">A password that is needed is missing or unfit.</exception>
     public async Task RequirePasswordsAsync(ChangeSet set, CancellationToken cancellation)
     {
-        foreach (var change in set.Changes) await InitialPasswordAsync(change, cancellation);
+        foreach (var change in set.Changes.Where(change => change.Acts))
+        {
+            await InitialPasswordAsync(change, cancellation);
+            foreach (var user in change.Stored?.UnmarkedUsers ?? []) await RequireOursAsync(user, change, cancellation);
+        }
     }
 
     /// <exception cref="StageException">A login gets its first API key, and requests go by RunCommand.</exception>
@@ -107,6 +146,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
     public async Task ApplyAsync(Change change, CancellationToken cancellation)
     {
+        foreach (var user in change.Stored?.UnmarkedUsers ?? []) await MarkAsync(user, change.Id.Name, cancellation);
+
         if (change.Wanted?.Account is not { } account)
         {
             await _accounts.DisableAsync(change.Id.Name, cancellation);
@@ -122,11 +163,43 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         }
 
         // The whole role is replaced, because somebody may have added a kind of right that the account ignores.
-        if (account.OwnRole is { } role)
-            await superuser.DefineAsync(new Id(Kind.Role, role.Name).Path, role.ToJson(), cancellation);
+        var roleName = account.OwnRole?.Name ?? account.Roles.FirstOrDefault(role => new Id(Kind.Role, role).IsQuorums);
+        if (roleName is not null && change.Wanted.Body["own_role"] is JsonObject rights)
+            await superuser.DefineAsync(new Id(Kind.Role, roleName).Path, rights, cancellation);
 
         // Deploy updates the API keys of all logins afterwards, because a changed role affects them too.
         await _accounts.EnsurePasswordAsync(account, cancellation);
+        if (change.ResetsPassword) await ResetPasswordAsync(account.Name, cancellation);
+    }
+
+    /// <summary>Quorum keeps the password of each of its users, so a user without one is somebody else's.</summary>
+    private async Task RequireOursAsync(string user, Change change, CancellationToken cancellation)
+    {
+        if (await store.ReadAsync(names.UserPassword(user), cancellation) is not null) return;
+
+        var problem = $"{change.Id} needs the user {user}, which somebody made by hand";
+        throw ClusterFolder.Refused([$"{problem} → delete that user"]);
+    }
+
+    private async Task MarkAsync(string name, string account, CancellationToken cancellation)
+    {
+        var users = await superuser.UsersAsync([name], cancellation);
+        foreach (var user in users.Where(user => ClusterAccounts.AccountOf(user) is null))
+        {
+            var marks = new JsonObject { ["managed_by"] = "quorum", [ClusterAccounts.AccountKey] = account };
+            await superuser.PutUserAsync(user with { Metadata = marks }, password: null, cancellation);
+        }
+    }
+
+    /// <summary>
+    /// Gives the user the password of its login in SSM, because that is the one that its clients have.
+    /// </summary>
+    private async Task ResetPasswordAsync(string account, CancellationToken cancellation)
+    {
+        var login = await new LoginReader(store, names).CredentialsAsync(account, cancellation);
+        var parameter = names.UserPassword(login!.User);
+        await store.WriteSecretAsync(parameter, login.Password, overwrite: true, cancellation);
+        await superuser.ChangePasswordAsync(login.User, new(parameter, login.Password), cancellation);
     }
 
     private async Task<string?> InitialPasswordAsync(Change change, CancellationToken cancellation)

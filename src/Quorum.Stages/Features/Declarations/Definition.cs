@@ -21,6 +21,17 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
     /// <summary>Whether this is a stored user that was disabled because its entry left the file.</summary>
     public bool IsDisabled { get; init; }
 
+    /// <summary>
+    /// The version of Elasticsearch that a file was read for. It is null for what the cluster stores.
+    /// </summary>
+    public Version? Version { get; init; }
+
+    /// <summary>The users of a stored account that somebody has disabled by hand.</summary>
+    public IReadOnlyList<string> DisabledUsers { get; init; } = [];
+
+    /// <summary>The users of a stored account that have lost Quorum's metadata, because a PUT replaces it.</summary>
+    public IReadOnlyList<string> UnmarkedUsers { get; init; } = [];
+
     public string Hash => JsonTree.Hash(Body);
 
     /// <summary>Whether the definition comes with Elasticsearch, or belongs to another part of Quorum.</summary>

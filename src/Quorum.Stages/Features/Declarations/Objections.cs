@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
+using Quorum.Features.Declarations.Checks;
 using Quorum.Features.Declarations.Known;
 using Quorum.Foundation;
+using Quorum.Secrets;
 
 namespace Quorum.Features.Declarations;
 
@@ -24,6 +26,8 @@ internal sealed class Objections
             present[definition.Id] = definition;
             if (definition.Id.Kind == Kind.Template) CheckReplicas(definition, present);
         }
+
+        CheckWatermarks(declared, present);
     }
 
     public List<string> Refusals { get; } = [];
@@ -43,7 +47,8 @@ internal sealed class Objections
             CheckName(definition, name, "index setting", Vocabulary.IndexSettings);
 
         if (kind == Kind.Role) CheckRole(definition);
-        if (kind == Kind.Slm) CheckSnapshotPolicy(definition);
+        if (kind == Kind.Slm) CheckSnapshotPolicy(definition, present);
+        if (kind == Kind.User) CheckUserNames(definition);
         if (_content.IsBasic) CheckLicence(definition);
         if (kind == Kind.Template) CheckClashes(definition, present);
     }
@@ -55,9 +60,10 @@ internal sealed class Objections
             Add(ClusterProblems, definition, problem, "split it, or use a tunnel or direct access");
     }
 
-    private void CheckSnapshotPolicy(Definition policy)
+    private void CheckSnapshotPolicy(Definition policy, Dictionary<Id, Definition> present)
     {
-        var problem = new Cron($"{policy.Body["schedule"]}").Problem;
+        var schedule = new Cron($"{policy.Body["schedule"]}");
+        var problem = schedule.Problem ?? TooFrequent(schedule, present);
         if (problem is not null) Add(Refusals, policy, $"the schedule {problem}", "write one such as 0 30 1 * * ?");
 
         var repository = $"{policy.Body["repository"]}";
@@ -65,6 +71,41 @@ internal sealed class Objections
 
         var known = string.Join(" or ", _content.Repositories);
         Add(ClusterProblems, policy, $"there is no repository {repository}", $"use {known}");
+    }
+
+    private string? TooFrequent(Cron schedule, Dictionary<Id, Definition> present)
+    {
+        const string setting = "slm.minimum_interval";
+        var given = present.GetValueOrDefault(new(Kind.Setting, setting))?.Body.ToString();
+        var least = given ?? _content.NodeSettings.GetValueOrDefault(setting) ?? "15m";
+        var isTooFrequent = schedule.Gap?.TotalMilliseconds < EsValue.Milliseconds(least);
+        return isTooFrequent ? $"takes snapshots less than {least} apart, which {setting} forbids" : null;
+    }
+
+    private void CheckUserNames(Definition user)
+    {
+        var taken = ClusterAccounts.Twins(user.Id.Name)
+            .Where(name => _content.Stored.ContainsKey(new(Kind.OtherUser, name)));
+        foreach (var name in taken)
+        {
+            var problem = $"{user.Id} needs the user {name}, which somebody made by hand";
+            Add(Refusals, user, problem, "choose another name, or delete that user");
+        }
+    }
+
+    private void CheckWatermarks(IReadOnlyList<Definition> declared, Dictionary<Id, Definition> present)
+    {
+        var changed = declared.FirstOrDefault(each => IsWatermark(each) && !_content.Has(each));
+        if (changed is null) return;
+
+        // A setting that Quorum made, and that has left the file, gets its default back.
+        var staying = present.Values.Where(IsWatermark).Where(each =>
+            declared.Contains(each) || _content.Receipts.GetValueOrDefault(each.Id) is not { Made: true });
+        var problem = new WatermarkOrder(staying.ToDictionary(each => each.Id.Name, each => $"{each.Body}")).Problem;
+        if (problem is not null) Add(ClusterProblems, changed, problem.What, problem.Remedy);
+
+        static bool IsWatermark(Definition each) =>
+            each.Id.Kind == Kind.Setting && each.Id.Name.StartsWith(WatermarkOrder.Prefix, StringComparison.Ordinal);
     }
 
     private void CheckLicence(Definition definition)
@@ -98,16 +139,9 @@ internal sealed class Objections
 
     private void CheckRole(Definition role)
     {
-        foreach (var name in PrivilegeNames(role.Body["cluster"]))
-            CheckName(role, name, "cluster privilege", Vocabulary.ClusterPrivileges);
-
-        foreach (var name in IndexRights(role).SelectMany(rights => PrivilegeNames(rights?["privileges"])))
-            CheckName(role, name, "index privilege", Vocabulary.IndexPrivileges);
+        foreach (var (problem, isCertain) in PrivilegeCheck.Problems(role))
+            Add(isCertain ? Refusals : Warnings, role, problem.What, problem.Remedy);
     }
-
-    /// <summary>Leaves out the names with a colon, because they are single actions and not privileges.</summary>
-    private static IEnumerable<string> PrivilegeNames(JsonNode? list) =>
-        JsonTree.Texts(list).Where(name => !name.Contains(':')).Select(name => name.ToLowerInvariant());
 
     private static JsonArray IndexRights(Definition role) => role.Body["indices"] as JsonArray ?? [];
 
@@ -151,8 +185,14 @@ internal sealed class Objections
         return policy.Any(leaf => leaf.Path.Contains(".actions.searchable_snapshot")) ? "searchable snapshots" : null;
     }
 
-    private static bool LimitsFieldsOrDocuments(JsonNode? rights) =>
-        rights?["field_security"] is not null || rights?["query"] is not null;
+    /// <summary>Kibana writes a grant of all fields into the roles that it makes, and that needs no licence.</summary>
+    private static bool LimitsFieldsOrDocuments(JsonNode? rights)
+    {
+        if ($"{rights?["query"]}".Length > 0) return true;
+        if (rights?["field_security"] is not { } fields) return false;
+
+        return !JsonTree.Texts(fields["grant"]).SequenceEqual(["*"]) || JsonTree.Texts(fields["except"]).Any();
+    }
 
     private static bool MustRedact(JsonObject processor) =>
         processor["redact"] is JsonObject redact && $"{redact["skip_if_unlicensed"]}" != "true";

@@ -1,16 +1,23 @@
 using System.IO.Enumeration;
 using System.Text.Json.Nodes;
+using Quorum.Features.Declarations.Known;
 using Quorum.Features.Images.Config;
 using Quorum.Foundation;
-using Quorum.Rollout;
 
 namespace Quorum.Features.Declarations;
 
 /// <summary>Checks <c>settings.json</c>. Each setting is a definition of its own.</summary>
-internal sealed class SettingReview(SourceFile file, ElasticsearchVersion version)
+internal sealed class SettingReview(SourceFile file, Version version)
 {
     private const string Persistent = "persistent.", Allocation = "cluster.routing.allocation";
     private const string InTheImage = "set it in images/elasticsearch/config/elasticsearch.yml";
+
+    /// <summary>These are static in every version, also where they come from a module that has no list.</summary>
+    private const string AlwaysStatic = "node.* path.* bootstrap.* discovery.seed_* thread_pool.* cluster.name "
+        + "network.host http.port http.max_* http.cors.* xpack.security.enabled xpack.security.*.ssl.* "
+        + "xpack.security.authc.realms.*.order xpack.ml.enabled xpack.watcher.enabled s3.client.* reindex.remote.*";
+
+    private static readonly Problem Static = new("cannot change while a node runs", InTheImage);
 
     private static readonly (string Patterns, Problem Problem)[] Refused =
     [
@@ -22,13 +29,16 @@ internal sealed class SettingReview(SourceFile file, ElasticsearchVersion versio
         ($"cluster.blocks.* {Allocation}.disk.threshold_enabled", new("is for emergencies", "delete it")),
         ("*password *secret_key *access_key *_token *.credentials *.secure_* *.Authorization",
             new("is a secret", $"keep it in SSM as a secure setting: {Advice.Docs("secrets")}")),
-        ("node.* path.* bootstrap.* discovery.seed_* thread_pool.*size cluster.name network.host "
-            + "http.port http.max_* http.cors.*",
-            new("cannot change while a node runs", InTheImage)),
         ("index.*", new("is a setting of indices", "move it to an index template")),
     ];
 
     private readonly KnownSettings _known = KnownSettings.For(version.Major, version.Minor);
+    private readonly ChangeableSettings _changeable = ChangeableSettings.For(version);
+
+    /// <summary>
+    /// Whether the lists are those of this minor version. A patch may add a setting, but changes none.
+    /// </summary>
+    private bool HasOwnLists => _changeable.List.DistanceTo(version) == 0;
 
     public IEnumerable<Definition> Read(JsonObject body)
     {
@@ -37,38 +47,72 @@ internal sealed class SettingReview(SourceFile file, ElasticsearchVersion versio
             if (value is JsonObject) continue;
 
             var name = path.StartsWith(Persistent, StringComparison.Ordinal) ? path[Persistent.Length..] : path;
-            var problem = ProblemWith(name, value);
+            var problem = ProblemWith(name, value) ?? Judge(name, value!);
             if (problem is null) yield return new(new(Kind.Setting, name), value!, file.PlaceOf(value!));
             else file.Refuse(value, $"{name} {problem.What}", problem.Remedy);
         }
     }
 
-    private Problem? ProblemWith(string name, JsonNode? value)
+    private static bool IsOneOf(string patterns, string name) =>
+        patterns.Split(' ').Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name));
+
+    /// <summary>Returns what Quorum objects to, whatever the version.</summary>
+    private static Problem? ProblemWith(string name, JsonNode? value)
     {
         if (name == $"{Allocation}.disk.threshold_enabled" && $"{value}" == "true") return null;
 
         foreach (var (patterns, problem) in Refused)
         {
-            var matches = patterns.Split(' ').Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name));
-            if (matches) return problem;
+            if (IsOneOf(patterns, name)) return problem;
         }
 
         if (value is null) return new("has no value", "delete it to get the default back");
-        if (Review.IsReference(value))
-            return new(Review.WouldBeShown, $"keep it as a secure setting: {Advice.Docs("secrets")}");
-        if (MayExist(name)) return null;
+        if (!Review.IsReference(value)) return null;
+
+        return new(Review.WouldBeShown, $"keep it as a secure setting: {Advice.Docs("secrets")}");
+    }
+
+    /// <summary>Returns what Elasticsearch is certain to refuse, and warns of what it may refuse.</summary>
+    private Problem? Judge(string name, JsonNode value)
+    {
+        var form = _changeable.Find(name);
+        if (form is not null) return JudgeValue(name, value, form);
+
+        var isEverChangeable = ChangeableSettings.InAnyVersion(name);
+        if (IsOneOf(AlwaysStatic, name) && !isEverChangeable) return Static;
+        if (!_known.Has(name)) return JudgeUnknown(name, value);
+        if (_known.TakesOnTrust(name)) return null;
+
+        var isCertain = HasOwnLists || (!isEverChangeable && version < ChangeableSettings.Newest);
+        if (isCertain) return Static;
+
+        file.Warn(value, $"{name} {Static.What} in Elasticsearch {_known.Version}", $"if yours agrees, {InTheImage}");
+        return null;
+    }
+
+    private Problem? JudgeValue(string name, JsonNode value, SettingForm form)
+    {
+        var expected = form.Expected(value is JsonArray ? value.ToJsonString() : $"{value}");
+        if (expected is null) return null;
+        if (HasOwnLists) return new("cannot have this value", $"write {expected}");
+
+        file.Warn(value, $"{name} cannot have this value in Elasticsearch {_known.Version}", $"write {expected}");
+        return null;
+    }
+
+    private Problem? JudgeUnknown(string name, JsonNode value)
+    {
+        var list = _changeable.List;
+        var isRemoved = version > list.Version && _known.HasDropped(name);
+        if (!list.IsCompleteFor(version) && !isRemoved && !_known.IsMisspelt(name))
+        {
+            var doubt = $"{name} is not in Quorum's list of settings, which is that of Elasticsearch {list.Version}";
+            file.Warn(value, doubt, $"check that {version} has it");
+            return null;
+        }
 
         var unknown = $"is no setting of Elasticsearch {version}";
         var nearest = _known.Nearest(name);
         return nearest is null ? new(unknown, "delete it") : new(unknown, $"did you mean {nearest}?");
-    }
-
-    /// <summary>A plausible name is enough if Quorum has no list of settings for exactly this version.</summary>
-    private bool MayExist(string name)
-    {
-        if (_known.Has(name)) return true;
-
-        var isExactList = _known.Version == new Version(version.Major, version.Minor);
-        return !isExactList && _known.IsPlausible(name);
     }
 }

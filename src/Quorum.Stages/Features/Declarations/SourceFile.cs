@@ -22,6 +22,9 @@ internal sealed class SourceFile(TextFile file, Findings findings)
 
     public void Refuse(JsonNode? at, string problem, Remedy remedy) => RefuseLine(LineOf(at), problem, remedy);
 
+    public void Warn(JsonNode at, string problem, Remedy remedy) =>
+        findings.Warn(file.Path, LineOf(at), problem, remedy);
+
     /// <returns>Null when the file is refused.</returns>
     public JsonObject? Read()
     {
@@ -33,7 +36,13 @@ internal sealed class SourceFile(TextFile file, Findings findings)
         return IsRefused ? null : (JsonObject?)root;
     }
 
-    private int? LineOf(JsonNode? node) => node is null ? null : _lines.GetValueOrDefault(node, 1);
+    /// <summary>A value that was added after the reading has the line of what holds it.</summary>
+    private int? LineOf(JsonNode? node)
+    {
+        if (node is null) return null;
+
+        return _lines.TryGetValue(node, out var line) ? line : LineOf(node.Parent) ?? 1;
+    }
 
     private void RefuseLine(long? line, string problem, Remedy remedy)
     {

@@ -20,7 +20,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     internal const string DisabledKey = "quorum_disabled";
 
     // A user that somebody had disabled by hand stays so when its account comes back.
-    private const string ByQuorum = "by quorum", ByHand = "by hand";
+    internal const string ByQuorum = "by quorum", ByHand = "by hand";
 
     internal AccountKeys Keys { get; init; } = new(store, names, client, SystemClock.Instance);
 

@@ -28,11 +28,12 @@ public sealed partial class ElasticsearchClient
         failure.Status is HttpStatusCode.BadRequest or HttpStatusCode.MethodNotAllowed
         || failure.Reason.Contains("xpack.security.enabled");
 
-    internal async Task<JsonObject> PersistentSettingsAsync(CancellationToken cancellation)
-    {
-        var settings = await GetAsync<JsonObject>("/_cluster/settings?flat_settings=true", cancellation);
-        return settings["persistent"]?.AsObject() ?? [];
-    }
+    /// <summary>The node that calls go to, or the first one if no member was looked for yet.</summary>
+    internal Uri LastMember => Nodes[_transport.Members.Last?.Node ?? 0];
+
+    /// <summary>Returns the settings that somebody set, below <c>persistent</c> and <c>transient</c>.</summary>
+    internal Task<JsonObject> GivenSettingsAsync(CancellationToken cancellation) =>
+        GetAsync<JsonObject>("/_cluster/settings?flat_settings=true", cancellation);
 
     /// <summary>Has a template or a pipeline checked as if it were put. Nothing is stored.</summary>
     internal Task SimulateAsync(string api, JsonObject body, CancellationToken cancellation) =>

@@ -10,6 +10,7 @@ internal sealed partial class Cron(string text)
 {
     private const int Second = 0, Minute = 1, Hour = 2, Day = 3, Month = 4, Weekday = 5, Year = 6;
     private const int DaysAhead = 30 * 366;
+    private const double MaxInterval = 99_999 * 86_400_000.0;
 
     private static readonly (string Name, int Min, int Max)[] Fields =
     [
@@ -28,11 +29,8 @@ internal sealed partial class Cron(string text)
     {
         get
         {
-            var span = Span().Match(text);
-            if (!span.Success) return null;
-
-            var secondsPerUnit = span.Groups[2].Value switch { "d" => 86_400L, "h" => 3600, "m" => 60, _ => 1 };
-            return TimeSpan.FromSeconds(Number(span.Groups[1].Value) * secondsPerUnit);
+            var milliseconds = EsValue.Milliseconds(text);
+            return milliseconds is >= 1 and <= MaxInterval ? TimeSpan.FromMilliseconds(milliseconds.Value) : null;
         }
     }
 
@@ -48,7 +46,7 @@ internal sealed partial class Cron(string text)
             var ignoresWeekday = _fields[Weekday] == "?";
             if (IgnoresDay == ignoresWeekday) return "must have ? for either the day or the weekday";
 
-            return RangeProblems().FirstOrDefault();
+            return RangeProblems().Concat(FormProblems()).FirstOrDefault();
         }
     }
 
@@ -91,6 +89,24 @@ internal sealed partial class Cron(string text)
         let range = Fields[field]
         where Number(end.Value) < range.Min || Number(end.Value) > range.Max
         select $"has the {range.Name} {end.Value}, which is not from {range.Min} to {range.Max}";
+
+    private IEnumerable<string> FormProblems() =>
+        from field in Enumerable.Range(0, Year)
+        where Parts(field).Any(part => !MayBeRead(field, part))
+        select $"has the {Fields[field].Name} {_fields[field]}, which Elasticsearch cannot read";
+
+    /// <summary>
+    /// Elasticsearch ignores much of what follows a number or a name, so this looks mostly at the beginning.
+    /// </summary>
+    private bool MayBeRead(int field, string part)
+    {
+        var isOfDays = field is Day or Weekday;
+        if (part.StartsWith('?')) return isOfDays;
+        if (part.StartsWith('L')) return isOfDays && Parts(field).Length == 1;
+        if (part.Contains('#')) return field == Weekday && Special().IsMatch(part);
+
+        return part.Length == 0 || char.IsAsciiDigit(part[0]) || part[0] is '*' or '/';
+    }
 
     private IEnumerable<DateTime> RunDays(DateTime start)
     {
@@ -179,9 +195,6 @@ internal sealed partial class Cron(string text)
 
     private static int Number(string digits) =>
         digits.Length == 0 ? 0 : int.Parse(digits, CultureInfo.InvariantCulture);
-
-    [GeneratedRegex(@"\A([0-9]{1,5})([dhms])\z")]
-    private static partial Regex Span();
 
     [GeneratedRegex(@"\A([*?]?|(?<end>[0-9]{1,4})(-(?<end>[0-9]{1,4}))?)(/(?<step>[0-9]{1,4}))?\z")]
     private static partial Regex Range();

@@ -11,7 +11,7 @@ internal sealed class Vocabulary(params string[] lists)
 {
     private const int MaxTypingMistakes = 2;
 
-    /// <summary>The index settings, without those of x-pack and the bundled modules.</summary>
+    /// <summary>The index settings, without those of most of x-pack and the bundled modules.</summary>
     public static readonly Vocabulary CoreIndexSettings = new(Load("index"));
 
     public static readonly Vocabulary IndexSettings = new(
@@ -25,26 +25,6 @@ internal sealed class Vocabulary(params string[] lists)
     /// The cluster and index settings that can change at run time, without those of x-pack and the modules.
     /// </summary>
     public static readonly Vocabulary DynamicSettings = new(Load("dynamic"));
-
-    public static readonly Vocabulary ClusterPrivileges = new(
-        "all none cancel_task clone_api_key create_snapshot cross_cluster_replication cross_cluster_search",
-        "delegate_pki grant_api_key manage manage_api_key manage_autoscaling manage_behavioral_analytics manage_ccr",
-        "manage_connector manage_data_frame_transforms manage_data_stream_global_retention manage_enrich manage_ilm",
-        "manage_index_templates manage_inference manage_ingest_pipelines manage_logstash_pipelines manage_ml",
-        "manage_oidc manage_own_api_key manage_pipeline manage_reindex manage_rollup manage_saml",
-        "manage_search_application manage_search_query_rules manage_search_synonyms manage_security",
-        "manage_service_account manage_slm manage_token manage_transform manage_user_profile manage_watcher monitor",
-        "monitor_connector monitor_data_frame_transforms monitor_data_stream_global_retention monitor_enrich",
-        "monitor_esql monitor_inference monitor_ml monitor_reindex monitor_rollup monitor_snapshot monitor_stats",
-        "monitor_text_structure monitor_transform monitor_watcher post_behavioral_analytics_event read_ccr",
-        "read_connector_secrets read_fleet_secrets read_ilm read_pipeline read_security read_slm transport_client",
-        "write_connector_secrets write_fleet_secrets");
-
-    public static readonly Vocabulary IndexPrivileges = new(
-        "all none auto_configure create create_doc create_index cross_cluster_replication",
-        "cross_cluster_replication_internal delete delete_index index maintenance manage manage_data_stream_lifecycle",
-        "manage_failure_store manage_follow_index manage_ilm manage_leader_index monitor read read_cross_cluster",
-        "read_failure_store view_index_metadata write");
 
     /// <summary>The field types, including those of Elastic's own plugins.</summary>
     public static readonly Vocabulary FieldTypes = new(

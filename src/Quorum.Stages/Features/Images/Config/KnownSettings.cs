@@ -49,9 +49,14 @@ internal sealed class KnownSettings
     /// been removed since an older version, and is not a misspelling.
     /// </summary>
     public bool IsPlausible(string name) =>
-        _names.Any(known => Family(known) == Family(name))
-        && !Lists.Any(older => older.Version < Version && older.Has(name))
-        && Nearest(name, MaxTypingMistakes) is null;
+        _names.Any(known => Family(known) == Family(name)) && !HasDropped(name) && !IsMisspelt(name);
+
+    /// <summary>Returns true for an unknown name that an older version had.</summary>
+    public bool HasDropped(string name) => Lists.Any(older => older.Version < Version && older.Has(name));
+
+    /// <summary>Returns true for an unknown name that is nearly a known one, and that no other version has.</summary>
+    public bool IsMisspelt(string name) =>
+        !Lists.Any(other => other.Has(name)) && Nearest(name, MaxTypingMistakes) is not null;
 
     /// <summary>Returns the most similar name, or null when more than a quarter of the letters differ.</summary>
     public string? Nearest(string name) => Nearest(name, int.MaxValue);

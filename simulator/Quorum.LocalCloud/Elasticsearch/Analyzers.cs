@@ -1,0 +1,55 @@
+using System.Text.Json.Nodes;
+using Quorum.Features.Declarations.Known;
+using Quorum.Models.Elasticsearch;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+/// <summary>Refuses a template whose mapping names an analyzer that nothing defines.</summary>
+internal static class Analyzers
+{
+    /// <summary>Those of Elasticsearch and of Elastic's plugins.</summary>
+    private static readonly Vocabulary BuiltIn = new(
+        "default standard simple whitespace stop keyword pattern fingerprint snowball classic arabic armenian basque",
+        "bengali brazilian bulgarian catalan chinese cjk czech danish dutch english estonian finnish french galician",
+        "german greek hindi hungarian indonesian irish italian latvian lithuanian norwegian persian portuguese",
+        "romanian russian serbian sorani spanish swedish thai turkish",
+        "icu_analyzer kuromoji* nori polish smartcn ukrainian");
+
+    /// <summary>A component must be valid by itself, and must leave each stored template valid.</summary>
+    public static void RequireOfComponent(ClusterState state, string name, JsonNode body)
+    {
+        Require([body]);
+
+        var components = Definitions.Of(state, Definitions.Component);
+        components[name] = body;
+        foreach (var template in Definitions.Of(state, Definitions.Template).Values)
+            RequireOfTemplate(components, template);
+    }
+
+    public static void RequireOfTemplate(Dictionary<string, JsonNode> components, JsonNode template)
+    {
+        var parts = Definitions.Names(template["composed_of"]).Select(name => components.GetValueOrDefault(name));
+        Require([.. parts.OfType<JsonNode>(), template]);
+    }
+
+    private static void Require(JsonNode[] parts)
+    {
+        var settings = parts.SelectMany(part => RestCall.Flatten(part["template"]?["settings"]))
+            .Select(each => each.Key);
+        var defined = settings
+            .Select(key => key.Split('.') is ["index", "analysis", "analyzer", var name, ..] ? name : null)
+            .ToList();
+
+        // A later part replaces what an earlier one says of a field.
+        var mapping = new Dictionary<string, string?>();
+        foreach (var (path, value) in parts.SelectMany(part => RestCall.Flatten(part["template"]?["mappings"])))
+            mapping[path] = value;
+
+        foreach (var (path, name) in mapping)
+        {
+            var isAnalyzer = path.Split('.') is ["properties", .., "analyzer" or "search_analyzer"];
+            if (isAnalyzer && name is not null && !BuiltIn.Has(name) && !defined.Contains(name))
+                throw RestError.Argument($"analyzer [{name}] has not been configured in mappings");
+        }
+    }
+}
