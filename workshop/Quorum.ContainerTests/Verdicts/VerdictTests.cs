@@ -15,7 +15,13 @@ internal static class VerdictTests
     {
         using var http = await lab.HttpAsync();
         var run = new VerdictRun(new ElasticsearchClient(http, [http.BaseAddress!]), "quorum", Seed);
-        await run.RunAsync(Rounds, cancellation);
+
+        // Some generated definitions are deprecated, as people's are.
+        await DeprecationWatch.IgnoringAsync(async () =>
+        {
+            await run.RunAsync(Rounds, cancellation);
+            return run;
+        });
 
         Require(run.Differences is [], string.Join('\n', run.Differences.Prepend(run.Summary)));
         return new(run.Summary);

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
+using Quorum.Features.Declarations.Simulation;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Declarations;
@@ -126,7 +127,7 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
             else await DefineAsync(step, cancellation);
             return null;
         }
-        catch (ElasticsearchException error) when (!error.IsTemporary)
+        catch (ElasticsearchException error) when (!error.IsTemporary || NodeVerdict.IsParserCrash(error))
         {
             return DescribeRefusal(step, error);
         }

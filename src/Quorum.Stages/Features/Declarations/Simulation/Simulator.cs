@@ -1,4 +1,3 @@
-using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
@@ -84,7 +83,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
             await client.SimulateAsync(kind.Api, request, cancellation);
             return null;
         }
-        catch (ElasticsearchException error) when (error.Status == HttpStatusCode.BadRequest)
+        catch (ElasticsearchException error) when (NodeVerdict.IsRefusal(error))
         {
             return error.Cause ?? error.Reason;
         }

@@ -88,12 +88,9 @@ internal sealed class Trial(ElasticsearchClient deploy, ElasticsearchClient supe
             await client.DefineAsync(path, body, cancellation);
             return null;
         }
-        catch (ElasticsearchException error) when (IsVerdict(error))
+        catch (ElasticsearchException error) when (NodeVerdict.IsRefusal(error))
         {
             return error.Cause is null ? error.Reason : $"{error.Reason}: {error.Cause}";
         }
     }
-
-    private static bool IsVerdict(ElasticsearchException error) =>
-        (int?)error.Status == 400 || error.Reason.Contains("non-compliant", StringComparison.Ordinal);
 }
