@@ -153,7 +153,7 @@ public sealed partial class Rest
         string[] fields = ["cluster", "indices", "metadata", "description", "applications", "run_as", "transient_metadata", .. onlyKept];
         if (body.FirstOrDefault(field => !fields.Contains(field.Key)).Key is { } unknown) throw RestError.NotModelled(call, unknown);
         foreach (var field in onlyKept.Where(body.ContainsKey)) call.StoresOnly($"a role's {field}");
-        if ((body["indices"] as JsonArray ?? []).Any(index => (index!["query"] ?? index["field_security"]) is not null))
+        if ((body["indices"] as JsonArray ?? []).Any(NeedsLicence))
             throw new RestError(403, "security_exception", "current license is non-compliant for [field and document level security]");
         var indices = (body["indices"] as JsonArray ?? []).Select(index => new StoredIndexRights(
             Texts(index!["names"]), Texts(index["privileges"]), (bool?)index["allow_restricted_indices"] ?? false));

@@ -65,6 +65,15 @@ public sealed partial class Rest
             throw RestError.Parse($"expected field [{field}] to be of type {type}");
     }
 
+    /// <summary>An empty query and a grant of all fields limit nothing.</summary>
+    private static bool NeedsLicence(JsonNode? rights)
+    {
+        if ($"{rights!["query"]}".Length > 0) return true;
+        if (rights["field_security"] is not { } fields) return false;
+
+        return Definitions.Names(fields["grant"]) is not ["*"] || Definitions.Names(fields["except"]) is not [];
+    }
+
     private static void CheckIndexPattern(RestCall call, string name)
     {
         var pattern = NamePattern.Of(name);

@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
 using Quorum.Features.Declarations;
+using Quorum.Features.Declarations.Known;
 using Quorum.Features.Declarations.Simulation;
+using Quorum.Features.Images.Config;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using static Quorum.ContainerTests.PromiseBrokenException;
@@ -77,6 +79,19 @@ internal sealed class VerdictLab(
         var verdict = await PutAsync(Kind.Setting.Api, request);
         Require(verdict is not null, $"the node has accepted {LastStraw} without its mode");
         return verdict!.Contains(LastStraw, StringComparison.Ordinal) ? null : verdict;
+    }
+
+    /// <summary>Whether the setting is one of a module without a list, or the list lacks its form.</summary>
+    public bool IsUnlisted(string setting)
+    {
+        var form = ChangeableSettings.For(new(version.Major, version.Minor, version.Patch)).Find(setting);
+        return form is null ? KnownSettings.For(version.Major, version.Minor).TakesOnTrust(setting) : !form.IsKnown;
+    }
+
+    public async Task<string?> TryBeforeRollAsync(ChangeSet changes)
+    {
+        var refusals = await new Trial(client, client).RefusalsAsync(changes, new(), cancellation);
+        return refusals.FirstOrDefault();
     }
 
     /// <summary>Applies the changes as Deploy does, and takes their receipts away again.</summary>

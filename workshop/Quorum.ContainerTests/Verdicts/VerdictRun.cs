@@ -25,8 +25,12 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
 
     public List<string> Differences { get; } = [];
 
+    /// <summary>Settings that Plan passes because no list describes them, and that the node refuses.</summary>
+    public List<string> LeftToDeploy { get; } = [];
+
     public string Summary =>
-        $"{_counts.Values.Sum(count => count.Generated)} definitions, {Differences.Count} verdicts differ; "
+        $"{_counts.Values.Sum(count => count.Generated)} definitions, {Differences.Count} verdicts differ, "
+        + $"and {LeftToDeploy.Count} more of settings without a list, which Deploy refuses before the roll; "
         + string.Join(
             ", ", _counts.Select(each => $"{each.Key} {each.Value.Generated} ({each.Value.Refused} refused)"));
 
@@ -71,10 +75,17 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
 
     private async Task CompareSettingsAsync(VerdictLab lab, JsonObject settings)
     {
-        var (plan, _) = await lab.PlanAsync(new(), ("settings.json", settings));
+        var (plan, changes) = await lab.PlanAsync(new(), ("settings.json", settings));
         if (OnPurpose.Any(words => plan?.Contains(words, StringComparison.Ordinal) == true)) return;
 
-        Note(Kind.Setting.Folder, settings, plan, await lab.NodeOnSettingsAsync(settings));
+        var node = await lab.NodeOnSettingsAsync(settings);
+        if (changes is not null && node is not null && settings.All(setting => lab.IsUnlisted(setting.Key)))
+        {
+            plan = await lab.TryBeforeRollAsync(changes);
+            if (plan is not null) LeftToDeploy.Add(plan);
+        }
+
+        Note(Kind.Setting.Folder, settings, plan, node);
     }
 
     private async Task CompareReaderAsync(VerdictLab lab, JsonObject reader)

@@ -81,13 +81,25 @@ internal sealed class SettingReview(SourceFile file, Version version)
         var isEverChangeable = ChangeableSettings.InAnyVersion(name);
         if (IsOneOf(AlwaysStatic, name) && !isEverChangeable) return Static;
         if (!_known.Has(name)) return JudgeUnknown(name, value);
-        if (_known.TakesOnTrust(name)) return null;
+        if (_known.TakesOnTrust(name)) return JudgeOfModule(name);
 
         var isCertain = HasOwnLists || (!isEverChangeable && version < ChangeableSettings.Newest);
         if (isCertain) return Static;
 
         file.Warn(value, $"{name} {Static.What} in Elasticsearch {_known.Version}", $"if yours agrees, {InTheImage}");
         return null;
+    }
+
+    /// <summary>Most modules have no list. Deploy lets a node try their settings before the roll.</summary>
+    private Problem? JudgeOfModule(string name)
+    {
+        var meant = _changeable.Meant(name);
+        if (meant is not null) return new($"is no setting of Elasticsearch {version}", $"did you mean {meant}?");
+
+        var isListed = _changeable.List.IsCompleteFor(version) && _changeable.CoversSecurity;
+        if (!isListed || !ChangeableSettings.IsOfSecurity(name)) return null;
+
+        return new("is no setting that can change while a node runs", $"check its spelling, or {InTheImage}");
     }
 
     private Problem? JudgeValue(string name, JsonNode value, SettingForm form)

@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using Quorum.Input.Settings;
 
 namespace Quorum.Features.Declarations.Known;
 
@@ -27,8 +28,21 @@ internal sealed class ChangeableSettings
 
     public static bool InAnyVersion(string name) => Array.Exists(Lists, list => list.Find(name) is not null);
 
+    /// <summary>Whether the list was made from jars with security, and so has all of its settings.</summary>
+    public bool CoversSecurity => Array.Exists(_forms, form => IsOfSecurity(form.Name));
+
+    public static bool IsOfSecurity(string name) => name.StartsWith("xpack.security.", StringComparison.Ordinal);
+
     /// <returns>Null if the list lacks the setting.</returns>
-    public SettingForm? Find(string name) =>
-        Array.Find(_forms, form => form.Name == name)
-        ?? Array.Find(_forms, form => FileSystemName.MatchesSimpleExpression(form.Name, name, ignoreCase: false));
+    public SettingForm? Find(string name)
+    {
+        // This is the default level of a node, and not the logger "level".
+        if (name == "logger.level") return null;
+
+        return Array.Find(_forms, form => form.Name == name)
+            ?? Array.Find(_forms, form => FileSystemName.MatchesSimpleExpression(form.Name, name, ignoreCase: false));
+    }
+
+    /// <returns>The listed name that differs from this one by a single letter, or null if there is none.</returns>
+    public string? Meant(string name) => Array.Find(_forms, form => Spelling.Distance(form.Name, name) == 1)?.Name;
 }

@@ -13,7 +13,15 @@ internal sealed class SettingForm(string[] line)
 
     public string Name => line[0];
 
-    private string Form => line.ElementAtOrDefault(1) ?? "";
+    /// <summary>False if only a node can judge the value.</summary>
+    public bool IsKnown => Form.Length > 0;
+
+    private string Form => Name switch
+    {
+        "logger.*" => "level",
+        "slm.retention_schedule" => "cron",
+        _ => line.ElementAtOrDefault(1) ?? "",
+    };
 
     /// <returns>What the value should have been, such as "true or false". It is null if the value will do.</returns>
     public string? Expected(string value) => Form switch
@@ -26,8 +34,12 @@ internal sealed class SettingForm(string[] line)
         "thousandths" => InBounds(value, EsValue.Number(value) * 1000, "a number", Thousandths),
         "time" => InBounds(value, EsValue.Milliseconds(value), "a time span such as 30s,", bound => $"{bound:0}ms"),
         "size" => InBounds(value, EsValue.Bytes(value), "a size such as 50mb,", bound => $"{bound:0}b"),
-        _ => Name == "logger.*" ? OneOf(LogLevels, value) : null,
+        "level" => OneOf(LogLevels, value),
+        "cron" => Unless(IsCron(value), "a schedule such as 0 30 1 * * ?"),
+        _ => null,
     };
+
+    private static bool IsCron(string value) => value == "" || new Cron(value) is { Interval: null, Problem: null };
 
     private static string Thousandths(double bound) => (bound / 1000).ToString(CultureInfo.InvariantCulture);
 
