@@ -1,3 +1,5 @@
+using Quorum.Clients.Aws;
+using Quorum.Pipeline;
 using Quorum.Secrets;
 
 namespace Quorum.Cluster.Losses;
@@ -6,9 +8,11 @@ namespace Quorum.Cluster.Losses;
 internal static class LoginCopies
 {
     /// <summary>A login with two users is left out, because only the lost login said which one is current.</summary>
-    public static IEnumerable<(string Account, string Lost)> Missing(SecretNames names, IReadOnlySet<string> there)
+    /// <param name="halfChanged">These accounts lack a parameter because a command has not come to its end.</param>
+    public static IEnumerable<(string Account, string Lost)> Missing(
+        SecretNames names, IReadOnlySet<string> there, IReadOnlyList<string> halfChanged)
     {
-        foreach (var account in Accounts(names, there))
+        foreach (var account in Accounts(names, there).Except(halfChanged))
         {
             var passwords = ClusterAccounts.Twins(account).Select(names.UserPassword).Count(there.Contains);
             var hasLogin = there.Contains(names.Login(account));
@@ -18,12 +22,20 @@ internal static class LoginCopies
         }
     }
 
-    public static async Task RestoreAsync(
-        ClusterSecrets secrets, IReadOnlySet<string> there, CancellationToken cancellation)
+    /// <summary>Returns the accounts that the record of what is under way names.</summary>
+    public static async Task<IReadOnlyList<string>> HalfChangedAsync(
+        StageContext context, CancellationToken cancellation)
     {
+        var works = await AwsFailures.OrElse(_ => null, () => context.UnderWay.ReadAsync(cancellation)) ?? [];
+        return [.. works.Select(work => work.ValueOf($"--{work.Command}-name".ToLowerInvariant())).OfType<string>()];
+    }
+
+    public static async Task RestoreAsync(ClusterSecrets secrets, LostParameters lost, CancellationToken cancellation)
+    {
+        var there = lost.There;
         var store = secrets.Store;
         var names = secrets.Names;
-        foreach (var (account, _) in Missing(names, there))
+        foreach (var (account, _) in Missing(names, there, lost.HalfChanged))
         {
             var login = await secrets.Logins.CredentialsAsync(account, cancellation);
             if (login is not null)

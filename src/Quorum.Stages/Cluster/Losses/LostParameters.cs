@@ -21,6 +21,9 @@ internal sealed record LostParameters(
 {
     public IReadOnlyList<string> All => [.. OfTasks, .. OfLogins];
 
+    /// <summary>The accounts that an unfinished command is changing. What they lack is no loss.</summary>
+    public IReadOnlyList<string> HalfChanged { get; init; } = [];
+
     /// <exception cref="StageException">This role may not list the parameters, or AWS does not answer.</exception>
     public static async Task<LostParameters> FindAsync(StageContext context, CancellationToken cancellation)
     {
@@ -38,13 +41,17 @@ internal sealed record LostParameters(
         var hasTls = secrets.Exists(secret => secret.Name == TaskSecrets.CertificateVariable);
         if (!hasTls) return new(names, [.. needed.Except(there)], [], containers, there);
 
+        var halfChanged = await LoginCopies.HalfChangedAsync(context, cancellation);
         IEnumerable<string> ofLogins =
         [
             .. await OfOwnUsersAsync(store, names, there, cancellation),
             .. await OfRescueLoginAsync(store, names, there, cancellation),
-            .. LoginCopies.Missing(names, there).Select(copy => copy.Lost),
+            .. LoginCopies.Missing(names, there, halfChanged).Select(copy => copy.Lost),
         ];
-        return new(names, [.. needed.Append(names.TlsState).Except(there)], [.. ofLogins], containers, there);
+        return new(names, [.. needed.Append(names.TlsState).Except(there)], [.. ofLogins], containers, there)
+        {
+            HalfChanged = halfChanged,
+        };
     }
 
     public static string NameOf(Secret secret) => secret.ValueFrom.Split(":parameter", 2)[^1];

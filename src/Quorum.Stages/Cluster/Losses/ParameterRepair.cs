@@ -37,7 +37,7 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
         if (lost.OfTasks.Contains(TaskSecrets.BootstrappedParameter(secrets.Names.Path)))
             await new LostFlag(context, progress).ReadBackAsync(cluster, cancellation);
 
-        await LoginCopies.RestoreAsync(secrets, lost.There, cancellation);
+        await LoginCopies.RestoreAsync(secrets, lost, cancellation);
         if (lost.OfLogins.Count > 0 || lost.OfTasks.Contains(secrets.Names.ElasticPassword))
             await SetPasswordsAsync(cluster, cancellation);
 

@@ -26,8 +26,16 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         _ => Meeting.Waits,
     };
 
-    /// <summary>A drill that fails has mended its damage, and another one would only do more.</summary>
-    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
+    /// <summary>
+    /// A drill that fails has mended its damage. The damage of an interrupted one is mended here, in case this run
+    /// failed before it could. If that fails too, the record stays.
+    /// </summary>
+    public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
+    {
+        var struck = run.Work.Resumed?.Goal?.Split(' ') ?? [];
+        await new Strikes(run.Context.Aws.Ec2, run.Settings).MendAsync(ReadKind(), struck);
+        return false;
+    }
 
     /// <exception cref="StageException">The drill has failed, or it was refused and nothing was done.</exception>
     public override async Task<StageOutcome> RunAsync(CommandRun run)

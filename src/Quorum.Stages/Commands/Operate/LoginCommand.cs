@@ -54,11 +54,8 @@ internal abstract record LoginCommand : Command
 
     public override Meeting Meet(WorkRecord earlier) => LoginMeeting.Of(Request, earlier);
 
-    /// <summary>
-    /// A login's own refusals say what to do instead. Only a call that was refused leaves it half made.
-    /// </summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
-        Task.FromResult(failure is not StageException { InnerException: null });
+        LoginMeeting.LeavesWorkAsync(Request, run, failure);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {

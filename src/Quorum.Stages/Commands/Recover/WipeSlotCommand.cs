@@ -33,6 +33,9 @@ internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
+        if (run.Work.Resumed is not null && cluster.PresentGoal.IndexOf(SlotToWipe!) < 0)
+            return StageOutcome.Unchanged(Name, $"{SlotToWipe} has been removed since the interrupted run");
+
         var (goal, isEmptied) = await AwsFailures.Explain(
             $"{SlotToWipe} could not be wiped", Rights, () => WipeAsync(run, cluster));
 
