@@ -146,9 +146,10 @@ public sealed class BadDayTests(DeployedCluster cluster) : IClassFixture<Deploye
         Assert.Contains(logs, line => line.Slot == slot && line.Text.Contains("received SIGTERM", StringComparison.Ordinal));
 
         // It starts the slot; what the smoke test says then of an index without replicas is why there was a red day.
-        var deploy = _deployment.By(page.Take("./build.sh Deploy --profile prod"));
-        var failed = await Assert.ThrowsAsync<StageException>(() => _deployment.DeployAsync(deploy));
-        Assert.Contains(_deployment.Said, line => line.StartsWith($"{slot}: {slot} back, recovered", StringComparison.Ordinal));
+        page.Take("./build.sh StartSlots --profile prod");
+        Assert.Contains($"started {slot}", (await _deployment.RunAsync("StartSlots")).Output, StringComparison.Ordinal);
+        await _deployment.UntilAsync(seen => seen.Health == HealthStatus.Green);
+        var failed = await Assert.ThrowsAsync<StageException>(() => _deployment.SmokeAsync());
         Assert.Contains(
             $"copies-in-two-zones: 1 of 1 shards would not survive the loss of a zone: {index}[0] has 1 started copy", failed.Message);
         Assert.Contains("still here", (await client.GetDocumentAsync(index, "1", default)).Text, StringComparison.Ordinal);

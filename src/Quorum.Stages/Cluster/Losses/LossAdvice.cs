@@ -1,6 +1,7 @@
 using Quorum.Features.Secrets;
 using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Foundation;
+using Quorum.Infra.Kibana;
 using Quorum.Pipeline;
 using Quorum.Secrets;
 using Quorum.Smoke;
@@ -51,9 +52,23 @@ internal static class LossAdvice
     public static async Task RequireNoneAsync(StageContext context, CancellationToken cancellation)
     {
         var lost = await LostParameters.FindAsync(context, cancellation);
-        if (lost.OfTasks.Count == 0) return;
+        Refuse(lost, name => !IsReplacedByARevision(lost.Names, name));
+    }
 
-        var problem = ProblemOf(lost);
+    /// <summary>The same for a command that restarts slots, but not Kibana.</summary>
+    /// <exception cref="StageException">A slot could not start again.</exception>
+    public static async Task RequireNoneOfSlotsAsync(StageContext context, CancellationToken cancellation)
+    {
+        var lost = await LostParameters.FindAsync(context, cancellation);
+        Refuse(lost, name => !IsOfKibana(lost.Names, name) && !IsReplacedByARevision(lost.Names, name));
+    }
+
+    private static void Refuse(LostParameters lost, Func<string, bool> isNeeded)
+    {
+        var needed = lost.OfTasks.Where(isNeeded).ToList();
+        if (needed is []) return;
+
+        var problem = ProblemOf(lost with { OfTasks = needed, OfLogins = [] });
         throw new StageException($"Nothing was changed, because {problem}.", problem.Remedy);
     }
 
@@ -74,16 +89,22 @@ internal static class LossAdvice
 
         var names = lost.Names;
         var rescue = lost.All.Where(name => RescueLogin.IsPassword(names, name)).ToList();
-        var ofRevisions = lost.All.Where(IsReplacedByARevision).ToList();
+        var ofRevisions = lost.All.Where(name => IsReplacedByARevision(names, name)).ToList();
         if (lost.All.Except([.. rescue, .. ofRevisions]).Any()) return $"{Advice.ProvisionInfra} restores it";
         if (ofRevisions.Count > 0) return $"store it again, or let {Advice.Deploy} start tasks that do without it";
 
         return $"nodes learn another rescue login only in a rotation: {Advice.RotateSecrets}";
+    }
 
-        // A team's own secure setting may be deleted on purpose, and Kibana gets another token.
-        bool IsReplacedByARevision(string name) =>
-            name.Contains("/kibana/tokens/", StringComparison.Ordinal)
-            || (name.StartsWith(names.Keystore, StringComparison.Ordinal)
-                && name != SecureSettings.PasswordIdParameter(names));
+    private static bool IsOfKibana(SecretNames names, string name) =>
+        name.StartsWith($"{names.Path}/{KibanaComponent.Name}/", StringComparison.Ordinal);
+
+    /// <summary>Kibana gets another token, and a team's own secure setting may be deleted on purpose.</summary>
+    private static bool IsReplacedByARevision(SecretNames names, string name)
+    {
+        if (IsOfKibana(names, name)) return name.Split('/') is [.., "tokens", _];
+
+        string[] ours = [SecureSettings.PasswordParameter(names), SecureSettings.PasswordIdParameter(names)];
+        return name.StartsWith($"{names.Keystore}/", StringComparison.Ordinal) && !ours.Contains(name);
     }
 }

@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Infra.Kibana;
 using Quorum.Secrets;
 
 namespace Quorum.Cluster.Losses;
@@ -31,5 +32,5 @@ internal sealed record LostKey(string Parameter, string Allowed, string Cost)
     ];
 
     private static LostKey OfKibana(SecretNames names, string key, string cost) =>
-        new($"{names.Path}/{Infra.Kibana.KibanaComponent.Name}/{key}", key, cost);
+        new($"{names.Path}/{KibanaComponent.Name}/{key}", key, cost);
 }

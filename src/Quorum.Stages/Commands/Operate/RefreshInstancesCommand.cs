@@ -1,4 +1,5 @@
 using Quorum.Cluster;
+using Quorum.Cluster.Losses;
 using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -22,6 +23,7 @@ internal sealed record RefreshInstancesCommand : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
+        await LossAdvice.RequireNoneOfSlotsAsync(run.Context, run.Cancellation);
         var goal = await GoalAsync(run, cluster);
 
         var roll = new ProvedRoll(run.Context, cluster);

@@ -1,4 +1,5 @@
 using Quorum.Cluster;
+using Quorum.Cluster.Losses;
 using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -28,6 +29,7 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
+        await LossAdvice.RequireNoneOfSlotsAsync(run.Context, run.Cancellation);
 
         // A cluster that is down must come back first, whatever its shape.
         var isDown = EcsAlone && await cluster.WhyAwayAsync(run.Cancellation) is not null;

@@ -72,15 +72,15 @@ public sealed record ProofResult(DateTimeOffset Started, DateTimeOffset Ended, i
             var health = RedSeconds > 0 ? $"RED FOR {RedSeconds:0.0} s{where}"
                 : RedMoments.Count > 0 ? $"RED FOR A MOMENT{where}"
                 : NotRed;
-            if (UnwatchedSeconds > 0) health += $", NOT WATCHED FOR {UnwatchedSeconds:0} s";
+            var unwatched = UnwatchedSeconds > 0 ? $"NOT WATCHED FOR {UnwatchedSeconds:0} s; otherwise " : "";
             var gap = LongestReadGap > LongestWriteGap ? LongestReadGap : LongestWriteGap;
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"{zones}, {health}, clients waited at most {gap.TotalSeconds:0.0} s{AtEndpoint}");
+                $"{unwatched}{zones}, {health}, clients waited at most {gap.TotalSeconds:0.0} s{AtEndpoint}");
         }
     }
 
-    private string NotRed => UnwatchedSeconds > 0 ? "not red while watched" : "never red";
+    private string NotRed => UnwatchedSeconds > 0 ? "not red" : "never red";
 
     /// <summary>A roll that fails does not wait until everything was read back.</summary>
     [JsonIgnore]

@@ -24,6 +24,9 @@ internal static class GuardDays
         {
             await ParameterLosses.DeleteAsync(lab, $"{lab.Settings.ParameterPath}/elastic-password");
             await ParameterLosses.DeleteAsync(lab, $"{lab.Settings.ParameterPath}/bootstrapped");
+            foreach (var command in (string[])["RefreshInstances", "RotateSecrets"])
+                Require(!(await lab.RunAsync(command)).Succeeded, $"{command} would stop a slot that cannot start");
+
             lab.Configure(Change);
         })
         {
