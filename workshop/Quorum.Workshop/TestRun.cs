@@ -26,11 +26,8 @@ internal sealed class TestRun(string root, TestPart part, Action<string> say)
     /// <summary>It keeps every core busy by itself. The others wait for it, or their clusters would starve.</summary>
     private const string Busy = "Build.Tests";
 
-    /// <summary>It runs one command at a time, mostly the compiler. So it can begin beside <see cref="Busy"/>.</summary>
-    private const string Serial = "Team.Tests";
-
     /// <summary>Of the others, these begin first: one that begins last would run alone at the end.</summary>
-    private static readonly string[] Longest = ["BadDay.Tests", "Quorum.LocalCloud.Tests", "Quorum.Tests"];
+    private static readonly string[] Longest = ["Team.Tests", "BadDay.Tests", "Quorum.Tests", "Quorum.LocalCloud.Tests"];
 
     private readonly ConcurrentQueue<SkippedTest> _skipped = new();
 
@@ -42,7 +39,7 @@ internal sealed class TestRun(string root, TestPart part, Action<string> say)
     {
         var names = Directory.GetDirectories(Path.Combine(root, "tests")).Select(folder => Path.GetFileName(folder))
             .Where(name => File.Exists(Project(name)) && (only ?? name).Equals(name, StringComparison.OrdinalIgnoreCase))
-            .OrderByDescending(Longest.Contains).ThenBy(name => name, StringComparer.Ordinal).ToList();
+            .OrderBy(name => Longest.TakeWhile(longer => longer != name).Count()).ThenBy(name => name, StringComparer.Ordinal).ToList();
         if (names.Count == 0)
             throw new StageException($"No test project {only ?? ""} below tests.", $"./build.sh {part.Target} runs all of them");
 
@@ -55,9 +52,8 @@ internal sealed class TestRun(string root, TestPart part, Action<string> say)
         if (names.Contains(Busy)) await build.TryCompileAsync(say);
 
         using var free = new SemaphoreSlim(AtOnce);
-        var serial = names.Contains(Serial) ? InTurnAsync(Serial) : Task.FromResult(new TestCounts(0, 0, 0));
         var busy = names.Contains(Busy) ? await InTurnAsync(Busy) : new(0, 0, 0);
-        var others = await Task.WhenAll(names.Except([Busy, Serial]).Select(InTurnAsync).Append(serial));
+        var others = await Task.WhenAll(names.Except([Busy]).Select(InTurnAsync));
         var counts = others.Aggregate(busy, (a, b) => a + b);
         return counts.Passed + counts.Failed > 0
             ? counts

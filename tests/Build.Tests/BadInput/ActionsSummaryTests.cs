@@ -10,12 +10,12 @@ public sealed class ActionsSummaryTests
         await using var copy = new RepositoryCopy();
 
         var planned = await SummaryOfPlanAsync(copy);
-        copy.Write("cluster/settings.json", "{ broken");
+        copy.Write("cluster/component-templates/a.yml", "template: {settings: {routing.allocation.require.box: gone}}");
         var refused = await SummaryOfPlanAsync(copy);
 
         Assert.Contains("Deploy would change something", planned);
         Assert.StartsWith("## ❌ Plan failed", refused);
-        Assert.Contains("cluster/settings.json line 1", refused);
+        Assert.Contains("a.yml line 1: no planned node", refused);
         Assert.DoesNotContain("✅", planned + refused);
     }
 

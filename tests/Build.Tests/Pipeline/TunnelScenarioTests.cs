@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Amazon.Runtime;
-using Build.Tests.BadInput;
 using Build.Tests;
+using Build.Tests.BadInput;
 using Quorum.Aws;
 using Quorum.Commands.Deploy;
 using Quorum.Commands.Inspect;
