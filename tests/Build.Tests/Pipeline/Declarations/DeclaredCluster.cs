@@ -2,7 +2,6 @@ using System.Net;
 using Build.Tests;
 using Quorum.Cluster.Declarations;
 using Quorum.Foundation;
-using Quorum.Testing;
 
 namespace Quorum.Pipeline.Tests;
 
