@@ -65,7 +65,9 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
 
         var least = retention["min_count"];
         var most = retention["max_count"];
-        if (EsValue.Number($"{least}") > EsValue.Number($"{most}"))
+
+        // Elasticsearch cuts a fraction off.
+        if (Math.Truncate(EsValue.Number($"{least}") ?? 0) > EsValue.Number($"{most}"))
             file.Refuse(least, $"min_count {least} is above max_count {most}", "lower it, or raise max_count");
     }
 
