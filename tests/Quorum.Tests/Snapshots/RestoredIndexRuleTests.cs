@@ -12,7 +12,8 @@ public sealed class RestoredIndexRuleTests
         {"hot":{"actions":{"rollover":{"max_age":"7d"}}},"delete":{"min_age":"30d","actions":{"delete":{}}}}
         """;
 
-    private static readonly string[] Indices = ["shop-v1", "shop-v2", "logs-000001", "logs-000002", "tenant-1", "books"];
+    private static readonly string[] Indices =
+        ["shop-v1", "shop-v2", "logs-000001", "logs-000002", "tenant-1", "books"];
     private static readonly string[] Aliases = ["shop", "logs", "t1", "all", "library"];
 
     [Fact]
@@ -55,7 +56,8 @@ public sealed class RestoredIndexRuleTests
     [InlineData("shop-books", "shop-orders", "shop-orders-v2", false)]
     public void Alias_OnAnotherGeneration_HasMovedOn(string index, string alias, string holder, bool hasMoved)
     {
-        var rule = new AliasRule(new Dictionary<string, string[]> { [alias] = [holder] }, new HashSet<string> { index });
+        var today = new Dictionary<string, string[]> { [alias] = [holder] };
+        var rule = new AliasRule(today, new HashSet<string> { index });
         Assert.Equal(hasMoved, rule.MovedFrom(index) is not []);
     }
 
@@ -68,7 +70,8 @@ public sealed class RestoredIndexRuleTests
     [InlineData(true, 30, "logs-2", "IsDeleted")]
     public void Policy_OfARestoredIndex_IsReadByItsAgeAndItsPlace(bool rolled, int days, string series, string fate)
     {
-        var settings = new Dictionary<string, string> { ["index.lifecycle.indexing_complete"] = rolled ? "true" : "false" };
+        var settings = new Dictionary<string, string>();
+        if (rolled) settings["index.lifecycle.indexing_complete"] = "true";
         var index = new IndexSettings("logs-1", settings);
 
         var found = LifecycleRule.FateOf(index, JsonNode.Parse(Phases), TimeSpan.FromDays(days), series.Split(' '));

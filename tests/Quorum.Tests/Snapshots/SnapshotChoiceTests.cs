@@ -97,12 +97,16 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void Features_BesideAnIndexOfANewerPart_ComeFirstAndFromTheirOwnSnapshot()
     {
-        SnapshotContent[] all = [Take(Kind.Nightly, 1, ["orders"]).Content, Take(Kind.TeamsPart, 2, ["orders"]).Content];
+        SnapshotContent[] all =
+            [Take(Kind.Nightly, 1, ["orders"]).Content, Take(Kind.TeamsPart, 2, ["orders"]).Content];
+        var request = RestoreRequest.Read(indices: "orders", features: "global-state");
 
-        var parts = SnapshotChoice.For(all, RestoreRequest.Read(indices: "orders", features: "global-state"), Version).Parts;
+        var parts = SnapshotChoice.For(all, request, Version).Parts;
 
         Assert.Equal(all, parts.Select(part => part.Snapshot));
-        Assert.Equal(["global-state", "orders"], parts.SelectMany(part => part.Request.Features.Concat(part.Request.Indices)));
+        Assert.Equal(
+            ["global-state", "orders"],
+            parts.SelectMany(part => part.Request.Features.Concat(part.Request.Indices)));
     }
 
     private static void Check(Action<History> law)

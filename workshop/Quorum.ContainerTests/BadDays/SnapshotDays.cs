@@ -29,7 +29,7 @@ internal static class SnapshotDays
             Documents = [("shop", 2), ("logs", 1), ("offers", 1), ("cinema", 1), ("shop-v1", 1), ("drafts", 1)],
             Afterwards = RequireTodaysAliasesAsync,
         },
-        new("hourly-policy", "all indices are deleted, and the newest snapshots hold one of three, or none", async lab =>
+        new("hourly-policy", "all indices are deleted, and the newest snapshots hold one or none", async lab =>
         {
             await FillThreeAsync(lab);
             await SnapshotAsync(lab, "orders-with-state", """{"indices":"orders"}""");
@@ -41,7 +41,11 @@ internal static class SnapshotDays
         {
             OnRealNodes = true,
             Begins = "RestoreData",
-            Prints = [@"(?s)Snapshot +Changed .*?quorum/(quorum-manual-[\d-]+).*books came back from \1", "have a later state of orders"],
+            Prints =
+            [
+                @"(?s)Snapshot +Changed .*?quorum/(quorum-manual-[\d-]+).*books came back from \1",
+                "have a later state of orders",
+            ],
             Documents = [(DayLab.Books, DayLab.BookCount), ("notes", Few), ("orders", Few)],
         },
         new("younger-index", "of four deleted indices, one is only in a team's snapshot, and one in none", async lab =>
@@ -49,7 +53,7 @@ internal static class SnapshotDays
             await FillThreeAsync(lab);
             await lab.SendAsync("PUT", "/orders/_doc/late", "{}");
             await lab.FillAsync("young", Few, replicas: 1);
-            await SnapshotAsync(lab, "orders-1", OnlyOrders.Replace("\"orders\"", "\"orders,young\"", StringComparison.Ordinal));
+            await SnapshotAsync(lab, "orders-1", """{"indices":"orders,young","include_global_state":false}""");
             await lab.SendAsync("DELETE", "/notes,orders,young");
         })
         {
@@ -83,7 +87,8 @@ internal static class SnapshotDays
             Afterwards = async lab =>
             {
                 await lab.SendAsync("POST", "/.alerts-default/_rollover");
-                Require((await lab.StatusAsync()).Kibana?.EndsWith(", healthy", StringComparison.Ordinal) == true, "Kibana is away");
+                var kibana = (await lab.StatusAsync()).Kibana ?? "missing";
+                Require(kibana.EndsWith(", healthy", StringComparison.Ordinal), $"Kibana is {kibana}");
             },
         },
         new("only-data-streams", "all data is in a data stream, which is drilled and then deleted", StreamAsync)
@@ -98,8 +103,8 @@ internal static class SnapshotDays
     private static async Task MoveAliasesAsync(DayLab lab)
     {
         const string rolling = """ "index.lifecycle.name":"rolling","index.lifecycle.rollover_alias":"logs" """;
-        await lab.SendAsync("PUT", "/_ilm/policy/rolling", Policy("""{"hot":{"actions":{"rollover":{"max_age":"9d"}}}}"""));
-        await lab.SendAsync("PUT", "/_ilm/policy/brief", Policy("""{"delete":{"min_age":"30m","actions":{"delete":{}}}}"""));
+        await PutPolicyAsync("rolling", """{"hot":{"actions":{"rollover":{"max_age":"9d"}}}}""");
+        await PutPolicyAsync("brief", """{"delete":{"min_age":"30m","actions":{"delete":{}}}}""");
         await CreateAsync(lab, "shop-v1", """{"shop":{}}""");
         await CreateAsync(lab, "logs-000001", """{"logs":{"is_write_index":true}}""", rolling);
         await CreateAsync(lab, "products", """{"offers":{},"cheap":{"filter":{"term":{"price":1}}}}""");
@@ -117,7 +122,8 @@ internal static class SnapshotDays
         await lab.SendAsync("PUT", "/shop/_doc/2", "{}");
         await lab.SendAsync("PUT", "/logs/_doc/2", "{}");
 
-        static string Policy(string phases) => $$$"""{"policy":{"phases":{{{phases}}} }}""";
+        Task PutPolicyAsync(string name, string phases) =>
+            lab.SendAsync("PUT", $"/_ilm/policy/{name}", $$$"""{"policy":{"phases":{{{phases}}} }}""");
     }
 
     private static async Task RequireTodaysAliasesAsync(DayLab lab)

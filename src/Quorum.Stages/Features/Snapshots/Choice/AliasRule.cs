@@ -41,7 +41,7 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
             yield return $"  aliases come back, except those that are in use today: {RestoreSelection.Listed(visible)}";
     }
 
-    /// <summary>Returns today's aliases that are on another generation of the index, such as shop-v2 for shop-v1.</summary>
+    /// <summary>Returns today's aliases that are on another generation of the index, such as shop-v2.</summary>
     public string[] MovedFrom(string name)
     {
         var stem = Stem(name);
@@ -50,7 +50,8 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
         // An alias with a number of its own, such as t2 on tenant-2, belongs to that index alone.
         bool HasMoved(string alias, string[] holders)
         {
-            var isShared = !alias.Any(char.IsAsciiDigit) || name.Contains(alias.TrimStart('.'), StringComparison.Ordinal);
+            var isPartOfName = name.Contains(alias.TrimStart('.'), StringComparison.Ordinal);
+            var isShared = isPartOfName || !alias.Any(char.IsAsciiDigit);
             return alias == stem || (isShared && holders.Any(holder => Stem(holder) == stem));
         }
     }

@@ -45,7 +45,7 @@ internal static partial class HiddenIndices
             Placeholders = placeholders,
             Names = site.Names.Except(placeholders).Concat(skipped).ToHashSet(),
             Indices = site.Indices.Where(index => !placeholders.Contains(index.Key)).ToDictionary(),
-            Aliases = site.Aliases.ToDictionary(alias => alias.Key, alias => alias.Value.Except(placeholders).ToArray()),
+            Aliases = site.Aliases.ToDictionary(each => each.Key, each => each.Value.Except(placeholders).ToArray()),
         };
     }
 

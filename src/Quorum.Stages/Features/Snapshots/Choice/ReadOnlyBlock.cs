@@ -30,6 +30,10 @@ internal static class ReadOnlyBlock
 
     /// <param name="value">Null removes the setting.</param>
     public static Task SetAsync(
-        ElasticsearchClient client, IndexSettings index, string setting, string? value, CancellationToken cancellation) =>
+        ElasticsearchClient client,
+        IndexSettings index,
+        string setting,
+        string? value,
+        CancellationToken cancellation) =>
         client.DefineAsync($"/{Uri.EscapeDataString(index.Name)}/_settings", new() { [setting] = value }, cancellation);
 }

@@ -37,7 +37,8 @@ internal sealed class RestoredAliases(
             if (joined is []) continue;
 
             await RemoveAsync(name, joined, cancellation);
-            warn($"{name} came back without the alias {RestoreSelection.Listed(joined)}: today {_rule.Describe(joined)}");
+            var aliases = RestoreSelection.Listed(joined);
+            warn($"{name} came back without the alias {aliases}: today {_rule.Describe(joined)}");
         }
     }
 

@@ -81,17 +81,21 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         List<string> Matching(SnapshotContent snapshot)
         {
             var failed = snapshot.Failures.Select(failure => failure.Index).ToList();
+            var failedStreams = failed.Select(RestoreSelection.StreamOf).OfType<string>();
             var meant = snapshot with
             {
                 Indices = [.. snapshot.Indices.Union(failed)],
-                DataStreams = [.. snapshot.DataStreams.Union(failed.Select(RestoreSelection.StreamOf).OfType<string>())],
+                DataStreams = [.. snapshot.DataStreams.Union(failedStreams)],
             };
             return [.. RestoreSelection.Indices(meant, Asking(pattern)).Select(RestoreSelection.NameOf)];
         }
     }
 
     private static void PutFeaturesFirst(
-        List<RestorePart> parts, IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
+        List<RestorePart> parts,
+        IReadOnlyList<SnapshotContent> all,
+        RestoreRequest request,
+        ElasticsearchVersion oldest)
     {
         var features = request with { Indices = [] };
         var snapshot = RestoreSelection.Choose(all, features, oldest);

@@ -17,7 +17,8 @@ internal static partial class WholeSnapshots
     public static bool IsScratch(string snapshot) => Scratch().IsMatch(snapshot);
 
     /// <summary>Returns true when Quorum asked for everything, and got it.</summary>
-    public static bool IsOwn(SnapshotInfo snapshot) => MayBeWhole(snapshot) && IsOwn(snapshot.Snapshot, snapshot.Policy);
+    public static bool IsOwn(SnapshotInfo snapshot) =>
+        MayBeWhole(snapshot) && IsOwn(snapshot.Snapshot, snapshot.Policy);
 
     public static bool MayBeWhole(SnapshotInfo snapshot) =>
         snapshot is { Complete: true, Ended: not null, LacksGlobalState: false } && !IsScratch(snapshot.Snapshot);
@@ -57,7 +58,7 @@ internal static partial class WholeSnapshots
     /// <returns>Null unless a snapshot lifecycle policy took it.</returns>
     public static string? PolicyOf(SnapshotContent snapshot) => snapshot.Metadata?["policy"]?.ToString();
 
-    /// <summary>Returns the names of people's indices, with a data stream in the place of its backing indices.</summary>
+    /// <summary>Returns the names of people's indices, with a data stream for its backing indices.</summary>
     public static HashSet<string> UserNames(IEnumerable<string> indices) =>
         [.. indices.Select(index => RestoreSelection.StreamOf(index) ?? index).Where(RestoreSelection.IsUserData)];
 

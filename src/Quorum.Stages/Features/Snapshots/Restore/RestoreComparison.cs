@@ -26,7 +26,7 @@ internal sealed class RestoreComparison(
         return await choice.HasDataAsync(cancellation);
     }
 
-    /// <summary>Returns the first result of <see cref="RunAllAsync"/>, and fails where there is nothing to restore.</summary>
+    /// <summary>Returns the first result of <see cref="RunAllAsync"/>. It fails on an empty cluster.</summary>
     public async Task<Result> RunAsync(
         string? wanted, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -139,7 +139,8 @@ internal sealed class RestoreComparison(
 
             // A data stream may never be at rest, but it only grows.
             var isBetween = before.Count <= digest.Count && digest.Count <= after.Count;
-            if (after != before) return isBetween ? result with { Between = $"{before.Count} and {after.Count}" } : null;
+            if (after != before)
+                return isBetween ? result with { Between = $"{before.Count} and {after.Count}" } : null;
 
             // The index did not change during the snapshot, so a difference means that data was lost or damaged.
             throw new StageException(
