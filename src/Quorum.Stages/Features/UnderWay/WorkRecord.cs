@@ -30,7 +30,7 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
             if (Options is null) return $"run {Command} again with the options that it had; they were too long to keep";
 
             var command = Options.Concat(Settings)
-                .Aggregate(Advice.To(Command), (advice, option) => advice.With(option.Name, option.Value));
+                .Aggregate(Advice.To(Command), (advice, option) => advice.With(option.Name, Spelled(option)));
             return $"{command} finishes it";
         }
     }
@@ -52,6 +52,10 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
     /// <summary>Says whether this is the given command, with exactly its options.</summary>
     public bool Is(Advice command) =>
         Command == command.Target && (Options is null || Options.SequenceEqual(WorkOption.Of(command)));
+
+    /// <summary>A switch gets its value, or the next word of the sentence would read as that value.</summary>
+    private static string? Spelled(WorkOption option) =>
+        option.Name.StartsWith('-') ? option.Value ?? "true" : option.Value;
 
     /// <summary>Returns the command with its own options, for a sentence.</summary>
     public override string ToString()
