@@ -45,7 +45,7 @@ public sealed class RescueTests(DeployedCluster shared) : IClassFixture<Deployed
             File.Delete(file);
         await RunAsync(slot, tasks: 1);
         Assert.Contains("all other indices are saved", (await Assert.ThrowsAsync<StageException>(SnapshotAsync)).Message);
-        await _deployment.RestoreAsync(["--restore-features", "security"]);
+        await _deployment.RestoreAsync(["--restore-features", "security", "--confirm", _deployment.Settings.ClusterName]);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
             _deployment.RestoreAsync(command, progress: Recovery.EndsAt($"quorum-refill-notes[{lost}]")));
         var mended = await _deployment.RestoreAsync(command);

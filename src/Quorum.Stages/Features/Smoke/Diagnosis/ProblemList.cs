@@ -93,7 +93,7 @@ internal static class ProblemList
         if (work.Command == "Destroy") return true;
         if (name is "rotating" or "former-ca" or "certificate" or "unfinished") return false;
         if (work.Command == "Drill") return name == "disk-full" || (!problem.IsLasting && name != "stopped");
-        if (work.Command == "RestoreData") return IsAboutLostData(name);
+        if (work.Command == "RestoreData") return IsAboutLostData(name) && !IsOfOtherIndices(work, name, seen);
         if (work.Command == "WipeSlot" && name is "other-cluster" or "not-starting" or "not-joined")
             return problem.What.StartsWith($"{work.ValueOf("--slot-to-wipe")} ", StringComparison.Ordinal);
 
@@ -111,6 +111,17 @@ internal static class ProblemList
             "RotateSecrets" or "WipeSlot" => name == "stopped" && seen.Uuid is not null,
             _ => name == "stopped" || (seen.FormedAs is null && name != "not-starting"),
         };
+    }
+
+    /// <summary>A restore under new names, or of indices that are not damaged, mends nothing.</summary>
+    private static bool IsOfOtherIndices(WorkRecord restore, string problem, Symptoms seen)
+    {
+        if (problem == "unassigned" || restore.ValueOf("--restore-features") is not null) return false;
+        if (restore.ValueOf("--restore-prefix") is not null) return true;
+
+        var asked = restore.ValueOf("--restore-indices")?.Split('+');
+        var damaged = seen.Unassigned.Where(index => index.IsLost).Select(index => index.Index).Concat(seen.Mending);
+        return asked is not null && !asked.Intersect(damaged).Any();
     }
 
     private static bool IsAboutLostData(string problem) =>
