@@ -73,6 +73,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Client.WaitAsync("wait_for_status=green", Minute, default);
         var definition = await Call(() => Client.DefinitionOfAsync("mended", default));
         await Call(() => Client.PutMappingsAsync("mended", definition.Mappings, default));
+        await Call(() => Client.RefreshRedIndexAsync("mended", default));
         await Call(() => Client.CloseIndexAsync("mended", default));
         await Call(() => Client.OpenIndexAsync("mended", default));
         await Call(() => Client.AllowWritesAsync("mended", default));

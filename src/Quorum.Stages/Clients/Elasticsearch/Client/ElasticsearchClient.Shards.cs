@@ -91,6 +91,10 @@ public sealed partial class ElasticsearchClient
         return StartAsync(HttpMethod.Post, repository, snapshot, "/_restore", body, cancellation);
     }
 
+    /// <summary>Elasticsearch waits a minute for a missing primary, and answers only then.</summary>
+    internal Task RefreshRedIndexAsync(string index, CancellationToken cancellation) =>
+        ChangeAsync(HttpMethod.Post, $"/{Escape(index)}/_refresh", null, cancellation, TimeSpan.FromMinutes(2));
+
     internal async Task<long> CountInAsync(string index, IEnumerable<int> shards, CancellationToken cancellation)
     {
         var page = await PageAsync(new(HttpMethod.Get, $"/{Escape(index)}/_count?{InShards(shards)}"), cancellation);

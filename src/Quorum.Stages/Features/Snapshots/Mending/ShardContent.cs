@@ -48,7 +48,7 @@ internal sealed class ShardContent(MendSite site)
     {
         if (shards.Length == 0) return true;
 
-        await site.Client.RefreshAsync(index, cancellation);
+        await site.Client.RefreshRedIndexAsync(index, cancellation);
         await site.Client.RefreshAsync(other, cancellation);
         var count = await site.Client.CountInAsync(index, shards, cancellation);
         if (count != await site.Client.CountInAsync(other, shards, cancellation)) return false;
