@@ -3,8 +3,8 @@ using Quorum.Models.Kernel;
 namespace Quorum.Interruptions;
 
 /// <summary>
-/// Which points are played: <c>all</c>, <c>sample</c>, or names joined by +. A name is a situation's, or a point's,
-/// such as <c>rollback:7-after</c>.
+/// Which points are played: <c>all</c>, <c>sample</c>, or names joined by +. A name is a situation's. It may end
+/// with a kind of point or with one point: <c>rollback:after</c>, <c>rollback:7-after</c>.
 /// </summary>
 internal sealed class Choice(string text)
 {
@@ -26,14 +26,16 @@ internal sealed class Choice(string text)
         if (text == Sample) return Sampled(points, situation);
 
         var names = _names.Where(name => name[0] == situation.Name).ToList();
-        return points.FindAll(point => names.Exists(name => name is [_] || name[1] == point.Name));
+        if (names.Exists(name => name is [_])) return points;
+
+        return points.FindAll(point => names.Exists(name => name[1] == point.Name || name[1] == point.Kind));
     }
 
     /// <summary>Takes points of each kind, and none at the lock, where a command has not begun or is done.</summary>
     private static List<Point> Sampled(List<Point> points, Situation situation)
     {
         var chance = new SeededRandom(Seed).Fork(situation.Name);
-        var kinds = points.Where(point => !point.Write.IsOfTheLock).GroupBy(point => point.Name.Split('-')[1]);
+        var kinds = points.Where(point => !point.Write.IsOfTheLock).GroupBy(point => point.Kind);
         return [.. kinds.SelectMany(kind => kind.OrderBy(_ => chance.NextUInt64()).Take(SampledOfEachKind))];
     }
 }

@@ -10,11 +10,13 @@ namespace Quorum.Interruptions;
 internal sealed record Point(int Number, int Place, Write Write, bool IsWritten, string? Other = null)
 {
     /// <summary>As <c>--interruptions</c> takes it after the situation's name, e.g. <c>7-after</c>.</summary>
-    public string Name => this switch
+    public string Name => $"{Number}-{Kind}";
+
+    public string Kind => this switch
     {
-        { IsWritten: false } => $"{Number}-before",
-        { Other: null } => $"{Number}-after",
-        _ => $"{Number}-between",
+        { IsWritten: false } => "before",
+        { Other: null } => "after",
+        _ => "between",
     };
 
     /// <summary>
