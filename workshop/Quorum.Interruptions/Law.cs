@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using Quorum.ContainerTests;
 using Quorum.ContainerTests.BadDays;
+using Quorum.Foundation;
 
 namespace Quorum.Interruptions;
 
@@ -23,7 +23,7 @@ internal sealed class Law(Checkout checkout, string repository, Choice choice)
             {
                 await PlayAsync(situation);
             }
-            catch (PromiseBrokenException broken)
+            catch (Exception broken) when (broken is PromiseBrokenException or StageException or InputException)
             {
                 Fail(situation.Name, $"{situation.Command} cannot be played", broken.Message);
             }
@@ -40,12 +40,12 @@ internal sealed class Law(Checkout checkout, string repository, Choice choice)
         var points = choice.Among(trial.Points, situation);
         PromiseBrokenException.Require(points.Count > 0, $"it has no such point among its {trial.Points.Count}");
 
-        var watch = Stopwatch.StartNew();
+        var began = Environment.CpuUsage.TotalTime;
         foreach (var point in points) await PlayAsync(trial, point, $"{situation.Name}:{point.Name}");
 
-        Console.WriteLine(
-            $"{situation.Name}: {trial.Points[^1].Number} writes, {points.Count} of {trial.Points.Count} points played, "
-            + $"{watch.ElapsedMilliseconds / points.Count} ms each");
+        var played = $"{points.Count} of {trial.Points.Count} points played";
+        var each = (Environment.CpuUsage.TotalTime - began).TotalMilliseconds / points.Count;
+        Console.WriteLine($"{situation.Name}: {trial.Points[^1].Number} writes, {played}, {each:0} CPU-ms each");
     }
 
     private async Task PlayAsync(Trial trial, Point point, string name)

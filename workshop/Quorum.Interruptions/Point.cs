@@ -31,7 +31,9 @@ internal sealed record Point(int Number, int Place, Write Write, bool IsWritten,
         bool Counts(int place)
         {
             var write = writes[place];
-            return !write.IsRepeated || writes.Take(place).Count(write.Equals) < 2 || writes.LastIndexOf(write) == place;
+            if (!write.IsRepeated) return true;
+
+            return writes.Take(place).Count(write.Equals) < 2 || writes.LastIndexOf(write) == place;
         }
 
         Point[] Around(int number, int place)

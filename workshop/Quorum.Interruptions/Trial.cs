@@ -1,5 +1,6 @@
 using Quorum.ContainerTests;
 using Quorum.ContainerTests.BadDays;
+using Quorum.Foundation;
 using Quorum.Interruptions.Ends;
 using Quorum.Interruptions.Machine;
 using Quorum.Rollout;
@@ -44,7 +45,7 @@ internal sealed class Trial(Checkout checkout, Situation situation, SavedState s
         _lastAdvice = (await AdviceAsync())?.Line;
     }
 
-    /// <exception cref="PromiseBrokenException">The law does not hold. The message has all that was printed.</exception>
+    /// <exception cref="PromiseBrokenException">The law does not hold. It has all that was printed.</exception>
     public async Task PlayAsync(Point point)
     {
         await checkout.OpenAsync(start);
@@ -115,7 +116,7 @@ internal sealed class Trial(Checkout checkout, Situation situation, SavedState s
             Require(working.IsCompleted, $"the advice was not through after {Limit.TotalMinutes} minutes");
             await working;
         }
-        catch (PromiseBrokenException broken)
+        catch (Exception broken) when (broken is PromiseBrokenException or InputException)
         {
             throw new PromiseBrokenException($"{broken.Message}\n\n{Lab.Printed}");
         }

@@ -94,7 +94,10 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         var site = cluster.Site;
         var owner = context.Lock.Lent;
         var elasticsearch = site.Elasticsearch(connect);
-        return new(site.Ecs, elasticsearch, site.Store, context.Clock, Random.Shared.NextDouble, history.Journal, owner)
+
+        // The clock seeds the pauses between two looks, so that a run in virtual time can be repeated.
+        var jitter = new Random(context.Clock.Now.GetHashCode());
+        return new(site.Ecs, elasticsearch, site.Store, context.Clock, jitter.NextDouble, history.Journal, owner)
         {
             BeforeFirstSet = (next, cancelled) =>
             {

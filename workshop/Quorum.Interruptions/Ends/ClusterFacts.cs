@@ -93,7 +93,8 @@ internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
     {
         var keys = (await nodes.GetAsync("/_security/api_key"))["api_keys"]!.AsArray();
         var valid = keys.Where(key => !(bool)key!["invalidated"]!);
-        foreach (var (name, count) in valid.CountBy(key => $"{key!["name"]}")) facts.Add($"API keys {name}", $"{count}");
+        foreach (var (name, count) in valid.CountBy(key => $"{key!["name"]}"))
+            facts.Add($"API keys {name}", $"{count}");
     }
 
     private async Task AddIndicesAsync()

@@ -27,7 +27,8 @@ internal sealed class Facts
         }
         catch (HttpRequestException unanswered)
         {
-            throw new PromiseBrokenException($"the cluster is unreadable: {unanswered.Message}\n\n{checkout.Lab.Printed}");
+            var printed = checkout.Lab.Printed;
+            throw new PromiseBrokenException($"the cluster is unreadable: {unanswered.Message}\n\n{printed}");
         }
         return facts;
     }

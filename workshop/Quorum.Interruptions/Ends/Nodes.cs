@@ -7,7 +7,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Interruptions.Ends;
 
-/// <summary>Asks the running nodes as <c>elastic</c>. It uses none of Quorum's clients, because it judges them.</summary>
+/// <summary>Asks the running nodes as <c>elastic</c>. It uses no client of the code that it judges.</summary>
 internal sealed class Nodes : IDisposable
 {
     private readonly HttpClient _http;

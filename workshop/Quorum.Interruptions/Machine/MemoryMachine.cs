@@ -10,6 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Quorum.Clients.Aws;
 using Quorum.LocalCloud.Foundation;
+using Quorum.Smoke;
 
 namespace Quorum.Interruptions.Machine;
 
@@ -18,6 +19,9 @@ namespace Quorum.Interruptions.Machine;
 /// </summary>
 internal sealed class MemoryMachine : IMachine, IDisposable
 {
+    /// <summary>Slows the write proof's clients, whose calls would take most of the processor's time.</summary>
+    private static readonly TimeSpan ProofLatency = TimeSpan.FromMilliseconds(400);
+
     private readonly Dictionary<string, Node> _nodes = [];
     private readonly Dictionary<(string Cas, string Certificate), bool> _trusted = [];
     private readonly MemoryServer _aws;
@@ -54,11 +58,16 @@ internal sealed class MemoryMachine : IMachine, IDisposable
 
     private static Task Forever() => new TaskCompletionSource().Task;
 
+    private static bool IsOfAProofClient(HttpRequestMessage request) =>
+        request.RequestUri!.AbsolutePath.Split('/') is [_, var index, "_create" or "_doc", _]
+        && index.StartsWith(WriterProof.IndexPrefix, StringComparison.Ordinal);
+
     private async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, string? cas, CancellationToken cancellation)
     {
         var runner = Runner.Current;
         var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellation);
+        if (IsOfAProofClient(request)) await Clock.Delay(ProofLatency, cancellation);
         if (runner is { IsDead: true }) await Forever();
 
         cancellation.ThrowIfCancellationRequested();
@@ -87,10 +96,12 @@ internal sealed class MemoryMachine : IMachine, IDisposable
         return features => node.Serve(new DefaultHttpContext(features));
 
         static HttpRequestException Refused() => new(
-            HttpRequestError.ConnectionError, "Connection refused", new SocketException((int)SocketError.ConnectionRefused));
+            HttpRequestError.ConnectionError,
+            "Connection refused",
+            new SocketException((int)SocketError.ConnectionRefused));
     }
 
-    /// <summary>Nothing is encrypted here, but a client still talks only to a node that one of its CAs has signed.</summary>
+    /// <summary>Nothing is encrypted here, but a client still talks only to nodes that its CAs have signed.</summary>
     private bool Trusts(string? cas, X509Certificate2? certificate, Uri node)
     {
         if (cas is null || certificate is null) return false;
