@@ -9,7 +9,6 @@ namespace Quorum.Interruptions;
 internal sealed class Choice(string text)
 {
     private const string All = "all", Sample = "sample";
-    private const int SampledOfEachKind = 1;
     private const ulong Seed = 56;
 
     private readonly string[][] _names = [.. text.Split('+').Select(name => name.Split(':', 2))];
@@ -31,11 +30,10 @@ internal sealed class Choice(string text)
         return points.FindAll(point => names.Exists(name => name[1] == point.Name || name[1] == point.Kind));
     }
 
-    /// <summary>Takes points of each kind, and none at the lock, where a command has not begun or is done.</summary>
+    /// <summary>Takes one point, and none at the lock, where a command has not begun or is done.</summary>
     private static List<Point> Sampled(List<Point> points, Situation situation)
     {
         var chance = new SeededRandom(Seed).Fork(situation.Name);
-        var kinds = points.Where(point => !point.Write.IsOfTheLock).GroupBy(point => point.Kind);
-        return [.. kinds.SelectMany(kind => kind.OrderBy(_ => chance.NextUInt64()).Take(SampledOfEachKind))];
+        return [.. points.Where(point => !point.Write.IsOfTheLock).OrderBy(_ => chance.NextUInt64()).Take(1)];
     }
 }

@@ -23,7 +23,7 @@ internal sealed class Law(Checkout checkout, string repository, Choice choice)
             {
                 await PlayAsync(situation);
             }
-            catch (Exception broken) when (broken is PromiseBrokenException or StageException or InputException)
+            catch (Exception broken) when (broken is PromiseBrokenException or StageException)
             {
                 Fail(situation.Name, $"{situation.Command} cannot be played", broken.Message);
             }

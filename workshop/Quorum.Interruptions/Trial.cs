@@ -43,6 +43,7 @@ internal sealed class Trial(Checkout checkout, Situation situation, SavedState s
         await runner.RunAsync(() => Lab.MustAsync(Command));
         Points = Point.AllOf(runner.Writes, situation.Others);
         _lastAdvice = (await AdviceAsync())?.Line;
+        _ends[Command] = await Facts.ReadAsync(checkout, _origin);
     }
 
     /// <exception cref="PromiseBrokenException">The law does not hold. It has all that was printed.</exception>
@@ -116,7 +117,7 @@ internal sealed class Trial(Checkout checkout, Situation situation, SavedState s
             Require(working.IsCompleted, $"the advice was not through after {Limit.TotalMinutes} minutes");
             await working;
         }
-        catch (Exception broken) when (broken is PromiseBrokenException or InputException)
+        catch (Exception broken) when (broken is PromiseBrokenException or StageException)
         {
             throw new PromiseBrokenException($"{broken.Message}\n\n{Lab.Printed}");
         }
