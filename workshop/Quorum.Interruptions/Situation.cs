@@ -12,9 +12,6 @@ internal sealed record Situation(string Name, string Command)
     /// <summary>Nothing is deployed when the command begins.</summary>
     public bool IsNew { get; init; }
 
-    /// <summary>The command gets the options with which <c>Status</c> advises it.</summary>
-    public bool AsAdvised { get; init; }
-
     /// <summary>One of these comes between the death and the advice.</summary>
     public string[] Others { get; init; } = ["Deploy", "Snapshot", "Reader --reader-name bob --reader-indices books"];
 }

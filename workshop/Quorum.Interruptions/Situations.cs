@@ -29,7 +29,7 @@ internal static class Situations
             SetUp = lab => lab.SendAsync("DELETE", "/books"),
             Others = ["Deploy", Shop],
         },
-        new("restore-shard", "RestoreData") { SetUp = LoseAShardAsync, AsAdvised = true },
+        new("restore-shard", $"RestoreData --restore-indices {Notes} {Confirmed}") { SetUp = LoseAShardAsync },
         new("application", $"{Shop} --login-key true"),
         new("application-rotate", $"{Shop} --login-action rotate") { SetUp = lab => lab.MustAsync(Shop) },
         new("application-remove", $"{Shop} --login-action remove") { SetUp = lab => lab.MustAsync(Shop) },

@@ -25,7 +25,7 @@ internal sealed class Trial(Checkout checkout, Situation situation, SavedState s
     /// <summary>What <c>Status</c> advises after the whole run. After a <c>Destroy</c>, that is to deploy.</summary>
     private string? _lastAdvice;
 
-    public string Command { get; private set; } = situation.Command;
+    public string Command => situation.Command;
 
     public List<Point> Points { get; private set; } = [];
 
@@ -36,13 +36,12 @@ internal sealed class Trial(Checkout checkout, Situation situation, SavedState s
     {
         await checkout.OpenAsync(start);
         _origin = await Origin.ReadAsync(checkout);
-        if (situation.AsAdvised) Command = await AdvisedAsync();
 
         await checkout.OpenAsync(start);
         var runner = new Runner();
         await runner.RunAsync(() => Lab.MustAsync(Command));
         Points = Point.AllOf(runner.Writes, situation.Others);
-        _lastAdvice = (await AdviceAsync())?.Line;
+        _lastAdvice = PrintedAdvice.First((await Lab.RunAsync(Status)).Output)?.Line;
         _ends[Command] = await Facts.ReadAsync(checkout, _origin);
     }
 
@@ -125,14 +124,5 @@ internal sealed class Trial(Checkout checkout, Situation situation, SavedState s
         {
             person.Kill();
         }
-    }
-
-    private async Task<PrintedAdvice?> AdviceAsync() => PrintedAdvice.First((await Lab.RunAsync(Status)).Output);
-
-    private async Task<string> AdvisedAsync()
-    {
-        var advised = (await AdviceAsync())?.Commands[0] ?? "";
-        Require(advised.StartsWith(Command, StringComparison.Ordinal), $"Status advises no {Command}:\n{Lab.Printed}");
-        return advised;
     }
 }

@@ -50,9 +50,9 @@ internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
         await AddKeysAsync();
         await AddIndicesAsync();
 
-        // A second run may take its snapshot again, and that harms nobody.
-        var hasNewSnapshot = (await SnapshotsAsync(nodes)).Except(origin.Ids).Any();
-        if (hasNewSnapshot) facts.Add("a new snapshot", "taken");
+        // A second run may take its snapshot again, and that harms nobody. So only their kinds count.
+        foreach (var snapshot in (await SnapshotsAsync(nodes)).Except(origin.Ids))
+            facts.Add($"a new snapshot {string.Join('-', snapshot.Split('-').Take(2))}-*", "there");
     }
 
     private static async Task<Dictionary<string, string>> NodeIdsAsync(Nodes nodes)
