@@ -60,7 +60,7 @@ internal sealed class Trial(Checkout checkout, Situation situation, SavedState s
         var end = await Facts.ReadAsync(checkout, _origin);
         var arrived = point.IsWritten ? runner.Writes : runner.Writes.SkipLast(1);
         List<string>? differences = null;
-        foreach (var commands in FairOrders(point.Other, hasBegun: arrived.Any(write => !write.IsOfTheLock)))
+        foreach (var commands in FairOrders(point.Other, hasBegun: arrived.Any(write => write.IsAChange)))
         {
             var found = end.DifferencesFrom(await EndOfAsync(commands));
             if (found.Count == 0) return;

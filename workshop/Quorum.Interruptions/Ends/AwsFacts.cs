@@ -73,7 +73,7 @@ internal sealed partial class AwsFacts(Checkout checkout, Origin origin, Facts f
     }
 
     /// <summary>These parameters tell how the work went, and so they differ after an interruption.</summary>
-    [GeneratedRegex("/roll/(lock|last-drain)$")]
+    [GeneratedRegex("/roll/(lock|last-drain|curl)$")]
     private static partial Regex Diary { get; }
 
     [GeneratedRegex("/(bootstrapped$|api-key-ids/)")]
