@@ -26,7 +26,7 @@ internal static class OtherApis
             _source _source_exclude_vectors _source_excludes _source_includes accept_enterprise active_only after allow_no_indices
             allow_partial_search_results analyze_wildcard analyzer batched_reduce_size categories cause ccs_minimize_roundtrips
             completion_fields create current_node default_operator detailed df docvalue_fields dry_run expand_wildcards explain
-            fielddata_fields fields flat_settings force force_synthetic_source from from_sort_value full_id groups h health human
+            features fielddata_fields fields flat_settings force force_synthetic_source from from_sort_value full_id groups h health human
             if_primary_term if_seq_no if_version ignore_throttled ignore_unavailable include_defaults include_disk_info
             include_implicit include_named_queries_score include_repository include_segment_file_sizes include_source_on_error
             include_unloaded_segments include_yes_decisions index index_details index_names lazy lenient level
@@ -38,7 +38,7 @@ internal static class OtherApis
             summary terminate_after timeout track_scores track_total_hits ts typed_keys types verbose verify version version_type
             wait_for_active_shards wait_for_completion wait_for_events wait_for_metadata_version wait_for_no_initializing_shards
             wait_for_no_relocating_shards wait_for_nodes wait_for_removal wait_for_status wait_for_timeout wait_if_ongoing
-            with_limited_by with_profile_uid
+            with_limited_by with_profile_uid write_index_only
             """.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries),
     ];
 
