@@ -87,6 +87,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
             await Call(() => Client.PutRoleIfOtherAsync(role.Name, role.ToJson(), default));
         await Call(() => Client.PutUserAsync("ann", password, "quorum_smoke", default));
         await Call(() => Client.ChangePasswordAsync("ann", password, default));
+        await cluster.SucceedAsync("PUT", "/_security/user/ann/_enable");
         await Call(() => Client.HasUserAsync("ann", "quorum_smoke", default));
         await Call(() => Client.UsersAsync([], default));
         await Call(() => Client.AuthenticateAsync(default));

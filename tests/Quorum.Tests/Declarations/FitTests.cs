@@ -76,6 +76,7 @@ public sealed class FitTests : IDisposable
     [InlineData("routing.allocation: {require.box: big, include._tier_preference: data_warm}", @"\A\z")]
     [InlineData("routing.allocation.include._tier_preference: data_cold", "refused: .*is in the tier data_cold")]
     [InlineData("routing.allocation.include._tier_preference: 'data_cold,data_warm'", @"\A\z")]
+    [InlineData("routing.allocation.require._tier: data_cold", "refused: .*matches .*_tier=data_cold")]
     [InlineData("routing.allocation.exclude._name: 'es-*'", "refused: .*exclude._name=es-")]
     [InlineData("routing.allocation.require._ip: '10.*'", @"\A\z")]
     [InlineData("routing.allocation.require._name: es-hot-a1", "warning: .*only 1 of a shard's 2 copies")]
@@ -97,6 +98,22 @@ public sealed class FitTests : IDisposable
     public void Filter_ThatTheTemplateTakesBack_IsNoMisfit() => Assert.Empty(Plan(
         (Component, "template: {settings: {routing.allocation.require.box: gone}}"),
         (Template, "index_patterns: a-*\ncomposed_of: [part]\ntemplate: {settings: {routing.allocation.require.box: }}")));
+
+    [Fact]
+    public void Component_ThatFitsOnlyTheHotTier_IsNoMisfit()
+    {
+        const string groups = """
+            { "content": { "Roles": "master data_content ingest", "PerZone": 1 },
+              "hot": { "Roles": "data_hot", "PerZone": 1, "Attributes": { "box": "fast" } } }
+            """;
+        _team.Settings = _team.Settings with { NodeGroups = groups };
+
+        Assert.Empty(Plan((Component, "template: {settings: {routing.allocation.require.box: fast}}")));
+    }
+
+    [Fact]
+    public void Watermark_InAVariableOfTheDockerfile_IsRefusedToo() =>
+        Assert.Contains("volume of 100 GiB", _team.Steps($"ENV {Watermark}.flood_stage=200gb").Refusal());
 
     [Fact]
     public void Attribute_OfTheImage_IsOnEveryNode()

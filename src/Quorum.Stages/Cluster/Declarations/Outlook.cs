@@ -1,6 +1,7 @@
 using System.Text;
 using Quorum.Features.Declarations;
 using Quorum.Pipeline;
+using Quorum.Rollout;
 
 namespace Quorum.Cluster.Declarations;
 
@@ -31,7 +32,10 @@ internal sealed record Outlook(bool ChangesVersion, bool ChangesImage, bool MayB
             return new(ChangesVersion: false, ChangesImage: false, MayBringPlugins: false, changesScripting);
 
         var deployed = await context.DeployedImages.VersionsAsync(cancellation);
-        var changesVersion = deployed.Any(version => $"{version}" != context.Settings.ElasticsearchVersion);
+
+        // A patch release brings no new field or type.
+        var planned = ElasticsearchVersion.Parse(context.Settings.ElasticsearchVersion);
+        var changesVersion = deployed.Any(version => version.Major != planned.Major || version.Minor != planned.Minor);
 
         // Quorum knows all attributes of an image just if it is Elastic's, and runs no step of the team's.
         var source = PlannedImage.ReadSource(context.Settings);

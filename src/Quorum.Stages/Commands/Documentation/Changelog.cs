@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Commands.Documentation;
 
-/// <summary>Quorum's changelog. It travels in the packages, because a team's repository does not have the file.</summary>
+/// <summary>Quorum's changelog. It travels in the packages, because a team's repository lacks the file.</summary>
 internal sealed partial class Changelog(string text)
 {
     public const string FileName = "CHANGELOG.md";

@@ -9,7 +9,7 @@ namespace Quorum.Commands.Repository;
 /// </summary>
 internal static class ProductionGate
 {
-    /// <summary>An update to this release adds the condition. After that, a job without it is the team's choice.</summary>
+    /// <summary>An update to this release adds the condition. Later, its absence is the team's choice.</summary>
     public static readonly Version BroughtBy = new(1, 2, 0);
 
     private const string Variable = "PRODUCTION_BY_HAND";
@@ -24,7 +24,7 @@ internal static class ProductionGate
         return isProduction && !$"{ValueOf(job, "if")}".Contains(Variable, StringComparison.Ordinal);
     }
 
-    /// <summary>A job with a condition of its own is left alone, because only the team knows how the two combine.</summary>
+    /// <summary>A job's own condition is left alone, because only the team knows how the two combine.</summary>
     public static bool Fits(YamlMappingNode job) => ValueOf(job, "if") is null && job.Style != MappingStyle.Flow;
 
     public static string AddTo(string text, YamlMappingNode job)

@@ -59,7 +59,8 @@ internal sealed partial class ClusterContent
             await content.ReadDefinitionsAsync(client, kind, cancellation);
 
         var mayRemove = content.Receipts.Keys.Except(declared.Select(definition => definition.Id)).Any();
-        var concernsIndices = declared.Any(each => !content.Has(each) && ConcernsIndices(each.Id));
+        var concernsIndices =
+            declared.Any(each => IsShardLimit(each.Id) || (IsTemplate(each.Id) && !content.Has(each)));
         if (mayRemove || concernsIndices) content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
 
         var changedKinds = declared.Where(each => !content.Has(each)).Select(each => each.Id.Kind).ToList();
@@ -95,9 +96,9 @@ internal sealed partial class ClusterContent
         return !others.Any(other => other.Matches(name) && other.Priority > template.Priority);
     }
 
-    private static bool ConcernsIndices(Id id) =>
-        id.Kind == Kind.Template || id.Kind == Kind.Component
-        || id.Name.EndsWith("_shards_per_node", StringComparison.Ordinal);
+    private static bool IsTemplate(Id id) => id.Kind == Kind.Template || id.Kind == Kind.Component;
+
+    private static bool IsShardLimit(Id id) => id.Name.EndsWith("_shards_per_node", StringComparison.Ordinal);
 
     private async Task ReadSettingsAndReceiptsAsync(ElasticsearchClient client, CancellationToken cancellation)
     {

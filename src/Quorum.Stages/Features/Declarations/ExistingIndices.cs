@@ -1,5 +1,3 @@
-using Quorum.Foundation;
-
 namespace Quorum.Features.Declarations;
 
 /// <summary>Tells that a changed template does not reach the indices that exist, which people often expect.</summary>
@@ -20,10 +18,11 @@ internal static class ExistingIndices
 
         var which = indices.Count == 1
             ? $"the existing index {indices[0]} stays as it is"
-            : $"{Words.Count(indices.Count, "existing index", "existing indices")} stay as they are, such as {indices[0]}";
+            : $"{indices.Count} existing indices stay as they are, such as {indices[0]}";
         return $"{which}; only new indices get this, a data stream at its next rollover";
     }
 
     private static bool IsOrUses(Definition template, Id id) =>
-        template.Id == id || (id.Kind == Kind.Component && JsonTree.Texts(template.Body["composed_of"]).Contains(id.Name));
+        template.Id == id
+        || (id.Kind == Kind.Component && JsonTree.Texts(template.Body["composed_of"]).Contains(id.Name));
 }

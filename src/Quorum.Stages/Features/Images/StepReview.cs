@@ -61,6 +61,9 @@ internal static partial class StepReview
         if (name is null || variable.Values is [""]) return;
 
         var objection = PipelineSettings.Against(variable with { Name = name }, nodes);
+        if (nodes.SmallestVolume is { } volume && variable.Values is [var value])
+            objection ??= WatermarkFit.Against(name, value, volume);
+
         if (objection is { Treatment: Treatment.Refused })
             findings.Refuse(File, variable.Line, $"ENV {variable.Name} {objection.What}", objection.Remedy);
 

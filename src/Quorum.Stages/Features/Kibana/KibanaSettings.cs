@@ -84,7 +84,10 @@ internal sealed partial class KibanaSettings(int major, IReadOnlyList<Setting> v
         {
             SettingsReview.CheckPasted(file, setting, value, findings);
 
-            var needed = SettingsFile.Placeholder().Matches(value).Select(found => found.Groups[1].Value);
+            // Kibana leaves a name with a dot as it is, for an agent of Fleet to fill in.
+            var needed = SettingsFile.Placeholder().Matches(value)
+                .Select(found => found.Groups[1].Value)
+                .Where(name => !name.Contains('.'));
             foreach (var name in needed.Except(variables.Select(variable => variable.Name)))
             {
                 Remedy remedy = $"write the value itself, or {ImageKind.Kibana.StoreSecret(setting.Name)}";

@@ -1,5 +1,6 @@
 using Quorum.Elasticsearch;
 using Quorum.Features.Images.Config;
+using Quorum.Infra.Config;
 using Quorum.Snapshots;
 
 namespace Quorum.Features.Declarations.Fit;
@@ -42,7 +43,7 @@ internal sealed class FitCheck
 
         // A component that no template uses yet is judged as if one used it alone.
         var unused = Declared(Kind.Component).Except(indices.SelectMany(index => index.Parts));
-        var ofComponents = unused.Select(component => NewIndex.Of(component, _all));
+        var ofComponents = unused.Select(component => NewIndex.Of(component, _all)).Where(FitsNoDataStream);
         var withSettings = Declared(Kind.Component).Concat(Declared(Kind.Template));
 
         IEnumerable<Misfit?> found =
@@ -124,6 +125,15 @@ internal sealed class FitCheck
         if (!isNewCluster || !BuiltInNames.Has(definition.Id, version)) return null;
 
         return new(definition, $"{definition.Id} is built in", BuiltInNames.RemedyFor(definition.Id), IsRefused: true);
+    }
+
+    /// <summary>A built-in template may use the component, and its data streams begin in the hot tier.</summary>
+    private bool FitsNoDataStream(NewIndex index)
+    {
+        if (index[Placement.TierPreference] is not null) return true;
+
+        var hot = new GivenSetting(Placement.TierPreference, NodeRole.Hot, index.Template);
+        return _placement.Against(index.With([hot])) is not null;
     }
 
     private Misfit? OfPlacement(NewIndex index)

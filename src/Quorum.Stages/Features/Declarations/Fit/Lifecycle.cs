@@ -79,7 +79,8 @@ internal sealed class Lifecycle(Definition policy)
 
         return new(
             giver,
-            $"every new index gets the rollover alias {alias.Value} from here, and then Elasticsearch refuses to roll over",
+            $"every new index gets the rollover alias {alias.Value} from here, and then Elasticsearch "
+                + "refuses to roll over",
             "delete it here, and give it only to the first index");
     }
 

@@ -13,12 +13,20 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
     public const string TierPreference = Allocation + "include._tier_preference";
     public const string ShardsPerNode = Allocation + "total_shards_per_node";
 
+    /// <summary>This filter is older than the tier preference, and both must hold.</summary>
+    private const string RequiredTier = Allocation + "require._tier";
+
     /// <summary>Says what is missing. A misfit is a refusal when even a primary shard finds no node.</summary>
     /// <returns>Null when the index can be green.</returns>
     public Misfit? Against(NewIndex index)
     {
         var inTier = SlotsOfTier(index);
         if (inTier.Count == 0) return NoTier(index);
+
+        var required = index[RequiredTier];
+        if (required is not null) inTier = [.. inTier.Intersect(cluster.InTier(required.Value))];
+        if (inTier.Count == 0)
+            return new(required!.From, $"no planned node of its tier matches {required}", "delete it", IsRefused: true);
 
         var filters = index.Settings.Where(IsFilter).ToList();
         var filter = AllocationFilter.Of(filters.Select(setting => $"{setting}"));
@@ -35,7 +43,8 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
     }
 
     private static bool IsFilter(GivenSetting setting) =>
-        setting.Name.StartsWith(Allocation, StringComparison.Ordinal) && AllocationFilter.Of([$"{setting}"]) is not null;
+        setting.Name.StartsWith(Allocation, StringComparison.Ordinal)
+        && AllocationFilter.Of([$"{setting}"]) is not null;
 
     /// <summary>Elasticsearch uses only the first tier of the preference that has a node.</summary>
     private List<SlotSpec> SlotsOfTier(NewIndex index)

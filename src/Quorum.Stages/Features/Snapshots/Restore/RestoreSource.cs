@@ -112,12 +112,13 @@ public sealed partial class RestoreSource
         var matching = others.FindAll(other => AppliedGraph.ClusterName(other) == cluster);
         if (matching.Count == 1) return matching[0].LocalSnapshotFolder;
 
-        var known = RestoreSelection.Listed(others.Select(AppliedGraph.ClusterName).OfType<string>());
+        var known = others.Select(AppliedGraph.ClusterName).OfType<string>().ToList();
+        var choices = known is [] ? "" : $" Its other clusters with snapshots are {RestoreSelection.Listed(known)}.";
         var ownFolder = Path.GetRelativePath(settings.Root, settings.LocalSnapshotFolder);
         var again = Advice.Again.With("--restore-from", "moved/");
         throw new StageException(
-            $"{cluster} does not name one of this checkout's other local clusters: {known}.",
-            $"name one, or copy the snapshots to {ownFolder}/moved, then {again}");
+            $"This checkout has no snapshots of a local cluster named {cluster}.{choices}",
+            $"correct the name, or copy that cluster's snapshots to {ownFolder}/moved, then {again}");
     }
 
     [GeneratedRegex(@"(?<=-\d{12}-)[a-z]{2}(-[a-z]+)+-\d+\z")]
