@@ -35,7 +35,8 @@ internal sealed record Outlook(bool ChangesVersion, bool ChangesImage, bool MayB
 
         // A patch release brings no new field or type.
         var planned = ElasticsearchVersion.Parse(context.Settings.ElasticsearchVersion);
-        var changesVersion = deployed.Any(version => version.Major != planned.Major || version.Minor != planned.Minor);
+        var series = $"{planned.Major}.{planned.Minor}.";
+        var changesVersion = deployed.Any(version => !version.StartsWith(series, StringComparison.Ordinal));
 
         // Quorum knows all attributes of an image just if it is Elastic's, and runs no step of the team's.
         var source = PlannedImage.ReadSource(context.Settings);
