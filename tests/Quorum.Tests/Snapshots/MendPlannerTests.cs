@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Quorum.Elasticsearch;
 using Quorum.Features.Snapshots.Mending;
+using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Snapshots;
 
@@ -158,10 +159,45 @@ public sealed class MendPlannerTests : HttpMessageHandler
         var site = _seen with { Lost = lost.ToDictionary(name => name, _ => _missing) };
         SnapshotContent[] snapshots = [New with { Indices = ["books", "bikes", "films"] }];
 
-        var asked = AskedIndices.Split(RestoreRequest.Read(indices: indices), site, _record, snapshots, _ => false);
+        var asked = AskedIndices.Split(RestoreRequest.Read(indices: indices), site, _record, snapshots);
 
         Assert.Equal(mended, string.Join('+', asked.ToMend));
         Assert.Equal(rest, asked.Rest is null ? null : string.Join('+', asked.Rest.Indices));
+    }
+
+    [Fact]
+    public void Request_OfWhichOneIndexIsMendedAlready_GoesOnWithTheOthers()
+    {
+        var lost = new Dictionary<string, int[]> { ["books"] = [1] };
+        var site = RestorePlanTests.Site("books films", created: 5) with { Lost = lost };
+
+        var asked = AskedIndices.Split(RestoreRequest.Read(indices: "films+books"), site, _record, _snapshots);
+
+        Assert.Equal(["books"], asked.ToMend);
+        Assert.Equal(["films"], asked.Whole);
+        Assert.Null(asked.Rest);
+    }
+
+    [Fact]
+    public void Request_WithAnOpenRecord_WaitsForWhatThatRestores()
+    {
+        var site = RestorePlanTests.Site("books films", created: 5);
+        var open = new RestoreRecord("key", New.Snapshot, [], null) { Indices = ["films"] };
+
+        var asked = AskedIndices.Split(RestoreRequest.Read(indices: "*"), site, _record, _snapshots, open, true);
+
+        Assert.Equal(["films"], asked.Rest!.Indices);
+    }
+
+    [Fact]
+    public void Pattern_BesideALostIndex_MeansWhatTheNamedSnapshotHas()
+    {
+        var site = _seen with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
+        SnapshotContent[] snapshots = [Old with { Indices = ["books", "films"] }, New];
+
+        var asked = AskedIndices.Split(RestoreRequest.Read(Old.Snapshot, "*"), site, _record, snapshots);
+
+        Assert.Equal(["films"], asked.Rest!.Indices);
     }
 
     protected override Task<HttpResponseMessage> SendAsync(

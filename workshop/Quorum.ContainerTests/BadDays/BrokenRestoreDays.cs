@@ -46,7 +46,7 @@ internal static class BrokenRestoreDays
 
             const string confirmed = $"{Restore} --confirm {DayLab.ClusterName}";
             Require(!(await lab.RunAsync(confirmed, interruptAt: "refilling")).Succeeded, "it was not interrupted");
-            await RequireWritesHeldAsync(lab);
+            await new WatchedIndex(lab, Notes).RequireSameDefinitionAsync();
             await lab.MustAsync("Status");
 
             // The second run ends after Elasticsearch has replaced the index, and before that is compared.

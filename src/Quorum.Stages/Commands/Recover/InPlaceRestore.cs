@@ -15,13 +15,15 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
 
     public MendPlan Plan => plan;
 
+    /// <summary>The request for all that is not mended in place. It is null when there is nothing else.</summary>
+    public RestoreRequest? Others { get; private init; }
+
     /// <summary>What each mended index holds now.</summary>
     public List<string> Results { get; } = [];
 
     private CancellationToken Cancellation => session.Run.Cancellation;
 
-    /// <returns>This part, and the request for everything else; that is null when there is nothing else.</returns>
-    public static async Task<(InPlaceRestore InPlace, RestoreRequest? Others)> PlanAsync(
+    public static async Task<InPlaceRestore> PlanAsync(
         RestoreSession session, RestoreRequest request, RestoreSite seen)
     {
         var run = session.Run;
@@ -34,23 +36,14 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
         };
         var store = new MendStore(run.Context.Aws.Ssm, infra.ParameterPath, session.ClusterUuid);
         var record = await store.ReadAsync(seen.Names.Contains, run.Cancellation);
-        if (!AskedIndices.MayMend(request)) return (new(session, site, store, new()), request);
+        if (!AskedIndices.MayMend(request)) return new(session, site, store, new()) { Others = request };
 
         var snapshots = await session.Client.SnapshotContentsAsync(MendSite.Repository, null, run.Cancellation);
-        var asked = AskedIndices.Split(request, seen, record, snapshots, IsDone);
+        var asked = AskedIndices.Split(request, seen, record, snapshots, session.Record, session.Resumes);
         var planner = new MendPlanner(site, record, snapshots, request.Snapshot);
         var plan = await planner.PlanAsync(asked.ToMend, run.Cancellation);
-        return (new(session, site, store, plan), asked.Rest);
-
-        bool IsDone(IndexSettings index)
-        {
-            // An index that a client has made meanwhile is younger than every snapshot.
-            _ = long.TryParse(index["index.creation_date"], out var created);
-            if (!session.Resumes || snapshots.All(each => each.EndTimeInMillis < created)) return false;
-
-            // An open record still waits for the indices that were missing. One that was mended has a new history.
-            return session.Record is null || index["index.history.uuid"] is not null;
-        }
+        plan.Whole.AddRange(asked.Whole);
+        return new(session, site, store, plan) { Others = asked.Rest };
     }
 
     /// <exception cref="StageException">A shard would be given up, and the cluster's name was not given.</exception>
@@ -69,12 +62,7 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
 
     public async Task RunAsync()
     {
-        foreach (var mend in plan.Replaced)
-        {
-            await MendOf(mend.Index).ResumeAsync(Cancellation);
-            await FinishAsync(mend.Index);
-        }
-
+        foreach (var mend in plan.Replaced) await FinishAsync(mend.Index, resumes: true);
         foreach (var mend in plan.Abandoned) await AbandonAsync(mend.Index);
         foreach (var index in plan.Damaged) await MendAsync(index);
 
@@ -93,7 +81,7 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
         var names = RestoreSelection.Listed(_left.Select(left => left.Name));
         var reasons = string.Concat(_left.Select(left => $"{Environment.NewLine}  {left.Problem.What}"));
         var remedies = _left.Select(left => left.Problem.Remedy).DistinctBy(remedy => remedy.ToString());
-        throw new StageException($"Not mended, and left unchanged: {names}{reasons}", Remedy.Join(remedies));
+        throw new StageException($"Not mended: {names}{reasons}", Remedy.Join(remedies));
     }
 
     private async Task MendAsync(DamagedIndex index)
@@ -101,7 +89,7 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
         var mend = MendOf(index.Name);
         try
         {
-            await mend.PrepareAsync(index, Cancellation);
+            await PrepareAsync(mend, index);
             await mend.ReplaceAsync(Cancellation);
         }
         catch (Exception failure) when (failure is StageException || IsRefusal(failure))
@@ -109,12 +97,14 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
             // Once the index is replaced, only the proved copy has its surviving shards.
             if (store.Record.Of(index.Name) is null || await mend.HasReplacedAsync(Cancellation)) throw;
 
-            _left.Add(Left(index, failure));
+            _left.Add(failure is UnfaithfulCopyException
+                ? new OtherWays(site).Unfaithful(index, failure.Message)
+                : Left(index.Name, failure));
             await AbandonAsync(index.Name);
             return;
         }
 
-        await FinishAsync(index.Name);
+        await FinishAsync(index.Name, resumes: false);
         var taken = Durations.Day(index.Snapshot.Started);
         session.Warn($"the snapshot lacks what was written to {index} after {taken}; that is lost");
     }
@@ -123,18 +113,44 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
     private static bool IsRefusal(Exception failure) =>
         failure is ElasticsearchException { Status: not null, Type: not ElasticsearchException.TypePartial };
 
-    private LeftIndex Left(DamagedIndex index, Exception failure) => failure switch
+    private static LeftIndex Left(string index, Exception failure)
     {
-        UnfaithfulCopyException => new OtherWays(site).Unfaithful(index, failure.Message),
-        StageException stopped => new(index.Name, new($"{index}: {stopped.Message}", stopped.Remedy)),
-        _ => new(index.Name, new($"{index}: {failure.Message}", $"remove the cause, then {Advice.Again}")),
-    };
+        Remedy tryAgain = $"remove the cause, then {Advice.Again}";
+        var remedy = (failure as StageException)?.Remedy ?? tryAgain;
+        return new(index, new($"{index}: {failure.Message}", remedy));
+    }
 
-    private async Task FinishAsync(string index)
+    /// <summary>The next run begins anew, so clients need not wait for it after Ctrl+C or a lost answer.</summary>
+    private async Task PrepareAsync(IndexMend mend, DamagedIndex index)
     {
-        var result = await MendOf(index).FinishAsync(Cancellation);
-        session.Run.Output.Say(result);
-        Results.Add(result);
+        try
+        {
+            await mend.PrepareAsync(index, Cancellation);
+        }
+        catch (Exception failure) when (failure is not StageException && !IsRefusal(failure))
+        {
+            // A run that has taken over the lock may be holding the writes itself. The first failure matters more.
+            if (session.Run.Context.Lock.LostTo is null)
+                await mend.ReleaseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+
+    /// <summary>An index that is stuck keeps its record and its copy, and the others go on.</summary>
+    private async Task FinishAsync(string index, bool resumes)
+    {
+        var mend = MendOf(index);
+        try
+        {
+            if (resumes) await mend.ResumeAsync(Cancellation);
+            var result = await mend.FinishAsync(Cancellation);
+            session.Run.Output.Say(result);
+            Results.Add(result);
+        }
+        catch (Exception failure) when (failure is StageException || IsRefusal(failure))
+        {
+            _left.Add(Left(index, failure));
+        }
     }
 
     private Task AbandonAsync(string index)

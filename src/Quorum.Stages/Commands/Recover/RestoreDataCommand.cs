@@ -137,7 +137,8 @@ internal sealed record RestoreDataCommand(
             await session.OpenSourceAsync(changes);
 
             var site = await RestoreSite.ReadAsync(session.Client, run.Cancellation);
-            var (inPlace, others) = await InPlaceRestore.PlanAsync(session, Request, site);
+            var inPlace = await InPlaceRestore.PlanAsync(session, Request, site);
+            var others = inPlace.Others;
             var plans = others is null ? null : await new RestorePlanner(session).PlanAsync(others, site);
             foreach (var line in inPlace.Plan.Lines().Concat(plans?.Lines() ?? [])) run.Output.Say(line);
             return await then(session, inPlace, plans);
@@ -172,16 +173,15 @@ internal sealed record RestoreDataCommand(
         var run = session.Run;
 
         // Users, templates and settings come first, because the indices may need them.
-        var record = session.Record ?? await session.BeginAsync(plans);
+        var record = session.Record ?? await session.BeginAsync(plans, inPlace.Others!);
         record = await new StateRestore(session).RunAsync(plans.First, record);
 
         // Red indices are mended in place, and then the missing ones come back.
         await inPlace.RunAsync();
-        var restore = new IndexRestore(session.Client, session.Repository, session.Watch, session.Warn);
         var proofs = new List<RestoreProof>();
         foreach (var plan in plans.All)
         {
-            await restore.RunAsync(plan, run.Cancellation);
+            record = await RestoreIndicesAsync(session, plan, record);
             proofs.AddRange(await RestoreProof.ReadAsync(session.Client, plan, run.Progress, run.Cancellation));
         }
 
@@ -197,6 +197,23 @@ internal sealed record RestoreDataCommand(
         var proofFacts = proofs.Select(proof => KeyValuePair.Create($"Index {proof.Index}", $"{proof}"));
         return StageOutcome.Changed(Name, summary, ("Snapshot", record.Snapshot))
             .With([.. proofFacts, .. session.Warnings]);
+    }
+
+    /// <returns>The record, which says afterwards that these indices have their aliases.</returns>
+    private static async Task<RestoreRecord> RestoreIndicesAsync(
+        RestoreSession session, RestorePlan plan, RestoreRecord record)
+    {
+        var snapshot = plan.Snapshot.Snapshot;
+        var hasAliases = record.HasAliasesOf(snapshot) || plan.Indices.Count == 0;
+        var noted = hasAliases ? record : record with { WithAliases = [.. record.WithAliases, snapshot] };
+        var restore = new IndexRestore(session.Client, session.Repository, session.Watch, session.Warn)
+        {
+            HasAliases = hasAliases,
+            NoteAliasesAsync = () => hasAliases ? Task.CompletedTask : session.SaveAsync(noted),
+        };
+
+        await restore.RunAsync(plan, session.Run.Cancellation);
+        return noted;
     }
 
     private static string? Joined(string[] names) => names.Length == 0 ? null : string.Join('+', names);

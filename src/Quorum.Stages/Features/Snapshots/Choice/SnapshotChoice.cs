@@ -62,7 +62,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
     /// A pattern means what the newest whole snapshot holds, and what newer snapshots of a part add. Older snapshots
     /// would bring back every index that was ever deleted, so they count only when nothing else matches.
     /// </summary>
-    private static IEnumerable<string> NamesFor(
+    public static IEnumerable<string> NamesFor(
         string pattern, List<SnapshotContent> candidates, IReadOnlyList<SnapshotContent> all)
     {
         if (!pattern.Contains('*', StringComparison.Ordinal)) return [pattern];

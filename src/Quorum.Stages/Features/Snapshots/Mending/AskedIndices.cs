@@ -1,5 +1,7 @@
 using System.IO.Enumeration;
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
+using Quorum.Features.Snapshots.Restore;
 using Quorum.Snapshots;
 
 namespace Quorum.Features.Snapshots.Mending;
@@ -11,30 +13,48 @@ internal sealed record AskedIndices(IReadOnlyList<string> ToMend, RestoreRequest
     /// <summary>Only indices that are named, and come from this cluster under their own names, are mended.</summary>
     public static bool MayMend(RestoreRequest request) => request is { Prefix: "", Indices: not [], From: null };
 
-    /// <param name="isDone">Says whether an interrupted run of the same request has finished an index.</param>
+    /// <summary>The names that are left out because the cluster has them, and they have lost nothing.</summary>
+    public IReadOnlyList<string> Whole { get; init; } = [];
+
+    /// <param name="open">The record of an interrupted run of the same request, or null.</param>
+    /// <param name="resumes">An earlier run of the same request may have done all its work.</param>
     public static AskedIndices Split(
         RestoreRequest request,
         RestoreSite site,
         MendRecord record,
         IReadOnlyList<SnapshotContent> snapshots,
-        Func<IndexSettings, bool> isDone)
+        RestoreRecord? open = null,
+        bool resumes = false)
     {
         // A system index comes back only with its feature.
         var ofFeatures = snapshots.SelectMany(each => each.FeatureStates).SelectMany(feature => feature.Indices);
         var damaged = record.Open.Select(mend => mend.Index).Union(site.Lost.Keys).Except(ofFeatures).ToList();
         var toMend = damaged.FindAll(index => request.Indices.Any(pattern => Means(pattern, index)));
 
-        var rest = request.Indices.SelectMany(RestOf).Distinct().ToArray();
+        var whole = new List<string>();
+        var awaited = (open?.Indices ?? []).Where(name => !toMend.Exists(index => Means(name, index)));
+        var rest = request.Indices.SelectMany(RestOf).Union(awaited).ToArray();
         var hasRest = rest.Length > 0 || request.Features.Length > 0;
-        return new(toMend, hasRest ? request with { Indices = rest } : null);
+        return new(toMend, hasRest ? request with { Indices = rest } : null) { Whole = [.. whole.Except(rest)] };
 
         IEnumerable<string> RestOf(string pattern)
         {
             var isAboutDamage = toMend.Exists(index => Means(pattern, index));
-            var hasBegun = site.Indices.Values.Any(index => Means(pattern, index.Name) && isDone(index));
-            if (!isAboutDamage && !hasBegun) return [pattern];
+            if (!isAboutDamage && !NeedsNothing(pattern)) return [pattern];
+            if (pattern.Contains('*', StringComparison.Ordinal)) return Missing(pattern, request, site, snapshots);
 
-            return pattern.Contains('*', StringComparison.Ordinal) ? Missing(pattern, request, site, snapshots) : [];
+            if (!isAboutDamage) whole.Add(pattern);
+            return [];
+        }
+
+        // An earlier run may have mended some of the names. Those must not keep the same command from the others.
+        bool NeedsNothing(string pattern)
+        {
+            // A record without names still waits for all that the request has.
+            if (open is { Indices: null }) return false;
+
+            var present = site.Indices.Values.Where(index => Means(pattern, index.Name));
+            return present.Any(index => toMend.Count > 0 || (resumes && IsOlderThanASnapshot(index, snapshots)));
         }
     }
 
@@ -49,16 +69,17 @@ internal sealed record AskedIndices(IReadOnlyList<string> ToMend, RestoreRequest
         return Matches(pattern, index) && (RestoreSelection.IsUserData(index) || pattern[0] == '.');
     }
 
-    /// <summary>Returns the names that the newest snapshot with a match has, and the cluster lacks.</summary>
+    /// <summary>An index that a client has made meanwhile is younger than every snapshot.</summary>
+    private static bool IsOlderThanASnapshot(IndexSettings index, IReadOnlyList<SnapshotContent> snapshots) =>
+        long.TryParse(index["index.creation_date"], out var created)
+        && snapshots.Any(snapshot => snapshot.EndTimeInMillis >= created);
+
+    /// <summary>Returns the names that a pattern means in the snapshots, and that the cluster lacks.</summary>
     private static IEnumerable<string> Missing(
         string pattern, RestoreRequest request, RestoreSite site, IReadOnlyList<SnapshotContent> snapshots)
     {
-        var asked = request with { Indices = [pattern] };
-        var matches = snapshots
-            .Where(snapshot => !snapshot.Snapshot.StartsWith(Scratch.Prefix, StringComparison.Ordinal))
-            .OrderByDescending(snapshot => snapshot.StartTimeInMillis)
-            .Select(snapshot => RestoreSelection.Indices(snapshot, asked).Select(RestoreSelection.NameOf).ToList())
-            .FirstOrDefault(names => names.Count > 0);
-        return (matches ?? []).Where(name => !site.Names.Contains(name));
+        var candidates = RestoreSelection.Candidates(snapshots, request, site.Oldest);
+        var names = SnapshotChoice.NamesFor(pattern, candidates, snapshots);
+        return names.Where(name => name != pattern && !site.Names.Contains(name));
     }
 }

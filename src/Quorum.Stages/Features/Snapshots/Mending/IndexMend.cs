@@ -51,7 +51,11 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
     {
         var replacement = Open.Replacement!;
         var today = await Client.DefinitionOfAsync(name, cancellation);
-        var copy = await Client.DefinitionOfAsync(replacement.Copy, cancellation);
+        var names = await Client.NamesInUseAsync(cancellation);
+        var hasCopy = names.Contains(replacement.Copy);
+        if (!hasCopy) warn($"{replacement.Copy} is gone, so {name} may have settings of {replacement.Snapshot} again");
+
+        var copy = hasCopy ? await Client.DefinitionOfAsync(replacement.Copy, cancellation) : today;
         var order = SettingsOf(today).InPlace(replacement.Name, name, copy);
 
         await Client.CloseIndexAsync(name, cancellation);
@@ -120,6 +124,13 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         await store.RemoveAsync(name, cancellation);
     }
 
+    /// <summary>Makes the index as open and as writable as it was, also after Ctrl+C. The record stays.</summary>
+    public async Task ReleaseAsync()
+    {
+        var before = store.Record.Of(name)?.Before;
+        if (before is not null) await PutBackAsync(before, CancellationToken.None);
+    }
+
     private async Task PutBackAsync(IndexBefore before, CancellationToken cancellation)
     {
         var names = await Client.NamesInUseAsync(cancellation);
@@ -177,7 +188,7 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
 
         var ofCopy = await site.PrimariesAsync(copy, cancellation);
         if (ofCopy.Count(primary => primary.Serves) < all.Length)
-            warn($"{name} was not compared with its copy, because {copy} has lost shards too");
+            warn($"{name} was not compared with its copy, because {copy} is gone or has lost shards");
         else if (!await new ShardContent(site).AreSameAsync(name, copy, all, cancellation))
             throw Different(copy);
 

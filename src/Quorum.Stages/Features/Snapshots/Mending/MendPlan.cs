@@ -16,6 +16,9 @@ internal sealed class MendPlan
 
     public List<LeftIndex> Left { get; } = [];
 
+    /// <inheritdoc cref="AskedIndices.Whole"/>
+    public List<string> Whole { get; } = [];
+
     public bool Mends => Damaged.Count + Replaced.Count > 0;
 
     public string Snapshots =>
@@ -26,6 +29,7 @@ internal sealed class MendPlan
         foreach (var mend in Replaced) yield return $"Finish {mend}: compare it with its proved copy, and allow writes";
         foreach (var mend in Abandoned) yield return $"End the unfinished restore of {mend.Index}, and leave it";
         foreach (var line in Damaged.SelectMany(LinesOf)) yield return line;
+        foreach (var name in Whole) yield return $"Skip {name}: it exists, and has lost no shard";
         foreach (var left in Left) yield return $"Skip {left.Name}: {left.Problem}";
 
         var givesUp = Damaged.Exists(index => index.Missing.Length > 0) || Left.Count > 0;

@@ -88,7 +88,9 @@ internal sealed class OtherWays(MendSite site)
             return $"restore the snapshot beside it, and take from there what it lacks: {restore}";
 
         var giveUp = GiveUp(index.Name, index.Missing);
-        Remedy both = $"restore the snapshot beside it, and start {index} empty";
+        var holders = Words.List(index.OutdatedOn);
+        var deleted = index.OutdatedOn is [] ? "" : $", which deletes the outdated copy on {holders}";
+        Remedy both = $"restore the snapshot beside it, and start {index} empty{deleted}";
         return $"{both}; its documents are then only in restored-{index.Name}: {restore}, then {giveUp}";
     }
 

@@ -9,16 +9,23 @@ namespace Quorum.Features.Snapshots.Restore;
 internal sealed class IndexRestore(
     ElasticsearchClient client, string repository, RestoreWatch watch, Action<string> warn)
 {
+    /// <summary>An earlier run has corrected the aliases. People may have changed them since.</summary>
+    public bool HasAliases { get; init; }
+
+    /// <summary>Is called once the aliases are corrected, before the wait for the shards.</summary>
+    public Func<Task> NoteAliasesAsync { get; init; } = () => Task.CompletedTask;
+
     /// <exception cref="StageException">A shard cannot be restored.</exception>
     public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
     {
         // An interrupted run may have ended between the start of a restore and the correction of its aliases.
         var begun = plan.Indices.Except(plan.Pending).Select(RestoreSelection.NameOf).Distinct();
-        await AliasesOf(plan).SettleAsync([.. begun], cancellation);
+        if (!HasAliases) await AliasesOf(plan).SettleAsync([.. begun], cancellation);
 
         await StartPendingAsync(plan, cancellation);
         var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
         await RestartUnplaceableAsync(plan, settings, cancellation);
+        await NoteAliasesAsync();
 
         var restored = plan.Indices.Select(index => settings.GetValueOrDefault(index.As)).OfType<IndexSettings>();
         await new RestoredLifecycles(client, watch.Clock, warn).SettleAsync(restored, cancellation);

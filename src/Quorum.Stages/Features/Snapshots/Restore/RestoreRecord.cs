@@ -46,8 +46,19 @@ internal sealed record RestoreRecord(
     /// </summary>
     public long? SnapshotsUntil { get; init; }
 
+    /// <summary>The names that are restored, where others are mended. Null means all names of the request.</summary>
+    public string[]? Indices { get; init; }
+
+    /// <summary>
+    /// The snapshots whose indices have their aliases. From then on, those belong to the applications.
+    /// </summary>
+    public string[] WithAliases { get; init; } = [];
+
     /// <summary>Another restore that was unfinished when this one began. It is the record again afterwards.</summary>
     public RestoreRecord? Earlier { get; init; }
+
+    /// <summary>An earlier release left aliases as they came, so its restore has none to correct.</summary>
+    public bool HasAliasesOf(string snapshot) => SnapshotsUntil is null || WithAliases.Contains(snapshot);
 
     public static string NameIn(string parameterPath) => $"{parameterPath}/roll/restore";
 
