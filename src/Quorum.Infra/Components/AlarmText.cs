@@ -39,7 +39,7 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
             "If not, look for a slot whose heap or restarts alarm fires, "
                 + "and for network trouble in the AWS Health Dashboard."),
         new("snapshot-age", "has no recent snapshot: ./build.sh Docs snapshots",
-            "no snapshot for 26 hours",
+            "no whole snapshot for 26 hours",
             "Clients are not affected, but recent writes have no backup.",
             "If CLUSTER/red fires too, follow that alarm first.",
             "Otherwise run the target Snapshot in the morning: it takes one, or says why it cannot."),

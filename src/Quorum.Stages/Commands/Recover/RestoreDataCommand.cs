@@ -1,5 +1,6 @@
 using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
+using Quorum.Commands.Deploy.Consent;
 using Quorum.Elasticsearch;
 using Quorum.Features.Snapshots.Restore;
 using Quorum.Features.UnderWay;
@@ -96,12 +97,29 @@ internal sealed record RestoreDataCommand(
         }
     }
 
+    /// <summary>A checkout that is behind must not remove a colleague's users, and must not fail the rescue.</summary>
+    private static async Task<StageOutcome> ApplyFolderAsync(
+        CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, StageOutcome outcome)
+    {
+        try
+        {
+            await new RemovalGuard(run.Context, confirm: null).RequireForDefinitionsAsync(cluster, run.Cancellation);
+        }
+        catch (StageException behind)
+        {
+            return outcome.With(StageOutcome.Warning, behind.Message)
+                .Advising($"get the newer commits (git pull), then {Advice.Deploy} applies cluster/");
+        }
+
+        return await declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation);
+    }
+
     private static async Task<StageOutcome> PutBackAsync(
         CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, StageOutcome outcome)
     {
         // The restored state may lack Quorum's users, what cluster/ declares, and Kibana's token.
         outcome = await new OwnUsers(cluster, run.Progress).RequireAsync(outcome, run.Cancellation);
-        outcome = await declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation);
+        outcome = await ApplyFolderAsync(run, cluster, declarations, outcome);
         if (cluster.Kibana is { } kibana) await kibana.RenewAsync(run.Progress, run.Cancellation);
         return outcome;
     }

@@ -28,6 +28,10 @@ internal static class StaleClone
         RequireRefusal(await lab.RunAsync("ProvisionInfra"), Removed);
         RequireWords(await lab.MustAsync("Plan"), [.. Removed, .. Definitions, "Deploy would be refused"]);
 
+        await lab.MustAsync("Snapshot");
+        var restored = await lab.MustAsync("RestoreData --restore-features global-state");
+        Require(restored.Output.Contains("cluster/ was not applied", StringComparison.Ordinal), "a restore applied it");
+
         await lab.StopAsync("es-b1");
     }
 
