@@ -96,7 +96,6 @@ internal sealed class BuildSession
         reports.ShowVerify();
         RunSummary.WriteEnd(_console, [.. outcomes, .. _display.FailedViews], hasReport: outcomes.Count > 1);
         if (outcomes.Exists(IsWorthAReport)) reports.Write(outcomes, _display.Failure, _runner.DryRun);
-        _display.FailedViews.ForEach(RunReports.WriteFailure);
 
         if (skipped.Count > 0) Console.WriteLine($"Skipped: {string.Join(", ", skipped)}");
         notRun = [.. notRun.Except(outcomes.Select(outcome => outcome.Stage))];

@@ -39,18 +39,6 @@ internal sealed class RunReports(QuorumSettings settings, RunResults results, IA
         SetOutputs(github, report);
     }
 
-    /// <summary>A view has no report, so only GitHub's annotation and summary are told of its failure.</summary>
-    public static void WriteFailure(StageOutcome view)
-    {
-        var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
-        if (!github.IsActive) return;
-
-        var title = $"{view.Stage} failed";
-        var text = string.Join("\n→ ", [view.Summary, .. view.Next]);
-        github.Annotate(AnnotationLevel.Error, text, title);
-        github.AppendSummary($"## ❌ {Markdown.Inline(title)}\n\n{Markdown.Block(text)}\n");
-    }
-
     private RunReport Report(IReadOnlyList<StageOutcome> outcomes, string failure)
     {
         var proof = results.Rolled?.Proof ?? results.Drill?.Proof;

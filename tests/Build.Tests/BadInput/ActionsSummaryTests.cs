@@ -14,7 +14,7 @@ public sealed class ActionsSummaryTests
         var refused = await SummaryOfPlanAsync(copy);
 
         Assert.Contains("Deploy would change something", planned);
-        Assert.StartsWith("## ❌ Plan failed", refused);
+        Assert.StartsWith("## ❌ Refused", refused);
         Assert.Contains("a.yml line 1: no planned node", refused);
         Assert.DoesNotContain("✅", planned + refused);
     }

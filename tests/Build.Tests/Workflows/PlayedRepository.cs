@@ -233,6 +233,7 @@ internal sealed class PlayedRepository : IDisposable
             {
                 var variables = _syntax.Value(GitHubSyntax.Get(text, "env"), context)?.AsObject() ?? [];
                 variables["GITHUB_ACTION_PATH"] = context["github"]!["action_path"]?.DeepClone();
+                variables["GITHUB_REF"] = Ref;
                 variables["GITHUB_REF_NAME"] = Ref.Split('/', 3)[2];
                 var folder = _syntax.Value(GitHubSyntax.Get(text, "working-directory"), context)?.ToString() ?? ".";
                 var running = step["uses"] is null ? runner.RunAsync(what, variables, folder) : runner.UseAsync(what, with);

@@ -2,6 +2,7 @@ using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
+using Quorum.Settings;
 
 namespace Quorum.Commands.Deploy;
 
@@ -74,7 +75,10 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
         {
             var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
             var repository = await snapshots.EnsureAsync(progress, cancellation);
-            var newest = await snapshots.NewestAsync(cancellation) ?? await snapshots.TakeAsync("first", null, progress, cancellation);
+            var newest = await snapshots.NewestAsync(cancellation);
+            if (newest is null) newest = await snapshots.TakeAsync("first", null, progress, cancellation);
+            else if (MissedItsNight(newest)) newest = await snapshots.TakeAsync("local", null, progress, cancellation);
+
             return new("Snapshots", $"{repository.Name} ({repository.Type}), newest {newest.Snapshot}; policy {repository.Policy}");
         }
         catch (StageException failed)
@@ -83,4 +87,8 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
             return new("Snapshots", $"not set up: {failed.Message}");
         }
     }
+
+    /// <summary>A local cluster is usually stopped at night, so an old snapshot there is no sign of a fault.</summary>
+    private bool MissedItsNight(SnapshotInfo newest) =>
+        context.Settings.Cloud == CloudKind.Local && context.Clock.Now - newest.Ended > TimeSpan.FromDays(1);
 }
