@@ -23,22 +23,25 @@ internal sealed class IndexChoice(RestCall call, Route route)
 
     private bool Excludes(int at) => _terms[at].StartsWith('-') && _terms.Take(at).Any(term => term.Contains('*'));
 
-    private bool Takes(IndexState index)
+    /// <summary>An exclusion takes out one name. An index that a wildcard also finds by an alias stays in.</summary>
+    private bool Takes(IndexState index) =>
+        Takes(index, term => Means(term, index))
+        || index.Outline.Aliases.Keys.Any(alias => Takes(index, term => Privileges.Matches(term, alias)));
+
+    private bool Takes(IndexState index, Func<string, bool> means)
     {
         var taken = false;
         for (var at = 0; at < _terms.Length; at++)
         {
-            if (Excludes(at)) taken &= !Means(_terms[at][1..], index);
-            else taken |= Means(_terms[at], index) && (!_terms[at].Contains('*') || IsFoundBy(_terms[at], index));
+            if (Excludes(at)) taken &= !means(_terms[at][1..]);
+            else taken |= means(_terms[at]) && (!_terms[at].Contains('*') || IsFoundBy(_terms[at], index));
         }
 
         return taken;
     }
 
     private static bool Means(string term, IndexState index) =>
-        Privileges.Matches(term, index.Name)
-        || (Rest.StreamOf(index) is { } stream && Privileges.Matches(term, stream))
-        || index.Outline.Aliases.Keys.Any(alias => Privileges.Matches(term, alias));
+        Privileges.Matches(term, index.Name) || (Rest.StreamOf(index) is { } stream && Privileges.Matches(term, stream));
 
     private bool IsFoundBy(string wildcard, IndexState index)
     {

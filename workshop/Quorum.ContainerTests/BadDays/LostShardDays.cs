@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using static Quorum.ContainerTests.BadDays.WatchedIndex;
 using static Quorum.ContainerTests.PromiseBrokenException;
 
@@ -27,7 +28,8 @@ internal static class LostShardDays
             {
                 await new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: null);
                 await new WatchedIndex(lab, Notes).RequireCopyAsync($"restored-{Notes}");
-                var found = await lab.GetAsync($"/restored-{Notes}/_count?q=tag:kept");
+                const string tagged = """{"query":{"match":{"tag":"kept"}}}""";
+                var found = JsonNode.Parse(await lab.SendAsync("POST", $"/restored-{Notes}/_count", tagged))!;
                 Require((int)found["count"]! == 30, $"the excluded field finds {found["count"]} of 30");
             },
         },

@@ -46,7 +46,7 @@ internal sealed class SecurityCases(Comparison both, Fixture fixture)
         new("GET", $"/{Fixture.Own},parity-none/_search?ignore_unavailable=true"), new("GET", $"/{Fixture.Own}/_doc/1?_source=false"),
         new("GET", $"{Users}/_has_privileges", """{"cluster":["monitor"]}"""),
         new("POST", $"{Users}/_has_privileges", """{"cluster":["monitor"]}"""),
-        new("PUT", $"{Users}/{Fixture.Thing}/_disable"), new("POST", $"/_snapshot/{Fixture.Thing}/_cleanup"),
+        new("PUT", $"{Users}/parity-absent/_disable"), new("POST", $"/_snapshot/{Fixture.Thing}/_cleanup"),
         new("GET", $"{Users}/kibana_system"), new("GET", "/_security/service/elastic/fleet-server/credential"),
     ];
 

@@ -21,7 +21,8 @@ internal static class LostData
 
     public static DiagnosedProblem? ShardsLost(Symptoms seen)
     {
-        var lost = seen.Unassigned.Where(index => index.IsLost).ToList();
+        // A lost security index is a problem of its own, and comes back only as a feature.
+        var lost = seen.Unassigned.Where(index => index is { IsLost: true, IsSecurityIndex: false }).ToList();
         if (lost.Count == 0) return null;
 
         var youngest = seen.Slots.FirstOrDefault(slot => slot.IsYoungest);

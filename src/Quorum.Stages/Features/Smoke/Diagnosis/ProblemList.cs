@@ -23,7 +23,7 @@ internal static class ProblemList
     private static readonly string[] Independent = ["stopped", "disk-full", "unfinished", "rotating", "certificate"];
 
     /// <summary>These are true as long as the list of nodes is whole.</summary>
-    private static readonly string[] OfOneSlot = ["no-instance", "other-cluster", "not-starting"];
+    private static readonly string[] OfOneSlot = ["no-instance", "not-starting"];
 
     /// <param name="works">The record of what is under way, with the newest first.</param>
     /// <returns>An empty list when nothing is wrong.</returns>
@@ -67,6 +67,9 @@ internal static class ProblemList
             "unassigned" or "recovering" => hasAllSlots && !all.Exists(other => other.IsLasting),
             "former-ca" => seen.Rotation is null,
             "not-joined" => knowsNodes && !all.Exists(other => other.Name == "other-cluster"),
+
+            // The volumes of an earlier cluster may hold the only data there is, so no wipe is advised beside it.
+            "other-cluster" => knowsNodes && !all.Exists(other => other.Name == "earlier-cluster"),
             _ => hasAllSlots || Independent.Contains(name) || (knowsNodes && OfOneSlot.Contains(name)),
         };
     }
