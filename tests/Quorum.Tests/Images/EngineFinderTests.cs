@@ -1,7 +1,5 @@
 using Quorum.Foundation;
 using Quorum.Images;
-using Quorum.Infra.Components;
-using Quorum.Rollout;
 using Quorum.Settings;
 
 namespace Quorum.Tests.Images;
@@ -16,21 +14,26 @@ public sealed class EngineFinderTests
         string runtime = "auto",
         int port = 1) =>
         new()
-    {
-        Root = root,
-        Profile = "local",
-        Cloud = cloud,
-        ClusterName = "quorum-local",
-        Region = "us-east-1",
-        AccountId = "000000000000",
-        LocalPort = port,
-        LocalRuntime = runtime, ZoneCount = 3, SlotsPerZone = 1, InstanceType = "m6i.large", VolumeSizeGiB = 10, VpcCidr = "10.0.0.0/16",
-        RepositoryName = "quorum/elasticsearch",
-        ElasticsearchVersion = "8.17.2",
-        BaseImage = "quorum.test/elasticsearch:8.17.2",
-        Platform = "linux/amd64",
-        Access = "direct",
-    };
+        {
+            Root = root,
+            Profile = "local",
+            Cloud = cloud,
+            ClusterName = "quorum-local",
+            Region = "us-east-1",
+            AccountId = "000000000000",
+            LocalPort = port,
+            LocalRuntime = runtime,
+            ZoneCount = 3,
+            SlotsPerZone = 1,
+            InstanceType = "m6i.large",
+            VolumeSizeGiB = 10,
+            VpcCidr = "10.0.0.0/16",
+            RepositoryName = "quorum/elasticsearch",
+            ElasticsearchVersion = "8.17.2",
+            BaseImage = "quorum.test/elasticsearch:8.17.2",
+            Platform = "linux/amd64",
+            Access = "direct",
+        };
 
     [Theory]
     [InlineData("unix:///nowhere/at/all.sock", "no Docker engine")]

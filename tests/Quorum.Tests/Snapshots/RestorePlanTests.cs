@@ -1,6 +1,5 @@
 using CsCheck;
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Snapshots;
 

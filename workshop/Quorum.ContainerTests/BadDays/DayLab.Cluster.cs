@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Quorum.Aws;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
-using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Secrets;

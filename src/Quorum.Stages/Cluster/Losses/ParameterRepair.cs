@@ -1,5 +1,4 @@
 using Quorum.Elasticsearch;
-using Quorum.Features.Secrets;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;

@@ -1,6 +1,5 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
-using Quorum.Snapshots;
 
 namespace Quorum.Features.Snapshots.Mending;
 

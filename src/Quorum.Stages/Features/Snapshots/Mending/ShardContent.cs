@@ -1,5 +1,4 @@
 using Quorum.Elasticsearch;
-using Quorum.Foundation;
 using Quorum.Snapshots;
 
 namespace Quorum.Features.Snapshots.Mending;
