@@ -25,16 +25,17 @@ internal sealed class IndexChoice(RestCall call, Route route)
 
     /// <summary>An exclusion takes out one name. An index that a wildcard also finds by an alias stays in.</summary>
     private bool Takes(IndexState index) =>
-        Takes(index, term => Means(term, index))
-        || index.Outline.Aliases.Keys.Any(alias => Takes(index, term => Privileges.Matches(term, alias)));
+        Takes(index, index.Name, term => Means(term, index))
+        || index.Outline.Aliases.Keys.Any(alias => Takes(index, alias, term => Privileges.Matches(term, alias)));
 
-    private bool Takes(IndexState index, Func<string, bool> means)
+    /// <param name="name">The index's own name or an alias. A wildcard finds only names that the caller may use.</param>
+    private bool Takes(IndexState index, string name, Func<string, bool> means)
     {
         var taken = false;
         for (var at = 0; at < _terms.Length; at++)
         {
             if (Excludes(at)) taken &= !means(_terms[at][1..]);
-            else taken |= means(_terms[at]) && (!_terms[at].Contains('*') || IsFoundBy(_terms[at], index));
+            else taken |= means(_terms[at]) && (!_terms[at].Contains('*') || (IsFoundBy(_terms[at], index) && MayUse(name)));
         }
 
         return taken;
@@ -48,13 +49,13 @@ internal sealed class IndexChoice(RestCall call, Route route)
         var isOfStream = Rest.StreamOf(index) is { } stream && Privileges.Matches(wildcard, stream);
         var bothHaveDots = wildcard.StartsWith('.') && index.Name.StartsWith('.');
         var isVisible = TakesHidden || isOfStream || bothHaveDots || index.Settings.GetValueOrDefault("index.hidden") != "true";
-        return isVisible && (TakesClosed || !index.Outline.IsClosed) && MayUse(index.Name);
+        return isVisible && (TakesClosed || !index.Outline.IsClosed);
     }
 
-    private bool MayUse(string index)
+    private bool MayUse(string name)
     {
         if (call.Caller is not { } caller || route.Wildcards == Wildcards.All) return true;
-        if (route.Actions.All(action => Privileges.IsOfCluster(action) || caller.May(action, index))) return true;
+        if (route.Actions.All(action => Privileges.IsOfCluster(action) || caller.May(action, name))) return true;
 
         Authorization.RequireKnownRights(caller);
         return false;

@@ -45,15 +45,19 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
     internal bool MayRunAs(string user) =>
         Rights.SelectMany(role => role.RunAs).Any(pattern => NamePattern.Of(pattern).Matches(user)) && (LimitedBy?.MayRunAs(user) ?? true);
 
-    /// <summary>For the sake of old roles, the named privileges that write documents also add fields, but not in a data stream.</summary>
-    internal bool MayAddFields(string index)
+    internal bool MayAddFields(string index) => May(Privileges.AddFields, index);
+
+    /// <summary>For the sake of old roles, the privileges that write documents also change mappings, but not a data stream's.</summary>
+    private bool MayMapByOldRule(string? index)
     {
-        var byOldRule = Rest.StreamOf(index) is null && On(index).Intersect(["create_doc", "create", "index"]).Any();
-        return (byOldRule || RolesGrant(Privileges.AddFields, index)) && (LimitedBy?.MayAddFields(index) ?? true);
+        var isOfStream = index is not null && Rest.StreamOf(index) is not null;
+        return !isOfStream && On(index).Intersect(["create_doc", "create", "index", "write"]).Any();
     }
 
     private bool RolesGrant(string action, string? index)
     {
+        if (action is Privileges.AddFields or "indices:admin/mapping/put" && MayMapByOldRule(index)) return true;
+
         var privileges = Privileges.IsOfCluster(action) ? Rights.SelectMany(role => role.Cluster) : On(index);
         return privileges.Any(privilege => Privileges.Grants(privilege, action));
     }
