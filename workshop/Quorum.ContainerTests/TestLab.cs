@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Amazon.ECS.Model;
 using Quorum.Aws;
 using Quorum.Commands.Local;
@@ -248,10 +246,5 @@ internal sealed class TestLab : IAsyncDisposable
         Directory.Delete(Root, recursive: true);
     }
 
-    public static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
+    public static int FreePort() => TestPorts.Free();
 }

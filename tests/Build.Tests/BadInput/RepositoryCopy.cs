@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -19,8 +17,6 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
 {
     private const string Profile = ".nuke/parameters.json";
 
-    // Below those that the system gives to outgoing connections: such a one could take the port before anybody listens on it.
-    private const int FirstPort = 20_000, LastPort = 32_000;
     private readonly TemporaryFolder _folder = new();
 
     public RepositoryCopy()
@@ -121,23 +117,7 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
         return ProcessRun.Start(ProcessRun.OnPath("dotnet")!, Root, [program, .. arguments], all);
     }
 
-    public static int FreePort()
-    {
-        while (true)
-        {
-            var port = Random.Shared.Next(FirstPort, LastPort);
-            try
-            {
-                using var listener = new TcpListener(IPAddress.Loopback, port);
-                listener.Start();
-                return port;
-            }
-            catch (SocketException)
-            {
-                // Somebody has it.
-            }
-        }
-    }
+    public static int FreePort() => Quorum.Testing.TestPorts.Free();
 
     [GeneratedRegex("(?<name>\"(DeployAccount|InfraOptions)\": *)\"[^\"]*\"")]
     private static partial Regex OfATeam();

@@ -2,9 +2,11 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Build.Tests.BadInput;
+using Quorum.Commands.Local;
 using Quorum.Foundation;
 using Quorum.Local;
 using Quorum.Pipeline.Tests;
+using Quorum.Testing;
 
 namespace Build.Tests.Desks;
 
@@ -29,6 +31,21 @@ public sealed class LocalPortTests
         other.Stop();
         await WellAsync(copy, "LocalUp", "--profile", "local");
         Assert.Equal(port, PortOf(copy));
+    }
+
+    [Fact]
+    public async Task Port_ThatIsTakenWhileTheEmbeddedAwsStarts_GivesWayToTheNextFreeOne()
+    {
+        await using var deployment = new Deployment(slotsPerZone: 1);
+        var chosen = deployment.Settings.LocalPort;
+        using var other = new TcpListener(IPAddress.Loopback, chosen);
+        using var context = new Quorum.Pipeline.StageContext(deployment.Settings, SystemClock.Instance);
+
+        // The first report comes when the port has been chosen.
+        var takePort = new SynchronousProgress<StageProgress>(_ => other.Start());
+        var outcome = await new LocalUpCommand().RunOnAsync(context, progress: takePort);
+
+        Assert.Contains($"({chosen} was taken)", outcome.Summary, StringComparison.Ordinal);
     }
 
     /// <summary>After a restart of the machine, the file of a killed process names a process id and a port that others have now.</summary>

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Quorum.Access;
 using Quorum.Foundation;
+using Quorum.Testing;
 using Quorum.Tests.Elasticsearch;
 
 namespace Quorum.Tests.Access;
@@ -74,7 +75,7 @@ public sealed class LocalProxyTests
 
         internal Running(params Uri[] nodes)
         {
-            Proxy = new LocalProxy(_way, nodes, FreePort());
+            Proxy = new LocalProxy(_way, nodes, TestPorts.Free());
             Proxy.Start();
             _running = Proxy.RunAsync(_stop.Token);
             Http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = Proxy.Address };
@@ -92,13 +93,6 @@ public sealed class LocalProxyTests
             Http.Dispose();
             _way.Dispose();
             _stop.Dispose();
-        }
-
-        private static int FreePort()
-        {
-            using var listener = new TcpListener(IPAddress.Loopback, 0);
-            listener.Start();
-            return ((IPEndPoint)listener.LocalEndpoint).Port;
         }
     }
 }

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Amazon.ECR.Model;
 using Docker.DotNet.Models;
@@ -66,10 +64,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
                     + "org.opencontainers.image.version=$ELASTICSEARCH_VERSION\nUSER 1000:0\n")
             .Write("images/elasticsearch/.dockerignore", "*\n!config\n")
             .Write("images/elasticsearch/config/elasticsearch.yml", $"node.attr.a: {Guid.NewGuid()}\n");
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        var port = ((IPEndPoint)listener.LocalEndpoint).Port;
-        listener.Stop();
+        var port = TestPorts.Free();
         var runtime = docker ? "containers" : "simulated";
         var settings = EngineFinderTests.Settings(root.Path, runtime: runtime, port: port) with { Platform = platform };
         process = new LocalCloudProcess(settings, SystemClock.Instance);

@@ -111,15 +111,15 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
                 $"The embedded AWS did not answer within {StartLimit.TotalSeconds:0} s on {settings.LocalEndpoint}.{LastLog()}",
                 $"look at {Path.GetRelativePath(settings.Root, settings.LocalFolder)}/log.txt, then run again");
         var words = (await process.StandardError.ReadToEndAsync(cancellation)).Trim();
-        throw new StageException(
-            $"The embedded AWS ended with exit code {process.ExitCode}: {(words.Length > 0 ? words : LastLog())}",
-            RemedyFor(process.ExitCode));
+        var ended = $"The embedded AWS ended with exit code {process.ExitCode}: {(words.Length > 0 ? words : LastLog())}";
+        if (process.ExitCode == TakenCode) throw new PortTakenException(ended);
+
+        throw new StageException(ended, RemedyFor(process.ExitCode));
     }
 
     // The exit code tells the cause; the process's own message names the file, folder or port.
     private Remedy RemedyFor(int exitCode)
     {
-        if (exitCode == TakenCode) return $"{Advice.Again}: it takes the next free port";
         if (exitCode == DamagedCode) return $"{Advice.Again}: the damaged part starts empty, everything else is kept";
         if (exitCode != FolderCode) return "fix the cause above and run again";
 

@@ -19,7 +19,18 @@ internal sealed record LocalUpCommand : Command
 
     public override Effect Effect => Effect.ChangesThisMachine;
 
-    public override Task<StageOutcome> RunAsync(CommandRun run) => StartAsync(run, isDryRun: false);
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        try
+        {
+            return await StartAsync(run, isDryRun: false);
+        }
+        catch (PortTakenException)
+        {
+            // A port is only known to be free when it is chosen, and a pull can come between that and the start.
+            return await StartAsync(run, isDryRun: false);
+        }
+    }
 
     /// <summary>Starts nothing. An embedded AWS that runs is asked for the settings, as in a real run.</summary>
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
