@@ -46,6 +46,7 @@ public sealed partial class Rest
             new("ip", c => c.Node?.Address),
             new("node n", c => c.Target is { } to ? $"{c.Node!.Name} -> {to.Address} {to.Id} {to.Name}" : c.Node?.Name),
             new("id", c => c.Node?.Id, Hidden: true),
+            new("refresh.external_total", c => c.Active ? c.Stored!.Refreshes : null, Hidden: true),
             new("unassigned.reason ur", c => Waiting(c, Upper(c.Reason)), Hidden: true),
             new("unassigned.at ua", c => Waiting(c, Iso(c.UnassignedAt)), Hidden: true),
             new("unassigned.for uf", c => Waiting(c, model.Now - c.UnassignedAt), Hidden: true),

@@ -124,8 +124,12 @@ public sealed class StoredCopy(Volume volume, string indexUuid, int shard)
         UnrefreshedSince ??= now;
     }
 
+    /// <summary>How often it was refreshed, with or without a change.</summary>
+    public long Refreshes { get; private set; }
+
     public void Refresh()
     {
+        Refreshes++;
         _beforeRefresh?.Clear();
         UnrefreshedSince = null;
     }

@@ -74,6 +74,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         var definition = await Call(() => Client.DefinitionOfAsync("mended", default));
         await Call(() => Client.PutMappingsAsync("mended", definition.Mappings, default));
         await Call(() => Client.RefreshRedIndexAsync("mended", default));
+        await Call(() => Client.RefreshCountsAsync("mended", default));
         await Call(() => Client.CloseIndexAsync("mended", default));
         await Call(() => Client.OpenIndexAsync("mended", default));
         await Call(() => Client.AllowWritesAsync("mended", default));

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
@@ -95,6 +96,15 @@ public sealed partial class ElasticsearchClient
     internal Task RefreshRedIndexAsync(string index, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, $"/{Escape(index)}/_refresh", null, cancellation, TimeSpan.FromMinutes(2));
 
+    /// <summary>Returns how often each assigned copy was refreshed, by shard and node. A node may give no count.</summary>
+    internal async Task<Dictionary<string, long?>> RefreshCountsAsync(string index, CancellationToken cancellation)
+    {
+        var path = $"/_cat/shards/{Escape(index)}?format=json&h=shard,id,refresh.external_total";
+        var copies = await GetAsync<List<WireRefreshes>>(path, cancellation);
+        var assigned = copies.Where(copy => copy.Id is not null);
+        return assigned.ToDictionary(copy => $"{copy.Shard} {copy.Id}", copy => copy.Count);
+    }
+
     internal async Task<long> CountInAsync(string index, IEnumerable<int> shards, CancellationToken cancellation)
     {
         var page = await PageAsync(new(HttpMethod.Get, $"/{Escape(index)}/_count?{InShards(shards)}"), cancellation);
@@ -163,4 +173,7 @@ public sealed partial class ElasticsearchClient
         var preference = $"_shards:{string.Join(',', shards)}";
         return $"preference={Escape(preference)}";
     }
+
+    private sealed record WireRefreshes(
+        string Shard, string? Id, [property: JsonPropertyName("refresh.external_total")] long? Count);
 }

@@ -47,7 +47,7 @@ internal sealed class ShardContent(MendSite site)
     {
         if (shards.Length == 0) return true;
 
-        await site.Client.RefreshRedIndexAsync(index, cancellation);
+        await new RedRefresh(site, index).RunAsync(cancellation);
         await site.Client.RefreshAsync(other, cancellation);
         var count = await site.Client.CountInAsync(index, shards, cancellation);
         if (count != await site.Client.CountInAsync(other, shards, cancellation)) return false;
