@@ -107,7 +107,7 @@ internal static class SnapshotDays
         await PutPolicyAsync("brief", """{"delete":{"min_age":"30m","actions":{"delete":{}}}}""");
         await CreateAsync(lab, "shop-v1", """{"shop":{}}""");
         await CreateAsync(lab, "logs-000001", """{"logs":{"is_write_index":true}}""", rolling);
-        await CreateAsync(lab, "products", """{"offers":{},"cheap":{"filter":{"term":{"price":1}}}}""");
+        await CreateAsync(lab, "products", """{"offers":{"is_write_index":true},"cheap":{"filter":{"term":{"price":1}}}}""");
         await CreateAsync(lab, "drafts", """{"texts":{}}""");
         await CreateAsync(lab, "films", """{"cinema":{}}""", """ "index.lifecycle.name":"brief" """);
         if (lab.IsReal) await lab.SendAsync("PUT", "/products/_settings", """{"index.blocks.read_only":true}""");
@@ -141,6 +141,7 @@ internal static class SnapshotDays
         var settings = await (await lab.ClientAsync()).IndexSettingsAsync(lab.Cancellation);
         var managed = settings.Where(index => index["index.lifecycle.name"] is "rolling" or "brief").ToList();
         Require(managed is [], $"{string.Join(", ", managed.Select(index => index.Name))} kept the policy");
+        await lab.SendAsync("PUT", "/cinema/_doc/after", "{}");
         if (!lab.IsReal) return;
 
         Require(settings.Single(index => index.Name == "products").IsOn("index.blocks.read_only"), "the block is gone");

@@ -54,6 +54,9 @@ public sealed record RestoreOrder(IReadOnlyList<string> Names, string? As = null
 
     /// <summary>False leaves the snapshot's aliases out. A closed index that is overwritten keeps its own.</summary>
     internal bool Aliases { get; init; } = true;
+
+    /// <summary>The setting of a block that the indices come back with, or null.</summary>
+    internal string? Block { get; init; }
 }
 
 // This part restores from a snapshot.
@@ -88,6 +91,7 @@ public sealed partial class ElasticsearchClient
 
         string[] ignored = order.As is null ? [.. order.Ignored] : ["index.lifecycle.name", .. order.Ignored];
         if (ignored.Length > 0) body["ignore_index_settings"] = JsonSerializer.SerializeToNode(ignored);
+        if (order.Block is not null) body["index_settings"] = new JsonObject { [order.Block] = true };
 
         return StartAsync(HttpMethod.Post, repository, snapshot, "/_restore", body, cancellation);
     }

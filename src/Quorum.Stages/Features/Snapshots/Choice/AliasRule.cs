@@ -20,6 +20,9 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
 
     public bool HasAny => _inUse.Count > 0;
 
+    /// <summary>Today's aliases that applications use, without those of Elasticsearch and Kibana.</summary>
+    public string[] OfApplications => [.. _inUse.Keys.Where(RestoreSelection.IsUserData)];
+
     public static AliasRule For(RestorePlan plan) =>
         new(plan.Site.Aliases, plan.Indices.Select(RestoreSelection.NameOf).ToHashSet());
 
@@ -36,9 +39,11 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
         foreach (var names in byMoved.Where(names => names.Key != ""))
             yield return $"  aliases {RestoreSelection.Listed(names)} will get none, because today {names.Key}";
 
-        var visible = rule._inUse.Keys.Where(RestoreSelection.IsUserData).ToList();
-        if (visible.Count > 0 && byMoved.Contains(""))
-            yield return $"  aliases come back, except those that are in use today: {RestoreSelection.Listed(visible)}";
+        var visible = rule.OfApplications;
+        if (visible is [] || !byMoved.Contains("")) yield break;
+
+        yield return $"  aliases come back, except those that are in use today: {RestoreSelection.Listed(visible)}";
+        yield return "          if the snapshot has one of those, its requests fail for a moment; a prefix avoids that";
     }
 
     /// <summary>Returns today's aliases that are on another generation of the index, such as shop-v2.</summary>

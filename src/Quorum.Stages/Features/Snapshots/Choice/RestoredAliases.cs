@@ -7,7 +7,18 @@ namespace Quorum.Features.Snapshots.Choice;
 internal sealed class RestoredAliases(
     ElasticsearchClient client, string repository, RestorePlan plan, Action<string> warn)
 {
+    /// <summary>
+    /// An index that was an alias's write index takes that alias's writes as soon as its restore begins. So it comes
+    /// back with the block of a full disk: clients retry on its 429, and no setting of the team's is overwritten.
+    /// </summary>
+    private const string WriteBlock = "index.blocks.read_only_allow_delete";
+
+    /// <summary>A name has up to 255 bytes, each perhaps escaped, and a request's first line has up to 4,096.</summary>
+    private const int NamesInAPath = 5;
+
     private readonly AliasRule _rule = AliasRule.For(plan);
+
+    private bool HoldsWrites => _rule.OfApplications.Length > 0;
 
     public async Task StartAsync(RestoreOrder order, CancellationToken cancellation)
     {
@@ -25,7 +36,7 @@ internal sealed class RestoredAliases(
         }
     }
 
-    /// <summary>Takes today's aliases off indices and data streams whose restore has begun.</summary>
+    /// <summary>Takes today's aliases off indices and data streams whose restore has begun, and allows writes.</summary>
     public async Task SettleAsync(IReadOnlyList<string> names, CancellationToken cancellation)
     {
         if (!_rule.HasAny || names.Count == 0 || plan.Request.Prefix != "") return;
@@ -40,6 +51,14 @@ internal sealed class RestoredAliases(
             var aliases = RestoreSelection.Listed(joined);
             warn($"{name} came back without the alias {aliases}: today {_rule.Describe(joined)}");
         }
+
+        if (HoldsWrites) await AllowWritesAsync(names, cancellation);
+    }
+
+    private async Task AllowWritesAsync(IEnumerable<string> names, CancellationToken cancellation)
+    {
+        foreach (var some in names.Select(Uri.EscapeDataString).Chunk(NamesInAPath))
+            await client.DefineAsync($"/{string.Join(',', some)}/_settings", new() { [WriteBlock] = null }, cancellation);
     }
 
     /// <summary>
@@ -50,7 +69,7 @@ internal sealed class RestoredAliases(
     {
         try
         {
-            await RestoreAsync(order, cancellation);
+            await RestoreAsync(order with { Block = HoldsWrites ? WriteBlock : null }, cancellation);
         }
         catch (ElasticsearchException refused) when (IsForAnAlias(refused) && order.Names.Count == 1)
         {
