@@ -88,7 +88,8 @@ internal sealed record BadDay(string Name, string Story, Func<DayLab, Task> SetU
         foreach (var words in Prints) Require(Regex.IsMatch(lab.Printed, words), $"nothing printed matches: {words}");
         foreach (var words in NeverPrints) Require(!Regex.IsMatch(lab.Printed, words), $"it printed: {Regex.Match(lab.Printed, words)}");
         var status = await lab.StatusAsync();
-        Require(DayLab.IsWhole(status), "the cluster is not green with all its slots");
+        var seen = string.Join("; ", [$"{status.Health}", .. status.Deployments, .. status.Errors]);
+        Require(DayLab.IsWhole(status), $"the cluster is not green with all its slots: {seen}");
         Require(status is { Leftovers: [], Reshaping: [], Errors: [], IsBeingChanged: false }, "something is left behind");
         var client = await lab.ClientAsync();
         var own = (await client.IndexSettingsAsync(lab.Cancellation)).Select(index => index.Name)

@@ -138,6 +138,7 @@ internal static class LostShardDays
         {
             OnRealNodes = true,
             Prints = [@"has an outdated one of notes\[0\]", "or, if it was out of the cluster before"],
+            NeverPrints = ["routing_table"],
             Documents = [(Notes, 60)],
             Afterwards = lab => new WatchedIndex(lab, Notes).RequireCopyAsync(Notes),
         },

@@ -45,7 +45,7 @@ public static partial class NextCommand
 
     // Targets and the path of Curl; looks ahead for the command's own options. The documentation is the same for all clusters.
     [GeneratedRegex(
-        @"\./build\.sh(?! Docs\b)(?: (?<target>[A-Z][A-Za-z]+))+(?: /[^\s,;]+)?"
+        @"\./build\.sh(?! Docs\b)(?: (?<target>[A-Z][A-Za-z]+))+(?: '?/[^\s,;]+)?"
         + @"(?=(?: (?<option>--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;')]*))?))*)")]
     private static partial Regex Target();
 
@@ -54,7 +54,7 @@ public static partial class NextCommand
 
     // Targets, parameters with their values, the page of Docs and the path of Curl.
     [GeneratedRegex(
-        @"\./build\.sh(?: (?:Docs [a-z][a-z-]*|[A-Z][A-Za-z]+\b|/[^\s,;]+|--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;']*))?))*"
+        @"\./build\.sh(?: (?:Docs [a-z][a-z-]*|[A-Z][A-Za-z]+\b|'?/[^\s,;]+|--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;']*))?))*"
         + @"|(?<=^|\s)(?:docker pull|curl) \S.*")]
     private static partial Regex Command();
 }

@@ -22,6 +22,9 @@ internal sealed class OtherWays(MendSite site)
         "First look for a volume that is only detached, and attach it again. "
         + "If it comes back later, Elasticsearch deletes its newer copy.";
 
+    /// <summary>Without the filter, versions before 9 print the whole cluster state. The quotes are for the shell.</summary>
+    private const string ReroutePath = "'/_cluster/reroute?filter_path=acknowledged'";
+
     /// <param name="snapshot">Null when no snapshot has the index.</param>
     public LeftIndex Outdated(LostShards lost, SnapshotContent? snapshot)
     {
@@ -116,7 +119,7 @@ internal sealed class OtherWays(MendSite site)
     };
 
     private Advice Reroute(IEnumerable<JsonNode> commands) =>
-        Write("POST", "/_cluster/reroute", new() { ["commands"] = new JsonArray([.. commands]) });
+        Write("POST", ReroutePath, new() { ["commands"] = new JsonArray([.. commands]) });
 
     private Advice Write(string method, string path, JsonObject body) => Advice.To("Curl", path)
         .With("--curl-method", method)
