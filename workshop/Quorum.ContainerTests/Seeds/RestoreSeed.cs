@@ -15,7 +15,6 @@ internal sealed class RestoreSeed(int seed, DayLab lab, string repository)
 
     private const int MostShown = 12;
 
-    /// <summary>The seeds that CI has the time for.</summary>
     private static readonly int[] Fixed = [1, 2];
 
     /// <summary>It leaves empty data streams behind, so it is the last of its sequence.</summary>
