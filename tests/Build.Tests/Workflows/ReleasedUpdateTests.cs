@@ -45,6 +45,21 @@ public sealed class ReleasedUpdateTests : IDisposable
         Assert.Empty(update.Run(dryRun: false).Next);
     }
 
+    [Theory]
+    [InlineData("3a2204c")]
+    [InlineData("5d55f744")]
+    public void Repository_OfARelease_KeepsItsElasticsearch(string release)
+    {
+        var update = Unpacked(release);
+        string[] files = [_folder.At("team/.nuke/parameters.json"), _folder.At("team/images/elasticsearch/base.lock.json")];
+        var before = files.Select(File.ReadAllText).ToList();
+
+        update.Run(dryRun: false);
+
+        Assert.All(before, text => Assert.Contains("8.19.", text));
+        Assert.Equal(before, files.Select(File.ReadAllText));
+    }
+
     [Fact]
     public void Production_WithAConditionOfItsOwn_KeepsItAndIsWarnedOfEachTime()
     {

@@ -12,6 +12,10 @@ internal static partial class Template
     /// <summary>Replaced when packing. <c>dotnet new</c> replaces <c>{{name}}</c>.</summary>
     public const string Version = "{{version}}";
 
+    /// <summary>The newest release that <c>images/known-versions.json</c> lists without a fault. A test holds it to that.</summary>
+    private const string FirstElasticsearch = "9.5.7";
+
+    private const string BaseLock = "images/elasticsearch/base.lock.json";
     private const string OwnFiles = "workshop/Template/files";
     private const string TheirCall = "uses: {{repository}}/${file}@{{commit}}";
 
@@ -19,7 +23,7 @@ internal static partial class Template
     [
         "build.cmd", "build.ps1", "build.sh", "global.json", "build/Build.cs", "build/_build.csproj",
         "infra/Infra.csproj", "infra/Program.cs", "infra/Pulumi.yaml",
-        "images/elasticsearch/.dockerignore", "images/elasticsearch/Dockerfile", "images/elasticsearch/base.lock.json",
+        "images/elasticsearch/.dockerignore", "images/elasticsearch/Dockerfile",
         "images/elasticsearch/plugins.txt", "images/elasticsearch/config/elasticsearch.yml",
         "images/elasticsearch/config/jvm.options.d/quorum.options",
     ];
@@ -56,6 +60,8 @@ internal static partial class Template
         var files = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var path in AsTheyAre) files[path] = Read(path);
         foreach (var path in Profiles) files[path] = OurAccount().Replace(OurName().Replace(Read(path), "{{name}}"), "");
+        foreach (var path in Profiles) files[path] = OurElasticsearch().Replace(files[path], FirstElasticsearch);
+        files[BaseLock] = ForTheFirstVersion(Read(BaseLock));
         foreach (var (profile, key, value) in ForNewClusters)
         {
             var path = $".nuke/parameters.{profile}.json";
@@ -76,6 +82,27 @@ internal static partial class Template
 
         string Read(string path) => File.ReadAllText(Path.Combine(root, path));
     }
+
+    /// <summary>A digest that this repository has pinned belongs to its own version, so the new entry has none.</summary>
+    private static string ForTheFirstVersion(string baseLock)
+    {
+        const string official = "docker.elastic.co/elasticsearch/elasticsearch:";
+        var document = JsonNode.Parse(baseLock, documentOptions: WithComments)!;
+        var images = document["images"]!.AsObject();
+        var ours = images.Select(image => image.Key).Where(name => name.StartsWith(official, StringComparison.Ordinal));
+        foreach (var name in ours.ToList()) images.Remove(name);
+
+        images.Insert(0, official + FirstElasticsearch, new JsonObject
+        {
+            ["digest"] = null,
+            ["pinned"] = null,
+            ["why"] = "not looked up yet: ./build.sh PinBaseImage does that; a deployment to AWS is refused until then",
+        });
+        return $"{document.ToJsonString(Readable)}\n";
+    }
+
+    [GeneratedRegex("""(?<="ElasticsearchVersion": *")[^"]+""")]
+    private static partial Regex OurElasticsearch();
 
     [GeneratedRegex("""(?<="(ClusterName|RepositoryName)": *")[^"]+(?=[-/])""")]
     private static partial Regex OurName();
