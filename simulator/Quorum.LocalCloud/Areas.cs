@@ -17,6 +17,7 @@ public static class Areas
         Ssm.SessionArea.Map(app, world, operations);
         Iam.StsArea.Map(app, world, operations);
         Logs.LogsArea.Map(world, operations);
+        Sns.SnsArea.Map(app, world, operations);
         CloudWatch.AlarmArea.Map(world, operations);
         // It judges the right, and then refuses: this AWS has no prices.
         operations.AddService("AWSPriceListService", "pricing", r => [new($"pricing:{r.Operation}", Right.Any)]);

@@ -8,6 +8,7 @@ using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Iam;
 using Quorum.LocalCloud.Logs;
 using Quorum.LocalCloud.Resources;
+using Quorum.LocalCloud.Sns;
 using Quorum.LocalCloud.Ssm;
 using Quorum.Models.Ecs;
 
@@ -48,6 +49,9 @@ internal sealed partial class GraphApplier(World world, Inventory inventory, Gra
         world.Get<RoleStore>().Replace(GraphRoles.Read(graph));
         world.Get<CommandDocuments>().Replace(
             graph.OfType(CommandDocuments.Type).Select(each => (each.AwsName, each.Text("content") ?? "")));
+        world.Get<TopicStore>().Replace(GraphTopics.Topics(graph), GraphTopics.Subscriptions(graph));
+        Each(GraphTopics.TopicType, static _ => { });
+        Each(GraphTopics.SubscriptionType, static _ => { });
         world.Get<AlarmStore>().Replace(graph.OfType(AlarmStore.Type).Select(alarm => (alarm.AwsName, alarm.Inputs)));
         inventory.Balancer = Balancer();
         foreach (var type in GraphRoles.Types.Concat(

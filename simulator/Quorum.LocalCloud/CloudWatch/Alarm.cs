@@ -11,6 +11,12 @@ public sealed record Alarm(
     /// <summary>How often the slots report.</summary>
     private const int ReportSeconds = 300;
 
+    /// <summary>The topics that hear when it fires.</summary>
+    public IReadOnlyList<string> AlarmActions { get; init; } = [];
+
+    /// <summary>The topics that hear when it ends.</summary>
+    public IReadOnlyList<string> OkActions { get; init; } = [];
+
     /// <param name="inputs">Of the graph's resource.</param>
     public static Alarm Read(string name, JsonObject inputs)
     {
@@ -18,7 +24,13 @@ public sealed record Alarm(
         return new(
             name, $"{inputs["alarmDescription"]}", MetricKey($"{inputs["namespace"]}", $"{inputs["metricName"]}", dimensions),
             $"{inputs["statistic"]}", $"{inputs["comparisonOperator"]}", Number("threshold"), (int)Number("period"),
-            (int)Number("evaluationPeriods"), $"{inputs["treatMissingData"] ?? "missing"}");
+            (int)Number("evaluationPeriods"), $"{inputs["treatMissingData"] ?? "missing"}")
+        {
+            AlarmActions = Texts("alarmActions"),
+            OkActions = Texts("okActions"),
+        };
+
+        string[] Texts(string input) => [.. (inputs[input] as JsonArray ?? []).Select(each => $"{each}")];
 
         double Number(string input) => (double?)inputs[input] ?? throw new FormatException($"alarm {name} has no {input}");
     }

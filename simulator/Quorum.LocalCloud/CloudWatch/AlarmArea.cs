@@ -7,6 +7,9 @@ namespace Quorum.LocalCloud.CloudWatch;
 internal static class AlarmArea
 {
     private const string Target = "GraniteServiceVersion20100801";
+    private const int MostRecords = 100;
+
+    private static readonly PageForm Pages = new("MaxRecords", "NextToken", MetricCalls.Invalid, "InvalidNextToken");
 
     public static void Map(World world, AwsOperations operations)
     {
@@ -16,13 +19,15 @@ internal static class AlarmArea
         world.State.Add(store);
         operations.AddService(Target, "cloudwatch", r =>
         [
-            new($"cloudwatch:{r.Operation}", Right.Any, new Dictionary<string, string>
+            new($"cloudwatch:{r.Operation}", ResourceOf(r), new Dictionary<string, string>
             {
                 ["cloudwatch:namespace"] = r.Text("Namespace") ?? "",
             }),
         ]);
         operations.Add(Target, "PutMetricData", MetricCalls.Put);
         operations.Add(Target, "GetMetricData", MetricCalls.Get);
+        operations.Add(Target, "SetAlarmState", r => SetState(store, r));
+        operations.Add(Target, "DescribeAlarmHistory", r => DescribeHistory(store, r));
         operations.Add(Target, "DescribeAlarms", r =>
         {
             r.Refuse(MetricCalls.Invalid, "AlarmNames", "ChildrenOfAlarmName", "ParentsOfAlarmName", "ActionPrefix", "NextToken");
@@ -37,11 +42,41 @@ internal static class AlarmArea
                         AlarmDescription = each.Alarm.Description,
                         StateValue = each.State,
                         StateReason = each.Reason,
+                        ActionsEnabled = true,
+                        each.Alarm.AlarmActions,
                         each.Alarm.Threshold,
                         ComparisonOperator = each.Alarm.Comparison,
                         TreatMissingData = each.Alarm.Missing,
                     }),
             };
         });
+    }
+
+    private static string ResourceOf(AwsRequest call) => call.Operation is "SetAlarmState" or "DescribeAlarmHistory"
+        ? AlarmHistory.Arn(call.Region, call.Text("AlarmName"))
+        : Right.Any;
+
+    private static object? SetState(AlarmStore store, AwsRequest call)
+    {
+        var name = call.Required("AlarmName");
+        var state = call.Required("StateValue");
+        if (state is not ("OK" or "ALARM" or "INSUFFICIENT_DATA"))
+            throw new AwsException("ValidationException", "StateValue must be OK, ALARM or INSUFFICIENT_DATA");
+
+        var alarm = store.All.Select(each => each.Alarm).FirstOrDefault(each => each.Name == name)
+            ?? throw new AwsException("ResourceNotFound", $"The alarm {name} does not exist", status: 404);
+        store.Set(alarm, state, call.Required("StateReason"));
+        return null;
+    }
+
+    private static object DescribeHistory(AlarmStore store, AwsRequest call)
+    {
+        call.Refuse(MetricCalls.Invalid, "AlarmTypes", "HistoryItemType", "StartDate", "EndDate");
+        var name = call.Text("AlarmName") ?? throw AwsException.NotModelled("DescribeAlarmHistory without AlarmName");
+        var items = store.History.Of(name);
+        if (call.Text("ScanBy") != "TimestampAscending") items.Reverse();
+
+        var (page, next) = call.Page(items, Pages, MostRecords);
+        return new { AlarmHistoryItems = page, NextToken = next };
     }
 }

@@ -118,7 +118,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
         if (_callers.KeyIsGone()) return;
         File.Delete(Path.Combine(World.Folder, "pid"));
         if (!_forget) return;
-        foreach (var name in new[] { "state", "volumes", "blobs", World.Buckets })
+        foreach (var name in new[] { "state", "volumes", "blobs", World.Buckets, Sns.Mailboxes.Folder })
         {
             var folder = Path.Combine(World.Folder, name);
             if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);

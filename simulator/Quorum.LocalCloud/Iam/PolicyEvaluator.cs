@@ -29,6 +29,9 @@ public static class PolicyEvaluator
             if (!Covers(statement, "Action", action, ignoreCase: true)) continue;
             if (principal is null ? !Covers(statement, "Resource", resource, ignoreCase: false) : !Names(statement["Principal"], principal))
                 continue;
+            // The policy of a topic or key names a resource too. A trust policy names none.
+            var namesBoth = principal is not null && statement.ContainsKey("Resource");
+            if (namesBoth && !Covers(statement, "Resource", resource, ignoreCase: false)) continue;
             if (!Hold(statement["Condition"] as JsonObject, context, deny)) continue;
             if (deny) return Ruling.ExplicitlyDenied;
             allowed = true;

@@ -9,7 +9,7 @@ namespace Quorum.LocalCloud.Protocol;
 /// <summary>The query protocol of EC2, Auto Scaling and STS: flat form fields in, XML out.</summary>
 internal static class AwsXml
 {
-    public const string Ec2 = "2016-11-15", Sts = "2011-06-15", AutoScaling = "2011-01-01";
+    public const string Ec2 = "2016-11-15", Sts = "2011-06-15", AutoScaling = "2011-01-01", Sns = "2010-03-31";
 
     /// <summary><c>Filter.1.Name=x</c> becomes <c>{"Filter":{"1":{"Name":"x"}}}</c>.</summary>
     public static JsonObject Read(Dictionary<string, StringValues> fields)
@@ -35,6 +35,7 @@ internal static class AwsXml
         {
             Ec2 => $"http://ec2.amazonaws.com/doc/{Ec2}/",
             AutoScaling => $"http://autoscaling.amazonaws.com/doc/{AutoScaling}/",
+            Sns => $"http://sns.amazonaws.com/doc/{Sns}/",
             _ => $"https://sts.amazonaws.com/doc/{Sts}/",
         };
         var members = Elements(name + (version == Ec2 ? "item" : "member"), JsonSerializer.SerializeToNode(answer, HostJson.Wire));

@@ -1,0 +1,35 @@
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Sns;
+
+namespace Quorum.LocalCloud.Apply;
+
+/// <summary>Reads the SNS topics of a graph, also those that a team has added.</summary>
+internal static class GraphTopics
+{
+    public const string TopicType = "aws:sns/topic:Topic";
+    public const string SubscriptionType = "aws:sns/topicSubscription:TopicSubscription";
+
+    public static List<Topic> Topics(Graph graph) => [.. graph.OfType(TopicType).Select(topic => Read(graph, topic))];
+
+    public static List<Recipient> Subscriptions(Graph graph) =>
+    [
+        .. from each in graph.OfType(SubscriptionType)
+           select new Recipient(each.Text("topic") ?? "", each.Text("protocol") ?? "", each.Text("endpoint") ?? ""),
+    ];
+
+    private static Topic Read(Graph graph, GraphResource topic)
+    {
+        var arn = $"arn:aws:sns:{graph.Region}:{World.Account}:{topic.AwsName}";
+        var attached = graph.OfType("aws:sns/topicPolicy:TopicPolicy").FirstOrDefault(each => each.Text("arn") == arn);
+        var key = topic.Text("kmsMasterKeyId");
+        return new(arn, (attached ?? topic).Text("policy"), key is null ? null : KeyPolicy(graph, key));
+    }
+
+    /// <returns>A policy that allows nothing for a key outside the graph, such as the one that AWS manages.</returns>
+    private static string KeyPolicy(Graph graph, string key)
+    {
+        var alias = graph.OfType("aws:kms/alias:Alias").FirstOrDefault(each => each.AwsName == key.Split(':')[^1]);
+        var id = (alias?.Text("targetKeyId") ?? key).Split(":key/")[^1];
+        return graph.ById("aws:kms/key:Key", id)?.Text("policy") ?? "{}";
+    }
+}

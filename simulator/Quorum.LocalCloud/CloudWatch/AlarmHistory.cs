@@ -1,0 +1,53 @@
+using System.Text.Json;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Sns;
+
+namespace Quorum.LocalCloud.CloudWatch;
+
+internal sealed record HistoryItem(
+    string AlarmName, DateTimeOffset Timestamp, string HistoryItemType, string HistorySummary, string HistoryData);
+
+/// <summary>Notifies an alarm's topics of each change of state. Only this history tells whether that worked.</summary>
+internal sealed class AlarmHistory(World world)
+{
+    private const int Kept = 2000;
+
+    /// <summary>CloudWatch acts after it has answered the call that changed the state.</summary>
+    private static readonly TimeSpan ActionDelay = TimeSpan.FromMilliseconds(100);
+
+    private readonly Queue<HistoryItem> _items = new();
+
+    public static string Arn(string? region, string? alarm) => $"arn:aws:cloudwatch:{region}:{World.Account}:alarm:{alarm}";
+
+    /// <returns>The oldest item comes first.</returns>
+    public List<HistoryItem> Of(string alarm) => [.. _items.Where(item => item.AlarmName == alarm)];
+
+    public void Changed(Alarm alarm, (string State, string Reason) before, (string State, string Reason) now)
+    {
+        Add(alarm, "StateUpdate", $"Alarm updated from {before.State} to {now.State}", new
+        {
+            oldState = new { stateValue = before.State, stateReason = before.Reason },
+            newState = new { stateValue = now.State, stateReason = now.Reason },
+        });
+
+        var topics = now.State switch { "ALARM" => alarm.AlarmActions, "OK" => alarm.OkActions, _ => [] };
+        foreach (var topic in topics) world.Queue.After(ActionDelay, () => Notify(alarm, topic, now.State, now.Reason));
+    }
+
+    private void Notify(Alarm alarm, string topic, string state, string reason)
+    {
+        var subject = $"{state}: \"{alarm.Name}\" in {world.Region}";
+        var text = $"{alarm.Description}\n\nReason: {reason}";
+        var error = world.Get<TopicStore>().PublishAlarm(topic, Arn(world.Region, alarm.Name), subject, text);
+        var summary = error is null
+            ? $"Successfully executed action {topic}"
+            : $"Failed to execute action {topic}. Received error: \"{error}\"";
+        Add(alarm, "Action", summary, new { notificationResource = topic, error });
+    }
+
+    private void Add(Alarm alarm, string type, string summary, object data)
+    {
+        _items.Enqueue(new(alarm.Name, world.UtcNow, type, summary, JsonSerializer.Serialize(data, HostJson.Wire)));
+        if (_items.Count > Kept) _items.Dequeue();
+    }
+}

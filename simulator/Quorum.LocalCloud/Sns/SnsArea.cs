@@ -1,0 +1,55 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Protocol;
+
+namespace Quorum.LocalCloud.Sns;
+
+/// <summary>SNS, as far as alarms need it: the list of subscriptions, and the link that confirms one.</summary>
+internal static class SnsArea
+{
+    public const string ConfirmationPath = "/sns/confirmation";
+
+    private const int PageSize = 100;
+    private const string Invalid = "InvalidParameter";
+
+    private static readonly PageForm Pages = new(Size: "", "NextToken", Invalid, Invalid);
+
+    public static void Map(WebApplication app, World world, AwsOperations operations)
+    {
+        var store = new TopicStore(world);
+        world.Set(store);
+        world.State.Add(store);
+        operations.AddService(AwsXml.Sns, "sns", call => [new($"sns:{call.Operation}", call.Text("TopicArn") ?? Right.Any)]);
+        operations.Add(AwsXml.Sns, "ListSubscriptionsByTopic", call => List(store, call));
+
+        // As on AWS, the token alone is the proof. Whoever reads the mail has no key to sign with.
+        app.MapGet(ConfirmationPath, async context =>
+        {
+            var isConfirmed = world.Do(() => store.Confirm($"{context.Request.Query["Token"]}"));
+            await world.State.SavedAsync();
+            context.Response.StatusCode = isConfirmed ? StatusCodes.Status200OK : StatusCodes.Status400BadRequest;
+            var text = isConfirmed ? "The subscription is confirmed.\n" : "This link is wrong, used or too old.\n";
+            await context.Response.WriteAsync(text, context.RequestAborted);
+        });
+    }
+
+    private static object List(TopicStore store, AwsRequest call)
+    {
+        var topic = store.Find(call.Required("TopicArn", Invalid))
+            ?? throw new AwsException("NotFound", TopicStore.NoSuchTopic, StatusCodes.Status404NotFound);
+        var (page, next) = call.Page(store.SubscriptionsOf(topic.Arn), Pages, PageSize);
+        return new
+        {
+            Subscriptions = page.Select(each => new
+            {
+                SubscriptionArn = each.Token is null ? each.Arn : "PendingConfirmation",
+                Owner = World.Account,
+                each.To.Protocol,
+                each.To.Endpoint,
+                TopicArn = topic.Arn,
+            }),
+            NextToken = next,
+        };
+    }
+}

@@ -1,0 +1,82 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Quorum.LocalCloud.Foundation;
+
+namespace Quorum.LocalCloud.Sns;
+
+/// <summary>The topics of the applied graph, and their subscriptions.</summary>
+internal sealed class TopicStore(World world) : IStatePart
+{
+    public const string NoSuchTopic = "Topic does not exist";
+
+    private const int TokenLength = 64;
+
+    private static readonly TimeSpan TimeToConfirm = TimeSpan.FromDays(2);
+
+    private List<Topic> _topics = [];
+    private List<Subscription> _subscriptions = [];
+
+    public string Name => "topics";
+
+    public Topic? Find(string arn) => _topics.Find(topic => topic.Arn == arn);
+
+    public List<Subscription> SubscriptionsOf(string topic) =>
+        _subscriptions.FindAll(each => each.To.Topic == topic && !HasExpired(each));
+
+    /// <summary>From now on there are these topics and no others. A new recipient is asked to confirm.</summary>
+    public void Replace(List<Topic> topics, List<Recipient> recipients)
+    {
+        if (topics.Count == 0 && _topics.Count == 0) return;
+
+        _topics = topics;
+        _subscriptions.RemoveAll(each => HasExpired(each) || Find(each.To.Topic) is null);
+
+        // SNS cannot delete a subscription that is not confirmed.
+        _subscriptions.RemoveAll(each => each.Token is null && !recipients.Contains(each.To));
+
+        var added = recipients.Except(_subscriptions.Select(each => each.To)).ToList();
+        foreach (var recipient in added.Where(each => Find(each.Topic) is not null)) Subscribe(recipient);
+        world.State.Changed(Name);
+    }
+
+    /// <returns>False when the token is wrong, used or too old.</returns>
+    public bool Confirm(string token)
+    {
+        var at = _subscriptions.FindIndex(each => each.Token == token && !HasExpired(each));
+        if (at < 0) return false;
+
+        _subscriptions[at] = _subscriptions[at] with { Token = null };
+        world.State.Changed(Name);
+        return true;
+    }
+
+    /// <returns>Why the topic refused, or null. A message that nobody gets is no failure to SNS.</returns>
+    public string? PublishAlarm(string topicArn, string alarmArn, string subject, string text)
+    {
+        if (Find(topicArn) is not { } topic) return NoSuchTopic;
+        if (topic.Refusal(alarmArn) is { } refusal) return refusal;
+
+        foreach (var confirmed in SubscriptionsOf(topicArn).Where(each => each.Token is null))
+            Mailboxes.Deliver(world, confirmed.To, subject, text);
+        return null;
+    }
+
+    public void Write(Utf8JsonWriter writer) => JsonSerializer.Serialize(writer, new Saved(_topics, _subscriptions));
+
+    public void Read(JsonElement json) => (_topics, _subscriptions) = json.Deserialize<Saved>() ?? new([], []);
+
+    private void Subscribe(Recipient recipient)
+    {
+        var token = RandomNumberGenerator.GetHexString(TokenLength, lowercase: true);
+        _subscriptions.Add(new(recipient, $"{recipient.Topic}:{Guid.NewGuid()}", world.UtcNow, token));
+
+        var link = $"http://127.0.0.1:{world.Port}{SnsArea.ConfirmationPath}?Token={token}";
+        var text = $"To get the messages of {recipient.Topic}, open this link within two days:\n{link}";
+        Mailboxes.Deliver(world, recipient, "AWS Notification - Subscription Confirmation", text);
+    }
+
+    private bool HasExpired(Subscription subscription) =>
+        subscription.Token is not null && world.UtcNow - subscription.Made > TimeToConfirm;
+
+    private sealed record Saved(List<Topic> Topics, List<Subscription> Subscriptions);
+}
