@@ -27,7 +27,7 @@ public abstract class QuorumBuild
         .Description("Brings the cluster up to date: builds, pushes, provisions, restarts and tests what changed")
         .DependsOn<ISmokeTestCluster>(stage => stage.SmokeTestCluster);
 
-    // The next four targets stand in the class and in no interface. A team may have private targets of these names,
+    // The next targets stand in the class and in no interface. A team may have private targets of these names,
     // and Nuke refuses one that is named like the target of an interface.
 
     /// <summary>Follows a change of <c>QuorumVersion</c>.</summary>
@@ -41,6 +41,11 @@ public abstract class QuorumBuild
     public Target Export => _ => _
         .Description("Writes what was made by hand in the cluster into cluster/, without secrets; overwrites no file")
         .Executes(() => Session.RunAsync(Session.Commands.Export));
+
+    /// <summary>Tries the way from CloudWatch to the people who get the alarms.</summary>
+    public Target TestAlarm => _ => _
+        .Description("Sends a test alarm through CloudWatch, and says whom it went to")
+        .Executes(() => Session.RunAsync(Session.Commands.TestAlarm));
 
     /// <summary>Opens Kibana on this machine.</summary>
     public Target Kibana => _ => _

@@ -18,6 +18,7 @@ internal static class Configs
         KmsKey = "own",
         BastionSshCidr = "203.0.113.0/24",
         AlarmTopicArn = "arn:aws:sns:eu-west-1:000000000000:alarms",
+        AlarmEmails = ["ops@example.org"],
         GitHubRepository = "octo-org@1234/octo-repo@5678",
         ClientCidrs = ["10.7.0.0/16", "172.20.0.0/16"],
         EndpointPrincipals = ["arn:aws:iam::111111111111:root"],

@@ -1,3 +1,4 @@
+using Quorum.Aws;
 using Quorum.ContainerTests.BadDays;
 
 namespace Quorum.Interruptions;
@@ -19,6 +20,7 @@ internal static class Situations
         new("wipe-slot", "WipeSlot --slot-to-wipe es-a1") { SetUp = lab => lab.StopAsync("es-a1") },
         new("start-slots", "StartSlots") { SetUp = lab => lab.StopAsync("es-a1", "es-b1"), Others = ["Deploy"] },
         new("smoke", "Smoke"),
+        new("test-alarm", "TestAlarm") { SetUp = SubscribeAsync },
         new("drill", "Drill --drill-kind node"),
         new("drill-disk", "Drill --drill-kind disk"),
         new("snapshot", "Snapshot --snapshot-checksums"),
@@ -49,6 +51,17 @@ internal static class Situations
     {
         await ConfigureAsync(lab);
         await lab.MustAsync("Deploy");
+    }
+
+    private static async Task SubscribeAsync(DayLab lab)
+    {
+        lab.Set("InfraOptions", "alarmEmails=ann@example.org");
+        await lab.MustAsync("ProvisionInfra");
+
+        var mail = File.ReadLines(Path.Combine(lab.Settings.LocalFolder, "mail", "ann@example.org.txt"));
+        var link = mail.Single(line => line.StartsWith("http", StringComparison.Ordinal));
+        using var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client();
+        await http.GetStringAsync(new Uri(link), lab.Cancellation);
     }
 
     private static async Task ChangeInstancesAsync(DayLab lab)

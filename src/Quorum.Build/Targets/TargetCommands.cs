@@ -67,6 +67,8 @@ internal sealed class TargetCommands(BuildInput input)
 
     public VerifyCommand Verify => new();
 
+    public TestAlarmCommand TestAlarm => new();
+
     public ConnectCommand Connect => new(
         ConnectPort: Text(nameof(IOperate.ConnectPort)),
         ConnectAs: Text(nameof(IOperate.ConnectAs)));
@@ -148,6 +150,7 @@ internal sealed class TargetCommands(BuildInput input)
         nameof(IInspect.Logs) => Logs,
         nameof(IInspect.Curl) => Curl,
         nameof(IOperate.Verify) => Verify,
+        nameof(QuorumBuild.TestAlarm) => TestAlarm,
         nameof(IOperate.Connect) => Connect,
         nameof(QuorumBuild.Kibana) => Kibana,
         nameof(IOperate.RotateSecrets) => RotateSecrets,

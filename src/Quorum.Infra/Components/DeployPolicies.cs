@@ -1,3 +1,4 @@
+using Quorum.Infra.Alarms;
 using Quorum.Infra.Kibana;
 using Quorum.Infra.Sessions;
 using static Quorum.Infra.Components.Policy;
@@ -58,6 +59,7 @@ internal static class DeployPolicies
                 [config.Arn("ssm", $"parameter{config.ParameterPath}"), ParameterArn(config, "*")]),
             Allow("VerifyUsesTheRolesOwnRights", "sts:AssumeRole", [executionRole]),
             .. HttpsCertificate(config),
+            .. AlarmTopic.DeployRights(config),
         ]);
     }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using Pulumi;
 using Pulumi.Aws.Ec2;
 using Pulumi.Aws.Vpc;
@@ -31,6 +32,7 @@ public sealed class Firewall : Part
         if (config.Bastion) Bastion = AddBastion();
         if (config.Kibana) Kibana = AddKibana();
         if (config.InterfaceEndpoints) Endpoints = AddEndpoints();
+        if (config.ReindexFrom.Length > 0) LetSlotsReach(IPEndPoint.Parse(config.ReindexFrom));
 
         RegisterOutputs();
     }
@@ -108,6 +110,9 @@ public sealed class Firewall : Part
         return endpoints;
     }
 
+    private void LetSlotsReach(IPEndPoint source) =>
+        Out("slots-reindex", Slots, "The source of a reindex from remote", $"{source.Address}/32", source.Port);
+
     private static string InAName(string cidr) => cidr.Replace('.', '-').Replace('/', '-');
 
     private SecurityGroup Group(string name, string description) => new($"sg-{name}", new()
@@ -155,14 +160,15 @@ public sealed class Firewall : Part
             Tags = Tags(name),
         }, Child);
 
-    private void Out(string name, SecurityGroup from, string description) =>
+    private void Out(
+        string name, SecurityGroup from, string description, string cidr = "0.0.0.0/0", int port = HttpsPort) =>
         _ = new SecurityGroupEgressRule(name, new()
         {
             SecurityGroupId = from.Id,
-            CidrIpv4 = "0.0.0.0/0",
+            CidrIpv4 = cidr,
             IpProtocol = "tcp",
-            FromPort = HttpsPort,
-            ToPort = HttpsPort,
+            FromPort = port,
+            ToPort = port,
             Description = description,
             Tags = Tags(name),
         }, Child);

@@ -1,5 +1,6 @@
 using Pulumi;
 using Pulumi.Aws.CloudWatch;
+using Quorum.Infra.Alarms;
 using Quorum.Infra.Kibana;
 
 namespace Quorum.Infra.Components;
@@ -21,6 +22,7 @@ public sealed class Observability : Part
     private const int SlotDownMinutes = 5, CreditReports = 3;
     private const int BusyQuarters = 3, BusyPercent = 80, BusyMasterPercent = 50;
     private const int KibanaDownReports = 2;
+    private const string Test = "test";
 
     /// <summary>This is half an hour at full load. A new instance has no credits, and borrows a few to start.</summary>
     private const int BorrowedCreditsPerCpu = 30;
@@ -54,11 +56,15 @@ public sealed class Observability : Part
         new("shards", "ShardsPerNode", Limit: 900, Report, Periods: 3, Silence: Unknown),
     ];
 
+    private readonly AlarmTopic? mails;
+
     public Observability(InfraConfig config, Encryption encryption, Resource parent)
         : base("Observability", "observability", config, parent)
     {
         Logs = AddLogGroup(encryption);
         AddDashboard();
+        if (config.AlarmEmails.Count > 0) mails = new(config, this);
+        if (AlarmTopic.Notified(config).Any()) AddTestAlarm();
         foreach (var watched in ClusterMetrics) Alarm(watched, slot: null);
         if (config.Kibana) WatchKibana();
         RegisterOutputs();
@@ -71,6 +77,8 @@ public sealed class Observability : Part
     /// another cluster's alarms.
     /// </summary>
     public static string AlarmNames(InfraConfig config) => $"{config.ClusterName}/*";
+
+    internal static string TestAlarmName(InfraConfig config) => $"{config.ClusterName}/{Test}";
 
     public void Watch(Slot slot)
     {
@@ -105,6 +113,18 @@ public sealed class Observability : Part
             DashboardBody = DashboardBody.Of(Config, clusterGraphs.Concat(slotGraphs)),
         }, Child);
     }
+
+    // Nothing reports this metric, so CloudWatch ends each test by itself.
+    private void AddTestAlarm() => Alarm(Test, slot: null, periods: 1, new()
+    {
+        Namespace = $"{MetricNamespace}/Test",
+        MetricName = "NeverReported",
+        Statistic = "Maximum",
+        Period = Minute,
+        ComparisonOperator = "GreaterThanThreshold",
+        Threshold = 0,
+        TreatMissingData = "notBreaching",
+    });
 
     private void WatchInstance(Slot slot) => Alarm("down", slot.Spec.Name, SlotDownMinutes, new()
     {
@@ -197,14 +217,18 @@ public sealed class Observability : Part
         args.Name = $"{Config.ClusterName}/{name}";
         args.AlarmDescription = AlarmText.Describe(kind, slot, Config);
         args.EvaluationPeriods = periods;
-        if (Config.AlarmTopicArn.Length > 0)
+        var topics = AlarmTopic.Notified(Config).ToArray();
+        if (topics.Length > 0)
         {
-            args.AlarmActions = Config.AlarmTopicArn;
-            args.OkActions = Config.AlarmTopicArn;
+            args.AlarmActions = [.. topics];
+
+            // The end of a test notifies nobody, so that each action in that alarm's history is a test.
+            if (kind != Test) args.OkActions = [.. topics];
         }
 
         args.Tags = Tags(name);
-        _ = new MetricAlarm($"alarm-{name.Replace('/', '-')}", args, Child);
+        var options = mails is null ? Child : After(mails.Topic);
+        _ = new MetricAlarm($"alarm-{name.Replace('/', '-')}", args, options);
     }
 
     /// <summary>A metric that the slots report, and the condition on which its alarm fires.</summary>

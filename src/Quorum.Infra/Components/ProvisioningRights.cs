@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Infra.Alarms;
 using Quorum.Infra.Sessions;
 using static Quorum.Infra.Components.Policy;
 
@@ -120,7 +121,7 @@ public static partial class ProvisioningRights
         string[] balancerKinds = ["loadbalancer/net", "listener/net", "targetgroup"];
         var balancerArns = balancerKinds
             .Select(kind => config.Arn("elasticloadbalancing", $"{kind}/{config.ClusterName}-es/*"));
-        var alarmTopic = config.AlarmTopicArn.Length > 0 ? config.AlarmTopicArn : "none";
+        var alarmTopics = AlarmTopic.Notified(config).DefaultIfEmpty("none");
         var vpcId = made.Vpc.Split('/')[^1];
 
         return
@@ -151,7 +152,7 @@ public static partial class ProvisioningRights
             Allow("AlarmsOnlyNotifyTheirTopic",
                 "cloudwatch:DeleteAlarms ListTagsForResource PutMetricAlarm TagResource UntagResource",
                 [config.Arn("cloudwatch", $"alarm:{Observability.AlarmNames(config)}")],
-                ("ForAllValues:StringEquals", "cloudwatch:AlarmActions", [alarmTopic])),
+                ("ForAllValues:StringEquals", "cloudwatch:AlarmActions", [.. alarmTopics])),
             Allow("DashboardOfThisCluster", "cloudwatch:DeleteDashboards PutDashboard", [Dashboard(config)]),
             Allow("ParametersOfThisCluster",
                 "ssm:AddTagsToResource DeleteParameter ListTagsForResource PutParameter RemoveTagsFromResource",

@@ -48,6 +48,7 @@ public sealed record InfraConfig
     public bool Bastion { get; init; } = true;
     public string BastionInstanceType { get; init; } = "t3.micro";
     public string BastionSshCidr { get; init; } = "";
+    public string ReindexFrom { get; init; } = "";
 
     // CloudWatch Logs accepts only these values.
     [AllowedValues(
@@ -60,6 +61,7 @@ public sealed record InfraConfig
     public IReadOnlyList<string> RestoreFrom { get; init; } = [];
     public IReadOnlyList<string> RestoreKeys { get; init; } = [];
     public string AlarmTopicArn { get; init; } = "";
+    public IReadOnlyList<string> AlarmEmails { get; init; } = [];
     public string RepositoryName { get; init; } = "quorum/elasticsearch";
     public bool Kibana { get; init; }
 

@@ -28,6 +28,7 @@ internal static class InfraConfigValidator
     private const string GitHubName = @"^[A-Za-z0-9._/-]{1,255}\z";
 
     private const string Principal = @"^arn:aws:iam::[0-9]{12}:(root|(user|role)/[A-Za-z0-9_+=,.@/-]{1,512})\z";
+    private const string MailAddress = @"^(?=.{1,254}\z)[A-Za-z0-9._%+'-]+@([A-Za-z0-9-]+\.)+[A-Za-z0-9-]{2,}\z";
     private const string EcrName = @"^(?=.{2,256}\z)[a-z0-9]+([._-][a-z0-9]+)*(/[a-z0-9]+([._-][a-z0-9]+)*)*\z";
 
     private static readonly IPNetwork[] Private =
@@ -47,6 +48,7 @@ internal static class InfraConfigValidator
         KmsKey,
         RestoreSources,
         AlarmTopic,
+        AlarmEmails,
         PermissionsBoundary,
         GitHub,
         Sizes,
@@ -56,6 +58,7 @@ internal static class InfraConfigValidator
         Clients,
         ExistingVpc,
         BastionSsh,
+        ReindexSource,
     ];
 
     public static IEnumerable<ConfigProblem> Validate(InfraConfig config) => RulesInOrder
@@ -188,6 +191,15 @@ internal static class InfraConfigValidator
             !isArn || PartOf(topic, ArnRegion) == config.Region,
             "alarmTopicArn", topic,
             $"a topic of {config.Region}, where the alarms are");
+    }
+
+    private static IEnumerable<Rule> AlarmEmails(InfraConfig config)
+    {
+        foreach (var (address, count) in config.AlarmEmails.CountBy(each => each, StringComparer.OrdinalIgnoreCase))
+        {
+            yield return new(Is(address, MailAddress), "alarmEmails", address, "a mail address, e.g. ops@example.org");
+            yield return new(count == 1, "alarmEmails", address, "each address only once");
+        }
     }
 
     private static IEnumerable<Rule> PermissionsBoundary(InfraConfig config)
@@ -343,6 +355,25 @@ internal static class InfraConfigValidator
             "bastionSshCidr", config.BastionSshCidr,
             $"a block of /{WidestSsh} or smaller: SSH is never opened to the world");
         yield return new(config.Bastion, "bastionSshCidr", config.BastionSshCidr, "nothing, because bastion is false");
+    }
+
+    private static IEnumerable<Rule> ReindexSource(InfraConfig config)
+    {
+        var source = config.ReindexFrom;
+        if (source == "") yield break;
+
+        var isOneHost = IPEndPoint.TryParse(source, out var host)
+            && host is { AddressFamily: AddressFamily.InterNetwork, Port: > 0 }
+            && !host.Address.Equals(IPAddress.Any)
+            && host.ToString() == source;
+
+        // Somebody may paste a URL with a login in it.
+        var shown = source.Contains('@') ? "(secret)" : source;
+        yield return new(
+            isOneHost,
+            "reindexFrom", shown,
+            "one IPv4 address and its port, e.g. 10.7.0.15:9200, because a security group knows no names; "
+                + "or nothing for port 443, which is always open");
     }
 
     private static Rule RunsElasticsearch(string key, string type)

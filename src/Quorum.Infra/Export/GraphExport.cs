@@ -161,8 +161,10 @@ public static class GraphExport
     private static string Serialize(
         InfraConfig config, string stack, List<GraphNode> nodes, Dictionary<string, object?> outputs)
     {
-        // The graph of a cluster without Kibana does not mention Kibana.
-        var keys = config.ToKeys().Where(pair => pair is not ("kibana", "false")).ToDictionary();
+        // The graph of a cluster that does not use these options does not mention them.
+        var keys = config.ToKeys()
+            .Where(pair => pair is not (("kibana", "false") or ("alarmEmails" or "reindexFrom", "")))
+            .ToDictionary();
         var graph = new
         {
             Project = InfraProgram.Project,

@@ -108,6 +108,7 @@ internal class MockCloud(InfraConfig config) : IMocks
                 State(("arn", Iam($"oidc-provider/{Name("url")["https://".Length..]}"))),
             "aws:cloudwatch/logGroup:LogGroup" => State(("arn", config.Arn("logs", $"log-group:{Name()}"))),
             "aws:ecs/cluster:Cluster" => State(("arn", config.Arn("ecs", $"cluster/{Name()}"))),
+            "aws:sns/topic:Topic" => State(("arn", config.Arn("sns", Name()))),
             "aws:kms/key:Key" => State(("keyId", id), ("arn", config.Arn("kms", $"key/{id}"))),
             "aws:lb/loadBalancer:LoadBalancer" => State(
                 ("arn", Balancing("loadbalancer/net")),

@@ -2,7 +2,7 @@ namespace Quorum.Rollout.Rules;
 
 /// <summary>A condition for taking a set of slots down.</summary>
 /// <param name="Name">Stable name in kebab case; <c>--skip-rules</c> takes it.</param>
-/// <param name="BlocksWhen">What it stops a set for, as a clause for the documentation.</param>
+/// <param name="BlocksWhen">What it blocks a set for, as a clause for the documentation.</param>
 /// <param name="Patience">How long to wait until it holds. Zero: waiting cannot help, halt at once.</param>
 /// <param name="Find">
 /// What speaks against taking the set down now. What blocks a set must also block every larger one. Finding nothing must be cheap, because

@@ -43,6 +43,7 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
         var nodes = new PlannedNodes(smallest, TaskDefinitionSpec.MemoryMiB(smallest), allHaveRoles)
         {
             SmallestVolume = slots.Where(slot => slot.HoldsData).Min(slot => (int?)slot.VolumeSize),
+            ReindexFrom = settings.Cloud == CloudKind.Aws ? settings.Infra.ReindexFrom : null,
         };
         return ImageSource.Read(settings, nodes);
     }

@@ -28,6 +28,8 @@ public sealed class ApiModelTests
             KmsKey = "own",
             BastionSshCidr = "203.0.113.0/24",
             AlarmTopicArn = "arn:aws:sns:ap-southeast-7:000000000000:alarms",
+            AlarmEmails = ["ops+search@example.org"],
+            ReindexFrom = "10.7.0.15:9200",
             ClientCidrs = ["10.7.0.0/16"],
             EndpointPrincipals = ["arn:aws:iam::111111111111:root"],
             GitHubRepository = "octo-org@1234/octo-repo@5678",

@@ -64,6 +64,8 @@ internal static class ProviderCalls
         BucketPublicAccessBlock s3 PutPublicAccessBlock.PublicAccessBlockConfiguration bucket=/PutPublicAccessBlock.Bucket
         BucketServerSideEncryptionConfiguration s3 PutBucketEncryption rules=ServerSideEncryptionConfiguration.Rules
         BucketVersioning s3 PutBucketVersioning
+        Topic sns CreateTopic policy=/SetTopicAttributes.AttributeValue
+        TopicSubscription sns Subscribe topic=TopicArn
         Document ssm CreateDocument
         Parameter ssm PutParameter insecureValue=Value
         """;

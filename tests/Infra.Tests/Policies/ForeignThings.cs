@@ -25,7 +25,7 @@ internal static class ForeignThings
         string[] services =
         [
             "autoscaling", "cloudwatch", "ec2", "ec2messages", "ecr", "ecs", "elasticloadbalancing", "iam", "kms", "logs", "route53", "s3",
-            "ssm", "ssmmessages", "sts", "inspector2", "pricing",
+            "ssm", "ssmmessages", "sts", "inspector2", "pricing", "sns",
         ];
         // Also the action itself, where AWS knows no resource for it.
         foreach (var service in services) yield return Thing(service, "*");
@@ -43,6 +43,7 @@ internal static class ForeignThings
             ("autoscaling", $"autoScalingGroup:1:autoScalingGroupName/{SlotSpec.AwsName(name, "es-hot-a1")}"),
             ("ecs", $"task-definition/{SlotSpec.AwsName(name, "es-hot-a1")}:1"),
             ("cloudwatch", $"alarm:{name}/es-a1/down"), ("cloudwatch", $"alarm:{name}-alarm"),
+            ("cloudwatch", $"alarm:{name}/test"), ("sns", $"{name}_alarm-mails"),
             ("ecr", $"repository/{name}/elasticsearch"),
             ("ecs", $"cluster/{name}"), ("ecs", $"service/{name}/es-a1"), ("ecs", $"task/{name}/1"),
             ("ecs", $"container-instance/{name}/1"), ("ecs", $"task-definition/{name}-es-a1:1"),

@@ -8,7 +8,7 @@ namespace Infra.Tests.Policies;
 /// <summary>Every policy of every graph fits into IAM's limit for its kind, and leaves room for the next right.</summary>
 public sealed class PolicySizeTests
 {
-    private const int Managed = 6144, InlineOfARole = 10_240, Trust = 2048, OfAKey = 32_768, OfABucket = 20_480;
+    private const int Managed = 6144, InlineOfARole = 10_240, Trust = 2048, OfAKey = 32_768, OfABucket = 20_480, OfATopic = 30_720;
 
     /// <summary>A twelfth of a managed policy is two statements of the usual length.</summary>
     private const int FreeShare = 12;
@@ -62,6 +62,7 @@ public sealed class PolicySizeTests
         "aws:iam/role:Role" => Trust,
         "aws:kms/key:Key" => OfAKey,
         "aws:s3/bucketPolicy:BucketPolicy" => OfABucket,
+        "aws:sns/topic:Topic" => OfATopic,
         _ => throw new NotSupportedException($"{type} has a policy, and its limit is not known"),
     };
 

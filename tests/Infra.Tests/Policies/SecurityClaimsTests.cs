@@ -52,7 +52,7 @@ public sealed class SecurityClaimsTests
         containerInsights=false loadBalancer=false bastion=false bastionInstanceType=t3.small bastionSshCidr=198.51.100.0/24
         logRetentionDays=60 kmsKey=aws permissionsBoundary=off snapshotVersionDays=60 alarmTopicArn= repositoryName=other/elasticsearch
         gitHubRepository=octo-org@1234/other@9999 gitHubEnvironment=live gitHubBranch=release gitHubPlans=true createGitHubProvider=false
-        clientCidrs=10.9.0.0/16 endpointPrincipals=arn:aws:iam::222222222222:root
+        clientCidrs=10.9.0.0/16 endpointPrincipals=arn:aws:iam::222222222222:root alarmEmails= reindexFrom=10.7.0.15:9200
         restoreFrom=other-snapshots restoreKeys=arn:aws:kms:us-west-2:222222222222:key/other
         stateBackend=s3://other secretsProvider=awskms://alias/other httpsCertificate=/team/https kibana=true
         nodeGroups={"master":{},"hot":{"Roles":"data","InstanceType":"r7g.large"}}

@@ -1,3 +1,4 @@
+using Quorum.Features.Alarms;
 using Quorum.Foundation;
 using Quorum.Smoke;
 using Quorum.Verification;
@@ -31,6 +32,7 @@ public sealed class VerifyCheckTests
         Bastion = new BastionFact("i-9", "Online", true),
         Upgrade = "8.16.6 → 8.17.2",
         Repositories = Reading.List("quorum"),
+        AlarmMails = new AlarmAudience(["Ann@example.org"], [new("ann@example.org", true), new("gone@example.org", false)]),
     };
 
     private static readonly Fault[] Faults =
@@ -45,6 +47,10 @@ public sealed class VerifyCheckTests
             "account",
             "expired",
             f => f with { Caller = new Failed("ExpiredTokenException: The token is expired") }),
+        new("a mail that nobody opened", "alarm-mails", "ann@example.org has not confirmed",
+            f => f with { AlarmMails = new AlarmAudience(["ann@example.org"], [new("ann@example.org", false)]) }),
+        new("somebody who unsubscribed", "alarm-mails", "ann@example.org is not subscribed",
+            f => f with { AlarmMails = new AlarmAudience(["ann@example.org"], [new("bob@example.org", true)]) }),
         new("the root user", "not-root", "root user", f => f with { CallerArn = "arn:aws:iam::000000000000:root" }),
         new("a role that trusts somebody else", "execution-role", "sts:AssumeRole", f => f with
         {

@@ -13,15 +13,22 @@ internal static class CloudWatchCall
     private const string Target = "GraniteServiceVersion20100801";
 
     /// <summary>Sends one request. It fails as <see cref="AwsFailures.Classify"/> does.</summary>
-    public static Task<JsonNode> SendAsync(
-        QuorumSettings settings, string operation, JsonObject asked, CancellationToken cancellation) =>
-        AwsFailures.Classify(
-            $"cloudwatch:{operation}", () => PostAsync(settings, operation, asked, cancellation), cancellation);
-
-    private static async Task<JsonNode> PostAsync(
+    public static async Task<JsonNode> SendAsync(
         QuorumSettings settings, string operation, JsonObject asked, CancellationToken cancellation)
     {
         using var aws = new AwsClients(settings);
+        return await SendAsync(aws, operation, asked, cancellation);
+    }
+
+    /// <summary>Sends one request with the credentials of these clients.</summary>
+    public static Task<JsonNode> SendAsync(
+        AwsClients aws, string operation, JsonObject asked, CancellationToken cancellation) =>
+        AwsFailures.Classify(
+            $"cloudwatch:{operation}", () => PostAsync(aws, operation, asked, cancellation), cancellation);
+
+    private static async Task<JsonNode> PostAsync(
+        AwsClients aws, string operation, JsonObject asked, CancellationToken cancellation)
+    {
         using var http = aws.Signed(Service);
         using var request = new HttpRequestMessage(HttpMethod.Post, "")
         {
@@ -31,6 +38,9 @@ internal static class CloudWatchCall
 
         using var answer = await http.SendAsync(request, cancellation);
         var text = await answer.Content.ReadAsStringAsync(cancellation);
+
+        // An operation without a result has no body.
+        if (answer.IsSuccessStatusCode && operation == "SetAlarmState") return new JsonObject();
 
         // A proxy, for example, answers with a page of its own.
         if (!text.StartsWith('{'))

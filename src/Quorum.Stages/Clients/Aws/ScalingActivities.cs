@@ -1,6 +1,4 @@
-using System.Xml;
-using System.Xml.Linq;
-using Amazon.Runtime;
+using static Quorum.Clients.Aws.QueryCall;
 
 namespace Quorum.Clients.Aws;
 
@@ -37,20 +35,7 @@ internal sealed class ScalingActivities(HttpClient http)
             new("AutoScalingGroupName", group),
             new("MaxRecords", "1"),
         ]);
-        using var response = await http.PostAsync("", form, cancellation);
-        var answer = Parse(await response.Content.ReadAsStringAsync(cancellation));
-
-        var error = Find(answer, "Error");
-        if (error is not null)
-            throw new AmazonServiceException(Find(error, "Message")?.Value)
-            {
-                ErrorCode = Find(error, "Code")?.Value,
-                StatusCode = response.StatusCode,
-            };
-
-        // A proxy, for example, answers with a page of its own.
-        var activities = Find(answer, "Activities")
-            ?? throw new AmazonClientException($"HTTP {(int)response.StatusCode} without an answer of Auto Scaling's");
+        var activities = await PostAsync(http, form, "Auto Scaling", "Activities", cancellation);
         var last = activities.Elements().FirstOrDefault();
         if (last is null) return null;
 
@@ -58,19 +43,4 @@ internal sealed class ScalingActivities(HttpClient http)
         var text = Find(last, "StatusMessage") ?? Find(last, "Description");
         return new(status, text?.Value.ReplaceLineEndings(" ") ?? "");
     }
-
-    private static XElement? Parse(string text)
-    {
-        try
-        {
-            return XElement.Parse(text);
-        }
-        catch (XmlException)
-        {
-            return null;
-        }
-    }
-
-    private static XElement? Find(XElement? parent, string name) =>
-        parent?.Descendants().FirstOrDefault(element => element.Name.LocalName == name);
 }

@@ -32,7 +32,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     /// <summary>Pages about working on Quorum. A team can read them, but they are not in its list.</summary>
     private static readonly string[] OwnPages =
     [
-        "architecture", "benchmarks", "mutation", "real-node-results", "rehearsal", "rehearsal-checks",
+        "architecture", "mutation", "real-node-results", "rehearsal", "rehearsal-checks",
         "reshaping-checks", "roll-comparison",
     ];
 

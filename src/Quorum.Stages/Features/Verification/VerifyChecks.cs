@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Features.Alarms;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Smoke;
@@ -151,6 +152,9 @@ public static class VerifyChecks
             facts => facts.Repositories.Judge(repositories => repositories.Count == 0
                 ? Skip("no snapshot repository is registered")
                 : Pass($"every node reads and writes {string.Join(", ", repositories)}"))),
+        new("alarm-mails", Cluster,
+            AlarmAudience.Remedy.ToString(),
+            facts => facts.AlarmMails.Judge(mails => Of(mails.Problems, $"alarms go to {Words.List(mails.Reached)}"))),
     ];
 
     private static IEnumerable<VerifiedSlot> Missing(VerifyFacts facts, IReadOnlyList<MachineFact> machines) =>

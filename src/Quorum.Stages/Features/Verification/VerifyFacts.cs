@@ -1,3 +1,4 @@
+using Quorum.Features.Alarms;
 using Quorum.Smoke;
 
 namespace Quorum.Verification;
@@ -51,6 +52,8 @@ public sealed record VerifyFacts
 
     /// <summary>Names of those that every node has verified.</summary>
     public Reading<IReadOnlyList<string>> Repositories { get; init; } = NotAsked;
+
+    internal Reading<AlarmAudience> AlarmMails { get; init; } = NotAsked;
 }
 
 /// <param name="NeedsCpu">CPU units of the slot's task; 0 while it has no revision.</param>

@@ -6,7 +6,9 @@ using Quorum.Aws;
 using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
+using Quorum.Features.Alarms;
 using Quorum.Foundation;
+using Quorum.Infra.Alarms;
 using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Rollout;
@@ -60,6 +62,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
             Bastion = await TryAsync(() => BastionAsync(cancellation)),
             Upgrade = Upgrade(running),
             Repositories = write ? await RepositoriesAsync(client, cancellation) : new Skipped("a dry run writes no test file"),
+            AlarmMails = await TryAsync(() => AlarmMailsAsync(cancellation)),
         };
     }
 
@@ -119,6 +122,17 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
                     : new Skipped("a dry run writes no line"),
             };
         }
+    }
+
+    private async Task<Reading<AlarmAudience>> AlarmMailsAsync(CancellationToken cancellation)
+    {
+        var config = settings.Infra;
+        if (config.AlarmEmails.Count > 0)
+            return await AlarmAudience.ReadAsync(aws, config, AlarmTopic.Arn(config), cancellation);
+
+        return config.AlarmTopicArn.Length > 0
+            ? new Skipped("alarms go to a topic of your own; the target TestAlarm tries it")
+            : new Skipped("alarms notify nobody; set alarmEmails in InfraOptions");
     }
 
     private Reading<string> Upgrade(IReadOnlyList<string> running)

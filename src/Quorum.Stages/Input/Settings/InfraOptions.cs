@@ -143,7 +143,7 @@ public static partial class InfraOptions
         if (FormOf(key)?.Type == typeof(bool) && TypedText.Truth(value) is { } truth) return truth ? "true" : "false";
         if (!IsList(key)) return value;
 
-        var items = ListItems(value);
+        var items = key == "alarmEmails" ? MailAddresses(value) : ListItems(value);
         return items.Length == 0 ? value : string.Join(',', items);
     }
 
@@ -156,6 +156,10 @@ public static partial class InfraOptions
         return withCommas.Split(',', StringSplitOptions.RemoveEmptyEntries);
     }
 
+    /// <summary>A plus sign before the @ is part of the address, as in <c>ops+search@example.org</c>.</summary>
+    private static string[] MailAddresses(string value) =>
+        PlusAfterDomain().Replace(value, ",").Split(',', StringSplitOptions.RemoveEmptyEntries);
+
     private static bool IsListPair(string pair) => pair.Contains('=') && IsList(KeyOf(pair));
 
     private static bool IsList(string key) => FormOf(key) is { IsList: true };
@@ -164,4 +168,7 @@ public static partial class InfraOptions
 
     [GeneratedRegex(@"[,+](?=\s*(?<key>\w+)=)")]
     private static partial Regex JoinedKey();
+
+    [GeneratedRegex(@"(?<=@[^,+]*)\+")]
+    private static partial Regex PlusAfterDomain();
 }

@@ -32,7 +32,10 @@ internal sealed partial class SettingsReview(
 
     private bool Keeps(Setting setting)
     {
-        var objection = PipelineSettings.Against(setting, nodes) ?? AgainstLogFolder(setting) ?? AgainstVolume(setting);
+        var objection = PipelineSettings.Against(setting, nodes)
+            ?? AgainstLogFolder(setting)
+            ?? AgainstVolume(setting)
+            ?? ReindexFit.Against(setting.Name, setting.Values, nodes.ReindexFrom);
         var isKept = objection is null || objection.Treatment == Treatment.Kept;
         var isSecret = isKept && SecretSettings.Report(ImageKind.Elasticsearch, _file, setting, findings);
         if (objection is not null) Report(setting, objection, isSecret);

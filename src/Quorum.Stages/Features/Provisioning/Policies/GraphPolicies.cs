@@ -39,7 +39,7 @@ public static class GraphPolicies
     [
         "aws:ec2/route:Route", "aws:ec2/routeTableAssociation:RouteTableAssociation", RolePolicy,
         "aws:iam/rolePolicyAttachment:RolePolicyAttachment", "aws:route53/record:Record", "aws:kms/alias:Alias",
-        "aws:cloudwatch/dashboard:Dashboard",
+        "aws:cloudwatch/dashboard:Dashboard", "aws:sns/topicSubscription:TopicSubscription",
         "aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration", BucketPolicy, BucketBlock,
         "aws:s3/bucketVersioning:BucketVersioning", BucketEncryption,
     ];

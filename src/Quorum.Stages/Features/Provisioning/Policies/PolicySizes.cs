@@ -19,6 +19,7 @@ internal static partial class PolicySizes
             "aws:iam/role:Role", "assumeRolePolicy", 2048, "a trust policy, unless the account's quota was raised"),
         new("aws:kms/key:Key", "policy", 32_768, "a key's policy"),
         new("aws:s3/bucketPolicy:BucketPolicy", "policy", 20_480, "a bucket's policy"),
+        new("aws:sns/topic:Topic", "policy", 30_720, "a topic's policy"),
     ];
 
     /// <summary>The ids of a graph are shorter than those that AWS gives.</summary>

@@ -1,0 +1,47 @@
+using System.Xml;
+using System.Xml.Linq;
+using Amazon.Runtime;
+
+namespace Quorum.Clients.Aws;
+
+/// <summary>Speaks AWS's query protocol, for services whose SDK package a NuGet feed may lack.</summary>
+internal static class QueryCall
+{
+    /// <param name="service">The service's name in a message.</param>
+    /// <param name="result">The name of the element to return.</param>
+    /// <exception cref="AmazonServiceException">The service refused the call.</exception>
+    /// <exception cref="AmazonClientException">The answer is not the service's.</exception>
+    public static async Task<XElement> PostAsync(
+        HttpClient http, FormUrlEncodedContent form, string service, string result, CancellationToken cancellation)
+    {
+        using var response = await http.PostAsync("", form, cancellation);
+        var answer = Parse(await response.Content.ReadAsStringAsync(cancellation));
+
+        var error = Find(answer, "Error");
+        if (error is not null)
+            throw new AmazonServiceException(Find(error, "Message")?.Value)
+            {
+                ErrorCode = Find(error, "Code")?.Value,
+                StatusCode = response.StatusCode,
+            };
+
+        // A proxy, for example, answers with a page of its own.
+        return Find(answer, result)
+            ?? throw new AmazonClientException($"HTTP {(int)response.StatusCode} without an answer of {service}'s");
+    }
+
+    public static XElement? Find(XElement? parent, string name) =>
+        parent?.Descendants().FirstOrDefault(element => element.Name.LocalName == name);
+
+    private static XElement? Parse(string text)
+    {
+        try
+        {
+            return XElement.Parse(text);
+        }
+        catch (XmlException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using System.Xml.Linq;
+using Quorum.Aws;
+using static Quorum.Clients.Aws.QueryCall;
+
+namespace Quorum.Clients.Aws;
+
+/// <param name="Name">A mail address, or else only the protocol, because a webhook's address is a secret.</param>
+internal sealed record Subscriber(string Name, bool IsConfirmed);
+
+/// <summary>Reads who is subscribed to an SNS topic.</summary>
+internal static class TopicSubscribers
+{
+    private const string Service = "sns", Operation = "ListSubscriptionsByTopic", ApiVersion = "2010-03-31";
+
+    /// <summary>Reads all pages. It fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    public static Task<List<Subscriber>> ReadAsync(AwsClients aws, string topic, CancellationToken cancellation) =>
+        AwsFailures.Classify($"{Service}:{Operation}", () => AskAsync(aws, topic, cancellation), cancellation);
+
+    private static async Task<List<Subscriber>> AskAsync(AwsClients aws, string topic, CancellationToken cancellation)
+    {
+        using var http = aws.Signed(Service);
+        var fields = new Dictionary<string, string>
+        {
+            ["Action"] = Operation,
+            ["Version"] = ApiVersion,
+            ["TopicArn"] = topic,
+        };
+        var subscribers = new List<Subscriber>();
+        while (true)
+        {
+            using var form = new FormUrlEncodedContent(fields);
+            var page = await PostAsync(http, form, "SNS", $"{Operation}Result", cancellation);
+            var listed = Find(page, "Subscriptions")?.Elements() ?? [];
+            subscribers.AddRange(listed.Select(Read).OfType<Subscriber>());
+            if (Find(page, "NextToken")?.Value is not { Length: > 0 } next) return subscribers;
+
+            fields["NextToken"] = next;
+        }
+    }
+
+    /// <returns>Null for somebody who has unsubscribed. SNS goes on listing those for a while.</returns>
+    private static Subscriber? Read(XElement subscription)
+    {
+        var arn = Find(subscription, "SubscriptionArn")?.Value ?? "";
+        if (arn == "Deleted") return null;
+
+        var protocol = Find(subscription, "Protocol")?.Value;
+        var address = protocol == "email" ? Find(subscription, "Endpoint")?.Value : null;
+        return new(address ?? $"a subscriber by {protocol}", arn.StartsWith("arn:", StringComparison.Ordinal));
+    }
+}
