@@ -3,9 +3,8 @@ namespace Quorum.Rehearsal.Tests;
 /// <summary>Tables of a page that are made from the code. With QUORUM_ACCEPT=1 a test writes its table, else it compares.</summary>
 internal sealed class Docs(string page)
 {
-    public static readonly Docs Checks = new("reference/rehearsal-checks.md");
+    public static readonly Docs Planted = new("../tests/Quorum.Rehearsal.Tests/planted-bugs.md");
     public static readonly Docs Comparison = new("reference/roll-comparison.md");
-    public static readonly Docs Reshaping = new("reference/reshaping-checks.md");
     public static readonly Docs Rules = new("reference/rules.md");
 
     private readonly string _path = Path.Combine(Root(), "docs", page);

@@ -19,10 +19,10 @@ public sealed class PlantedBugTests
         Parallel.For(0, found.Length, bug => found[bug] = Hunt(bug));
         var table = new StringBuilder("| planted bug | first seed that finds it | what it breaks |\n|---|---:|---|\n");
         foreach (var ((name, _), (seed, by)) in PlantedBugs.All.Zip(found)) table.Append($"| {name} | {seed} | {by} |\n");
-        Docs.Checks.Write("planted bugs", table.ToString());
+        Docs.Planted.Write("planted bugs", table.ToString());
         // A bug that is found by a crash says nothing about the promises.
         Assert.All(found, find => Assert.True(find.Seed > 0 && find.By != "crashed", table.ToString()));
-        Docs.Checks.AssertSame("planted bugs", table.ToString());
+        Docs.Planted.AssertSame("planted bugs", table.ToString());
     }
 
     /// <summary>A node has not joined, and the others have run for longer than joining may take.</summary>

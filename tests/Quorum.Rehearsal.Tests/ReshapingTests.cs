@@ -51,8 +51,8 @@ public sealed class ReshapingTests
     {
         var table = "| planted bug | what it breaks |\n|---|---|\n"
             + string.Concat(PlantedReshapingBugs.All.Select(bug => $"| {bug.Name} | `{bug.Breaks}` |\n"));
-        Docs.Reshaping.Write("planted bugs", table);
-        Docs.Reshaping.AssertSame("planted bugs", table);
+        Docs.Planted.Write("reshaping bugs", table);
+        Docs.Planted.AssertSame("reshaping bugs", table);
     }
 
     /// <summary>To die before a call's effect is to die after that of the call before it.</summary>

@@ -32,19 +32,22 @@ internal sealed record Measurements(string Root, int Runs)
         Console.WriteLine(row.ToMarkdown());
     }
 
-    /// <summary>Writes <c>bench.json</c> and <c>bench.md</c>, and the table into docs/benchmarks.md when it is to be published.</summary>
+    /// <summary>Writes <c>bench.json</c> and <c>bench.md</c>, and to publish also results.md and docs/benchmarks.md.</summary>
     public void Save(bool publish)
     {
         var artifacts = Directory.CreateDirectory(Path.Combine(Root, "artifacts")).FullName;
         File.WriteAllText(Path.Combine(artifacts, "bench.json"), JsonSerializer.Serialize(Rows, JsonSerializerOptions.Web));
         File.WriteAllText(Path.Combine(artifacts, "bench.md"), Markdown());
         if (!publish) return;
-        var page = Path.Combine(Root, "docs", "benchmarks.md");
+        var page = Path.Combine(Root, "workshop", "Bench", "results.md");
         var table = new PublishedTable(File.ReadAllText(page));
         // Rows that stay were measured at another time, so the new ones say when they were.
         var isWhole = !table.Lines.Select(point => point.Key).Intersect(Points.All.Keys).Except(Rows.Select(row => row.Name)).Any();
         var note = isWhole ? "" : table.Caption.Contains(Machine(), StringComparison.Ordinal) ? $", {Today}" : $", {Today}, {Machine()}";
         File.WriteAllText(page, table.With($"{(isWhole ? Caption() : table.Caption)}\n\n{Row.Header}", Points.All.Keys, Lines(note)));
+
+        var manual = Path.Combine(Root, "docs", "benchmarks.md");
+        File.WriteAllText(manual, UsersTable.Into(File.ReadAllText(manual), new(File.ReadAllText(page))));
     }
 
     public static async Task<double> SecondsAsync(Func<Task> run)

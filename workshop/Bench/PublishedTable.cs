@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Bench;
 
-/// <summary>The table in docs/benchmarks.md. Each heading in it names the point that its rows come from.</summary>
+/// <summary>The table in results.md or docs/benchmarks.md. Each heading in it names the point that its rows come from.</summary>
 internal sealed partial class PublishedTable(string page)
 {
     private const string Start = "<!-- bench:start -->", End = "<!-- bench:end -->";

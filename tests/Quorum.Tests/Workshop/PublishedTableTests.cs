@@ -10,9 +10,18 @@ public sealed class PublishedTableTests
     private static readonly string Root = Repository.Root, Bench = Path.Combine(Root, "workshop", "Bench");
 
     [Fact]
-    public void Table_OfTheManual_HasEachPointOfBenchAndOnlyItsRows()
+    public void Table_OfTheManual_IsMadeFromTheResultsWithoutAims()
     {
-        var lines = new PublishedTable(File.ReadAllText(Path.Combine(Root, "docs", "benchmarks.md"))).Lines;
+        var page = File.ReadAllText(Path.Combine(Root, "docs", "benchmarks.md")).ReplaceLineEndings("\n");
+
+        Assert.Equal(UsersTable.Into(page, new(File.ReadAllText(Path.Combine(Bench, "results.md")))), page);
+        Assert.DoesNotMatch(@"\b(missed|met)\b", page);
+    }
+
+    [Fact]
+    public void Table_OfTheResults_HasEachPointOfBenchAndOnlyItsRows()
+    {
+        var lines = new PublishedTable(File.ReadAllText(Path.Combine(Bench, "results.md"))).Lines;
         var points = Regex.Matches(File.ReadAllText(Path.Combine(Bench, "Points.cs")), """\["([a-z-]+)"\] = (\w+)""");
 
         Assert.NotEmpty(points);
