@@ -47,6 +47,11 @@ public abstract class QuorumBuild
         .Description("Sends a test alarm through CloudWatch, and says whom it went to")
         .Executes(() => Session.RunAsync(Session.Commands.TestAlarm));
 
+    /// <summary>Brings another cluster's indices here.</summary>
+    public Target MoveIn => _ => _
+        .Description("Brings another cluster's indices here in rounds; only the last needs its writers stopped")
+        .Executes(() => Session.RunAsync(Session.Commands.MoveIn));
+
     /// <summary>Opens Kibana on this machine.</summary>
     public Target Kibana => _ => _
         .Description("Opens Kibana on 127.0.0.1 until Ctrl+C; --connect-as NAME gives you that person's login")

@@ -57,7 +57,7 @@ internal static class Configs
         RepositoryName = new('r', 256),
         AlarmTopicArn = "arn:aws:sns:ap-southeast-1:000000000000:alarms",
         HttpsCertificate = "/aws/reference/secretsmanager/".PadRight(128, 's'),
-        RestoreFrom = [new('a', 63), new('b', 63)],
+        RestoreFrom = [$"{new string('a', 63)}/".PadRight(255, 'f'), $"{new string('b', 63)}/".PadRight(255, 'f')],
         RestoreKeys = [.. "ab".Select(id => $"arn:aws:kms:ap-southeast-2:000000000000:key/{new string(id, 36)}")],
     };
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Quorum.ContainerTests.BadDays.Lab;
+using Quorum.ContainerTests.Moving;
 using Quorum.ContainerTests.Parity;
 using Quorum.ContainerTests.Roles;
 using Quorum.ContainerTests.Seeds;
@@ -24,6 +25,8 @@ public static class ContainerTestRunner
         RollTests.Upgrade7,
         MajorVersionTests.Upgrade,
         [MajorVersionTests.FirstDay],
+        MoveTests.Into8,
+        MoveTests.Into9,
         BalancerTests.All,
         SlipTests.All,
         [ReshapeTests.Shrink],

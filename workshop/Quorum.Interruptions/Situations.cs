@@ -1,5 +1,6 @@
 using Quorum.Aws;
 using Quorum.ContainerTests.BadDays;
+using Quorum.ContainerTests.Moving;
 
 namespace Quorum.Interruptions;
 
@@ -9,6 +10,7 @@ internal static class Situations
     private const string Confirmed = $"--confirm {DayLab.ClusterName}";
     private const string Shop = "Application --application-name shop";
     private const string Notes = "notes";
+    private const string Move = $"MoveIn --move-from backups/{Notes}/ --move-snapshot move-2";
 
     public static readonly Situation[] All =
     [
@@ -32,6 +34,8 @@ internal static class Situations
             Others = ["Deploy", Shop],
         },
         new("restore-shard", $"RestoreData --restore-indices {Notes} {Confirmed}") { SetUp = LoseAShardAsync },
+        new("move-round", Move) { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
+        new("move-last", $"{Move} --move-last true") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("application", $"{Shop} --login-key true"),
         new("application-rotate", $"{Shop} --login-action rotate") { SetUp = lab => lab.MustAsync(Shop) },
         new("application-remove", $"{Shop} --login-action remove") { SetUp = lab => lab.MustAsync(Shop) },

@@ -34,6 +34,8 @@ public sealed partial class Rest
     private object CatShards(RestCall call, ClusterState state)
     {
         static object? Waiting(ShardCopy copy, object? value) => copy.Active ? null : value;
+        static object? LastWrite(ShardCopy copy) =>
+            copy.Active && !copy.Group.Index.Outline.IsClosed ? copy.Group.NextSequence - 1 : null;
         static object? Size(ShardCopy copy) => copy.Active ? new ByteSize(copy.Stored!.Bytes) : null;
         return CatTable.Make(call, Copies(state, call),
             new("index i idx", c => c.Group.Index.Name),
@@ -47,6 +49,7 @@ public sealed partial class Rest
             new("node n", c => c.Target is { } to ? $"{c.Node!.Name} -> {to.Address} {to.Id} {to.Name}" : c.Node?.Name),
             new("id", c => c.Node?.Id, Hidden: true),
             new("refresh.external_total", c => c.Active ? c.Stored!.Refreshes : null, Hidden: true),
+            new("seq_no.max sqm maxSeqNo", LastWrite, Hidden: true),
             new("unassigned.reason ur", c => Waiting(c, Upper(c.Reason)), Hidden: true),
             new("unassigned.at ua", c => Waiting(c, Iso(c.UnassignedAt)), Hidden: true),
             new("unassigned.for uf", c => Waiting(c, model.Now - c.UnassignedAt), Hidden: true),
@@ -76,20 +79,22 @@ public sealed partial class Rest
     {
         static object Files(ShardCopy copy) => copy.FileRecovery ? 1 : 0;
         object Percent(ShardCopy copy) => $"{Done(copy):0.0%}";
-        ByteSize Bytes(ShardCopy copy, double share) => new(copy.FileRecovery ? (long)(copy.Group.Bytes * share) : 0);
+        static string? SnapshotOf(ShardCopy copy) => copy.Recovery == RecoveryKind.EmptyStore ? copy.Group.Index.RestoredFrom : null;
+        ByteSize Bytes(ShardCopy copy, double share) =>
+            new(copy.FileRecovery || SnapshotOf(copy) is not null ? (long)(copy.Group.Bytes * share) : 0);
         var recovered = Copies(state, call).Where(c => c.Node is not null && c.RecoveryEnds > TimeSpan.Zero);
         return CatTable.Make(call, recovered.Where(copy => !call.Flag("active_only") || Recovers(copy)),
             new("index i idx", c => c.Group.Index.Name),
             new("shard s sh", c => $"{c.Group.Number}"),
             new("time t ti", c => (Recovers(c) ? model.Now : c.RecoveryEnds) - c.RecoveryStarted),
-            new("type ty", c => Lower(c.Recovery)),
+            new("type ty", c => SnapshotOf(c) is null ? Lower(c.Recovery) : "snapshot"),
             new("stage st", c => !Recovers(c) ? "done" : c.FileRecovery ? "index" : "translog"),
             new("source_host shost", c => c.RecoverySource?.Address ?? "n/a"),
             new("source_node snode", c => c.RecoverySource?.Name ?? "n/a"),
             new("target_host thost", c => (c.Target ?? c.Node)!.Address),
             new("target_node tnode", c => (c.Target ?? c.Node)!.Name),
             new("repository rep", _ => "n/a"),
-            new("snapshot snap", _ => "n/a"),
+            new("snapshot snap", c => SnapshotOf(c) ?? "n/a"),
             new("files f", Files),
             new("files_recovered fr", c => Recovers(c) ? 0 : Files(c)),
             new("files_percent fp", Percent),

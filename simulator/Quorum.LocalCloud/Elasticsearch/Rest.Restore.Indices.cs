@@ -110,7 +110,7 @@ public sealed partial class Rest
     }
 
     /// <summary>A closed index is replaced in place: it keeps its id, and gets a new history.</summary>
-    private bool Create(ElasticsearchNode master, SnapshotIndex index, long startedMillis)
+    private bool Create(ElasticsearchNode master, SnapshotIndex index, string snapshot, long startedMillis)
     {
         var settings = index.Settings.ToDictionary();
         settings.TryAdd(CreationDate, $"{startedMillis}");
@@ -125,6 +125,7 @@ public sealed partial class Rest
         var shards = index.Documents;
         var made = model.CreateIndex(
             master, index.Name, shards.Count, index.Replicas, settings, 0, shards, index.Outline, closed?.Uuid);
+        made?.RestoredFrom = snapshot;
         return made is not null;
     }
 }

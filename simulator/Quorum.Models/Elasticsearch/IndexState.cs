@@ -23,6 +23,9 @@ public sealed class IndexState
 
     public IndexOutline Outline { get; internal set; } = IndexOutline.None;
 
+    /// <summary>The snapshot that it was restored from. Like the rest of a recovery's report, it is not saved.</summary>
+    public string? RestoredFrom { get; set; }
+
     /// <summary>Set by the flood-stage watermark, cleared by it in turn.</summary>
     public bool ReadOnlyAllowDelete => Settings.GetValueOrDefault(BlockSetting) == "true";
 

@@ -25,9 +25,29 @@ public interface IRecover : ILocalCloud
     sealed string? RestorePrefix => TryGetValue(() => RestorePrefix);
 
     [Parameter(
-        "RestoreData: another cluster's name or snapshot bucket, "
+        "RestoreData: another cluster's name, BUCKET/FOLDER/@REGION, "
         + "or a folder of this cluster's bucket, e.g. moved/")]
     sealed string? RestoreFrom => TryGetValue(() => RestoreFrom);
+
+    [Parameter("MoveIn: the bucket, folder and region of the old cluster's snapshots, e.g. my-backups/prod/@eu-west-1")]
+    sealed string? MoveFrom => TryGetValue(() => MoveFrom);
+
+    [Parameter("MoveIn: the indices that move, joined by +, e.g. books+shop-*; all when not given")]
+    [ReadAs(ParameterKind.Names)]
+    sealed string? MoveIndices => TryGetValue(() => MoveIndices);
+
+    [Parameter("MoveIn: the indices that are left out, joined by +, e.g. shop-test-*")]
+    [ReadAs(ParameterKind.Names)]
+    sealed string? MoveExcept => TryGetValue(() => MoveExcept);
+
+    [Parameter("MoveIn: the snapshot of this round; the newest when not given")]
+    sealed string? MoveSnapshot => TryGetValue(() => MoveSnapshot);
+
+    [Parameter("MoveIn: the old cluster's address without a login, for the plan and the comparison")]
+    sealed string? MoveOldCluster => TryGetValue(() => MoveOldCluster);
+
+    [Parameter("MoveIn: the last round, which compares the indices and lets them take writes; stop the writers first")]
+    sealed bool MoveLast => TryGetValue<bool?>(() => MoveLast) ?? false;
 
     [Parameter("WipeSlot: the slot whose volume is emptied, e.g. es-a1")]
     sealed string? SlotToWipe => TryGetValue(() => SlotToWipe);

@@ -2,6 +2,7 @@ using Quorum.Commands;
 using Quorum.Commands.Deploy;
 using Quorum.Commands.Inspect;
 using Quorum.Commands.Local;
+using Quorum.Commands.Moving;
 using Quorum.Commands.Operate;
 using Quorum.Commands.Recover;
 using Quorum.Commands.Repository;
@@ -114,6 +115,14 @@ internal sealed class TargetCommands(BuildInput input)
         RestoreFrom: Text(nameof(IRecover.RestoreFrom)),
         Confirm: Text(nameof(IDestroy.Confirm)));
 
+    public MoveInCommand MoveIn => new(
+        MoveFrom: Text(nameof(IRecover.MoveFrom)),
+        MoveIndices: Text(nameof(IRecover.MoveIndices)),
+        MoveExcept: Text(nameof(IRecover.MoveExcept)),
+        MoveSnapshot: Text(nameof(IRecover.MoveSnapshot)),
+        MoveOldCluster: Text(nameof(IRecover.MoveOldCluster)),
+        MoveLast: input.IsOn(nameof(IRecover.MoveLast)));
+
     public WipeSlotCommand WipeSlot => new(SlotToWipe: Text(nameof(IRecover.SlotToWipe)));
 
     public DrillCommand Drill => new(
@@ -163,6 +172,7 @@ internal sealed class TargetCommands(BuildInput input)
         nameof(ISnapshots.Snapshot) => Snapshot,
         nameof(ISnapshots.RestoreDrill) => RestoreDrill,
         nameof(IRecover.RestoreData) => RestoreData,
+        nameof(QuorumBuild.MoveIn) => MoveIn,
         nameof(IRecover.WipeSlot) => WipeSlot,
         nameof(IDrill.Drill) => Drill,
         nameof(IDestroy.Destroy) => Destroy,

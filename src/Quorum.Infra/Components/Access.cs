@@ -194,13 +194,15 @@ public sealed class Access : Part
         .. When(keyArn.Length > 0, Allow("SnapshotsAreEncrypted", "kms:Decrypt GenerateDataKey", [keyArn])),
         .. When(Config.RestoreFrom.Count > 0,
             Allow("ReadsOtherClustersSnapshots", "s3:GetBucketLocation GetObject ListBucket",
-                [.. Config.RestoreFrom.SelectMany(BucketAndObjects)])),
+                [.. Config.RestoreFrom.SelectMany(BucketAndObjects).Distinct()])),
         .. When(Config.RestoreKeys.Count > 0,
             Allow("TheirSnapshotsAreEncrypted", "kms:Decrypt", [.. Config.RestoreKeys],
                 ("StringLike", "kms:ViaService", ["s3.*.amazonaws.com"]))),
     ];
 
-    private static string[] BucketAndObjects(string bucket) => [$"arn:aws:s3:::{bucket}", $"arn:aws:s3:::{bucket}/*"];
+    /// <param name="source">A bucket, or a folder in one.</param>
+    private static string[] BucketAndObjects(string source) =>
+        [$"arn:aws:s3:::{source.Split('/')[0]}", $"arn:aws:s3:::{source.TrimEnd('/')}/*"];
 
     private Statement[] BastionRights(string keyArn) =>
     [

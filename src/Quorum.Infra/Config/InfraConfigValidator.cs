@@ -20,7 +20,7 @@ internal static class InfraConfigValidator
     /// <summary>The permissions boundary names each source, and IAM limits a boundary to 6144 characters.</summary>
     private const int MaxRestoreSources = 2;
 
-    private const string BucketName = @"^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]\z";
+    private const string BucketOrFolder = @"^(?!.{256})[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_.=-]+)*/?\z";
     private const string KeyArn = @"^arn:aws[a-z-]*:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+\z";
     private const string PolicyArn = @"^arn:aws[a-z-]*:iam::([0-9]{12}|aws):policy/[A-Za-z0-9_+=,.@/-]{1,512}\z";
     private const string TopicArn = @"^arn:aws[a-z-]*:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+\z";
@@ -172,10 +172,10 @@ internal static class InfraConfigValidator
     private static IEnumerable<Rule> RestoreSources(InfraConfig config)
     {
         yield return new(
-            AreFew(config.RestoreFrom, BucketName),
+            AreFew(config.RestoreFrom, BucketOrFolder),
             "restoreFrom", string.Join(',', config.RestoreFrom),
-            $"names of up to {MaxRestoreSources} snapshot buckets, "
-                + "e.g. quorum-prod-snapshots-123456789012-eu-central-1");
+            $"names of up to {MaxRestoreSources} snapshot buckets or folders in them, "
+                + "e.g. my-backups/prod or quorum-prod-snapshots-123456789012-eu-central-1");
         yield return new(
             AreFew(config.RestoreKeys, KeyArn),
             "restoreKeys", string.Join(',', config.RestoreKeys),

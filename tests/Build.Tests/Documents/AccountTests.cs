@@ -26,13 +26,15 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
         string[] clusters =
         [
             "Curl", "Export", "RefreshInstances", "Rollback", "RotateSecrets", "Smoke", "RestoreData", "WipeSlot",
-            "StartSlots",
+            "StartSlots", "MoveIn",
         ];
         var others = DryRunTests.Changing().Except(["LocalUp", "LocalDown", .. clusters, .. DryRunTests.Pinning]).ToArray();
         // What needs a cluster says that there is none yet.
         foreach (var target in clusters)
             Assert.Contains(
-                "There is no stack staging yet", (await TellAsync([target, "--slot-to-wipe", "es-a1"])).All, StringComparison.Ordinal);
+                "There is no stack staging yet",
+                (await TellAsync([target, "--slot-to-wipe", "es-a1", "--move-from", "old/"])).All,
+                StringComparison.Ordinal);
         Assert.Equal(0, (await TellAsync(DryRunTests.Pinning)).ExitCode);
         var deploy = await TellAsync([.. others, "--drill-kind", "node"]);
         Assert.True(deploy.ExitCode == 0, deploy.All);

@@ -21,8 +21,8 @@ public sealed class DryRunTests(Ward ward)
     /// <summary>These ask the base image's registry.</summary>
     internal static readonly string[] Pinning = ["NextPatch", "PinBaseImage"];
 
-    /// <summary>One run plays these. Curl would take its output, and after one deployment the other two have nothing to tell.</summary>
-    private static readonly string[] Telling = [.. Changing().Except([.. Pinning, "Curl", "Rollback", "WipeSlot"])];
+    /// <summary>One run plays these. Curl would take its output, and after one deployment the others have nothing to tell.</summary>
+    private static readonly string[] Telling = [.. Changing().Except([.. Pinning, "Curl", "MoveIn", "Rollback", "WipeSlot"])];
 
     [Fact]
     public async Task DryRun_WhereNothingRuns_TellsWhatWouldBeMade()
@@ -52,6 +52,7 @@ public sealed class DryRunTests(Ward ward)
         var skipping = await RunAsync("Deploy", "--skip", "SmokeTestCluster");
         var rollback = await TellAsync("Rollback");
         Assert.Contains("There is no roll to take back", rollback.All, StringComparison.Ordinal);
+        Assert.Contains("has no copy of", (await TellAsync("MoveIn", "--move-from", "old/prod/")).All, StringComparison.Ordinal);
         Assert.Contains("is a working member", (await TellAsync("WipeSlot", "--slot-to-wipe", "es-a1")).All, StringComparison.Ordinal);
 
         Assert.All(

@@ -120,8 +120,8 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
 
         Assert.Empty(writes);
         Assert.Equal(files, DryRunTests.Files(_deployment.Copy));
-        // These have no dry run, no roll to take back, no packages to update from, and no slot that is out.
-        Assert.Equal(["Connect", "Rollback", "Update", "WipeSlot"], refused.Order());
+        // These have no dry run, no snapshots to move, no roll to take back, no packages to update from, and no slot that is out.
+        Assert.Equal(["Connect", "MoveIn", "Rollback", "Update", "WipeSlot"], refused.Order());
     }
 
     /// <summary>The check above can fail: it sees the writes of a real run, to AWS and to the nodes.</summary>

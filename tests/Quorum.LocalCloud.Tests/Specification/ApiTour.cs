@@ -77,6 +77,10 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.RefreshCountsAsync("mended", default));
         await Call(() => Client.CloseIndexAsync("mended", default));
         await Call(() => Client.OpenIndexAsync("mended", default));
+        await Call(() => Client.AddAliasesAtOnceAsync([new() { ["index"] = "mended", ["alias"] = "moved" }], default));
+        await Call(() => Client.RestoreWithSettingsAsync("backup", "first", new([]), order.Settings, default));
+        await Call(() => Client.PrimaryFactsAsync(default));
+        await Call(() => Client.RestoredShardsAsync(default));
         await Call(() => Client.AllowWritesAsync("mended", default));
         await Client.DeleteIndexAsync("mended", default);
     }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 
 namespace Quorum.Snapshots;
@@ -57,9 +58,8 @@ public sealed partial record RestoreRequest(
         Expect(Name(), "RestoreIndices", indexNames, "lower-case names of indices or data streams, e.g. books+logs-*");
         Expect(Word(), "RestoreFeatures", featureNames, $"names of features, e.g. kibana+{Security}+{GlobalState}");
         Expect(Word(), "RestorePrefix", [prefix], "up to 64 lower-case letters, digits, - and _, e.g. restored-");
-        Expect(
-            Place(), "RestoreFrom", [from],
-            "a cluster's name, its snapshot bucket, or a folder of our own bucket, e.g. moved/");
+        if (from is not null && SourcePlace.Parse(from) is null)
+            problems.Add(new("RestoreFrom", from, $"expected {SourcePlace.Expected}"));
 
         if (request.Prefix.StartsWith("quorum-", StringComparison.Ordinal))
             RefusePrefix("must not begin with quorum-: Quorum deletes such indices as its own");
@@ -78,12 +78,11 @@ public sealed partial record RestoreRequest(
         void RefusePrefix(string why) => problems.Add(new("RestorePrefix", request.Prefix, why));
     }
 
+    internal static bool IsName(string text) => Name().IsMatch(text);
+
     [GeneratedRegex("""^(?![-_])[^\p{Lu}\p{C}\s\\/?"<>|,#]{1,255}\z""")]
     private static partial Regex Name();
 
     [GeneratedRegex(@"^[a-z0-9][a-z0-9_-]{0,63}\z")]
     private static partial Regex Word();
-
-    [GeneratedRegex(@"^[a-z0-9][a-z0-9_.-]{0,62}/?\z")]
-    private static partial Regex Place();
 }

@@ -1,6 +1,9 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.RegularExpressions;
 using Quorum.Elasticsearch;
 using Quorum.Features.Provisioning;
+using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Settings;
@@ -19,38 +22,37 @@ public sealed partial class RestoreSource
     private readonly (string From, string To)? _copy;
 
     /// <exception cref="StageException">The source is unknown, or the nodes may not read it.</exception>
-    public RestoreSource(string from, QuorumSettings settings)
+    public RestoreSource(string from, QuorumSettings settings) : this(from, settings, "--restore-from")
     {
-        var name = $"quorum-from-{from.TrimEnd('/')}";
-        var folder = from.EndsWith('/') ? from[..^1] : null;
-        var values = new Dictionary<string, string?> { ["readonly"] = "true" };
-        Repository = new(name, settings.Cloud == CloudKind.Aws ? "s3" : "fs", values);
+    }
 
-        if (settings.Cloud == CloudKind.Local)
-        {
-            values["location"] = $"{TaskDefinitionSpec.ContainerSnapshotPath}/{folder ?? name}";
-            if (folder is null) _copy = (FolderOf(from, settings), Path.Combine(settings.LocalSnapshotFolder, name));
-        }
-        else if (folder is not null)
-        {
-            values["bucket"] = settings.Infra.SnapshotBucket;
-            values["base_path"] = folder;
-        }
-        else
-        {
-            var bucket = BucketOf(from, settings);
-            values["bucket"] = bucket;
+    /// <param name="option">The option that gave the source, for advice.</param>
+    internal RestoreSource(string from, QuorumSettings settings, string option)
+    {
+        var place = SourcePlace.Parse(from) ?? throw new StageException($"{from} names no snapshots.", $"give {SourcePlace.Expected}");
+        var path = $"{place.Name}/{place.Folder}";
+        Key = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(path)))[..12];
 
-            var region = Region().Match(bucket);
-            if (region.Success)
-            {
-                values["region"] = region.Value;
-                values["endpoint"] = $"https://s3.{region.Value}.amazonaws.com";
-            }
+        // A repository's name cannot hold a slash.
+        var isInFolder = place is { Name: not null, Folder: not "" };
+        var name = isInFolder ? $"quorum-from-{place.Name}-{Key}" : $"quorum-from-{place.Name ?? place.Folder}";
+        if (settings.Cloud == CloudKind.Aws)
+        {
+            Repository = new(name, "s3", InBucket(place, settings));
+            return;
         }
+
+        if (isInFolder) RequireLocalFolder(path, settings);
+        if (place.Folder == "") _copy = (FolderOf(place.Name!, settings, option), Path.Combine(settings.LocalSnapshotFolder, name));
+
+        var location = $"{TaskDefinitionSpec.ContainerSnapshotPath}/{(_copy is null ? path.TrimStart('/') : name)}";
+        Repository = new(name, "fs", new Dictionary<string, string?> { ["readonly"] = "true", ["location"] = location });
     }
 
     public RepositoryGoal Repository { get; }
+
+    /// <summary>Identifies the bucket and the folder.</summary>
+    internal string Key { get; }
 
     /// <returns>False when it was registered already.</returns>
     public async Task<bool> OpenAsync(ElasticsearchClient client, CancellationToken cancellation)
@@ -89,21 +91,53 @@ public sealed partial class RestoreSource
         }
     }
 
-    private static string BucketOf(string from, QuorumSettings settings)
+    private static Dictionary<string, string?> InBucket(SourcePlace place, QuorumSettings settings)
     {
-        var readable = settings.Infra.RestoreFrom;
-        var matching = readable
-            .Where(name => name == from || name.StartsWith($"{from}-snapshots-", StringComparison.Ordinal))
-            .ToList();
-        if (matching.Count == 1) return matching[0];
+        var own = settings.Infra.SnapshotBucket;
+        var isOwn = place.Folder != "" && (place.Name ?? own) == own;
+        var bucket = isOwn ? own : BucketOf(place, settings);
+        var values = new Dictionary<string, string?> { ["readonly"] = "true", ["bucket"] = bucket };
+        if (place.Folder != "") values["base_path"] = place.Folder;
 
-        throw new StageException(
-            $"{from} does not name one of the buckets that the nodes may read: {RestoreSelection.Listed(readable)}.",
-            $"add restoreFrom=CLUSTER-snapshots-ACCOUNT-REGION to InfraOptions, "
-                + $"then as an administrator: {Advice.ProvisionInfra}");
+        var region = place.Region ?? Region().Match(bucket).Value;
+        if (isOwn || region == "") return values;
+
+        values["region"] = region;
+        values["endpoint"] = $"https://s3.{region}.amazonaws.com";
+        return values;
     }
 
-    private static string FolderOf(string cluster, QuorumSettings settings)
+    private static string BucketOf(SourcePlace place, QuorumSettings settings)
+    {
+        var readable = settings.Infra.RestoreFrom;
+        var matching = readable.Select(entry => entry.Split('/')[0]).Distinct().Where(IsMeant).Where(MayBeRead).ToList();
+        if (matching.Contains(place.Name!)) return place.Name!;
+        if (matching.Count == 1) return matching[0];
+
+        var from = $"{place.Name}/{place.Folder}".TrimEnd('/');
+        var entry = place.Folder == "" ? "BUCKET (a cluster's is CLUSTER-snapshots-ACCOUNT-REGION)" : from;
+        throw new StageException(
+            $"{from} does not name one of the buckets that the nodes may read: {RestoreSelection.Listed(readable)}.",
+            $"add restoreFrom={entry} to InfraOptions, then as an administrator: {Advice.ProvisionInfra}");
+
+        bool IsMeant(string bucket) => bucket == place.Name || bucket.StartsWith($"{place.Name}-snapshots-", StringComparison.Ordinal);
+
+        bool MayBeRead(string bucket) =>
+            readable.Any(allowed => $"{bucket}/{place.Folder}/".StartsWith($"{allowed.TrimEnd('/')}/", StringComparison.Ordinal));
+    }
+
+    /// <summary>The embedded AWS has no S3, so a folder among the cluster's snapshots stands for the bucket.</summary>
+    private static void RequireLocalFolder(string path, QuorumSettings settings)
+    {
+        var folder = Path.Combine(settings.LocalSnapshotFolder, path);
+        if (Directory.Exists(folder)) return;
+
+        throw new StageException(
+            $"A local cluster cannot reach S3, and has no copy of {path}.",
+            $"copy the snapshots to {Path.GetRelativePath(settings.Root, folder)}, then {Advice.Again}");
+    }
+
+    private static string FolderOf(string cluster, QuorumSettings settings, string option)
     {
         var others = Directory.GetDirectories(Path.GetDirectoryName(settings.LocalFolder)!)
             .Select(folder => settings with { Profile = Path.GetFileName(folder) })
@@ -115,7 +149,7 @@ public sealed partial class RestoreSource
         var known = others.Select(AppliedGraph.ClusterName).OfType<string>().ToList();
         var choices = known is [] ? "" : $" Its other clusters with snapshots are {RestoreSelection.Listed(known)}.";
         var ownFolder = Path.GetRelativePath(settings.Root, settings.LocalSnapshotFolder);
-        var again = Advice.Again.With("--restore-from", "moved/");
+        var again = Advice.Again.With(option, "moved/");
         throw new StageException(
             $"This checkout has no snapshots of a local cluster named {cluster}.{choices}",
             $"correct the name, or copy that cluster's snapshots to {ownFolder}/moved, then {again}");

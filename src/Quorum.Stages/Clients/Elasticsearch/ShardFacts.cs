@@ -1,0 +1,17 @@
+using System.Text.Json.Serialization;
+
+namespace Quorum.Clients.Elasticsearch;
+
+/// <summary>What a copy of a shard holds. The numbers are null while it is closed or has not started.</summary>
+/// <param name="LastWrite">The highest sequence number. Each write and delete raises it, and a restore keeps it.</param>
+internal sealed record ShardFacts(
+    string Index,
+    int Shard,
+    string Prirep,
+    [property: JsonPropertyName("docs")] long? Documents = null,
+    [property: JsonPropertyName("store")] long? Bytes = null,
+    [property: JsonPropertyName("seq_no.max")] long? LastWrite = null);
+
+/// <summary>Where a copy got its files. Elasticsearch forgets it when the copy moves or restarts.</summary>
+/// <param name="BytesTotal">The size of all its files, including those that the node had already.</param>
+internal sealed record ShardOrigin(string Index, int Shard, string Type, string Snapshot, long BytesTotal, long BytesRecovered);

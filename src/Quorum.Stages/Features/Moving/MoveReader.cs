@@ -1,0 +1,59 @@
+using System.Net;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Features.Moving;
+
+/// <summary>Reads what the plan of a round is made from.</summary>
+internal sealed class MoveReader(ElasticsearchClient client, RestoreSource source, MoveRequest request, CancellationToken cancellation)
+{
+    private string Repository => source.Repository.Name;
+
+    public async Task<MovePlan> ReadAsync(OldCluster? old)
+    {
+        var oldIndices = old is null ? null : await old.IndicesAsync(request, cancellation);
+        var chosen = MoveSnapshot.Choose(await ListAsync(), request);
+        var site = await RestoreSite.ReadAsync(client, cancellation);
+        MoveSnapshot.RequireReadable(chosen, await VersionIdAsync(chosen.Snapshot), site.Oldest);
+
+        var withSizes = await client.SnapshotContentsAsync(Repository, chosen.Snapshot, cancellation);
+        var primaries = await client.PrimaryFactsAsync(cancellation);
+        return new(request, source.Key, withSizes.Single(), site, primaries) { Old = oldIndices };
+    }
+
+    /// <summary>Adds what only a node can judge to the plan's obstacles.</summary>
+    public async Task<List<Obstacle>> ObstaclesAsync(MovePlan plan)
+    {
+        var obstacles = plan.Obstacles();
+        foreach (var index in plan.Pending.Where(index => plan.MarkOf(index) is null))
+        {
+            if (plan.Old?.GetValueOrDefault(index) is not { } old) continue;
+            if (await ImageFit.CheckAsync(client, old, cancellation) is { } missing) obstacles.Add(missing);
+        }
+
+        return obstacles;
+    }
+
+    private async Task<IReadOnlyList<SnapshotContent>> ListAsync()
+    {
+        try
+        {
+            return await client.SnapshotContentsAsync(Repository, null, cancellation);
+        }
+        catch (ElasticsearchException e) when (e.Status is HttpStatusCode.InternalServerError or HttpStatusCode.BadRequest)
+        {
+            throw new StageException(
+                $"The nodes cannot read the snapshots in {request.From}: {e.Cause ?? e.Reason}",
+                $"check the region, the bucket's policy and its key: {Advice.Docs("move-in")}\n"
+                    + $"if OpenSearch took them: {MoveSnapshot.OpenSearchPage}");
+        }
+    }
+
+    private async Task<long> VersionIdAsync(string snapshot)
+    {
+        var path = $"/_snapshot/{Repository}/{Uri.EscapeDataString(snapshot)}?filter_path=snapshots.version_id";
+        var answer = await client.DefinitionsAsync(path, cancellation);
+        return (long?)answer?["snapshots"]?[0]?["version_id"] ?? 0;
+    }
+}

@@ -1,0 +1,151 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Features.Moving;
+
+/// <summary>Makes the changes of a move. It closes, overwrites or deletes only indices that have its <see cref="MoveMark"/>.</summary>
+internal sealed class MovedIndices(
+    ElasticsearchClient client, RestoreSource source, MoveRequest request, RestoreWatch watch, CancellationToken cancellation)
+{
+    /// <summary>A request line holds 4 KiB, and a name up to 255 bytes, or three times as many when it is escaped.</summary>
+    private const int NamesPerPath = 5;
+
+    /// <summary>The old cluster's writers may have been stopped by a block, which must not outlive the move.</summary>
+    private static readonly string[] NeverRestored = ["index.blocks.*", "index.verified_*"];
+
+    /// <summary>Ends what an interrupted round has begun, so that the plan can see each index.</summary>
+    public async Task SettleAsync()
+    {
+        var unsettled = (await MarkedAsync()).FindAll(each => each.Index.IsClosed || each.Mark.Writes is null);
+        if (unsettled.Count == 0) return;
+
+        // What does not start is restored again, or named by the plan.
+        await ReopenAsync();
+        await AwaitPrimariesAsync([.. unsettled.Select(each => each.Index.Name)]);
+        await CountWritesAsync();
+    }
+
+    /// <summary>Restores the plan's indices, and waits for their primaries.</summary>
+    /// <returns>Those that did not come.</returns>
+    public async Task<List<Obstacle>> RestoreAsync(MovePlan plan)
+    {
+        var pending = plan.Pending;
+        if (pending.Count == 0) return [];
+
+        foreach (var names in pending.Where(index => plan.MarkOf(index) is not null).Chunk(NamesPerPath))
+            await client.CloseIndexAsync(string.Join(',', names), cancellation);
+
+        var refused = await StartAsync(plan, [.. pending]);
+        if (refused.Count > 0) await ReopenAsync();
+
+        return [.. refused, .. await AwaitPrimariesAsync(pending)];
+    }
+
+    /// <summary>Notes how many writes each new arrival has seen. The next round expects the same number.</summary>
+    public async Task CountWritesAsync()
+    {
+        var primaries = await client.PrimaryFactsAsync(cancellation);
+        foreach (var (index, mark) in await MarkedAsync())
+        {
+            var writes = MoveMark.WritesOf(primaries[index.Name]);
+            if (mark.Writes is not null || writes is null || !index.IsOn(MoveMark.Block)) continue;
+
+            await SetAsync([index.Name], new() { [MoveMark.Setting] = $"{mark with { Writes = writes }}" });
+        }
+    }
+
+    /// <summary>Returns the number of indices whose move has not ended.</summary>
+    public async Task<int> CountAsync() => (await MarkedAsync()).Count;
+
+    /// <summary>Lets the applications write. No round touches these indices again.</summary>
+    public async Task ReleaseAsync()
+    {
+        var indices = (await MarkedAsync()).Select(each => each.Index.Name);
+        foreach (var names in indices.Chunk(NamesPerPath)) await SetAsync(names, MoveMark.Release);
+    }
+
+    /// <summary>Elasticsearch refuses a whole call for one index, so the names are then tried in halves.</summary>
+    private async Task<List<Obstacle>> StartAsync(MovePlan plan, string[] names)
+    {
+        // Between rounds, a lifecycle policy would roll the index over or delete it.
+        var order = new RestoreOrder(names)
+        {
+            Aliases = request.IsLast && plan.TakesSnapshotsAliases,
+            Ignored = request.IsLast ? NeverRestored : [.. NeverRestored, "index.lifecycle.name"],
+        };
+        var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, order.Aliases);
+        var settings = new JsonObject { [MoveMark.Setting] = $"{mark}", [MoveMark.Block] = "true" };
+        try
+        {
+            await client.RestoreWithSettingsAsync(source.Repository.Name, plan.Snapshot.Snapshot, order, settings, cancellation);
+            return [];
+        }
+        catch (ElasticsearchException e) when (IsRefusal(e))
+        {
+            if (names is [var only]) return [Obstacle.InWordsOfNode(only, e.Cause ?? e.Reason)];
+
+            var half = names.Length / 2;
+            return [.. await StartAsync(plan, names[..half]), .. await StartAsync(plan, names[half..])];
+        }
+    }
+
+    private static bool IsRefusal(ElasticsearchException e) =>
+        e.Status is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden or HttpStatusCode.InternalServerError;
+
+    private async Task<List<Obstacle>> AwaitPrimariesAsync(List<string> indices)
+    {
+        try
+        {
+            await watch.PrimariesAsync(indices, cancellation);
+            return [];
+        }
+        catch (StageException)
+        {
+            var shards = await client.ShardsAsync(cancellation);
+            var waiting = shards.Where(copy => copy.Primary && !copy.Serves && indices.Contains(copy.Index)).ToList();
+            if (waiting.Exists(copy => copy.State != ShardState.Unassigned)) throw;
+
+            var failed = new List<Obstacle>();
+            foreach (var copy in waiting.DistinctBy(copy => copy.Index))
+                failed.Add(Obstacle.InWordsOfNode(copy.Index, await client.WhyUnassignedAsync(copy, cancellation)));
+
+            await RemoveHalfRestoredAsync([.. failed.Select(obstacle => obstacle.Index)]);
+            return failed;
+        }
+    }
+
+    /// <summary>
+    /// Such an index holds nothing that the snapshot lacks. It would keep the cluster red, and so keep Deploy from adding
+    /// what it needs.
+    /// </summary>
+    private async Task RemoveHalfRestoredAsync(HashSet<string> failed)
+    {
+        foreach (var (index, mark) in await MarkedAsync())
+        {
+            var isHalfRestored = failed.Contains(index.Name) && mark.Writes is null && index.IsOn(MoveMark.Block);
+            if (isHalfRestored) await client.DeleteIndexAsync(index.Name, cancellation);
+        }
+    }
+
+    private async Task ReopenAsync()
+    {
+        foreach (var (index, _) in await MarkedAsync())
+        {
+            if (index.IsClosed) await client.OpenIndexAsync(index.Name, cancellation);
+        }
+    }
+
+    private async Task<List<(IndexSettings Index, MoveMark Mark)>> MarkedAsync() =>
+    [
+        .. from index in await client.IndexSettingsAsync(cancellation)
+           let mark = MoveMark.Of(index, source.Key)
+           where mark is not null && request.Means(index.Name)
+           select (index, mark),
+    ];
+
+    private async Task SetAsync(string[] names, JsonObject settings) =>
+        await client.DefineAsync($"/{string.Join(',', names.Select(Uri.EscapeDataString))}/_settings", settings, cancellation);
+}
