@@ -8,7 +8,7 @@ namespace Quorum.BadDayTests;
 /// </summary>
 public sealed class BadDayTests(BadDayTests.Days days) : IClassFixture<BadDayTests.Days>
 {
-    private static readonly string Repository = FindRepository();
+    internal static readonly string Repository = FindRepository();
 
     private static readonly IReadOnlyList<BadDay> Chosen = Environment.GetEnvironmentVariable("QUORUM_DAYS") is { Length: > 0 } names
         ? [.. names.Split('+').Select(name => BadDay.All.Single(day => day.Name == name))]

@@ -11,6 +11,9 @@ public sealed class RestoreRightsTests
     private static readonly QuorumSettings Second =
         (Configs.Local("") with { Cloud = CloudKind.Aws }).WithInfraOptions($"restoreFrom={Bucket};restoreKeys={Key}");
 
+    private static readonly QuorumSettings Moving =
+        (Configs.Local("") with { Cloud = CloudKind.Aws }).WithInfraOptions("restoreFrom=my-backups/prod/");
+
     [Fact]
     public async Task Nodes_OnAnotherClustersBucket_MayOnlyRead()
     {
@@ -27,6 +30,29 @@ public sealed class RestoreRightsTests
     [InlineData("moved/", "true quorum-local-snapshots-000000000000-us-east-1 moved")]
     public void Source_OnAws_IsReadOnlyInItsOwnRegion(string from, string settings) =>
         Assert.Equal(settings, string.Join(' ', new RestoreSource(from, Second).Repository.Settings.Values));
+
+    [Theory]
+    [InlineData("my-backups/prod/", "true my-backups prod")]
+    [InlineData("s3://my-backups/prod/ES/7@eu-west-1", "true my-backups prod/ES/7 eu-west-1 https://s3.eu-west-1.amazonaws.com")]
+    public void Source_InAnyBucket_HasItsFolderAndRegion(string from, string settings)
+    {
+        var source = new RestoreSource(RestoreRequest.Read(from: from).From!, Moving);
+
+        Assert.Equal(settings, string.Join(' ', source.Repository.Settings.Values));
+    }
+
+    [Fact]
+    public async Task Source_IsAccepted_ExactlyWhereTheNodesMayRead()
+    {
+        var policies = await RolePolicies.ReadAsync(Moving.Infra);
+        string[] places = ["my-backups", "my-backups/prod", "my-backups/prod/a/b", "my-backups/production", "other/prod"];
+
+        var readable = places.Where(place => policies.Allows("task", "s3:GetObject", $"arn:aws:s3:::{place}/index-0")).ToList();
+
+        Assert.Equal(["my-backups/prod", "my-backups/prod/a/b"], readable);
+        Assert.Equal(readable, places.Where(place => Record.Exception(() => new RestoreSource(place, Moving)) is null));
+        Assert.True(policies.Allows("task", "s3:ListBucket", "arn:aws:s3:::my-backups"));
+    }
 
     [Fact]
     public void Source_WithoutRights_NamesTheOption() =>

@@ -39,7 +39,7 @@ internal sealed class MoveCases(DayLab lab, string index)
 
         // A runner that dies between its close and its restore leaves this.
         await lab.SendAsync("POST", $"/{index}/_close");
-        await InterruptAndFinishAsync($"{Round(2)} --move-last", at: "to the byte");
+        await InterruptAndFinishAsync($"{Round(2)} --move-last", at: "restoring");
         await PutAsync(5, "here");
         await RefusedAsync(lab, $"{Round(2)} --move-last", "this move did not make it or has ended");
         await RequireAsync($"{index}-now", $"{Second} 5=here");

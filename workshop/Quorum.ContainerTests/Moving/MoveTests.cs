@@ -89,7 +89,9 @@ internal static class MoveTests
 
     private static async Task AddMisfitsAsync(OldNode old)
     {
-        await old.Client.SendAsync("PUT", "/pinned", $$"""{ "settings": { "routing.allocation.require.{{OldNode.Attribute}}": "large" } }""");
+        await old.Client.SendAsync("PUT", "/pinned", $$"""
+            { "settings": { "routing.allocation.require.{{OldNode.Attribute}}": "large" } }
+            """);
         await old.Client.SendAsync("PUT", "/worded", $$"""
             { "settings": { "analysis.analyzer.default": { "type": "standard", "stopwords_path": "{{OldNode.WordList}}" } } }
             """);

@@ -10,7 +10,7 @@ internal sealed class Shop(PlainClient old)
 {
     public const string Index = "shop-v1", Alias = "shop";
 
-    private const int Batch = 5000, WordsPerText = 60, Deleted = 0;
+    private const int Batch = 5000, WordsPerTitle = 3, WordsPerText = 60, Deleted = 0;
     private const int ChangesPerBeat = 10;
 
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(100);
@@ -30,7 +30,7 @@ internal sealed class Shop(PlainClient old)
             {
               "settings": { "number_of_shards": 3 },
               "aliases": { "shop": { "is_write_index": true } },
-              "mappings": { "properties": { "price": { "type": "integer" }, "text": { "type": "text" } } }
+              "mappings": { "properties": { "title": { "type": "text" }, "text": { "type": "text", "index": false } } }
             }
             """);
         foreach (var batch in Enumerable.Range(0, documents).Chunk(Batch)) await SendAsync(batch.Select(_ => Add()));
@@ -55,7 +55,8 @@ internal sealed class Shop(PlainClient old)
     public async Task<int> CompareAsync(PlainClient cluster)
     {
         var seen = new HashSet<int>();
-        var page = await cluster.SendAsync("POST", $"/{Alias}/_search?scroll=5m", $$"""{"size":{{Batch}},"sort":["_doc"],"version":true}""");
+        var first = $$"""{"size":{{Batch}},"sort":["_doc"],"version":true}""";
+        var page = await cluster.SendAsync("POST", $"/{Alias}/_search?scroll=5m", first);
         while (page["hits"]!["hits"]!.AsArray() is { Count: > 0 } hits)
         {
             foreach (var hit in hits)
@@ -106,7 +107,8 @@ internal sealed class Shop(PlainClient old)
     {
         var random = new Random((id * 101) + _versions[id]);
         var text = string.Join(' ', random.GetItems(Vocabulary, WordsPerText));
-        return $$"""{"price":{{random.Next(100_000)}},"text":"{{text}}"}""";
+        var title = string.Join(' ', random.GetItems(Vocabulary, WordsPerTitle));
+        return $$"""{"price":{{random.Next(100_000)}},"title":"{{title}}","text":"{{text}}"}""";
     }
 
     private async Task SendAsync(IEnumerable<string> writes)

@@ -56,7 +56,9 @@ internal sealed class TimedMove(DayLab lab, OldNode old, PlainClient here)
         {
             var order = $$"""{"indices":"{{Shop.Index}}","include_aliases":false,"rename_pattern":".+","rename_replacement":"plain"}""";
             await here.SendAsync("POST", "/_snapshot/plain/all/_restore", order);
-            await lab.UntilAsync(async () => (await here.TrySendAsync("GET", "/_cluster/health/plain?wait_for_status=green", null)).IsSuccess);
+
+            const string green = "/_cluster/health/plain?wait_for_status=green";
+            await lab.UntilAsync(async () => (await here.TrySendAsync("GET", green, null)).IsSuccess);
         }
     }
 

@@ -1,3 +1,4 @@
+using Quorum.Clients.Access;
 using Quorum.Elasticsearch;
 using Quorum.Features.Moving;
 using Quorum.Features.Snapshots.Choice;
@@ -40,8 +41,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         await Moved.SettleAsync();
         var plan = await PlanAsync();
-        var failed = await Moved.RestoreAsync(plan);
-        await RequireNoneAsync(failed, "These indices did not come. The others did, and refuse writes:");
+        var failed = await Moved.RestoreAsync(plan, run.Progress);
+        await RequireNoneAsync(plan, failed, "These indices did not come. The others did, and refuse writes:");
 
         var outcome = request.IsLast ? await EndMoveAsync(plan) : await EndRoundAsync(plan);
         return outcome.With("Snapshot", plan.Snapshot.Snapshot).With([.. _warnings]);
@@ -65,7 +66,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var obstacles = await reader.ObstaclesAsync(plan);
         foreach (var line in plan.Lines(obstacles)) run.Output.Say(line);
 
-        if (obstacles.Count > 0) throw MoveRefusedException.For("Nothing was restored, because these cannot come:", obstacles, request);
+        if (obstacles.Count > 0) throw MoveRefusedException.For("Nothing was restored, because these cannot come:", obstacles, plan);
         return plan;
     }
 
@@ -116,7 +117,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         var oldPrimaries = old is null ? null : await old.PrimariesAsync(run.Cancellation);
         var differences = proofs.Select(DifferenceOf).OfType<Obstacle>().ToList();
-        await RequireNoneAsync(differences, "The move is not complete, and all its indices still refuse writes. These differ:");
+        await RequireNoneAsync(plan, differences, "The move is not complete, and all its indices still refuse writes. These differ:");
 
         foreach (var proof in proofs)
         {
@@ -139,20 +140,20 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     }
 
     /// <summary>A round that fails leaves its indices as any other round does, so that the next can follow.</summary>
-    private async Task RequireNoneAsync(List<Obstacle> obstacles, string headline)
+    private async Task RequireNoneAsync(MovePlan plan, List<Obstacle> obstacles, string headline)
     {
         if (obstacles.Count == 0) return;
 
         await Moved.CountWritesAsync();
-        throw MoveRefusedException.For(headline, obstacles, request);
+        throw MoveRefusedException.For(headline, obstacles, plan);
     }
 
     private async Task<StageOutcome> ForApplicationsAsync(string summary)
     {
         var cluster = await run.ClusterAsync();
-        var nodes = await cluster.NodesAsync(run.Cancellation);
-        var addresses = nodes.Select(node => new UriBuilder(node) { Host = cluster.Infra.EndpointName ?? node.Host }.Uri);
-        run.Output.Say($"Address: {RestoreSelection.Listed(addresses.Select(address => address.GetLeftPart(UriPartial.Authority)))}");
+        var endpoint = await cluster.Site.EndpointAsync(run.Cancellation);
+        var address = await EmbeddedNetwork.PublishAsync(run.Settings, endpoint ?? client.Nodes[0], run.Cancellation);
+        run.Output.Say($"Address: {address.GetLeftPart(UriPartial.Authority)}");
 
         var aliases = await client.AliasesAsync(run.Cancellation);
         var ofMoved = aliases.Where(alias => alias.Value.Any(request.Means)).Select(alias => alias.Key);

@@ -13,8 +13,14 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
     public async Task<MovePlan> ReadAsync(OldCluster? old)
     {
         var oldIndices = old is null ? null : await old.IndicesAsync(request, cancellation);
-        var chosen = MoveSnapshot.Choose(await ListAsync(), request);
-        var site = await RestoreSite.ReadAsync(client, cancellation);
+
+        // These go at once, because the writers are waiting in the last round.
+        var listing = ListAsync();
+        var readingSite = RestoreSite.ReadAsync(client, cancellation);
+        await Task.WhenAll(listing, readingSite);
+
+        var chosen = MoveSnapshot.Choose(await listing, request);
+        var site = await readingSite;
         MoveSnapshot.RequireReadable(chosen, await VersionIdAsync(chosen.Snapshot), site.Oldest);
 
         var withSizes = await client.SnapshotContentsAsync(Repository, chosen.Snapshot, cancellation);

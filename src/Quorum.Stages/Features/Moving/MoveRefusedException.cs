@@ -7,14 +7,16 @@ namespace Quorum.Features.Moving;
 internal sealed class MoveRefusedException(string message, Remedy remedy) : StageException(message, remedy)
 {
     /// <summary>Names each index with its reason and its remedy, and the command that goes on without them.</summary>
-    public static MoveRefusedException For(string headline, IReadOnlyList<Obstacle> obstacles, MoveRequest request)
+    public static MoveRefusedException For(string headline, IReadOnlyList<Obstacle> obstacles, MovePlan plan)
     {
         var reasons = obstacles.GroupBy(obstacle => obstacle.What).Select(same => $"\n  {NamesOf(same)}: {same.Key}");
         var remedies = obstacles.GroupBy(obstacle => $"{obstacle.Remedy}").Select(RemedyOf);
+        var remedy = Remedy.Join(remedies);
 
-        var leftOut = request.Except.Union(obstacles.Select(obstacle => obstacle.Index));
+        var leftOut = plan.Request.Except.Union(obstacles.Select(obstacle => obstacle.Index)).ToList();
         var without = Advice.Again.With("--move-except", string.Join('+', leftOut));
-        return new(headline + string.Concat(reasons), Remedy.Join(remedies).Then($"or go on without them: {without}"));
+        if (plan.Indices.Except(leftOut).Any()) remedy = remedy.Then($"or go on without them: {without}");
+        return new(headline + string.Concat(reasons), remedy);
 
         static Remedy RemedyOf(IEnumerable<Obstacle> same) => $"{NamesOf(same)}: {same.First().Remedy}";
 

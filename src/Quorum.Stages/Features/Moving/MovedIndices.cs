@@ -13,6 +13,9 @@ internal sealed class MovedIndices(
     /// <summary>A request line holds 4 KiB, and a name up to 255 bytes, or three times as many when it is escaped.</summary>
     private const int NamesPerPath = 5;
 
+    /// <summary>For this long, the master tells the moment at which an index is whole. Polling would lengthen the pause.</summary>
+    private static readonly TimeSpan ShortRound = TimeSpan.FromSeconds(10);
+
     /// <summary>The old cluster's writers may have been stopped by a block, which must not outlive the move.</summary>
     private static readonly string[] NeverRestored = ["index.blocks.*", "index.verified_*"];
 
@@ -30,7 +33,7 @@ internal sealed class MovedIndices(
 
     /// <summary>Restores the plan's indices, and waits for their primaries.</summary>
     /// <returns>Those that did not come.</returns>
-    public async Task<List<Obstacle>> RestoreAsync(MovePlan plan)
+    public async Task<List<Obstacle>> RestoreAsync(MovePlan plan, IProgress<StageProgress> progress)
     {
         var pending = plan.Pending;
         if (pending.Count == 0) return [];
@@ -39,7 +42,9 @@ internal sealed class MovedIndices(
             await client.CloseIndexAsync(string.Join(',', names), cancellation);
 
         var refused = await StartAsync(plan, [.. pending]);
+        progress.Report(new(plan.Snapshot.Snapshot, "restoring", Detail: RestoreSelection.Listed(pending)));
         if (refused.Count > 0) await ReopenAsync();
+        else await client.WaitAsync("wait_for_status=green", ShortRound, cancellation, pending[0]);
 
         return [.. refused, .. await AwaitPrimariesAsync(pending)];
     }

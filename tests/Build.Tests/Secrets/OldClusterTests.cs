@@ -1,0 +1,32 @@
+using System.Text;
+using Quorum.Features.Moving;
+using Quorum.Foundation;
+
+namespace Build.Tests.Secrets;
+
+public sealed class OldClusterTests
+{
+    private const string Secret = "old-cluster-secret";
+
+    [Theory]
+    [InlineData(OldLogin.Password, "Basic ZWxhc3RpYzpvbGQtY2x1c3Rlci1zZWNyZXQ=")]
+    [InlineData(OldLogin.ApiKey, $"ApiKey {Secret}")]
+    public async Task OldCluster_ThatRunsOpenSearch_GetsTheVariablesLoginAndIsRefused(string variable, string header)
+    {
+        var sent = new List<string>();
+        await using var server = new LoopbackServer(async context =>
+        {
+            sent.Add($"{context.Request.HttpMethod} {context.Request.Headers["Authorization"]}");
+            await context.Response.OutputStream.WriteAsync(Encoding.UTF8.GetBytes("""{"version":{"distribution":"opensearch"}}"""));
+            context.Response.Close();
+        });
+        var request = MoveRequest.Read("backups/prod/", null, null, null, $"http://127.0.0.1:{server.Port}", isLast: false);
+        using var old = new OldCluster(request.OldCluster!, name => name == variable ? Secret : null, SystemClock.Instance);
+
+        var refused = await Assert.ThrowsAsync<MoveRefusedException>(() => old.IndicesAsync(request, CancellationToken.None));
+
+        Assert.Matches("from-opensearch", refused.WayOut);
+        Assert.Equal([$"GET {header}"], sent);
+        Assert.True(SecretVariables.IsSecret(variable));
+    }
+}
