@@ -38,7 +38,7 @@ public sealed class MoveInTests(MoveInTests.Cluster cluster) : IClassFixture<Mov
         await Lab.SendAsync("PUT", "/ours", """{"aliases":{"prices-now":{}}}""");
 
         var last = await Lab.MustAsync($"{move.Round(2)} --move-last");
-        var holders = await Lab.GetAsync("/_alias/prices-now");
+        var holders = await Lab.GetAsync("/prices-now");
         await Lab.SendAsync("DELETE", "/ours");
 
         Assert.Equal("ours", Assert.Single(holders.AsObject()).Key);

@@ -25,7 +25,9 @@ internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Prob
     /// <summary>Chooses the remedy for what Elasticsearch has said about an index that it did not restore.</summary>
     public static Obstacle InWordsOfNode(string index, string said)
     {
-        return new(index, said, RemedyFor());
+        // After several attempts, the cause stands at the end of a long account of them.
+        var cause = said.Split("Exception: ")[^1];
+        return new(index, cause, RemedyFor());
 
         Remedy RemedyFor()
         {
