@@ -78,7 +78,8 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.CloseIndexAsync("mended", default));
         await Call(() => Client.OpenIndexAsync("mended", default));
         await Call(() => Client.AddAliasesAtOnceAsync([new() { ["index"] = "mended", ["alias"] = "moved" }], default));
-        await Call(() => Client.RestoreWithSettingsAsync("backup", "first", new([]), order.Settings, default));
+        await Call(() => Client.RestoreAsync("backup", "first", new([]) { Settings = order.Settings }, default));
+        await Call(() => Client.ChangeSettingsOfAsync(["mended"], order.Settings, default));
         await Call(() => Client.PrimaryFactsAsync(default));
         await Call(() => Client.RestoredShardsAsync(default));
         await Call(() => Client.AllowWritesAsync("mended", default));

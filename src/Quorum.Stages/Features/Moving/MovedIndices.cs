@@ -10,9 +10,6 @@ namespace Quorum.Features.Moving;
 internal sealed class MovedIndices(
     ElasticsearchClient client, RestoreSource source, MoveRequest request, RestoreWatch watch, CancellationToken cancellation)
 {
-    /// <summary>A request line holds 4 KiB, and a name up to 255 bytes, or three times as many when it is escaped.</summary>
-    private const int NamesPerPath = 5;
-
     /// <summary>For this long, the master tells the moment at which an index is whole. Polling would lengthen the pause.</summary>
     private static readonly TimeSpan ShortRound = TimeSpan.FromSeconds(10);
 
@@ -38,7 +35,7 @@ internal sealed class MovedIndices(
         var pending = plan.Pending;
         if (pending.Count == 0) return [];
 
-        foreach (var names in pending.Where(index => plan.MarkOf(index) is not null).Chunk(NamesPerPath))
+        foreach (var names in pending.Where(index => plan.MarkOf(index) is not null).Chunk(ElasticsearchClient.NamesPerPath))
             await client.CloseIndexAsync(string.Join(',', names), cancellation);
 
         var refused = await StartAsync(plan, [.. pending]);
@@ -58,7 +55,8 @@ internal sealed class MovedIndices(
             var writes = MoveMark.WritesOf(primaries[index.Name]);
             if (mark.Writes is not null || writes is null || !index.IsOn(MoveMark.Block)) continue;
 
-            await SetAsync([index.Name], new() { [MoveMark.Setting] = $"{mark with { Writes = writes }}" });
+            var counted = mark with { Writes = writes };
+            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{counted}" }, cancellation);
         }
     }
 
@@ -69,7 +67,7 @@ internal sealed class MovedIndices(
     public async Task ReleaseAsync()
     {
         var indices = (await MarkedAsync()).Select(each => each.Index.Name);
-        foreach (var names in indices.Chunk(NamesPerPath)) await SetAsync(names, MoveMark.Release);
+        await client.ChangeSettingsOfAsync(indices, MoveMark.Release, cancellation);
     }
 
     /// <summary>Elasticsearch refuses a whole call for one index, so the names are then tried in halves.</summary>
@@ -85,7 +83,7 @@ internal sealed class MovedIndices(
         var settings = new JsonObject { [MoveMark.Setting] = $"{mark}", [MoveMark.Block] = "true" };
         try
         {
-            await client.RestoreWithSettingsAsync(source.Repository.Name, plan.Snapshot.Snapshot, order, settings, cancellation);
+            await client.RestoreAsync(source.Repository.Name, plan.Snapshot.Snapshot, order with { Settings = settings }, cancellation);
             return [];
         }
         catch (ElasticsearchException e) when (IsRefusal(e))
@@ -150,7 +148,4 @@ internal sealed class MovedIndices(
            where mark is not null && request.Means(index.Name)
            select (index, mark),
     ];
-
-    private async Task SetAsync(string[] names, JsonObject settings) =>
-        await client.DefineAsync($"/{string.Join(',', names.Select(Uri.EscapeDataString))}/_settings", settings, cancellation);
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
 
@@ -21,23 +20,6 @@ public sealed partial class ElasticsearchClient
         const string path = "/_cat/recovery?format=json&bytes=b&h=index,shard,type,snapshot,bytes_total,bytes_recovered";
         var copies = await GetAsync<List<ShardOrigin>>(path, cancellation);
         return copies.Where(copy => copy.Type == "snapshot").ToLookup(copy => copy.Index);
-    }
-
-    /// <summary>Starts to restore indices under their own names. It overwrites those that are closed.</summary>
-    /// <param name="settings">These replace the snapshot's.</param>
-    internal Task RestoreWithSettingsAsync(
-        string repository, string snapshot, RestoreOrder order, JsonObject settings, CancellationToken cancellation)
-    {
-        var body = new JsonObject
-        {
-            ["indices"] = JsonSerializer.SerializeToNode(order.Names.DefaultIfEmpty("-*")),
-            ["feature_states"] = new JsonArray("none"),
-            ["include_global_state"] = false,
-            ["include_aliases"] = order.Aliases,
-            ["index_settings"] = settings.DeepClone(),
-            ["ignore_index_settings"] = JsonSerializer.SerializeToNode(order.Ignored),
-        };
-        return StartAsync(HttpMethod.Post, repository, snapshot, "/_restore", body, cancellation);
     }
 
     /// <summary>Adds all the aliases in one step. Each has its index, its name and its options.</summary>

@@ -55,13 +55,16 @@ public sealed record RestoreOrder(IReadOnlyList<string> Names, string? As = null
     /// <summary>False leaves the snapshot's aliases out. A closed index that is overwritten keeps its own.</summary>
     internal bool Aliases { get; init; } = true;
 
-    /// <summary>The setting of a block that the indices come back with, or null.</summary>
-    internal string? Block { get; init; }
+    /// <summary>Index settings that replace the snapshot's, or null.</summary>
+    internal JsonObject? Settings { get; init; }
 }
 
 // This part restores from a snapshot.
 public sealed partial class ElasticsearchClient
 {
+    /// <summary>A request line holds 4 KiB, and a name up to 255 bytes, or three times as many when it is escaped.</summary>
+    internal const int NamesPerPath = 5;
+
     /// <param name="snapshot">A snapshot's name. Null lists all snapshots, without the sizes of their indices.</param>
     public async Task<IReadOnlyList<SnapshotContent>> SnapshotContentsAsync(
         string repository, string? snapshot, CancellationToken cancellation)
@@ -91,9 +94,16 @@ public sealed partial class ElasticsearchClient
 
         string[] ignored = order.As is null ? [.. order.Ignored] : ["index.lifecycle.name", .. order.Ignored];
         if (ignored.Length > 0) body["ignore_index_settings"] = JsonSerializer.SerializeToNode(ignored);
-        if (order.Block is not null) body["index_settings"] = new JsonObject { [order.Block] = true };
+        if (order.Settings is not null) body["index_settings"] = order.Settings.DeepClone();
 
         return StartAsync(HttpMethod.Post, repository, snapshot, "/_restore", body, cancellation);
+    }
+
+    /// <param name="names">Any number of indices and data streams.</param>
+    internal async Task ChangeSettingsOfAsync(IEnumerable<string> names, JsonObject settings, CancellationToken cancellation)
+    {
+        foreach (var some in names.Select(Escape).Chunk(NamesPerPath))
+            await ChangeAsync(HttpMethod.Put, $"/{string.Join(',', some)}/_settings", settings, cancellation);
     }
 
     /// <summary>Makes the cluster forget the repository. Its files stay.</summary>

@@ -13,9 +13,6 @@ internal sealed class RestoredAliases(
     /// </summary>
     private const string WriteBlock = "index.blocks.read_only_allow_delete";
 
-    /// <summary>A name has up to 255 bytes, each perhaps escaped, and a request's first line has up to 4,096.</summary>
-    private const int NamesInAPath = 5;
-
     private readonly AliasRule _rule = AliasRule.For(plan);
 
     private bool HoldsWrites => _rule.OfApplications.Length > 0;
@@ -52,13 +49,7 @@ internal sealed class RestoredAliases(
             warn($"{name} came back without the alias {aliases}: today {_rule.Describe(joined)}");
         }
 
-        if (HoldsWrites) await AllowWritesAsync(names, cancellation);
-    }
-
-    private async Task AllowWritesAsync(IEnumerable<string> names, CancellationToken cancellation)
-    {
-        foreach (var some in names.Select(Uri.EscapeDataString).Chunk(NamesInAPath))
-            await client.DefineAsync($"/{string.Join(',', some)}/_settings", new() { [WriteBlock] = null }, cancellation);
+        if (HoldsWrites) await client.ChangeSettingsOfAsync(names, new() { [WriteBlock] = null }, cancellation);
     }
 
     /// <summary>
@@ -69,7 +60,8 @@ internal sealed class RestoredAliases(
     {
         try
         {
-            await RestoreAsync(order with { Block = HoldsWrites ? WriteBlock : null }, cancellation);
+            var blocked = order with { Settings = new() { [WriteBlock] = true } };
+            await RestoreAsync(HoldsWrites ? blocked : order, cancellation);
         }
         catch (ElasticsearchException refused) when (IsForAnAlias(refused) && order.Names.Count == 1)
         {
