@@ -41,6 +41,9 @@ internal sealed record BadDay(string Name, string Story, Func<DayLab, Task> SetU
     /// <summary>Advice with these words is for another case than this day's, so the next line is followed.</summary>
     public string[] PassesOver { get; init; } = [];
 
+    /// <summary>The follower runs only the first command of each advice, and then looks at <c>Status</c> again.</summary>
+    public bool IsForgetful { get; init; }
+
     /// <summary>Is told each command before the follower runs it, for example to look before a confirmation.</summary>
     public Func<DayLab, string, Task>? BeforeEach { get; init; }
 

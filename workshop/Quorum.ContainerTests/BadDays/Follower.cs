@@ -41,7 +41,7 @@ internal sealed class Follower(DayLab lab, BadDay day)
             foreach (var command in advice.Commands)
             {
                 run = await RunAsync(command);
-                if (!run.Succeeded) break;
+                if (!run.Succeeded || day.IsForgetful) break;
             }
         }
     }

@@ -33,6 +33,19 @@ internal static class LostShardDays
                 Require((int)found["count"]! == 30, $"the excluded field finds {found["count"]} of 30");
             },
         },
+        new("copy-name-taken", "a refill is refused, restored-notes is taken, and Status comes between two steps", async lab =>
+        {
+            await SaveNotesAsync(lab, mappings: """ "_source":{"excludes":["tag"]}, """);
+            await lab.FillAsync($"restored-{Notes}", 3, replicas: 1);
+            await ChangeAndLoseAsync(lab);
+        })
+        {
+            OnRealNodes = true,
+            IsForgetful = true,
+            Prints = [$"restored-2-{Notes} has the snapshot's documents already"],
+            Documents = [($"restored-{Notes}", 3)],
+            Afterwards = lab => new WatchedIndex(lab, Notes).RequireCopyAsync($"restored-2-{Notes}"),
+        },
         new("external-versions", "a shard with versions, routing and vectors is lost after more writes", async lab =>
         {
             await SaveNotesAsync(lab);

@@ -71,6 +71,7 @@ internal sealed class RestoreSeed(int seed, DayLab lab, string repository)
         var loss = Day("loss") with
         {
             SetUp = _ => Task.Run(busy.Start, cancellation),
+            IsForgetful = seed % 3 == 2,
             BeforeEach = (_, command) => laws.BeforeAsync(command),
             Afterwards = async _ =>
             {

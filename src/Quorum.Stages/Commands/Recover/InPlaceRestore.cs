@@ -98,7 +98,7 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
             if (store.Record.Of(index.Name) is null || await mend.HasReplacedAsync(Cancellation)) throw;
 
             _left.Add(failure is UnfaithfulCopyException
-                ? new OtherWays(site).Unfaithful(index, failure.Message)
+                ? await new OtherWays(site).UnfaithfulAsync(index, failure.Message, Cancellation)
                 : Left(index.Name, failure));
             await AbandonAsync(index.Name);
             return;

@@ -125,8 +125,8 @@ internal sealed class MendPlanner(
         if (!index.IsAllLost)
         {
             var why = Faithfulness.WhyNot(await site.Client.DefinitionOfAsync(index.Name, cancellation));
-            if (why is not null) return _ways.Unfaithful(index, why);
-            if (site.ByCommands) return _ways.WithoutTunnel(index);
+            if (why is not null) return await _ways.UnfaithfulAsync(index, why, cancellation);
+            if (site.ByCommands) return await _ways.WithoutTunnelAsync(index, cancellation);
         }
 
         var lack = LackOfRoom(index, settings);

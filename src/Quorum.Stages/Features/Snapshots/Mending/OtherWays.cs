@@ -67,14 +67,18 @@ internal sealed class OtherWays(MendSite site)
     }
 
     /// <summary>For an index whose lost shards cannot be filled faithfully beside its other shards.</summary>
-    public LeftIndex Unfaithful(DamagedIndex index, string why) =>
-        new(index.Name, new($"{index} cannot be refilled: {why}", Beside(index)), IsForGood: true);
-
-    public LeftIndex WithoutTunnel(DamagedIndex index)
+    public async Task<LeftIndex> UnfaithfulAsync(DamagedIndex index, string why, CancellationToken cancellation)
     {
+        var beside = await BesideAsync(index, cancellation);
+        return new(index.Name, new($"{index} cannot be refilled: {why}", beside), IsForGood: true);
+    }
+
+    public async Task<LeftIndex> WithoutTunnelAsync(DamagedIndex index, CancellationToken cancellation)
+    {
+        var beside = await BesideAsync(index, cancellation);
         var what = $"a refill of {index} copies documents through this machine, "
             + "and RunCommand would keep them in its history";
-        return new(index.Name, new(what, $"install session-manager-plugin, then {Advice.Again}\nor {Beside(index)}"));
+        return new(index.Name, new(what, $"install session-manager-plugin, then {Advice.Again}\nor {beside}"));
     }
 
     public LeftIndex Blocked(string index, string setting)
@@ -84,17 +88,22 @@ internal sealed class OtherWays(MendSite site)
         return new(index, new($"{index} has the setting {setting}, so it cannot be mended", way));
     }
 
-    private Remedy Beside(DamagedIndex index)
+    private async Task<Remedy> BesideAsync(DamagedIndex index, CancellationToken cancellation)
     {
-        var restore = RestoreOf(index.Name, index.Snapshot).With("--restore-prefix", "restored-");
+        var beside = await CopyBeside.FindAsync(site, index, cancellation);
+        var copy = beside.Prefix + index.Name;
+        var restore = RestoreOf(index.Name, index.Snapshot).With("--restore-prefix", beside.Prefix);
+        if (index.Missing.Length == 0 && beside.IsMade) return $"take what it lacks from {copy}: {Advice.Docs("restore")}";
         if (index.Missing.Length == 0)
             return $"restore the snapshot beside it, and take from there what it lacks: {restore}";
 
         var giveUp = GiveUp(index.Name, index.Missing);
         var holders = Words.List(index.OutdatedOn);
         var deleted = index.OutdatedOn is [] ? "" : $", which deletes the outdated copy on {holders}";
+        if (beside.IsMade) return $"{copy} has the snapshot's documents already, so start {index} empty{deleted}: {giveUp}";
+
         Remedy both = $"restore the snapshot beside it, and start {index} empty{deleted}";
-        return $"{both}; its documents are then only in restored-{index.Name}: {restore}, then {giveUp}";
+        return $"{both}; its documents are then only in {copy}: {restore}, then {giveUp}";
     }
 
     private static Advice RestoreOf(string index, SnapshotContent snapshot) =>
