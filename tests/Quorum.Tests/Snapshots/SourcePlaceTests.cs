@@ -5,7 +5,7 @@ namespace Quorum.Tests.Snapshots;
 public sealed class SourcePlaceTests
 {
     private static readonly string[] Pieces =
-        ["s3://", "backups", "prod", "Old_1", "/", "/", "/", ".", "..", "@eu-west-1", "@", "\\", "*", " ", "\n", "ü"];
+        ["s3://", "backups", "backups/prod", "Old_1", "/", "/", "/", ".", "..", "@eu-west-1", "@", "\\", "*", " ", "\n", "ü"];
 
     [Fact]
     public void Parse_OfAnyText_RefusesItOrStaysInsideTheBucket()
