@@ -16,7 +16,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     public async Task<ProvisionResult> RunAsync(SlotGuard guard, StackKeeping keep, CancellationToken cancellation)
     {
         var options = context.Settings.Provision with { AsDeployRole = await IsDeployRoleAsync(cancellation) };
-        var stage = new ProvisionStage(context.Clock, check: CheckAsync, keep: keep);
+        var stage = context.Provisioning(check: CheckAsync, keep: keep);
 
         context.IsUpdatingTheStack = true;
         try
@@ -53,9 +53,8 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 
         var leaving = new LeavingSlots(context);
         var stage = await context.IsLocalCloudDownAsync(cancellation)
-            ? new ProvisionStage(context.Clock, keep: leaving.KeepUnaskedAsync)
-            : new ProvisionStage(
-                context.Clock, check: new SlotGuard(context).RequireAsync, keep: leaving.CheckAndKeepAsync);
+            ? context.Provisioning(keep: leaving.KeepUnaskedAsync)
+            : context.Provisioning(check: new SlotGuard(context).RequireAsync, keep: leaving.CheckAndKeepAsync);
         var changes = await stage.PreviewAsync(context.Settings, progress, cancellation);
 
         var addresses = changes.Count(change => change is { Change: "create", Type: AddressQuota.Type });

@@ -104,12 +104,15 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
         return await Lock.HoldAsync(cancellation);
     }
 
+    internal ProvisionStage Provisioning(PlanCheck? check = null, StackKeeping? keep = null) =>
+        new(Clock, check: check, keep: keep) { Ecs = Settings.Cloud == CloudKind.Aws ? EcsCluster : null };
+
     /// <summary>The cluster as an earlier run provisioned it.</summary>
     /// <exception cref="StageException">Nothing is provisioned yet, or the embedded AWS does not run.</exception>
     public async Task<ProvisionedCluster> ReadClusterAsync(CancellationToken cancellation)
     {
         await RequireLocalCloudAsync(cancellation);
-        var outputs = await new ProvisionStage(Clock).ReadOutputsAsync(Settings, cancellation);
+        var outputs = await Provisioning().ReadOutputsAsync(Settings, cancellation);
         var cluster = new ProvisionedCluster(this, outputs);
         if (!_hasRestartedLocalCloud || !await cluster.HasFormedAsync(cancellation)) return cluster;
 

@@ -19,6 +19,7 @@ internal sealed class FakePulumi : IDisposable
         // Of an age that takes its event log as a file.
         Answer("version", "echo v3.200.0");
         Answer("output", "echo '{}'");
+        Answer("export", """echo '{"version":3,"deployment":{}}'""");
         Answer("history", "echo '[]'");
         Plan("""{"same":3}""");
         var script = Path.Combine(Root, "pulumi");

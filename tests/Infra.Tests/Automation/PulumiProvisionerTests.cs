@@ -46,6 +46,7 @@ public sealed class PulumiProvisionerTests : IDisposable
         [
             "version",
             "stack select --stack prod --non-interactive",
+            "stack export --stack prod --show-secrets --non-interactive",
             $"config set-all --stack prod {config} --plaintext aws:region=us-east-1 "
                 + "--plaintext aws:allowedAccountIds=[\"123456789012\"] --non-interactive",
             $"refresh --yes --skip-preview {tail}",

@@ -40,6 +40,7 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         ["destroy", ..] => UpdateAsync(DestroyAsync),
         ["state", "unprotect", var urn, ..] => state.LockedAsync(Stack, () => UnprotectAsync(urn)),
         ["stack", "output", ..] => OutputAsync(),
+        ["stack", "export", ..] => ExportAsync(),
         ["stack", "history", ..] => SayAsync("[]"),
         _ => throw new CliException($"the test double of pulumi does not know: {string.Join(' ', args)}"),
     };
@@ -134,6 +135,14 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         var checkpoint = await state.ReadAsync(Stack);
         await StateBucket.UseKeyAsync((string?)checkpoint["secretsProvider"] ?? "", "kms:Decrypt");
         await SayAsync(Graph(checkpoint)?.Outputs.GetRawText() ?? "{}");
+    }
+
+    private async Task ExportAsync()
+    {
+        var checkpoint = await state.ReadAsync(Stack);
+        await StateBucket.UseKeyAsync((string?)checkpoint["secretsProvider"] ?? "", "kms:Decrypt");
+        var export = new { version = 3, deployment = new { resources = Graph(checkpoint)?.Resources } };
+        await SayAsync(JsonSerializer.Serialize(export, JsonSerializerOptions.Web));
     }
 
     /// <summary>By the stack's file, and only where the environment allows it by the state: a clean checkout has no such file.</summary>

@@ -28,6 +28,8 @@ public sealed record PreviewResult(IImmutableDictionary<OperationType, int> Chan
 
 public sealed record OutputValue(object Value);
 
+public sealed record StackDeployment(JsonElement Json);
+
 public sealed class WorkspaceStack : IDisposable
 {
     internal WorkspaceStack(string name, LocalWorkspace workspace) => (Name, Workspace) = (name, workspace);
@@ -82,6 +84,12 @@ public sealed class WorkspaceStack : IDisposable
         var outputs = await RunAsync(["stack", "output", "--json", "--show-secrets"], cancellationToken);
         return JsonSerializer.Deserialize<Dictionary<string, object>>(outputs)!
             .ToImmutableDictionary(output => output.Key, output => new OutputValue(output.Value));
+    }
+
+    public async Task<StackDeployment> ExportStackAsync(CancellationToken cancellationToken)
+    {
+        string[] args = ["stack", "export", "--stack", Name, "--show-secrets", "--non-interactive"];
+        return new(JsonSerializer.Deserialize<JsonElement>(await Workspace.Cli.RunAsync(args, cancellationToken)));
     }
 
     public Task CancelAsync(CancellationToken cancellationToken) => RunAsync(["cancel", "--yes"], cancellationToken);

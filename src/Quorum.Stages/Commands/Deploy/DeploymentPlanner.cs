@@ -47,7 +47,7 @@ internal sealed class DeploymentPlanner(StageContext context)
         var whyNoAccount = await WhyNoAccountAsync(cancellation);
         if (whyNoAccount is not null) return await WithoutAccountAsync(whyNoAccount, cancellation);
 
-        var present = await new ProvisionStage(context.Clock).FindOutputsAsync(context.Settings, cancellation);
+        var present = await context.Provisioning().FindOutputsAsync(context.Settings, cancellation);
         var kept = await new LeavingSlots(context).KeepAsync(present, cancellation);
         var infra = await InfraPlan.MakeAsync(kept, cancellation);
         if (present is not null && kept.Infra.Kept.Leaving.Length > 0)

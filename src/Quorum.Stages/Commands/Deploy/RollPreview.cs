@@ -1,5 +1,6 @@
 using Amazon.ECR.Model;
 using Quorum.Cluster;
+using Quorum.Features.Provisioning;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
@@ -32,7 +33,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
             cluster = await context.ReadClusterAsync(cancellation);
             return await OfClusterAsync(context, cluster, image, cancellation);
         }
-        catch (StageException unknown)
+        catch (StageException unknown) when (unknown is not WrongStackException)
         {
             return new($"not known yet: {unknown.Message}{Environment.NewLine}", true, cluster);
         }

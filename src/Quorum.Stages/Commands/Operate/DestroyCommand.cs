@@ -1,6 +1,7 @@
 using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
 using Quorum.Cluster;
+using Quorum.Features.Provisioning;
 using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -78,7 +79,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         {
             (settings, _) = await ProvisionedAsync(run.Context, CancellationToken.None);
         }
-        catch (StageException)
+        catch (StageException unread) when (unread is not WrongStackException)
         {
             // A dry run needs neither credentials nor Pulumi. Without them it goes by the declared slots.
         }
@@ -108,7 +109,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         StageContext context, CancellationToken cancellation)
     {
         var settings = context.Settings;
-        var present = await new ProvisionStage(context.Clock).FindOutputsAsync(settings, cancellation);
+        var present = await context.Provisioning().FindOutputsAsync(settings, cancellation);
         if (present is not null) settings = settings with { Infra = SlotKeeping.Keep(settings.Infra, present, new()) };
         return (settings, present);
     }

@@ -22,11 +22,14 @@ public sealed class ProvisionStage(
     // Starting the tasks of a large cluster on the embedded AWS takes longer than the default of 100 s allows.
     private static readonly TimeSpan ApplyLimit = TimeSpan.FromMinutes(5);
 
+    /// <summary>Tells whether a cluster exists that its stack does not have.</summary>
+    internal EcsClusterReader? Ecs { get; init; }
+
     /// <exception cref="StageException">A guard stopped the plan, or provisioning failed.</exception>
     public async Task<ProvisionResult> RunAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         if (settings.Cloud == CloudKind.Aws)
-            return await new PulumiProvisioner(settings, clock ?? SystemClock.Instance, check).RunAsync(keep, progress, cancellation);
+            return await OnAws(settings).RunAsync(keep, progress, cancellation);
         if (keep is not null) settings = await keep(await FindOutputsAsync(settings, cancellation), cancellation);
         var config = AmiLock.Pinned(settings);
         using var http = Client(settings);
@@ -44,7 +47,7 @@ public sealed class ProvisionStage(
         if (keep is not null) settings = await keep(await FindOutputsAsync(settings, cancellation), cancellation);
         var config = AmiLock.Pinned(settings);
         return settings.Cloud == CloudKind.Aws
-            ? await new PulumiProvisioner(settings, clock ?? SystemClock.Instance, check).PreviewAsync(config, progress, cancellation)
+            ? await OnAws(settings).PreviewAsync(config, progress, cancellation)
             : await LocalProvisioner.PreviewAsync(settings, config, check, cancellation);
     }
 
@@ -53,7 +56,7 @@ public sealed class ProvisionStage(
     public async Task<InfraOutputs> ReadOutputsAsync(QuorumSettings settings, CancellationToken cancellation)
     {
         if (settings.Cloud == CloudKind.Aws)
-            return await new PulumiProvisioner(settings, clock ?? SystemClock.Instance).ReadOutputsAsync(cancellation);
+            return await OnAws(settings).ReadOutputsAsync(cancellation);
         if (await AppliedGraph.ReadAsync(settings, cancellation) is not { } applied)
             throw KeptResources.NoLocalCluster(settings);
         using var http = Client(settings);
@@ -70,10 +73,12 @@ public sealed class ProvisionStage(
     public async Task<InfraOutputs?> FindOutputsAsync(QuorumSettings settings, CancellationToken cancellation)
     {
         if (settings.Cloud == CloudKind.Aws)
-            return await new PulumiProvisioner(settings, clock ?? SystemClock.Instance).FindOutputsAsync(cancellation);
+            return await OnAws(settings).FindOutputsAsync(cancellation);
         var applied = await AppliedGraph.ReadAsync(settings, cancellation);
         return applied is null ? null : OutputsReader.Read(ResourceGraph.Parse(applied.Json).Outputs);
     }
+
+    private PulumiProvisioner OnAws(QuorumSettings settings) => new(settings, clock ?? SystemClock.Instance, check, Ecs);
 
     private HttpClient Client(QuorumSettings settings)
     {

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Pulumi.Automation;
 using Pulumi.Automation.Commands.Exceptions;
 using Pulumi.Automation.Events;
+using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Provisioning;
@@ -12,9 +13,9 @@ using Quorum.Settings;
 namespace Quorum.Features.Provisioning;
 
 /// <summary>Preview, guard, update, outputs: makes the account match <c>infra/</c>, or touches nothing.</summary>
-internal sealed class PulumiProvisioner(QuorumSettings settings, IClock clock, PlanCheck? check = null)
+internal sealed class PulumiProvisioner(QuorumSettings settings, IClock clock, PlanCheck? check = null, EcsClusterReader? ecs = null)
 {
-    private readonly PulumiSession session = new(settings);
+    private readonly PulumiSession session = new(settings, ecs);
 
     public async Task<ProvisionResult> RunAsync(StackKeeping? keep, IProgress<StageProgress> progress, CancellationToken cancellation)
     {

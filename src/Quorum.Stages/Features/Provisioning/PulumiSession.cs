@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Pulumi.Automation;
 using Pulumi.Automation.Commands.Exceptions;
+using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Provisioning;
@@ -9,7 +10,7 @@ using Quorum.Settings;
 namespace Quorum.Features.Provisioning;
 
 /// <summary>This profile's stack of the program in <c>infra/</c>, opened through Pulumi Automation.</summary>
-internal sealed class PulumiSession(QuorumSettings settings)
+internal sealed class PulumiSession(QuorumSettings settings, EcsClusterReader? ecs = null)
 {
     private static readonly string[] PassphraseVariables = ["PULUMI_CONFIG_PASSPHRASE", "PULUMI_CONFIG_PASSPHRASE_FILE"];
 
@@ -31,11 +32,7 @@ internal sealed class PulumiSession(QuorumSettings settings)
         if (settings.Infra.StateBackend is { Length: > 0 } backend) args.EnvironmentVariables["PULUMI_BACKEND_URL"] = backend;
         try
         {
-            var stack = create
-                ? await LocalWorkspace.CreateOrSelectStackAsync(args, cancellation)
-                : await LocalWorkspace.SelectStackAsync(args, cancellation);
-            PulumiCommandCheck.ThrowIfTooOld(stack.Workspace.PulumiVersion);
-            return stack;
+            return await OpenGuardedAsync(args, create, cancellation);
         }
         catch (StackNotFoundException missing)
         {
@@ -50,6 +47,51 @@ internal sealed class PulumiSession(QuorumSettings settings)
         {
             throw new StageException(
                 $"The Pulumi CLI cannot be used: {other.Message}", "Check that `pulumi version` works in this terminal", other);
+        }
+    }
+
+    private async Task<WorkspaceStack> OpenGuardedAsync(LocalProgramArgs args, bool create, CancellationToken cancellation)
+    {
+        var guard = new StackGuard(settings, ecs);
+        WorkspaceStack stack;
+        try
+        {
+            stack = await LocalWorkspace.SelectStackAsync(args, cancellation);
+        }
+        catch (StackNotFoundException)
+        {
+            await guard.RequireAsync(owner: null, cancellation);
+            if (!create) throw;
+            stack = await LocalWorkspace.CreateOrSelectStackAsync(args, cancellation);
+        }
+
+        try
+        {
+            PulumiCommandCheck.ThrowIfTooOld(stack.Workspace.PulumiVersion);
+            await guard.RequireAsync(await OwnerAsync(stack, cancellation), cancellation);
+            return stack;
+        }
+        catch
+        {
+            stack.Dispose();
+            throw;
+        }
+    }
+
+    private async Task<StackOwner?> OwnerAsync(WorkspaceStack stack, CancellationToken cancellation)
+    {
+        try
+        {
+            var export = await stack.ExportStackAsync(cancellation);
+            return StackOwner.Of(export.Json);
+        }
+        catch (CommandException failed)
+        {
+            // The exception quotes the standard output, where a part of the export may stand with its secrets.
+            var reason = failed.Message.Split("\nstderr:") is [_, .., var errors] ? errors.Trim() : "the export failed";
+            throw new StageException(
+                $"Pulumi could not read the stack {settings.Profile}: {reason}",
+                $"{ByHand("preview")} shows the same, with more detail");
         }
     }
 

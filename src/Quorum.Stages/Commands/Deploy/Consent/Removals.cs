@@ -3,7 +3,6 @@ using Quorum.Elasticsearch;
 using Quorum.Features.Declarations;
 using Quorum.Foundation;
 using Quorum.Pipeline;
-using Quorum.Provisioning;
 using Quorum.Secrets;
 
 namespace Quorum.Commands.Deploy.Consent;
@@ -15,7 +14,7 @@ internal sealed class Removals(StageContext context)
 
     public async Task<List<string>> OfInfraAsync(CancellationToken cancellation)
     {
-        var present = await new ProvisionStage(context.Clock).FindOutputsAsync(context.Settings, cancellation);
+        var present = await context.Provisioning().FindOutputsAsync(context.Settings, cancellation);
         if (present is null) return [];
 
         var wanted = context.Settings.Infra;
