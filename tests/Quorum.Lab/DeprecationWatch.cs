@@ -1,0 +1,63 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Quorum.Clients.Elasticsearch;
+
+namespace Quorum.Testing;
+
+/// <summary>
+/// Collects the <c>Warning</c> headers with which Elasticsearch answers Quorum's own requests in this process. Such a request is
+/// deprecated: it fills the users' logs today, and fails on a later version.
+/// </summary>
+internal sealed class DeprecationWatch : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>, IDisposable
+{
+    private const string HttpListener = "HttpHandlerDiagnosticListener";
+    private const string ResponseEvent = "System.Net.Http.Response";
+
+    private static readonly AsyncLocal<bool> IsTestsOwnRequest = new();
+
+    private readonly ConcurrentDictionary<string, bool> _warnings = new(StringComparer.Ordinal);
+    private readonly ConcurrentBag<IDisposable> _subscriptions = [];
+
+    public DeprecationWatch() => _subscriptions.Add(DiagnosticListener.AllListeners.Subscribe(this));
+
+    /// <summary>Each call with its warning, once.</summary>
+    public IReadOnlyList<string> Warnings => [.. _warnings.Keys.Order(StringComparer.Ordinal)];
+
+    /// <summary>Runs requests that a test sends through Quorum's client to set a scene. They may be deprecated.</summary>
+    public static async Task<T> IgnoringAsync<T>(Func<Task<T>> requests)
+    {
+        IsTestsOwnRequest.Value = true;
+        return await requests();
+    }
+
+    public void OnNext(DiagnosticListener listener)
+    {
+        if (listener.Name == HttpListener) _subscriptions.Add(listener.Subscribe(this, name => name == ResponseEvent));
+    }
+
+    public void OnNext(KeyValuePair<string, object?> written)
+    {
+        if (written.Key != ResponseEvent || IsTestsOwnRequest.Value) return;
+
+        // The type of the event's payload is not public.
+        var response = written.Value?.GetType().GetProperty("Response")?.GetValue(written.Value) as HttpResponseMessage;
+        if (response?.RequestMessage is null) return;
+        if (!response.RequestMessage.Options.TryGetValue(CommandWay.Call, out var call)) return;
+        if (!response.Headers.NonValidated.TryGetValues("Warning", out var warnings)) return;
+
+        foreach (var warning in warnings) _warnings[$"{call.Name}: {warning}"] = true;
+    }
+
+    public void OnError(Exception error)
+    {
+    }
+
+    public void OnCompleted()
+    {
+    }
+
+    public void Dispose()
+    {
+        while (_subscriptions.TryTake(out var subscription)) subscription.Dispose();
+    }
+}

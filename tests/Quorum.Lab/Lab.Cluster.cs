@@ -1,0 +1,121 @@
+using System.Text.Json.Nodes;
+using Quorum.Aws;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Secrets;
+using Quorum.Smoke;
+using DesiredStatus = Amazon.ECS.DesiredStatus;
+
+namespace Quorum.Testing;
+
+// What a day does to the cluster past Quorum's commands.
+internal sealed partial class Lab
+{
+    /// <summary>The index that every settled cluster has.</summary>
+    public const string Books = "books";
+
+    public const int BookCount = 60, Shards = 3;
+
+    public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    public static IEnumerable<SlotStatus> Slots(ClusterStatus status) => status.Zones.SelectMany(zone => zone.Slots);
+
+    public static bool IsWhole(ClusterStatus status) =>
+        status is { Health: HealthStatus.Green, Deployments: [] } && Slots(status).All(slot => slot.InCluster);
+
+    public string VolumeOf(string slot) => Path.Combine(Settings.LocalFolder, "volumes", slot);
+
+    public async Task<T> OnClusterAsync<T>(Func<ProvisionedCluster, Task<T>> work)
+    {
+        using var context = new StageContext(Settings, Clock);
+        return await work(await context.ReadClusterAsync(Cancellation));
+    }
+
+    public Task<ClusterStatus> StatusAsync() => OnClusterAsync(cluster => cluster.StatusAsync(Cancellation));
+
+    public async Task UntilAsync(Func<Task<bool>> holds)
+    {
+        while (!await holds()) await Clock.Delay(Pause, Cancellation);
+    }
+
+    public Task UntilAsync(Func<ClusterStatus, bool> holds) =>
+        UntilAsync(async () => await OnClusterAsync(cluster => cluster.StatusOrNullAsync(Cancellation)) is { } status && holds(status));
+
+    /// <summary>As <c>elastic</c>.</summary>
+    public Task<ElasticsearchClient> ClientAsync() => OnClusterAsync(cluster => cluster.ClientAsync(ClusterUse.Admin, Cancellation));
+
+    /// <summary>Any request, as <c>elastic</c>. It must succeed.</summary>
+    public Task<string> SendAsync(string method, string path, string? json = null) => OnClusterAsync(async cluster =>
+    {
+        var login = await cluster.LoginAsync(ClusterUse.Admin, Cancellation);
+        using var http = new HttpMessageInvoker(cluster.Connections.Reach(login));
+        var transport = new ElasticsearchTransport(http, await cluster.NodesAsync(Cancellation), new(), Clock);
+        var call = new ElasticsearchCall(new(method), path) { Body = json is null ? null : System.Text.Encoding.UTF8.GetBytes(json) };
+        var answer = await DeprecationWatch.IgnoringAsync(() => transport.SendAsync(call, Cancellation));
+        return System.Text.Encoding.UTF8.GetString(answer.Bytes);
+    });
+
+    public async Task<JsonNode> GetAsync(string path) => JsonNode.Parse(await SendAsync("GET", path))!;
+
+    /// <summary>Makes an index of <see cref="Shards"/> shards.</summary>
+    public async Task FillAsync(string index, int documents, int replicas)
+    {
+        var client = await ClientAsync();
+        await client.CreateIndexAsync(index, Shards, replicas, Cancellation);
+        await client.WaitAsync("wait_for_status=green", TimeSpan.FromMinutes(1), Cancellation, index);
+        var sources = Enumerable.Range(1, documents).Select(n => KeyValuePair.Create($"{n}", $$"""{"title":"Book {{n}}"}"""));
+        await client.BulkCreateAsync(index, sources, Cancellation);
+        await client.RefreshAsync(index, Cancellation);
+    }
+
+    /// <param name="fault">kill, pause, resume, cut, heal, fill or free.</param>
+    public Task StrikeAsync(string slot, string fault) => AskCloudAsync(HttpMethod.Post, $"nodes/{slot}/{fault}");
+
+    /// <summary>Calls the embedded AWS's own API.</summary>
+    public async Task AskCloudAsync(HttpMethod method, string path)
+    {
+        using var http = new LocalAccessKey(Settings.LocalKeyFile).Client();
+        using var answer = await http.SendAsync(new(method, $"{Settings.LocalEndpoint}/_quorum/{path}"), Cancellation);
+        var text = await answer.Content.ReadAsStringAsync(Cancellation);
+        PromiseBrokenException.Require(answer.IsSuccessStatusCode, $"{path}: {text}");
+    }
+
+    /// <summary>Sets the services' desired count to 0, and returns when their tasks have ended.</summary>
+    public async Task StopAsync(params string[] slots)
+    {
+        await WantAsync(0, slots);
+        using var aws = new AwsClients(Settings);
+        var ecs = new EcsClusterReader(aws.Ecs, Settings.EcsClusterName);
+        await UntilAsync(async () => (await ecs.TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], Cancellation))
+            .All(task => task.LastStatus == "STOPPED" || !slots.Contains(task.Group.Split(':')[^1])));
+    }
+
+    public Task StartAsync(params string[] slots) => WantAsync(1, slots);
+
+    /// <summary>The slots come back on empty volumes.</summary>
+    public async Task LoseVolumesAsync(params string[] slots)
+    {
+        await StopAsync(slots);
+        foreach (var slot in slots) Empty(slot);
+        await StartAsync(slots);
+    }
+
+    /// <summary>Deletes what a stopped slot's volume holds.</summary>
+    public void Empty(string slot) => EmptyFolder(VolumeOf(slot));
+
+    public static void EmptyFolder(string path)
+    {
+        foreach (var folder in Directory.GetDirectories(path)) Directory.Delete(folder, recursive: true);
+        foreach (var file in Directory.GetFiles(path)) File.Delete(file);
+    }
+
+    private async Task WantAsync(int tasks, string[] slots)
+    {
+        using var aws = new AwsClients(Settings);
+        foreach (var slot in slots)
+            await aws.Ecs.UpdateServiceAsync(
+                new() { Cluster = Settings.EcsClusterName, Service = slot, DesiredCount = tasks }, Cancellation);
+    }
+}

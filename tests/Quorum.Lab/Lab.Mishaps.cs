@@ -1,0 +1,172 @@
+using System.Globalization;
+using System.Reflection;
+using System.Text.Json.Nodes;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Testing;
+
+// Mishaps that take several steps.
+internal sealed partial class Lab
+{
+    private const string Detached = ".nuke/temp/detached", SecurityIndex = ".security-7";
+    private const string Allocation = "index.routing.allocation.enable";
+    private const string Delay = "index.unassigned.node_left.delayed_timeout";
+
+    /// <summary>The slot runs on an empty volume, and its own waits for <see cref="AttachVolumeAsync"/>.</summary>
+    public async Task DetachVolumeAsync(string slot)
+    {
+        await StopAsync(slot);
+        await MoveAsync(VolumeOf(slot), At($"{Detached}/{slot}"));
+        await StartAsync(slot);
+    }
+
+    /// <summary>The slot runs on the volume that was detached. What it wrote meanwhile is gone.</summary>
+    public async Task AttachVolumeAsync(string slot)
+    {
+        await StopAsync(slot);
+        Empty(slot);
+        await MoveAsync(At($"{Detached}/{slot}"), VolumeOf(slot));
+        await StartAsync(slot);
+    }
+
+    public void ForgetDetachedVolumes()
+    {
+        if (Directory.Exists(At(Detached))) Directory.Delete(At(Detached), recursive: true);
+    }
+
+    /// <summary>Waits until no shard moves, and returns the slot of a shard's primary.</summary>
+    public async Task<string> SlotOfAsync(string index, int shard = 0)
+    {
+        await SendAsync("GET", "/_cluster/health?wait_for_no_relocating_shards=true&timeout=60s");
+        return (await CopiesAsync(index)).Single(copy => copy.Shard == shard && copy.IsPrimary).Slot!;
+    }
+
+    /// <summary>
+    /// Leaves shard 0 of a green index with one replica only an outdated copy. The replica misses
+    /// <paramref name="write"/>, which must reach that shard. Then the primary's volume is lost.
+    /// </summary>
+    /// <returns>The slot that has the outdated copy.</returns>
+    public async Task<string> LeaveOutdatedCopyAsync(string index, Func<Task> write)
+    {
+        await SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green&timeout=60s");
+        await SetAsync(index, Allocation, "primaries");
+        var primary = await SlotOfAsync(index);
+        var replica = (await CopiesAsync(index)).Single(copy => copy is { Shard: 0, IsPrimary: false }).Slot!;
+
+        await SendAsync("POST", $"/{index}/_flush");
+        await SendAsync("POST", "/_cluster/reroute?metric=none", $$$"""
+            {"commands":[{"cancel":{"index":"{{{index}}}","shard":0,"node":"{{{replica}}}"}}]}
+            """);
+        await write();
+
+        await LoseVolumesAsync(primary);
+        await UntilAsync(status => Slots(status).All(slot => slot.InCluster));
+        await SetAsync(index, Allocation, null);
+        await UntilCalmAsync();
+        return replica;
+    }
+
+    /// <summary>
+    /// Waits until every slot is in the cluster, and every copy that can start has started. Replicas do not wait their
+    /// minute for a node that has lost its volume.
+    /// </summary>
+    public async Task UntilCalmAsync()
+    {
+        await UntilAsync(status => Slots(status).All(slot => slot.InCluster));
+        var waiting = await LackingReplicasAsync();
+        if (waiting.Remove(SecurityIndex) && IsReal)
+        {
+            // Nobody may set its delay. A replica that is added anew has none.
+            const string none = """{"security":{"index.auto_expand_replicas":"false","index.number_of_replicas":0}}""";
+            await SendAsync("PUT", "/_security/settings", none);
+            await SendAsync("PUT", "/_security/settings", """{"security":{"index.auto_expand_replicas":"0-1"}}""");
+        }
+
+        foreach (var index in waiting) await SetAsync(index, Delay, "0s");
+        await UntilAsync(async () =>
+        {
+            var health = await GetAsync("/_cluster/health");
+            string[] busy = ["initializing_shards", "relocating_shards", "number_of_in_flight_fetch"];
+            return busy.All(count => (int)health[count]! == 0) && await LackingReplicasAsync() is [];
+        });
+        foreach (var index in waiting) await SetAsync(index, Delay, null);
+    }
+
+    /// <summary>
+    /// Runs a command in the compiled build, and sends it SIGKILL as soon as it prints <paramref name="killAt"/>. So
+    /// it frees no lock and takes nothing back.
+    /// </summary>
+    public async Task KillAsync(string command, string killAt)
+    {
+        string[] words = [.. PrintedAdvice.Words(command), "--profile", Profile];
+        using var runner = Programs.Start(
+            "dotnet", [CompiledBuild(), .. words, "--root", Root], ("NO_COLOR", "1"), ("QUORUM_PROGRESS", "all"));
+        using var ending = Cancellation.Register(runner.Kill);
+        var errors = runner.StandardError.ReadToEndAsync(CancellationToken.None);
+        _printed.Append($"$ ./build.sh {string.Join(' ', words)}\n");
+
+        // A busy thread pool would let the runner get ahead.
+        var wasKilled = await Task.Factory.StartNew(
+            ReadAndKill, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await runner.WaitForExitAsync(Cancellation);
+        _printed.Append(await errors).Append('\n');
+        Require(wasKilled, $"{command} ended before it printed: {killAt}");
+
+        bool ReadAndKill()
+        {
+            while (runner.StandardOutput.ReadLine() is { } line)
+            {
+                _printed.Append(line).Append('\n');
+                if (!line.Contains(killAt, StringComparison.Ordinal)) continue;
+
+                runner.Kill();
+                return true;
+            }
+            return false;
+        }
+    }
+
+    private static string CompiledBuild()
+    {
+        var program = Assembly.GetEntryAssembly()!;
+        if (program.GetName().Name == "_build") return program.Location;
+
+        var folder = AppContext.BaseDirectory;
+        while (!File.Exists(Path.Combine(folder, "Quorum.slnx"))) folder = Path.GetDirectoryName(folder)!;
+        return Path.Combine(folder, "build", "bin", "Debug", "_build.dll");
+    }
+
+    /// <summary>Moves a folder's content, with the files' owners. The folder may be a disk of its own.</summary>
+    private static async Task MoveAsync(string from, string to)
+    {
+        Directory.CreateDirectory(to);
+        using var move = Programs.Start("mv", [.. Directory.GetFileSystemEntries(from), to]);
+        await move.WaitForExitAsync();
+        Require(move.ExitCode == 0, $"{from} could not be moved");
+    }
+
+    private Task<string> SetAsync(string index, string setting, string? value) =>
+        SendAsync("PUT", $"/{index}/_settings", new JsonObject { [setting] = value }.ToJsonString());
+
+    /// <summary>The indices in which a shard has its primary, and lacks a replica.</summary>
+    private async Task<List<string>> LackingReplicasAsync() =>
+    [
+        .. (await CopiesAsync("*")).GroupBy(copy => (copy.Index, copy.Shard))
+            .Where(shard => shard.Any(copy => copy.Slot is null) && shard.Any(copy => copy.Slot is not null))
+            .Select(shard => shard.Key.Index)
+            .Distinct(),
+    ];
+
+    private async Task<List<PlacedCopy>> CopiesAsync(string indices)
+    {
+        var rows = await GetAsync($"/_cat/shards/{indices}?format=json&h=index,shard,prirep,node");
+        return [.. rows.AsArray().Select(row => new PlacedCopy(
+            $"{row!["index"]}",
+            int.Parse($"{row["shard"]}", CultureInfo.InvariantCulture),
+            $"{row["prirep"]}" == "p",
+            (string?)row["node"]))];
+    }
+
+    /// <param name="Slot">Null while it is unassigned.</param>
+    private sealed record PlacedCopy(string Index, int Shard, bool IsPrimary, string? Slot);
+}

@@ -1,0 +1,79 @@
+using System.Net;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Quorum.Testing.Machine;
+
+/// <summary>Hands one request of a client to a server in this process, and its answer back.</summary>
+internal sealed class Exchange : IHttpRequestLifetimeFeature
+{
+    private bool _isAborted;
+
+    public CancellationToken RequestAborted { get; set; }
+
+    public void Abort() => _isAborted = true;
+
+    /// <exception cref="HttpRequestException">The server has cut the connection.</exception>
+    public static async Task<HttpResponseMessage> RunAsync(
+        HttpRequestMessage request, byte[] body, Func<IFeatureCollection, Task> serve, CancellationToken cancellation)
+    {
+        // The server is no part of the runner, and goes on when that dies.
+        Runner.Current = null;
+
+        using var written = new MemoryStream();
+        var exchange = new Exchange { RequestAborted = cancellation };
+        var answer = new HttpResponseFeature();
+        var answerBody = new StreamResponseBodyFeature(written);
+        var features = new FeatureCollection();
+        features.Set<IHttpRequestFeature>(AsReceived(request, body));
+        features.Set<IHttpResponseFeature>(answer);
+        features.Set<IHttpResponseBodyFeature>(answerBody);
+        features.Set<IHttpRequestLifetimeFeature>(exchange);
+
+        await serve(features);
+        await answerBody.CompleteAsync();
+
+        cancellation.ThrowIfCancellationRequested();
+        if (exchange._isAborted) throw new HttpRequestException(HttpRequestError.ResponseEnded, "Connection reset");
+
+        return AsAnswered(request, answer, written.ToArray());
+    }
+
+    private static HttpRequestFeature AsReceived(HttpRequestMessage request, byte[] body)
+    {
+        var uri = request.RequestUri!;
+        var received = new HttpRequestFeature
+        {
+            Protocol = HttpProtocol.Http11,
+            Scheme = uri.Scheme,
+            Method = request.Method.Method,
+            Path = PathString.FromUriComponent(uri.AbsolutePath).Value!,
+            QueryString = uri.Query,
+            RawTarget = uri.PathAndQuery,
+            Body = new MemoryStream(body),
+        };
+        received.Headers.Host = uri.Authority;
+        foreach (var (name, values) in request.Headers.NonValidated) received.Headers[name] = $"{values}";
+        if (request.Content is null) return received;
+
+        foreach (var (name, values) in request.Content.Headers.NonValidated) received.Headers[name] = $"{values}";
+        received.Headers.ContentLength = body.Length;
+        return received;
+    }
+
+    private static HttpResponseMessage AsAnswered(HttpRequestMessage request, HttpResponseFeature answer, byte[] body)
+    {
+        var response = new HttpResponseMessage((HttpStatusCode)answer.StatusCode)
+        {
+            RequestMessage = request,
+            Content = new ByteArrayContent(body),
+        };
+        foreach (var (name, values) in answer.Headers)
+        {
+            IEnumerable<string?> each = values;
+            if (!response.Headers.TryAddWithoutValidation(name, each))
+                response.Content.Headers.TryAddWithoutValidation(name, each);
+        }
+        return response;
+    }
+}

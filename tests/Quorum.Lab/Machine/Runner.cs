@@ -1,0 +1,45 @@
+namespace Quorum.Testing.Machine;
+
+/// <summary>
+/// The process of one command. Once it is dead, none of its calls arrives, and no answer or timer wakes it. So it runs
+/// no finally block, and its lock stays until the term ends.
+/// </summary>
+/// <param name="diesAt">The place among all its writes at which it dies, from 0. Null lets it live.</param>
+/// <param name="isWritten">That write still arrives.</param>
+internal sealed class Runner(int? diesAt = null, bool isWritten = false)
+{
+    private static readonly AsyncLocal<Runner?> Running = new();
+
+    private readonly TaskCompletionSource _died = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The runner that the calling code belongs to. It is null in the servers and in the law's code.</summary>
+    public static Runner? Current
+    {
+        get => Running.Value;
+        set => Running.Value = value;
+    }
+
+    /// <summary>Every write that it has tried, in their order.</summary>
+    public List<Write> Writes { get; } = [];
+
+    public bool IsDead => _died.Task.IsCompleted;
+
+    /// <summary>Returns when the work has ended, or the runner has died.</summary>
+    public async Task RunAsync(Func<Task> work)
+    {
+        Current = this;
+        await await Task.WhenAny(work(), _died.Task);
+    }
+
+    /// <returns>False when the runner dies before this write arrives.</returns>
+    public bool Sends(Write write)
+    {
+        Writes.Add(write);
+        if (Writes.Count - 1 != diesAt) return true;
+
+        Kill();
+        return isWritten;
+    }
+
+    public void Kill() => _died.TrySetResult();
+}

@@ -1,0 +1,44 @@
+using System.Text.RegularExpressions;
+
+namespace Quorum.Testing;
+
+/// <summary>A line of advice as a person reads it: the edits that it names, its first command, and those after a "then".</summary>
+/// <param name="Commands">Without <c>./build.sh</c>.</param>
+internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> Commands)
+{
+    /// <returns>The first line behind an arrow that has a command; null when there is none. Showing a page does not count.</returns>
+    /// <param name="passedOver">A line with any of these words does not count either.</param>
+    public static PrintedAdvice? First(string printed, params string[] passedOver) => printed.Split('\n')
+        .Where(line => line.TrimStart().StartsWith('→'))
+        .Where(line => !passedOver.Any(words => line.Contains(words, StringComparison.Ordinal)))
+        .Select(line => new PrintedAdvice(line,
+        [
+            .. Command.Matches(line).Where((match, place) => place == 0 || match.Groups["then"].Success)
+                .Select(match => match.Groups["words"].Value.Trim().TrimEnd('.', ':')),
+        ]))
+        .FirstOrDefault(advice => advice.Commands.Count > 0);
+
+    /// <summary>As a shell splits them.</summary>
+    public static string[] Words(string command) => [.. Word.Matches(command).Select(match => match.Value.Trim('\''))];
+
+    /// <summary>Does what "copy A to B" and "set NAME to VALUE in FILE" say.</summary>
+    public void Edit(Lab lab)
+    {
+        foreach (Match copy in Copy.Matches(Line)) File.Copy(lab.At(copy.Groups["from"].Value), lab.At(copy.Groups["to"].Value));
+        foreach (Match set in Set.Matches(Line)) lab.Set(set.Groups["name"].Value, set.Groups["value"].Value, set.Groups["file"].Value);
+    }
+
+    [GeneratedRegex(
+        @"(?<then>then:? )?\./build\.sh(?! Docs)(?<words>( ([A-Z][A-Za-z]+\b|'?/[^\s,;]+"
+        + @"|--[a-z-]+( (?!finishes it)('[^']*'|[^\s,;'-][^\s,;)]*))?))+)")]
+    private static partial Regex Command { get; }
+
+    [GeneratedRegex(@"'[^']*'|\S+")]
+    private static partial Regex Word { get; }
+
+    [GeneratedRegex(@"copy (?<from>\.nuke/\S+\.json) to (?<to>\.nuke/\S+\.json)")]
+    private static partial Regex Copy { get; }
+
+    [GeneratedRegex(@"set (?<name>[A-Z]\w+) to (?<value>\S+) in (?<file>\.nuke/\S+\.json)")]
+    private static partial Regex Set { get; }
+}

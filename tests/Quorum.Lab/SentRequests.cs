@@ -1,0 +1,57 @@
+using System.Collections.Concurrent;
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
+using System.Text.Json.Nodes;
+using Amazon.Runtime;
+using Amazon.Runtime.Internal;
+using Quorum.ApiModels;
+using Quorum.Aws;
+
+namespace Quorum.Testing;
+
+/// <summary>Keeps what the SDK's clients of this process send to one endpoint, until it is disposed.</summary>
+internal sealed class SentRequests : IRuntimePipelineCustomizer, IDisposable
+{
+    public SentRequests(string endpoint)
+    {
+        UniqueName = endpoint;
+        RuntimePipelineCustomizerRegistry.Instance.Register(this);
+    }
+
+    public string UniqueName { get; }
+
+    public ConcurrentQueue<(string Service, string Operation, JsonNode Request)> All { get; } = new();
+
+    /// <summary>The operations whose requests the pipeline's code names.</summary>
+    public static IReadOnlyList<string> Possible()
+    {
+        using var assembly = new PEReader(File.OpenRead(typeof(AwsClients).Assembly.Location));
+        var metadata = assembly.GetMetadataReader();
+        return
+        [
+            .. from type in metadata.TypeReferences.Select(metadata.GetTypeReference)
+               let name = metadata.GetString(type.Name)
+               where metadata.GetString(type.Namespace).Split('.') is ["Amazon", _, "Model"]
+                   && name.EndsWith("Request", StringComparison.Ordinal)
+               select Operation(name),
+        ];
+    }
+
+    public void Customize(Type type, RuntimePipeline pipeline) => pipeline.AddHandler(new Recorder(this));
+
+    public void Dispose() => RuntimePipelineCustomizerRegistry.Instance.Deregister(this);
+
+    private static string Operation(string request) => request[..^"Request".Length];
+
+    private sealed class Recorder(SentRequests sent) : PipelineHandler
+    {
+        public override Task<T> InvokeAsync<T>(IExecutionContext executionContext)
+        {
+            var call = executionContext.RequestContext;
+            if (call.ClientConfig.ServiceURL?.TrimEnd('/') == sent.UniqueName)
+                sent.All.Enqueue(
+                    (call.ClientConfig.AuthenticationServiceName, Operation(call.RequestName), ApiModel.Json(call.OriginalRequest)!));
+            return base.InvokeAsync<T>(executionContext);
+        }
+    }
+}

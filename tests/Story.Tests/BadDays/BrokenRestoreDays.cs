@@ -1,0 +1,160 @@
+using System.Text.Json;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Elasticsearch;
+using Quorum.Snapshots;
+using static Quorum.Stories.BadDays.LostShardDays;
+using static Quorum.Stories.BadDays.WatchedIndex;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.BadDays;
+
+/// <summary>Days that begin with a restore whose runner has ended early.</summary>
+internal static class BrokenRestoreDays
+{
+    private const string Copy = $"quorum-refill-{Notes}";
+
+    public static readonly BadDay[] All =
+    [
+        new("old-record", "a record has outlived its restore, and the index loses a shard", async lab =>
+        {
+            await OutliveRecordAsync(lab);
+            await LoseAsync(lab, new(lab, Notes));
+        })
+        {
+            OnRealNodes = true,
+            Afterwards = async lab =>
+            {
+                await new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last);
+                Require(await RecordAsync(lab) == "none", "the old record is still open");
+            },
+        },
+        new("old-record-deleted", "a record has outlived its restore, and the index is deleted", async lab =>
+        {
+            await OutliveRecordAsync(lab);
+            await new WatchedIndex(lab, Notes).NoteBeforeLossAsync();
+            await lab.SendAsync("DELETE", $"/{Notes}");
+        })
+        {
+            Begins = Restore,
+            Afterwards = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last),
+        },
+        new("broken-refill", "a refill ends early twice, while a client writes and another restore runs", async lab =>
+        {
+            await SaveNotesAsync(lab);
+            await ChangeAndLoseAsync(lab);
+
+            const string confirmed = $"{Restore} --confirm {Lab.ClusterName}";
+            Require(!(await lab.RunAsync(confirmed, interruptAt: "refilling")).Succeeded, "it was not interrupted");
+            await new WatchedIndex(lab, Notes).RequireSameDefinitionAsync();
+            await lab.MustAsync("Status");
+
+            // The second run ends after Elasticsearch has replaced the index, and before that is compared.
+            Require(!(await lab.RunAsync(confirmed, interruptAt: " notes[0,1,2]")).Succeeded, "it was not interrupted");
+            await RequireWritesHeldAsync(lab);
+            await lab.MustAsync($"RestoreData --restore-indices {Lab.Books} --restore-prefix old-");
+            await lab.GetAsync($"/{Copy}/_count");
+        })
+        {
+            OnRealNodes = true,
+            Prints = ["problem: .*(restore of notes|RestoreData).* is not finished", @"Finish notes\["],
+            Afterwards = RequireMendedAsync,
+        },
+        new("released-refill", "an earlier release died in a refill, and a client has written since", HalfRefillAsync)
+        {
+            OnRealNodes = true,
+            Prints = ["problem: the restore of notes is not finished"],
+            Afterwards = async lab =>
+            {
+                await new WatchedIndex(lab, Notes).RequireDocumentsAsync();
+                await new WatchedIndex(lab, Notes).RequireSameDefinitionAsync();
+            },
+        },
+    ];
+
+    /// <summary>Leaves the record of a restore from the first of two snapshots, as a release wrote it.</summary>
+    private static async Task OutliveRecordAsync(Lab lab)
+    {
+        var notes = await SaveNotesAsync(lab);
+        await WriteReleasedRecordAsync(lab, refilling: []);
+        await notes.ChangeAsync();
+        await notes.NoteDocumentsAsync(Last);
+        await lab.MustAsync("Snapshot");
+    }
+
+    /// <summary>
+    /// Takes the steps of a release by hand: the copy, the record, the empty shards, and one document.
+    /// </summary>
+    private static async Task HalfRefillAsync(Lab lab)
+    {
+        var notes = await SaveNotesAsync(lab);
+        await ChangeAndLoseAsync(lab);
+
+        var client = await lab.ClientAsync();
+        var copies = await client.ShardsAsync(lab.Cancellation);
+        int[] lost = [.. copies.Where(copy => copy.Index == Notes && !copy.Serves).Select(copy => copy.Shard)];
+        var snapshot = await SnapshotOfNotesAsync(lab);
+        await client.RestoreAsync("quorum", snapshot, new([Notes], Copy), lab.Cancellation);
+        await WriteReleasedRecordAsync(lab, new() { [Notes] = lost });
+        foreach (var shard in lost)
+            await lab.SendAsync("POST", "/_cluster/reroute?metric=none", $$$"""
+                {"commands":[{"allocate_empty_primary":
+                  {"index":"notes","shard":{{{shard}}},"node":"es-a1","accept_data_loss":true}}]}
+                """);
+        await lab.SendAsync("GET", "/_cluster/health?wait_for_status=green&timeout=60s");
+
+        // A client's write is newer than the snapshot, though its version is lower. It must stay.
+        var id = notes.IdsOfFirstShard(Saved).Select(int.Parse).First(id => id % 5 != 0);
+        await notes.WriteAsync(id, id, version: 2);
+        await notes.AmendAsync(Saved, $"{id}");
+
+        await lab.MustAsync("Snapshot");
+        await lab.MustAsync($"RestoreData --restore-indices {Lab.Books} --restore-prefix old-");
+        await lab.GetAsync($"/{Copy}/_count");
+    }
+
+    private static async Task RequireWritesHeldAsync(Lab lab)
+    {
+        try
+        {
+            await lab.SendAsync("PUT", $"/{Notes}/_doc/1?timeout=1s", "{}");
+        }
+        catch (ElasticsearchException refused) when (refused.Type == "cluster_block_exception")
+        {
+            return;
+        }
+
+        throw new PromiseBrokenException("a client could write in the middle of the refill");
+    }
+
+    private static async Task<string> SnapshotOfNotesAsync(Lab lab)
+    {
+        var snapshots = await (await lab.ClientAsync()).SnapshotsAsync("quorum", lab.Cancellation);
+        return snapshots.Single(snapshot => snapshot.Indices.Contains(Notes)).Snapshot;
+    }
+
+    private static async Task WriteReleasedRecordAsync(Lab lab, Dictionary<string, int[]> refilling)
+    {
+        var uuid = (await lab.GetAsync("/"))["cluster_uuid"];
+        var record = JsonSerializer.Serialize(new
+        {
+            Request = $"{uuid} {RestoreRequest.Read(indices: Notes).Key}",
+            Snapshot = await SnapshotOfNotesAsync(lab),
+            Placement = new { },
+            Undo = (string?)null,
+            HasState = false,
+            Refilling = refilling,
+        });
+
+        using var aws = new AwsClients(lab.Settings);
+        await aws.Ssm.WriteAsync(RecordName(lab), record, overwrite: true, lab.Cancellation);
+    }
+
+    private static async Task<string?> RecordAsync(Lab lab)
+    {
+        using var aws = new AwsClients(lab.Settings);
+        return (await aws.Ssm.FindAsync(RecordName(lab), lab.Cancellation))?.Value;
+    }
+
+    private static string RecordName(Lab lab) => $"{lab.Settings.ParameterPath}/roll/restore";
+}

@@ -1,0 +1,145 @@
+using Quorum.Rollout;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.BadDays;
+
+/// <summary>Days on which slots, volumes or disks fail.</summary>
+internal static class ClusterDays
+{
+    private const string Password = "refuses the pipeline's password";
+    private const string Destroy = $"Destroy --confirm {Lab.ClusterName} --delete-data es-a1-data+es-b1-data+es-c1-data";
+
+    public static readonly BadDay[] All =
+    [
+        new("healthy", "nothing is wrong, and a slot is just starting", async lab =>
+        {
+            await lab.MustAsync("Status");
+            await lab.StopAsync("es-b1");
+            await lab.StartAsync("es-b1");
+        })
+        {
+            OnRealNodes = true,
+            NeverPrints = ["in time", "problem: .*(does not start|cannot join|has not joined)", @"\A[^$]*\$[^$]*(is silent|problem)"],
+        },
+        new("other-clusters-volume", "after Destroy and Deploy, a slot gets a volume of the earlier cluster", GiveEarlierVolumeAsync)
+        {
+            Runbook = "slot-will-not-start",
+            OnRealNodes = true,
+            Prints = ["No slot was touched, because es-a1 runs, but cannot join", "why: its volume es-a1-data holds the data of cluster"],
+            NeverPrints = [Password],
+        },
+        new("masters-deleted", "Destroy deleted only the masters' volumes, and Deploy makes a new cluster", DeleteMastersAsync)
+        {
+            Parameters = [("SlotsPerZone", "2")],
+            Prints = ["problem: es-a2-data.* the data of an earlier cluster"],
+            NeverPrints = ["there is no data yet", "WipeSlot"],
+        },
+        new("voters-down", "two voters are stopped, and the third node restarts", async lab =>
+        {
+            await lab.StopAsync("es-a1", "es-b1", "es-c1");
+            await lab.StartAsync("es-c1");
+            await lab.UntilAsync(status => Lab.Slots(status).Last().TaskStatus == "RUNNING");
+        })
+        {
+            Prints = ["problem: es-a1, es-b1 stopped, and there is no master", "copies unknown"],
+            NeverPrints = [Password],
+        },
+        new("red", "a slot is stopped, and an index has no replica", async lab =>
+        {
+            await lab.FillAsync("notes", Lab.BookCount, replicas: 0);
+            await lab.StopAsync("es-b1");
+            await lab.UntilAsync(status => status.Health == HealthStatus.Red);
+        })
+        {
+            Runbook = "red",
+            ByHand = [("number_of_replicas", lab => lab.SendAsync("PUT", "/notes/_settings", """{"index.number_of_replicas":1}"""))],
+            Prints = [@"without a primary: notes\[\d\]", "problem: es-b1 stopped"],
+            NeverPrints = ["RestoreData"],
+            Documents = [(Lab.Books, Lab.BookCount), ("notes", Lab.BookCount)],
+        },
+        new("quorum-lost", "two of three masters have lost their volumes", lab => lab.LoseVolumesAsync("es-a1", "es-b1"))
+        {
+            Runbook = "quorum-lost",
+            OnRealNodes = true,
+            Prints = ["problem: the quorum is lost for good", @"2 of 3 masters .*\(es-a1, es-b1\)"],
+            NeverPrints = [Password, "master none +0 copies"],
+            Afterwards = lab => Task.Run(() => Require(
+                Directory.GetDirectories(lab.At(".nuke/temp/local/local/volumes/es-c1")).Length > 0, "the surviving volume is gone")),
+        },
+        new("flood-stage", "a disk is full, and writes get 429", async lab =>
+        {
+            await lab.StrikeAsync("es-a1", "fill");
+            await lab.UntilAsync(() => IsReadOnlyAsync(lab));
+        })
+        {
+            Runbook = "disk-full",
+            OnRealNodes = true,
+            // A real node's volume is a folder of this machine, which gets its room back instead of growing.
+            ByHand = [("set VolumeSize", lab => lab.IsReal ? lab.StrikeAsync("es-a1", "free") : Task.CompletedTask)],
+            Prints = ["problem: read-only, so writes get 429: .*books", "set VolumeSize to 40 in"],
+            NeverPrints = ["VolumeSize to 80"],
+            Afterwards = lab => lab.UntilAsync(async () => !await IsReadOnlyAsync(lab)),
+        },
+        new("zone-lost", "a zone is away for a while", async lab =>
+        {
+            await lab.AskCloudAsync(HttpMethod.Delete, $"zones/{lab.Settings.Region}c");
+            using var aws = new Aws.AwsClients(lab.Settings);
+            var asked = new Amazon.EC2.Model.DescribeInstancesRequest { Filters = [new("tag:quorum:slot", ["es-c1"])] };
+            var found = await aws.Ec2.DescribeInstancesAsync(asked);
+            await aws.Ec2.TerminateInstancesAsync(new() { InstanceIds = [found.Reservations[0].Instances[0].InstanceId] });
+            await lab.UntilAsync(status => status.Problem?.Name == "no-instance");
+        })
+        {
+            Runbook = "zone-lost",
+            ByHand = [("wait", lab => lab.AskCloudAsync(HttpMethod.Put, $"zones/{lab.Settings.Region}c"))],
+            Prints = ["problem: no instance for es-c1"],
+        },
+    ];
+
+    private static async Task<bool> IsReadOnlyAsync(Lab lab) =>
+        (await (await lab.ClientAsync()).IndexSettingsAsync(lab.Cancellation))
+        .Any(index => index.Name == Lab.Books && index.IsOn("index.blocks.read_only_allow_delete"));
+
+    private static Task UntilRefusedAsync(Lab lab, string slot) => lab.UntilAsync(async () =>
+        (await lab.OnClusterAsync(cluster => cluster.LogsAsync(slot, lab.Cancellation)))
+        .Any(line => line.Text.Contains("previously joined a cluster", StringComparison.Ordinal)));
+
+    private static async Task DeleteMastersAsync(Lab lab)
+    {
+        await lab.MustAsync(Destroy);
+        await lab.MustAsync("ProvisionInfra");
+        using var ctrlC = new CancellationTokenSource();
+        var deploy = lab.RunAsync("Deploy", ctrlC: ctrlC.Token);
+        await UntilRefusedAsync(lab, "es-a2");
+        await ctrlC.CancelAsync();
+        await deploy;
+    }
+
+    private static async Task GiveEarlierVolumeAsync(Lab lab)
+    {
+        var (volume, kept) = (lab.VolumeOf("es-a1"), lab.At("kept"));
+        await lab.StopAsync("es-a1");
+        await CopyAsync(volume, kept);
+        await lab.MustAsync(Destroy);
+        await lab.MustAsync("Deploy");
+        await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
+        await lab.StopAsync("es-a1");
+        // Simulated nodes read their volumes when the embedded AWS starts.
+        if (!lab.IsReal) await lab.MustAsync("LocalDown");
+        lab.Empty("es-a1");
+        await CopyAsync(kept, volume);
+        await lab.MustAsync("LocalUp");
+        await lab.StartAsync("es-a1");
+        await lab.UntilAsync(status => status is { Problem.Name: "other-cluster", Health: HealthStatus.Green or HealthStatus.Yellow });
+        await UntilRefusedAsync(lab, "es-a1");
+        Require(!(await lab.RunAsync("Deploy")).Succeeded, "Deploy did not notice the slot");
+    }
+
+    /// <summary>With the files' owners.</summary>
+    private static async Task CopyAsync(string from, string to)
+    {
+        using var copy = Programs.Start("cp", ["-a", $"{from}/.", to]);
+        await copy.WaitForExitAsync();
+        Require(copy.ExitCode == 0, $"{from} could not be copied");
+    }
+}

@@ -1,0 +1,72 @@
+namespace Quorum.Stories.BadDays;
+
+/// <summary>Days on which a deployment goes wrong.</summary>
+internal static class DeployDays
+{
+    private const string Change = "indices.recovery.max_bytes_per_sec: 71mb";
+
+    public static readonly BadDay[] All =
+    [
+        new("wrong-deploy", "a deployment succeeded, and must be undone", async lab =>
+        {
+            lab.Configure(Change);
+            await lab.MustAsync("Deploy");
+        })
+        {
+            Runbook = "wrong-deploy",
+            Begins = "Rollback",
+            Prints = ["Rollback +Changed", "revert it in the repository"],
+        },
+        new("runner-died", "a roll ends halfway", lab =>
+        {
+            lab.Configure(Change);
+            return lab.RunAsync("Deploy", interruptAt: "back, recovered");
+        })
+        {
+            Runbook = "runner-died",
+            Prints = ["cancelled between two steps|It was interrupted", "problem: .*(stopped|not finished)"],
+        },
+        new("stuck-roll", "an index wants more copies than there are nodes, so a roll waits for green", async lab =>
+        {
+            await ReplicateAsync(lab, 3);
+            lab.Configure(Change);
+            await lab.RunAsync("Deploy", interruptAt: "waiting by rule green");
+        })
+        {
+            Runbook = "stuck-roll",
+            ByHand = [("correct it", lab => ReplicateAsync(lab, 1))],
+            Prints = [@"problem: copies of books\[\d\] have no node"],
+            Afterwards = lab => lab.MustAsync("Deploy"),
+        },
+        new("version-fails", "the first slot does not start with a new version", lab =>
+        {
+            lab.Set("ElasticsearchVersion", "8.17.3");
+            lab.Configure("no.such.setting: true");
+            return lab.RunAsync("Deploy");
+        })
+        {
+            Runbook = "failed-upgrade",
+            ByHand = [("correct the cause", lab => Task.Run(() => lab.Unconfigure("no.such.setting")))],
+            Prints = [@"problem: es-\w+ does not start\nwhy: .*no\.such\.setting"],
+        },
+        new("lost-state", "the embedded AWS's journal is damaged", async lab =>
+        {
+            await lab.MustAsync("LocalDown");
+            await File.AppendAllTextAsync(Path.Combine(lab.Settings.LocalFolder, "state", "journal"), "{\n{\n");
+        })
+        {
+            Runbook = "lost-state",
+            Prints = ["journal is damaged"],
+        },
+        // The nodes' certificates last for years, so this begins with the command that Status prints when they end.
+        new("certificates", "the certificates must be renewed", _ => Task.CompletedTask)
+        {
+            Runbook = "expired-certificate",
+            Begins = "RotateSecrets",
+            Prints = ["RotateSecrets +Changed"],
+        },
+    ];
+
+    private static Task<string> ReplicateAsync(Lab lab, int replicas) =>
+        lab.SendAsync("PUT", $"/{Lab.Books}/_settings", $$"""{"index.number_of_replicas":{{replicas}}}""");
+}

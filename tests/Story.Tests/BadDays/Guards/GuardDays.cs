@@ -1,0 +1,116 @@
+using Quorum.Rollout;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.BadDays.Guards;
+
+/// <summary>Days on which a deployment must hold back.</summary>
+internal static class GuardDays
+{
+    private const string Pin = "index.routing.allocation.require._name";
+    private const string Change = "indices.recovery.max_bytes_per_sec: 74mb";
+
+    public static readonly BadDay[] All =
+    [
+        new("clone-behind", "a slot is stopped, and the clone on call is a commit behind", StaleClone.SetUpAsync)
+        {
+            Prints = ["problem: es-b1 stopped", "StartSlots +Changed"],
+            Afterwards = StaleClone.RemoveWithConsentAsync,
+        },
+        new("runner-suspended", "a runner wakes beside a second one", SuspendedRunner.WakeBesideAnotherAsync)
+        {
+            OnRealNodes = true,
+        },
+        new("password-and-flag-lost", "elastic-password and bootstrapped are deleted", async lab =>
+        {
+            await ParameterLosses.DeleteAsync(lab, $"{lab.Settings.ParameterPath}/elastic-password");
+            await ParameterLosses.DeleteAsync(lab, $"{lab.Settings.ParameterPath}/bootstrapped");
+            foreach (var command in (string[])["RefreshInstances", "RotateSecrets"])
+                Require(!(await lab.RunAsync(command)).Succeeded, $"{command} would stop a slot that cannot start");
+
+            lab.Configure(Change);
+        })
+        {
+            OnRealNodes = true,
+            Begins = "Deploy",
+            Prints = ["bootstrapped: read back from the cluster", "3 slots rolled"],
+            NeverPrints = ["somebody", "there is no data yet", "first deployment"],
+            Afterwards = lab => ParameterLosses.RequireWholeAsync(lab, "in the end"),
+        },
+        new("each-parameter-lost", "each SSM parameter is deleted in turn", ParameterLosses.PlayEachAsync)
+        {
+            Parameters =
+            [
+                ("Kibana", "true"), ("ElasticsearchVersion", "9.5.3"), ("AllowVersions", "time-series-divergence-9.5"),
+            ],
+            NeverPrints = ["somebody changed", "there is no data yet"],
+        },
+        new("pinned-index", "an index is pinned to one node for a shrink, and somebody deploys", PinAndDeployAsync)
+        {
+            ByHand = [(Pin, lab => PinAsync(lab, "null"))],
+            Begins = "Deploy",
+            Prints = [$"halted: copies of books .*{Pin}=es-a1", "--skip-rules copies-return", "3 slots rolled"],
+        },
+        new("pinned-in-a-roll", "a roll was interrupted, and a pinned index keeps copies away", PinInARollAsync)
+        {
+            ByHand = [(Pin, lab => PinAsync(lab, "null"))],
+            Prints = [$"problem: .*books.*\nwhy: .*{Pin}=es-a1"],
+        },
+        new("start-beside-lost-shard", "Deploy starts a stopped slot while a shard is lost", StartBesideLostShardAsync)
+        {
+            Prints = [@"shard \[notes\]\[\d\] is lost", "RestoreData"],
+            Documents = [(Lab.Books, Lab.BookCount), ("notes", Lab.BookCount)],
+        },
+    ];
+
+    private static Task<string> PinAsync(Lab lab, string json) =>
+        lab.SendAsync("PUT", $"/{Lab.Books}/_settings", $$"""{"{{Pin}}":{{json}}}""");
+
+    private static async Task PinToOneNodeAsync(Lab lab)
+    {
+        await PinAsync(lab, "\"es-a1\"");
+        await lab.UntilAsync(async () =>
+        {
+            var copies = await (await lab.ClientAsync()).ShardsAsync(lab.Cancellation);
+            var there = copies.Count(copy => copy is { Index: Lab.Books, NodeName: "es-a1", Serves: true });
+            return there == Lab.Shards;
+        });
+    }
+
+    private static async Task PinAndDeployAsync(Lab lab)
+    {
+        await PinToOneNodeAsync(lab);
+        lab.Configure(Change);
+
+        var refused = await lab.RunAsync("Deploy", interruptAt: "stop es-");
+        Require(!refused.Output.Contains("stop es-", StringComparison.Ordinal), "a slot was stopped");
+    }
+
+    private static async Task PinInARollAsync(Lab lab)
+    {
+        await PinToOneNodeAsync(lab);
+        lab.Configure(Change);
+        await lab.RunAsync("Deploy --skip-rules copies-return", interruptAt: "has an unassigned copy");
+
+        var resumed = await lab.RunAsync("Deploy");
+        Require(resumed.Output.Contains("halted: copies of books", StringComparison.Ordinal), "the roll did not halt");
+    }
+
+    private static async Task StartBesideLostShardAsync(Lab lab)
+    {
+        await lab.FillAsync("notes", Lab.BookCount, replicas: 0);
+        await lab.MustAsync("Snapshot");
+        await lab.LoseVolumesAsync("es-a1");
+        await lab.UntilCalmAsync();
+        await lab.UntilAsync(status => status is { Health: HealthStatus.Red, Problem.Name: "shards-lost" });
+        await lab.StopAsync("es-b1");
+
+        // A roll that waits for the shard is ended here, and then lacks the words that the row asks for.
+        using var ctrlC = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+        var deploy = await lab.RunAsync("Deploy", ctrlC: ctrlC.Token);
+        Require(!deploy.Succeeded && !ctrlC.IsCancellationRequested, "Deploy waited for the lost shard");
+
+        var status = await lab.StatusAsync();
+        Require(Lab.Slots(status).All(slot => slot.InCluster), "Deploy did not start the slot");
+        Require(!status.IsBeingChanged, "Deploy kept the lock");
+    }
+}

@@ -1,0 +1,180 @@
+using System.Text.RegularExpressions;
+using Quorum.Aws;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.BadDays.Guards;
+
+/// <summary>
+/// Finds every SSM parameter of a cluster, deletes one of each kind, and follows what is printed. Afterwards every task
+/// can start and every login works. No value may be new unless the cluster knows it, or a person has agreed.
+/// </summary>
+internal static partial class ParameterLosses
+{
+    private static readonly BadDay FromStatus = new("", "", _ => Task.CompletedTask);
+
+    /// <summary>Parameters that differ only in a slot, a generation, a twin or a time are of one kind.</summary>
+    [GeneratedRegex(@"es-[a-z]\d+|\d+|-[ab]$")]
+    private static partial Regex Variation { get; }
+
+    /// <summary>What the checks of logins and tasks cannot try, because it only encrypts or signs.</summary>
+    [GeneratedRegex("/keystore/|/kibana/[a-z-]+-key$|/quorum-ca/|/ca-certificate$|/tls/state$")]
+    private static partial Regex Untried { get; }
+
+    [GeneratedRegex("/(bootstrapped|ca-certificate|tls/state|users/[a-z]+)$")]
+    private static partial Regex Plain { get; }
+
+    public static async Task PlayEachAsync(Lab lab)
+    {
+        await lab.MustAsync("Application --application-name shop");
+
+        var played = new HashSet<string>();
+        var broken = new List<string>();
+        while (true)
+        {
+            var before = await ValuesAsync(lab);
+            var name = before.Keys.FirstOrDefault(each => played.Add(Variation.Replace(each, "")));
+            if (name is null) break;
+
+            try
+            {
+                await PlayAsync(lab, name, before);
+            }
+            catch (Exception failure) when (failure is PromiseBrokenException or StageException)
+            {
+                // One failure must not hide the next.
+                broken.Add($"{name}: {failure.Message}");
+                await PutBackAsync(lab, name, before[name]);
+            }
+        }
+
+        Require(broken is [], string.Join('\n', broken));
+        Require(played.Count > 20, $"only {played.Count} kinds of parameters were found");
+
+        await PlayWithoutCaAsync(lab);
+
+        // The slot whose certificate and key were lost must start with the new ones.
+        await lab.StopAsync("es-a1");
+    }
+
+    public static async Task DeleteAsync(Lab lab, string name)
+    {
+        using var aws = new AwsClients(lab.Settings);
+        await aws.Ssm.DeleteParameterAsync(new() { Name = name }, lab.Cancellation);
+    }
+
+    public static async Task RequireWholeAsync(Lab lab, string when)
+    {
+        var values = await ValuesAsync(lab);
+        using var context = new StageContext(lab.Settings, lab.Clock);
+        foreach (var service in await context.EcsCluster.ServicesAsync(lab.Cancellation))
+        {
+            var revision = await context.EcsCluster.DefinitionAsync(service.TaskDefinition, lab.Cancellation);
+            var needed = revision!.ContainerDefinitions.SelectMany(container => container.Secrets);
+            var missing = needed.Select(secret => secret.ValueFrom.Split(":parameter")[^1]).Except(values.Keys);
+            Require(!missing.Any(), $"{when}, {service.ServiceName} cannot start without {Words.List(missing)}");
+        }
+
+        var cluster = await context.ReadClusterAsync(lab.Cancellation);
+        await RequireLoginsAsync(lab, cluster, values, when);
+
+        var root = await (await lab.ClientAsync()).RootAsync(lab.Cancellation);
+        var flag = values[$"{lab.Settings.ParameterPath}/bootstrapped"];
+        Require(flag == root.ClusterUuid, $"{when}, the flag is {flag}, and the cluster {root.ClusterUuid}");
+    }
+
+    private static async Task PlayAsync(Lab lab, string name, SortedDictionary<string, string> before)
+    {
+        await DeleteAsync(lab, name);
+        var followed = await new Follower(lab, FromStatus).FollowAsync();
+        var when = $"after {string.Join(" → ", followed)}";
+        await RequireWholeAsync(lab, when);
+
+        var after = await ValuesAsync(lab);
+        var isNew = after.TryGetValue(name, out var value) && value != before[name];
+        var hasAgreed = followed.Any(command => command.Contains("--allow", StringComparison.Ordinal));
+        Require(!isNew || hasAgreed || !Untried.IsMatch(name), $"{when}, it has an invented value");
+
+        // The manual allows deleting the CA's key, so it stays away. But each parameter is to be lost alone.
+        if (IsCa(name)) await PutBackAsync(lab, name, before[name]);
+    }
+
+    private static bool IsCa(string name) => name.StartsWith("/quorum-ca/", StringComparison.Ordinal);
+
+    private static async Task PlayWithoutCaAsync(Lab lab)
+    {
+        var values = await ValuesAsync(lab);
+        var ca = values.Keys.Single(IsCa);
+        var trusted = $"{lab.Settings.ParameterPath}/ca-certificate";
+        await DeleteAsync(lab, ca);
+        await DeleteAsync(lab, trusted);
+
+        var day = FromStatus with { ByHand = [("copy ca.crt", _ => PutBackAsync(lab, trusted, values[trusted]))] };
+        await new Follower(lab, day).FollowAsync();
+        Require(!(await ValuesAsync(lab)).ContainsKey(ca), "another CA was invented");
+    }
+
+    private static async Task RequireLoginsAsync(
+        Lab lab, ProvisionedCluster cluster, SortedDictionary<string, string> values, string when)
+    {
+        var admin = await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation);
+        var rescue = await cluster.Secrets.Rescue.ReadAsync(admin!, lab.Cancellation);
+        Require(rescue is not null, $"{when}, there is no rescue login");
+
+        List<ClusterLogin> logins = [admin!, rescue!];
+        foreach (var (use, _) in ClusterRoles.All)
+        {
+            var login = await cluster.LoginAsync(use, lab.Cancellation);
+            Require(login!.User != LoginReader.Superuser, $"{when}, the superuser stands in for {use}");
+            logins.Add(login);
+        }
+
+        if (values.Keys.Any(name => name.Contains("/shop", StringComparison.Ordinal)))
+        {
+            var shop = await cluster.Secrets.Logins.OfAccountAsync("shop", lab.Cancellation);
+            Require(values.ContainsKey(shop!.PasswordParameter), $"{when}, {shop.PasswordParameter} is missing");
+            logins.Add(shop);
+        }
+
+        var nodes = await cluster.NodesAsync(lab.Cancellation);
+        foreach (var login in logins)
+        {
+            try
+            {
+                await cluster.Connect(login, nodes).AuthenticateAsync(lab.Cancellation);
+            }
+            catch (ElasticsearchException refusal)
+            {
+                throw new PromiseBrokenException($"{when}, {login.User} is refused: {refusal.Message}");
+            }
+        }
+    }
+
+    private static async Task PutBackAsync(Lab lab, string name, string value)
+    {
+        using var aws = new AwsClients(lab.Settings);
+        var store = new SecretStore(aws.Ssm, new());
+        var isPlain = Plain.IsMatch(name);
+        if (isPlain) await store.WriteAsync(name, value, overwrite: true, lab.Cancellation);
+        else await store.WriteSecretAsync(name, value, overwrite: true, lab.Cancellation);
+    }
+
+    private static async Task<SortedDictionary<string, string>> ValuesAsync(Lab lab)
+    {
+        using var aws = new AwsClients(lab.Settings);
+        var values = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        string? next = null;
+        do
+        {
+            var page = await aws.Ssm.GetParametersByPathAsync(
+                new() { Path = "/", Recursive = true, WithDecryption = true, NextToken = next }, lab.Cancellation);
+            foreach (var parameter in page.Parameters) values[parameter.Name] = parameter.Value;
+            next = page.NextToken;
+        }
+        while (next is { Length: > 0 });
+        return values;
+    }
+}

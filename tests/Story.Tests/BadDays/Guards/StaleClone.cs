@@ -1,0 +1,84 @@
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.BadDays.Guards;
+
+/// <summary>A checkout that lacks the commit which brought three slots, a user, a pipeline and Kibana.</summary>
+internal static class StaleClone
+{
+    private static readonly string[] Removed = ["es-a2, es-b2, es-c2", "Kibana"];
+    private static readonly string[] Definitions = ["user shop", "ingest pipeline tidy"];
+
+    public static async Task SetUpAsync(Lab lab)
+    {
+        await File.WriteAllTextAsync(lab.At(".gitignore"), ".nuke/temp/\nartifacts/\n");
+        await GitAsync(lab, "init");
+        await CommitAsync(lab, "Begin");
+
+        lab.Set("SlotsPerZone", "2");
+        lab.Set("Kibana", "true");
+        Directory.CreateDirectory(lab.At("cluster/ingest"));
+        await File.WriteAllTextAsync(lab.At("cluster/ingest/tidy.json"), """{"processors":[]}""");
+        await File.WriteAllTextAsync(lab.At("cluster/users.yml"), "shop:\n  roles: [viewer]\n");
+        await CommitAsync(lab, "Grow");
+        await lab.MustAsync("Deploy");
+
+        await GitAsync(lab, "reset", "--hard", "HEAD~1");
+        foreach (var command in (string[])["Deploy", "Deploy --dry-run", "RollService", "Deploy --confirm other"])
+            RequireRefusal(await lab.RunAsync(command), [.. Removed, .. Definitions]);
+        RequireRefusal(await lab.RunAsync("ProvisionInfra"), Removed);
+        RequireWords(await lab.MustAsync("Plan"), [.. Removed, .. Definitions, "Deploy would be refused"]);
+
+        await lab.MustAsync("Snapshot");
+        var restored = await lab.MustAsync("RestoreData --restore-features global-state");
+        Require(restored.Output.Contains("cluster/ was not applied", StringComparison.Ordinal), "a restore applied it");
+
+        await lab.StopAsync("es-b1");
+    }
+
+    public static async Task RemoveWithConsentAsync(Lab lab)
+    {
+        var status = await lab.StatusAsync();
+        Require(Lab.Slots(status).Count() == 6 && status.Kibana is not null, "slots or Kibana were removed");
+        Require(await IsShopEnabledAsync(lab), "the application's user was disabled");
+
+        await lab.MustAsync($"Deploy --confirm {Lab.ClusterName}");
+
+        Require(Lab.Slots(await lab.StatusAsync()).Count() == 3, "the slots stayed although it was confirmed");
+        Require(!await IsShopEnabledAsync(lab), "the user stayed although it was confirmed");
+    }
+
+    private static async Task<bool> IsShopEnabledAsync(Lab lab)
+    {
+        var client = await lab.ClientAsync();
+        var users = await client.UsersAsync(["shop-a"], lab.Cancellation);
+        return users is [{ Enabled: true }];
+    }
+
+    private static void RequireRefusal(LabRun run, string[] removed)
+    {
+        Require(!run.Succeeded, $"{run.Command} was not refused");
+        Require(!run.Output.Contains(" Changed ", StringComparison.Ordinal), $"{run.Command} changed something first");
+        RequireWords(run, removed);
+    }
+
+    private static void RequireWords(LabRun run, string[] expected)
+    {
+        foreach (var words in expected.Append($"--confirm {Lab.ClusterName}"))
+            Require(run.Output.Contains(words, StringComparison.Ordinal), $"{run.Command} does not say: {words}");
+    }
+
+    private static async Task CommitAsync(Lab lab, string subject)
+    {
+        await GitAsync(lab, "add", "--all");
+        await GitAsync(lab, "commit", "--no-gpg-sign", "--no-verify", "--message", subject);
+    }
+
+    private static async Task GitAsync(Lab lab, params string[] arguments)
+    {
+        string[] author = ["-c", "user.name=Day", "-c", "user.email=day@example.com"];
+        using var git = Programs.Start("git", ["-C", lab.Root, .. author, .. arguments]);
+        var errors = await git.StandardError.ReadToEndAsync(lab.Cancellation);
+        await git.WaitForExitAsync(lab.Cancellation);
+        Require(git.ExitCode == 0, $"git {arguments[0]} failed: {errors}");
+    }
+}

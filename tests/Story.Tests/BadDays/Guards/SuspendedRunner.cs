@@ -1,0 +1,76 @@
+using Amazon.ECS.Model;
+using Amazon.Runtime;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using static Quorum.Testing.PromiseBrokenException;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Stories.BadDays.Guards;
+
+/// <summary>
+/// A deployment that stands still after it has checked everything for its first stop. It is its own clock, so that its
+/// heartbeats and its write proof stand still too.
+/// </summary>
+internal sealed class SuspendedRunner : IClock
+{
+    private readonly TaskCompletionSource<string> _asleepBefore =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _awake = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public DateTimeOffset Now => SystemClock.Instance.Now;
+
+    /// <summary>Lets a second run take over, and wakes the first while that one has another master down.</summary>
+    public static async Task WakeBesideAnotherAsync(Lab lab)
+    {
+        lab.Configure("indices.recovery.max_bytes_per_sec: 73mb");
+        var sleeper = new SuspendedRunner();
+        var first = Task.Run(() => lab.DeployWatchedAsync(sleeper, context => OnUpdate(context, sleeper.FallAsleep)));
+        await Task.WhenAny(first, sleeper._asleepBefore.Task);
+        Require(!first.IsCompleted, "the first run stopped no slot");
+
+        var slot = await sleeper._asleepBefore.Task;
+        int? tasksWanted = null;
+        var second = await lab.DeployWatchedAsync(SystemClock.Instance, context => OnUpdate(context, Wake));
+        sleeper._awake.TrySetResult();
+
+        var woken = await first;
+        Require(tasksWanted == 1, $"the run that woke has stopped {slot} beside another master");
+        Require(!woken.Succeeded && Says(woken, "superseded"), "the run that woke does not say that it is superseded");
+        Require(!Says(woken, "never red") && Says(woken, "NOT WATCHED"), "it vouches for time that it slept through");
+        Require(second.Succeeded && Says(second, "none lost"), "the second run did not finish the roll");
+
+        void Wake(UpdateServiceRequest update)
+        {
+            if (update.DesiredCount != 1 || update.Service == slot || !sleeper._awake.TrySetResult()) return;
+
+            first.GetAwaiter().GetResult();
+            tasksWanted = TasksWantedAsync(lab, slot).GetAwaiter().GetResult();
+        }
+    }
+
+    public async Task Delay(TimeSpan time, CancellationToken cancellation)
+    {
+        await SystemClock.Instance.Delay(time, cancellation);
+        if (_asleepBefore.Task.IsCompleted) await _awake.Task;
+    }
+
+    private static bool Says(LabRun run, string words) => run.Output.Contains(words, StringComparison.Ordinal);
+
+    private static void OnUpdate(StageContext context, Action<UpdateServiceRequest> hold) =>
+        ((AmazonServiceClient)context.Aws.Ecs).BeforeRequestEvent += (_, call) =>
+        {
+            if (call is WebServiceRequestEventArgs { Request: UpdateServiceRequest update }) hold(update);
+        };
+
+    private static async Task<int?> TasksWantedAsync(Lab lab, string slot)
+    {
+        using var context = new StageContext(lab.Settings, SystemClock.Instance);
+        var services = await context.EcsCluster.ServicesAsync([slot], lab.Cancellation);
+        return services[0].DesiredCount;
+    }
+
+    private void FallAsleep(UpdateServiceRequest update)
+    {
+        if (update.DesiredCount == 0 && _asleepBefore.TrySetResult(update.Service)) _awake.Task.Wait();
+    }
+}

@@ -1,0 +1,128 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.BadDays;
+
+/// <summary>Days on which a command is interrupted, and the record of what is under way leads to its end.</summary>
+internal static class InterruptedDays
+{
+    private const string Bad = "indices.recovery.max_bytes_per_sec: 73mb";
+    private const string Other = "indices.recovery.max_bytes_per_sec: 74mb";
+    private const string FirstSlotIsBack = "back, recovered";
+
+    /// <summary>What each day's cluster ran before the day.</summary>
+    private static readonly ConditionalWeakTable<Lab, string> Good = [];
+
+    public static readonly BadDay[] All =
+    [
+        new("rollback-interrupted", "Ctrl+C after the first slot of a Rollback", InterruptRollbackAsync)
+        {
+            OnRealNodes = true,
+            Prints = [@"problem: Rollback is not finished\nwhy: .* begun by", "takes over the unfinished Rollback"],
+            NeverPrints = [@"→ \./build\.sh Deploy"],
+            Afterwards = async lab =>
+            {
+                await RequireGoodRevisionsAsync(lab, "the interrupted Rollback");
+                await lab.MustAsync("Rollback");
+                await RequireGoodRevisionsAsync(lab, "a second Rollback");
+            },
+        },
+        new("rollback-overtaken", "a push deploys another change over half a Rollback, and is bad too", async lab =>
+        {
+            await InterruptRollbackAsync(lab);
+            Require(!(await lab.RunAsync("RotateSecrets")).Succeeded, "the rotation did not wait");
+            lab.Configure(Other);
+            await lab.MustAsync("Deploy --dry-run");
+            await lab.MustAsync("Deploy");
+        })
+        {
+            Begins = "Rollback",
+            Prints =
+            [
+                "Nothing was changed, because Rollback is not finished",
+                "would drop the unfinished Rollback",
+                "drops the unfinished Rollback",
+            ],
+            Afterwards = lab => RequireGoodRevisionsAsync(lab, "the Rollback"),
+        },
+        new("rotation-overtaken", "a rotation ends when only the passwords are new, and a push deploys", async lab =>
+        {
+            await lab.RunAsync("RotateSecrets", interruptAt: "rotated");
+            await lab.MustAsync("Deploy");
+        })
+        {
+            Prints = ["warning: RotateSecrets is still not finished", "problem: a rotation is not finished"],
+            Afterwards = RequireOneRotationAsync,
+        },
+        new("drill-died", "the runner of a drill dies while a node is paused", async lab =>
+        {
+            await lab.RunAsync("Drill --drill-kind pause --drill-slot es-b1 --write-probe", interruptAt: "striking");
+
+            // Ctrl+C lets the drill mend its damage, which a runner that dies cannot do.
+            await lab.StrikeAsync("es-b1", "pause");
+            await lab.UntilAsync(status => !Lab.IsWhole(status));
+        })
+        {
+            Prints = ["problem: Drill --drill-kind pause .* is not finished", "ended the interrupted drill"],
+        },
+        new("nothing-begun", "commands are refused, or only say what they would do", RefuseAsync)
+        {
+            NeverPrints = ["is not finished", "problem:"],
+        },
+    ];
+
+    private static async Task InterruptRollbackAsync(Lab lab)
+    {
+        Good.AddOrUpdate(lab, await RevisionsAsync(lab));
+        lab.Configure(Bad);
+        await lab.MustAsync("Deploy");
+
+        var rollback = await lab.RunAsync("Rollback", interruptAt: FirstSlotIsBack);
+        Require(!rollback.Succeeded, "the Rollback was not interrupted");
+    }
+
+    private static async Task RefuseAsync(Lab lab)
+    {
+        string[] refused =
+        [
+            "Destroy --confirm another-name",
+            "WipeSlot --slot-to-wipe es-a1",
+            "Rollback",
+            "Application --application-name nobody --login-action rotate",
+            "RestoreDrill --drill-index nothing",
+            "RestoreData --restore-snapshot nothing",
+        ];
+        foreach (var command in refused)
+            Require(!(await lab.RunAsync(command)).Succeeded, $"{command} was not refused");
+        await lab.MustAsync("RotateSecrets --dry-run");
+
+        // The image is pushed and the revisions are registered before the rule is asked.
+        await lab.FillAsync("single", documents: 1, replicas: 0);
+        lab.Configure(Bad);
+        Require(!(await lab.RunAsync("Deploy")).Succeeded, "no rule stood in the way");
+        await lab.SendAsync("DELETE", "/single");
+    }
+
+    private static async Task<string> RevisionsAsync(Lab lab) =>
+        string.Join(' ', Lab.Slots(await lab.StatusAsync()).Select(slot => slot.Revision));
+
+    private static async Task RequireGoodRevisionsAsync(Lab lab, string after)
+    {
+        var now = await RevisionsAsync(lab);
+        Good.TryGetValue(lab, out var good);
+        Require(now == good, $"after {after} the slots run {now}, and the good revisions are {good}");
+    }
+
+    /// <summary>A new cluster has the first user of each pair, so one rotation leaves only the second.</summary>
+    private static async Task RequireOneRotationAsync(Lab lab)
+    {
+        var users = JsonNode.Parse(await lab.SendAsync("GET", "/_security/user"))!.AsObject().Select(user => user.Key);
+        var own = users.Where(user => user.StartsWith("quorum-", StringComparison.Ordinal));
+        var first = own.Where(user => user.EndsWith("-a", StringComparison.Ordinal)).ToList();
+        Require(first is [], $"these users are still there: {string.Join(", ", first)}");
+
+        var state = await lab.OnClusterAsync(cluster => cluster.Secrets.Material.StateAsync(lab.Cancellation));
+        Require(state is { Step: null, Certificates: 2 }, $"the rotation ended as {state}");
+    }
+}

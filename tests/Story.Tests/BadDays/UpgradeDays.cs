@@ -1,0 +1,28 @@
+namespace Quorum.Stories.BadDays;
+
+/// <summary>Days on which a run finds the nodes with different versions. On real nodes, the trial upgrade-8.19-9.5 plays this.</summary>
+internal static class UpgradeDays
+{
+    private const string BrokenSetting = "no.such.setting";
+
+    public static readonly BadDay[] All =
+    [
+        new("upgrade-taken-up", "an upgrade is taken up again after its canary failed", FailAtTheCanaryAsync)
+        {
+            Begins = "Deploy",
+            Prints = ["acknowledged writes meanwhile, none lost"],
+            NeverPrints = ["WITHOUT A WRITE PROOF"],
+        },
+    ];
+
+    private static async Task FailAtTheCanaryAsync(Lab lab)
+    {
+        lab.Set("ElasticsearchVersion", "8.17.3");
+        lab.Configure($"{BrokenSetting}: true");
+        await lab.RunAsync("Deploy");
+
+        var canary = Lab.Slots(await lab.StatusAsync()).Single(slot => !slot.InCluster);
+        await MajorVersionTests.FillOtherNodesAsync(await lab.ClientAsync(), canary.Name, lab.Cancellation);
+        lab.Unconfigure(BrokenSetting);
+    }
+}

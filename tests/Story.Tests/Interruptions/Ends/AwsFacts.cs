@@ -1,0 +1,84 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Amazon.ECS;
+using Quorum.Aws;
+using Quorum.LocalCloud.Resources;
+using Quorum.LocalCloud.Ssm;
+
+namespace Quorum.Stories.Interruptions.Ends;
+
+/// <summary>The parameters, resources, services and revisions.</summary>
+internal sealed partial class AwsFacts(Checkout checkout, Origin origin, Facts facts)
+{
+    /// <summary>A record that lists nothing is as good as none.</summary>
+    private const string EmptyList = "[]";
+
+    /// <summary>The next command acts on these fields of the roll's record. The others only tell how it went.</summary>
+    private static readonly string[] RollFields = ["end", "back", "open", "allocation", "previous"];
+
+    public async Task AddAsync(Dictionary<string, string> parameters)
+    {
+        foreach (var (name, value) in parameters.Where(parameter => !Diary.IsMatch(parameter.Key)))
+        {
+            if (name.EndsWith("/roll/record", StringComparison.Ordinal)) AddRoll(JsonNode.Parse(value)!);
+            else if (value != EmptyList) facts.Add($"parameter {name}", Describe(name, value));
+        }
+
+        var inventory = checkout.World.Get<Inventory>();
+        facts.Add("resources", $"{inventory.Applied.Count}, {Facts.Digest(inventory.Applied.Keys)}");
+        foreach (var instance in inventory.Instances.Where(instance => instance.Runs))
+            facts.Add($"instance of {instance.Group}", $"{instance.Type}, {origin.Age(instance.Id)}");
+
+        if (inventory.Instances.Exists(instance => instance.Runs)) await AddServicesAsync();
+    }
+
+    private void AddRoll(JsonNode record)
+    {
+        foreach (var field in RollFields) facts.Add($"'{field}' of the last roll", $"{record[field]?.ToJsonString()}");
+    }
+
+    private string Describe(string name, string value)
+    {
+        var former = origin.Parameters.GetValueOrDefault(name);
+        var isSecret = checkout.World.Get<ParameterStore>().Find(name)!.IsSecure;
+        var certificates = Regex.Count(value, "BEGIN CERTIFICATE");
+        if (!isSecret && certificates == 0 && !RandomValue.IsMatch(name)) return TimeOrId.Replace(value, "*");
+
+        var age = value == former ? "as before" : "new";
+        return certificates == 0 ? age : $"{age}, with {certificates} certificates";
+    }
+
+    private async Task AddServicesAsync()
+    {
+        var settings = checkout.Lab.Settings;
+        using var aws = new AwsClients(settings);
+        var ecs = new EcsClusterReader(aws.Ecs, settings.EcsClusterName);
+
+        foreach (var service in await ecs.ServicesAsync(CancellationToken.None))
+        {
+            var revision = await RevisionAsync(ecs, service.TaskDefinition);
+            facts.Add($"service {service.ServiceName}", $"wants {service.DesiredCount} of {revision}");
+        }
+        foreach (var task in await ecs.TasksAsync([DesiredStatus.RUNNING], CancellationToken.None))
+            facts.Add($"task of {task.Group}", await RevisionAsync(ecs, task.TaskDefinitionArn));
+    }
+
+    /// <summary>A second run may register a revision again, so its content counts and not its number.</summary>
+    private static async Task<string> RevisionAsync(EcsClusterReader ecs, string arn)
+    {
+        var container = (await ecs.DefinitionAsync(arn, CancellationToken.None))!.ContainerDefinitions[0];
+        var variables = (container.Environment ?? []).Select(variable => $"{variable.Name}={variable.Value}");
+        var secrets = (container.Secrets ?? []).Select(secret => $"{secret.Name}={secret.ValueFrom}");
+        return $"image {container.Image[^8..]} with settings {Facts.Digest(variables.Concat(secrets))}";
+    }
+
+    /// <summary>These parameters tell how the work went, and so they differ after an interruption.</summary>
+    [GeneratedRegex("/roll/(lock|last-drain|curl)$")]
+    private static partial Regex Diary { get; }
+
+    [GeneratedRegex("/(bootstrapped$|api-key-ids/)")]
+    private static partial Regex RandomValue { get; }
+
+    [GeneratedRegex(@"\d{4}-\d\d-\d\dT[\d:.]+|\b[0-9a-f]{32}\b")]
+    private static partial Regex TimeOrId { get; }
+}

@@ -1,0 +1,127 @@
+using System.Text.Json.Nodes;
+
+namespace Quorum.Stories.Interruptions.Ends;
+
+/// <summary>What Elasticsearch holds: nodes, users, definitions, settings, indices and their documents.</summary>
+internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
+{
+    /// <summary>Each member of these answers is a fact.</summary>
+    private static readonly string[] Listings =
+    [
+        "/_cluster/health?filter_path=status,number_of_nodes,unassigned_shards",
+        "/_cluster/settings?flat_settings=true",
+        "/_cluster/state/metadata?filter_path=metadata.cluster_coordination.voting_config_exclusions",
+        "/_nodes/shutdown",
+        "/_alias",
+        "/*/_mapping",
+        "/_security/user",
+        "/_security/role",
+        "/_snapshot",
+        "/_slm/status",
+        "/_slm/policy?filter_path=*.policy",
+        "/_ilm/policy?filter_path=*.policy",
+        "/_index_template",
+        "/_component_template",
+        "/_data_stream?filter_path=data_streams.name",
+    ];
+
+    /// <summary>Elasticsearch makes these settings up for each index.</summary>
+    private static readonly string[] MadeUp = ["index.uuid", "index.history.uuid", "index.creation_date"];
+
+    /// <summary>Returns the ids of the nodes, certificates and snapshots.</summary>
+    public static async Task<List<string>> IdsAsync(Nodes nodes)
+    {
+        if (nodes.Addresses.Count == 0) return [];
+
+        List<string> ids = [.. (await NodeIdsAsync(nodes)).Values, .. await SnapshotsAsync(nodes)];
+        foreach (var slot in nodes.Addresses.Keys) ids.AddRange(await CertificatesAsync(nodes, slot));
+        return ids;
+    }
+
+    public async Task AddAsync()
+    {
+        foreach (var path in Listings)
+        {
+            foreach (var (name, value) in (await nodes.GetAsync(path)).AsObject())
+                facts.Add($"{name} in {path.Split('?')[0]}", value!.ToJsonString());
+        }
+
+        await AddNodesAsync();
+        await AddKeysAsync();
+        await AddIndicesAsync();
+
+        // A second run may take its snapshot again, and that harms nobody. So only their kinds count.
+        foreach (var snapshot in (await SnapshotsAsync(nodes)).Except(origin.Ids))
+            facts.Add($"a new snapshot {string.Join('-', snapshot.Split('-').Take(2))}-*", "there");
+    }
+
+    private static async Task<Dictionary<string, string>> NodeIdsAsync(Nodes nodes)
+    {
+        var listed = (await nodes.GetAsync("/_nodes?filter_path=nodes.*.name"))["nodes"]!.AsObject();
+        return listed.ToDictionary(node => $"{node.Value!["name"]}", node => node.Key);
+    }
+
+    private static async Task<IEnumerable<string>> CertificatesAsync(Nodes nodes, string slot) =>
+        (await nodes.GetAsync("/_ssl/certificates", slot)).AsArray().Select(each => $"{each!["serial_number"]}");
+
+    private static async Task<List<string>> SnapshotsAsync(Nodes nodes)
+    {
+        var names = new List<string>();
+        foreach (var (repository, _) in (await nodes.GetAsync("/_snapshot")).AsObject())
+        {
+            var snapshots = (await nodes.GetAsync($"/_snapshot/{repository}/_all"))["snapshots"]!.AsArray();
+            names.AddRange(snapshots.Select(snapshot => $"{snapshot!["snapshot"]}"));
+        }
+        return names;
+    }
+
+    private async Task AddNodesAsync()
+    {
+        foreach (var (slot, id) in await NodeIdsAsync(nodes)) facts.Add($"node {slot}", origin.Age(id));
+
+        foreach (var slot in nodes.Addresses.Keys)
+        {
+            var ages = (await CertificatesAsync(nodes, slot)).Select(origin.Age);
+            facts.Add($"the CAs and the certificate of {slot}", string.Join(", ", ages.Order(StringComparer.Ordinal)));
+        }
+
+        foreach (var disk in (await nodes.GetAsync("/_cat/allocation?format=json&h=node,disk.percent")).AsArray())
+            facts.Add($"disk of {disk!["node"]}", $"{disk["disk.percent"]} % full");
+    }
+
+    private async Task AddKeysAsync()
+    {
+        var keys = (await nodes.GetAsync("/_security/api_key"))["api_keys"]!.AsArray();
+        var valid = keys.Where(key => !(bool)key!["invalidated"]!);
+        foreach (var (name, count) in valid.CountBy(key => $"{key!["name"]}"))
+            facts.Add($"API keys {name}", $"{count}");
+    }
+
+    private async Task AddIndicesAsync()
+    {
+        var indices = await nodes.GetAsync("/_settings?flat_settings=true&expand_wildcards=all");
+        foreach (var (index, content) in indices.AsObject())
+        {
+            var settings = content!["settings"]!.AsObject().ExceptBy(MadeUp, setting => setting.Key);
+            var lines = settings.Select(setting => $"{setting.Key}={setting.Value}").Order(StringComparer.Ordinal);
+            facts.Add($"settings of {index}", string.Join(' ', lines));
+            facts.Add($"documents of {index}", await DocumentsAsync(index));
+        }
+    }
+
+    private async Task<string> DocumentsAsync(string index)
+    {
+        try
+        {
+            await nodes.GetAsync($"/{index}/_refresh");
+            var hits = (await nodes.GetAsync($"/{index}/_search?size=10000"))["hits"]!["hits"]!.AsArray();
+            return $"{hits.Count}, {Facts.Digest(hits.Select(Line))}";
+        }
+        catch (HttpRequestException)
+        {
+            return "unreadable";
+        }
+
+        static string Line(JsonNode? hit) => $"{hit!["_id"]} {hit["_source"]!.ToJsonString()}";
+    }
+}

@@ -1,0 +1,67 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Aws;
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.LocalCloud.Resources;
+using Quorum.Secrets;
+
+namespace Quorum.Stories.Interruptions.Ends;
+
+/// <summary>Asks the running nodes as <c>elastic</c>. It uses no client of the code that it judges.</summary>
+internal sealed class Nodes : IDisposable
+{
+    private readonly HttpClient _http;
+    private readonly string _elastic;
+
+    public Nodes(Checkout checkout, IReadOnlyDictionary<string, string> parameters)
+    {
+        var settings = checkout.Lab.Settings;
+        var simulated = checkout.World.Get<SimulatedNodes>();
+        Names = new(settings.ParameterPath, settings.ClusterName);
+        Addresses = checkout.World.Get<Inventory>().Instances
+            .Where(instance => instance.Runs && simulated.Node(instance.Slot) is { HttpOpen: true })
+            .OrderBy(instance => instance.Slot, StringComparer.Ordinal)
+            .ToDictionary(instance => instance.Slot, instance => instance.Address);
+
+        _http = new(Wire.Rehearsed!(parameters.GetValueOrDefault(Names.TrustedCas)));
+        _elastic = Basic($"elastic:{parameters.GetValueOrDefault(Names.ElasticPassword)}");
+    }
+
+    public SecretNames Names { get; }
+
+    /// <summary>By slot.</summary>
+    public Dictionary<string, string> Addresses { get; }
+
+    public static string Basic(string login) => $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(login))}";
+
+    /// <exception cref="HttpRequestException">The node does not answer, or answers with an error.</exception>
+    public async Task<JsonNode> GetAsync(string path, string? slot = null)
+    {
+        using var answer = await SendAsync(slot ?? Addresses.Keys.First(), path, _elastic);
+        var text = await answer.Content.ReadAsStringAsync();
+        if (!answer.IsSuccessStatusCode) throw new HttpRequestException($"GET {path}: {text}");
+
+        return JsonNode.Parse(text)!;
+    }
+
+    /// <summary>Returns how many of the nodes let this login in.</summary>
+    public async Task<int> CountAcceptingAsync(string authorization)
+    {
+        var accepting = 0;
+        foreach (var slot in Addresses.Keys)
+        {
+            using var answer = await SendAsync(slot, "/_security/_authenticate", authorization);
+            if (answer.IsSuccessStatusCode) accepting++;
+        }
+        return accepting;
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<HttpResponseMessage> SendAsync(string slot, string path, string authorization)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"https://{Addresses[slot]}:9200{path}");
+        request.Headers.TryAddWithoutValidation("Authorization", authorization);
+        return await _http.SendAsync(request);
+    }
+}

@@ -1,0 +1,88 @@
+using Quorum.Aws;
+using Quorum.Stories.BadDays;
+using Quorum.Stories.Moving;
+
+namespace Quorum.Stories.Interruptions;
+
+/// <summary>What the law plays. <see cref="ChangingCommands"/> sees to it that no command is left out.</summary>
+internal static class Situations
+{
+    private const string Confirmed = $"--confirm {Lab.ClusterName}";
+    private const string Shop = "Application --application-name shop";
+    private const string Notes = "notes";
+    private const string Move = $"MoveIn --move-from backups/{Notes}/ --move-snapshot move-2";
+
+    public static readonly Situation[] All =
+    [
+        new("first-deploy", "Deploy") { IsNew = true, Others = ["Snapshot"] },
+        new("deploy", "Deploy") { SetUp = ConfigureAsync },
+        new("rollback", "Rollback") { SetUp = DeployAChangeAsync },
+        new("rotate-secrets", "RotateSecrets"),
+        new("refresh-instances", "RefreshInstances") { SetUp = ChangeInstancesAsync },
+        new("wipe-slot", "WipeSlot --slot-to-wipe es-a1") { SetUp = lab => lab.StopAsync("es-a1") },
+        new("start-slots", "StartSlots") { SetUp = lab => lab.StopAsync("es-a1", "es-b1"), Others = ["Deploy"] },
+        new("smoke", "Smoke"),
+        new("test-alarm", "TestAlarm") { SetUp = SubscribeAsync },
+        new("drill", "Drill --drill-kind node"),
+        new("drill-disk", "Drill --drill-kind disk"),
+        new("snapshot", "Snapshot --snapshot-checksums"),
+        new("restore-drill", "RestoreDrill"),
+        new("restore-copy", "RestoreData --restore-indices books --restore-prefix restored-"),
+        new("restore-deleted", "RestoreData --restore-indices books")
+        {
+            SetUp = lab => lab.SendAsync("DELETE", "/books"),
+            Others = ["Deploy", Shop],
+        },
+        new("restore-shard", $"RestoreData --restore-indices {Notes} {Confirmed}") { SetUp = LoseAShardAsync },
+        new("move-round", Move) { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
+        new("move-last", $"{Move} --move-last true") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
+        new("application", $"{Shop} --login-key true"),
+        new("application-rotate", $"{Shop} --login-action rotate") { SetUp = lab => lab.MustAsync(Shop) },
+        new("application-remove", $"{Shop} --login-action remove") { SetUp = lab => lab.MustAsync(Shop) },
+        new("reader", "Reader --reader-name ann --reader-indices books"),
+        new("shipper", "Shipper --shipper-name filebeat --shipper-indices logs-shop"),
+        new("curl", $"Curl /books --curl-method DELETE --curl-as elastic {Confirmed}"),
+        new("destroy", $"Destroy {Confirmed}") { Others = ["Deploy", "Snapshot"] },
+    ];
+
+    private static Task ConfigureAsync(Lab lab)
+    {
+        lab.Configure("indices.recovery.max_bytes_per_sec: 70mb");
+        return Task.CompletedTask;
+    }
+
+    private static async Task DeployAChangeAsync(Lab lab)
+    {
+        await ConfigureAsync(lab);
+        await lab.MustAsync("Deploy");
+    }
+
+    private static async Task SubscribeAsync(Lab lab)
+    {
+        lab.Set("InfraOptions", "alarmEmails=ann@example.org");
+        await lab.MustAsync("ProvisionInfra");
+
+        var mail = File.ReadLines(Path.Combine(lab.Settings.LocalFolder, "mail", "ann@example.org.txt"));
+        var link = mail.Single(line => line.StartsWith("http", StringComparison.Ordinal));
+        using var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client();
+        await http.GetStringAsync(new Uri(link), lab.Cancellation);
+    }
+
+    private static async Task ChangeInstancesAsync(Lab lab)
+    {
+        lab.Set("SlotInstanceType", "m7i.large");
+        await lab.MustAsync("ProvisionInfra");
+    }
+
+    /// <summary>The other shards have documents that the snapshot lacks, and a restore must keep them.</summary>
+    private static async Task LoseAShardAsync(Lab lab)
+    {
+        await lab.FillAsync(Notes, Lab.BookCount, replicas: 0);
+        await lab.MustAsync("Snapshot");
+        foreach (var number in Enumerable.Range(1, 9))
+            await lab.SendAsync("PUT", $"/{Notes}/_doc/later-{number}?refresh=true", """{"title":"Later"}""");
+
+        await lab.LoseVolumesAsync("es-a1");
+        await lab.Clock.Delay(TimeSpan.FromMinutes(2), lab.Cancellation);
+    }
+}

@@ -1,0 +1,62 @@
+using Quorum.Stories.BadDays;
+using Quorum.Stories.Moving;
+
+namespace Quorum.Stories.Moving;
+
+/// <summary>Rounds of a move on simulated nodes. Trials play the same cases on real ones.</summary>
+public sealed class MoveInTests(MoveInTests.Cluster cluster) : IClassFixture<MoveInTests.Cluster>
+{
+    private Lab Lab => cluster.Lab;
+
+    [Fact]
+    public Task Round_Interrupted_IsNamedByStatusAndFinished() => new MoveCases(Lab, "orders").InterruptedAsync();
+
+    [Fact]
+    public Task Round_OntoAnIndexThatWasWrittenTo_IsRefused() => new MoveCases(Lab, "carts").WrittenToAsync();
+
+    [Fact]
+    public async Task Plan_OfALaterRound_SaysWhatComesAndChangesNothing()
+    {
+        var move = new MoveCases(Lab, "offers");
+        await move.BeginAsync();
+        var before = await Lab.SendAsync("GET", "/offers");
+
+        var later = await Lab.MustAsync($"{move.Round(2)} --dry-run");
+        var same = await Lab.MustAsync(move.Round(1));
+        await MoveCases.RefusedAsync(Lab, $"{move.Round(2)} --move-indices ofers", "has no index ofers", "it has: offers");
+
+        Assert.Contains("update  offers: 2 shards", later.Output, StringComparison.Ordinal);
+        Assert.Contains("keep    offers", same.Output, StringComparison.Ordinal);
+        Assert.Equal(before, await Lab.SendAsync("GET", "/offers"));
+    }
+
+    [Fact]
+    public async Task LastRound_WhoseAliasIsInUseHere_LeavesItAlone()
+    {
+        var move = new MoveCases(Lab, "prices");
+        await move.BeginAsync();
+        await Lab.SendAsync("PUT", "/ours", """{"aliases":{"prices-now":{}}}""");
+
+        var last = await Lab.MustAsync($"{move.Round(2)} --move-last");
+        var holders = await Lab.GetAsync("/prices-now");
+        await Lab.SendAsync("DELETE", "/ours");
+
+        Assert.Equal("ours", Assert.Single(holders.AsObject()).Key);
+        Assert.Contains("no alias came", last.Output, StringComparison.Ordinal);
+    }
+
+    public sealed class Cluster : IAsyncLifetime
+    {
+        private readonly SettledClusters _clusters = new(BadDayTests.Repository, "simulated");
+
+        internal Lab Lab { get; private set; } = null!;
+
+        public async ValueTask InitializeAsync() => Lab = await _clusters.OpenAsync([], CancellationToken.None);
+
+        public async ValueTask DisposeAsync()
+        {
+            if (Lab is not null) await Lab.DisposeAsync();
+            await _clusters.DisposeAsync();
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using Quorum.Stories.BadDays;
+using Quorum.Stories.Real.Seeds;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Moving;
+
+/// <summary>Moves from a real old node into three real nodes. What they printed is in <c>artifacts/move-in</c>.</summary>
+internal static class MoveTests
+{
+    private const int Documents = 1_000_000;
+
+    public static readonly IReadOnlyList<ContainerTest> Into8 = Sequence("7.17.29", TestLab.UsualVersion, "7.17-8.19");
+    public static readonly IReadOnlyList<ContainerTest> Into9 = Sequence("8.17.2", TestLab.NextMajor, "8.17-9.5");
+
+    private static ContainerTest[] Sequence(string from, string to, string pair) =>
+    [
+        new($"move-deploy-{pair}", "three nodes to move into", (lab, cancellation) => DeployAsync(lab, to, cancellation)),
+        Trial($"move-interrupted-{pair}", "Status names an interrupted round, and its command finishes it",
+            async lab => new(await new MoveCases(lab, "orders").InterruptedAsync())),
+        Trial($"move-written-{pair}", "a round refuses an index that was written to here",
+            async lab => new(await new MoveCases(lab, "carts").WrittenToAsync())),
+        Trial($"move-refusals-{pair}", "what cannot come is named, and a write after the last snapshot is found",
+            lab => WithOldNodeAsync(lab, from, (old, here) => RefusalsAsync(lab, old, here))),
+        Trial($"move-million-{pair}", "a million documents move beside a writer, and each is as it was written",
+            lab => WithOldNodeAsync(lab, from, (old, here) => new TimedMove(lab, old, here).RunAsync(Documents))),
+    ];
+
+    private static async Task<Sight> DeployAsync(TestLab lab, string version, CancellationToken cancellation)
+    {
+        lab.Version = version;
+        lab.SlotsPerZone = 1;
+        var run = await lab.DeployAsync(cancellation);
+        Require(run.Ended is null, $"{run.Ended}");
+        return new($"three nodes of {version}");
+    }
+
+    private static ContainerTest Trial(string name, string promise, Func<Lab, Task<Sight>> play) =>
+        new(name, promise, async (cluster, cancellation) =>
+        {
+            await using var lab = Lab.Beside(cluster, cancellation);
+            try
+            {
+                return await play(lab);
+            }
+            finally
+            {
+                var folder = Directory.CreateDirectory(Path.Combine(cluster.Repository, "artifacts", "move-in"));
+                await File.WriteAllTextAsync(Path.Combine(folder.FullName, $"{name}.txt"), lab.Printed, CancellationToken.None);
+            }
+        });
+
+    private static async Task<Sight> WithOldNodeAsync(Lab lab, string version, Func<OldNode, PlainClient, Task<Sight>> play)
+    {
+        if (!lab.IsReal) throw new NotRunException("simulated nodes cannot read a real node's snapshots");
+
+        await using var old = new OldNode(lab);
+        await old.StartAsync(version);
+        using var here = await PlainClient.OpenAsync(lab, 0);
+        return await play(old, here);
+    }
+
+    private static async Task<Sight> RefusalsAsync(Lab lab, OldNode old, PlainClient here)
+    {
+        var shop = new Shop(old.Client);
+        await shop.FillAsync(100);
+        await AddMisfitsAsync(old);
+        var blind = $"MoveIn --move-from {await old.AddRepositoryAsync("refusals")}";
+        var move = $"{blind} --move-old-cluster {old.Address}";
+        await old.SnapshotAsync("refusals", "first");
+
+        string[] remedies = ["pinned: add such nodes", "worded: if it needs a plugin or a word list"];
+        await MoveCases.RefusedAsync(lab, $"{move} --dry-run", remedies);
+        await MoveCases.RefusedAsync(lab, blind, remedies);
+        await here.UntilGreenAsync();
+
+        var last = $"{move} --move-except pinned+worded --move-last";
+        await shop.ChangeOneAsync();
+        await MoveCases.RefusedAsync(lab, last, "stop all writers");
+        Require(!(await here.TrySendAsync("PUT", $"/{Shop.Index}/_doc/early", "{}")).IsSuccess, "an unproved index takes writes");
+
+        await old.Client.SendAsync("PUT", $"/{Shop.Index}/_block/write");
+        await old.SnapshotAsync("refusals", "second");
+        await lab.MustAsync(last);
+        var compared = await shop.CompareAsync(here);
+        await here.SendAsync("PUT", $"/{Shop.Alias}/_doc/new", "{}");
+        await here.SendAsync("DELETE", $"/{Shop.Index}");
+        return new($"a word list and an attribute named, with and without the address; one late change found; then {compared} documents");
+    }
+
+    private static async Task AddMisfitsAsync(OldNode old)
+    {
+        await old.Client.SendAsync("PUT", "/pinned", $$"""
+            { "settings": { "routing.allocation.require.{{OldNode.Attribute}}": "large" } }
+            """);
+        await old.Client.SendAsync("PUT", "/worded", $$"""
+            { "settings": { "analysis.analyzer.default": { "type": "standard", "stopwords_path": "{{OldNode.WordList}}" } } }
+            """);
+    }
+}

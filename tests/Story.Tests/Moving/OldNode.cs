@@ -1,0 +1,88 @@
+using Docker.DotNet;
+using Docker.DotNet.Models;
+using Quorum.Stories.BadDays;
+using Quorum.Stories.Real.Seeds;
+
+namespace Quorum.Stories.Moving;
+
+/// <summary>A cluster of one real node that Quorum did not make. The lab's nodes can read its snapshots.</summary>
+internal sealed class OldNode : IAsyncDisposable
+{
+    public const string Bucket = "old-backups";
+
+    /// <summary>Only this node has the word list and the attribute.</summary>
+    public const string WordList = "stop-words.txt", Attribute = "box";
+
+    private readonly DockerClient _engine = new DockerClientBuilder().Build();
+    private readonly Lab _lab;
+    private readonly int _port = TestLab.FreePort();
+    private string? _container;
+
+    public OldNode(Lab lab)
+    {
+        _lab = lab;
+        var handler = new SocketsHttpHandler { UseProxy = false };
+        Client = new(new HttpClient(handler) { BaseAddress = new(Address), Timeout = TimeSpan.FromMinutes(10) }, lab);
+    }
+
+    public string Address => $"http://127.0.0.1:{_port}";
+
+    public PlainClient Client { get; }
+
+    public async Task StartAsync(string version)
+    {
+        var bucket = Directory.CreateDirectory(Path.Combine(_lab.Settings.LocalSnapshotFolder, Bucket));
+        if (!OperatingSystem.IsWindows()) bucket.UnixFileMode |= UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
+        await File.WriteAllTextAsync(_lab.At(WordList), "the\n");
+
+        var created = await _engine.Containers.CreateContainerAsync(new CreateContainerParameters
+        {
+            Image = $"quorum.test/elasticsearch:{version}",
+            Env =
+            [
+                "discovery.type=single-node", "network.host=127.0.0.1", $"http.port={_port}", $"transport.port={TestLab.FreePort()}",
+                "path.repo=/backups", $"node.attr.{Attribute}=large", "cluster.routing.allocation.disk.threshold_enabled=false",
+                "ES_JAVA_OPTS=-Xms1g -Xmx1g",
+            ],
+            HostConfig = new()
+            {
+                NetworkMode = "host",
+                Binds = [$"{bucket.FullName}:/backups", $"{_lab.At(WordList)}:/usr/share/elasticsearch/config/{WordList}:ro"],
+            },
+        });
+        _container = created.ID;
+        await _engine.Containers.StartContainerAsync(_container, new ContainerStartParameters());
+        await _lab.UntilAsync(AnswersAsync);
+    }
+
+    /// <returns>What <c>--move-from</c> needs to find the repository.</returns>
+    public async Task<string> AddRepositoryAsync(string name)
+    {
+        await Client.SendAsync("PUT", $"/_snapshot/{name}", $$$"""{"type":"fs","settings":{"location":"/backups/prod/{{{name}}}"}}""");
+        return $"{Bucket}/prod/{name}/";
+    }
+
+    public Task SnapshotAsync(string repository, string name) =>
+        Client.SendAsync("PUT", $"/_snapshot/{repository}/{name}?wait_for_completion=true");
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_container is not null) await _engine.Containers.RemoveContainerAsync(_container, new() { Force = true, RemoveVolumes = true });
+        _engine.Dispose();
+        Client.Dispose();
+    }
+
+    private async Task<bool> AnswersAsync()
+    {
+        try
+        {
+            return (await Client.TrySendAsync("GET", "/_cluster/health?wait_for_status=yellow", null)).IsSuccess;
+        }
+        catch (HttpRequestException)
+        {
+            var container = await _engine.Containers.InspectContainerAsync(_container!);
+            PromiseBrokenException.Require(container.State is { Running: true }, "the old node has ended");
+            return false;
+        }
+    }
+}

@@ -1,0 +1,85 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Amazon.ECS;
+using Quorum.Access;
+using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Roll;
+
+namespace Quorum.Pipeline.Tests;
+
+/// <summary>
+/// An application that knows only the files that Application wrote. The simulated ECS starts its task, but runs no programs: the samples
+/// run beside it, with the variables that the task got.
+/// </summary>
+internal sealed class ApplicationTask(Deployment deployment, string name)
+{
+    private readonly Dictionary<string, string?> _variables = [];
+    private readonly string _folder = deployment.Copy.At($"artifacts/applications/{name}");
+
+    public string Password => _variables["ELASTICSEARCH_LOGIN"]!.Split(':')[1];
+
+    public void ForgetPassword() => _variables.Remove("ELASTICSEARCH_LOGIN");
+
+    /// <param name="policyOf">The application whose policy the execution role has.</param>
+    public async Task<InstanceTask> StartAsync(string? policyOf = null)
+    {
+        using var aws = new AwsClients(deployment.Settings);
+        var container = JsonNode.Parse(await File.ReadAllTextAsync($"{_folder}/container.json"))!;
+        var secrets = container["secrets"]!.AsArray().ToDictionary(each => $"{each!["name"]}", each => $"{each!["valueFrom"]}");
+        var registered = await aws.Ecs.RegisterTaskDefinitionAsync(new()
+        {
+            Family = name,
+            ExecutionRoleArn = await AddRoleAsync(await File.ReadAllTextAsync($"{_folder}/../{policyOf ?? name}/policy.json")),
+            NetworkMode = NetworkMode.Host,
+            ContainerDefinitions =
+            [
+                new()
+                {
+                    Name = name, Image = "example.test/shop:1", MemoryReservation = 16, EntryPoint = ["/bin/true"],
+                    Secrets = [.. secrets.Select(each => new Amazon.ECS.Model.Secret { Name = each.Key, ValueFrom = each.Value })],
+                },
+            ],
+        });
+        var cluster = deployment.Settings.EcsClusterName;
+        var instance = (await new EcsClusterReader(aws.Ecs, cluster).InstancesAsync(default))[0].ContainerInstanceArn;
+        var tasks = await new InstanceTasks(aws.Ecs, cluster, SystemClock.Instance)
+            .RunAsync(registered.TaskDefinition.TaskDefinitionArn, [instance], TimeSpan.FromMinutes(5), default);
+
+        foreach (var each in container["environment"]!.AsArray()) _variables[$"{each!["name"]}"] = $"{each["value"]}";
+        foreach (var (variable, arn) in secrets)
+            _variables[variable] = (await aws.Ssm.GetParameterAsync(new() { Name = arn, WithDecryption = true })).Parameter.Value;
+        return tasks.Single();
+    }
+
+    /// <summary>With what the task got at its last start.</summary>
+    public HttpClient Client(string? ca = null) => new(DirectAccess.Create(
+        ca ?? _variables["ELASTICSEARCH_CA"], new(_variables["ELASTICSEARCH_LOGIN"]!.Split(':')[0], Password), new(), connectsAnew: true))
+    {
+        BaseAddress = new(_variables["ELASTICSEARCH_URL"]!),
+    };
+
+    public async Task<string> RunAsync(string program, params string[] arguments)
+    {
+        var run = await ProcessRun.RunAsync(ProcessRun.Start(program, _folder, arguments, _variables));
+        Assert.True(run.ExitCode == 0, run.All);
+        return run.Output;
+    }
+
+    // As a team would in its own infra/.
+    private async Task<string> AddRoleAsync(string policy)
+    {
+        const string trust = """
+            {"Statement":[{"Effect":"Allow","Action":["sts:AssumeRole"],"Principal":{"Service":"ecs-tasks.amazonaws.com"}}]}
+            """;
+        var settings = deployment.Settings;
+        var graph = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(settings.LocalFolder, "applied-graph.json")))!;
+        Add("aws:iam/role:Role", new { name, assumeRolePolicy = trust });
+        Add("aws:iam/rolePolicy:RolePolicy", new { role = name, policy });
+        using var http = new LocalAccessKey(settings.LocalKeyFile).Client();
+        (await http.PostAsJsonAsync($"{settings.LocalEndpoint}/_quorum/apply", graph)).EnsureSuccessStatusCode();
+        return $"arn:aws:iam::{settings.AccountId}:role/{name}";
+
+        void Add(string type, object inputs) => graph["resources"]!.AsArray().Add(new { type, name, urn = type, custom = true, inputs });
+    }
+}

@@ -1,0 +1,119 @@
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json.Nodes;
+using Quorum.Access;
+using Quorum.Applications;
+using Quorum.Aws;
+using Quorum.Cluster.Declarations;
+using Quorum.Commands.Operate;
+using Quorum.Foundation;
+using Quorum.Secrets;
+
+namespace Quorum.Pipeline.Tests;
+
+/// <summary>A cluster's logins, as a team changes them and as applications use them. A credential is its Authorization header.</summary>
+internal sealed class Logins(Deployment deployment, HttpClient http) : IDisposable
+{
+    private readonly AwsClients _aws = new(deployment.Settings);
+
+    public SecretStore Store => new(_aws.Ssm, new Redaction());
+
+    public SecretNames Names { get; } = new(deployment.Settings.ParameterPath, deployment.Settings.ClusterName);
+
+    /// <summary>Trusts the cluster's CAs of this moment.</summary>
+    public static async Task<Logins> OfAsync(Deployment deployment)
+    {
+        using var any = await deployment.HttpAsync();
+        var superuser = await deployment.LoginAsync(ClusterUse.Admin);
+        var handler = DirectAccess.Create(superuser!.CaPem, credentials: null, new Redaction());
+        return new(deployment, new HttpClient(handler) { BaseAddress = any.BaseAddress });
+    }
+
+    /// <param name="command">Application or Shipper, then the option with the name, then the others.</param>
+    public Task<StageOutcome> RunAsync(params string[] command)
+    {
+        var kind = Enum.Parse<AccountKind>(command[0]);
+        var request = AccountRequest.Read(kind, command[2], Given("LoginAction"), Given($"{kind}Indices"), null, Given("LoginKey"));
+        return deployment.OnClusterAsync(
+            (context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster), deployment.By(command));
+
+        string? Given(string name) => Page.Given(command, name);
+    }
+
+    /// <param name="text">Null deletes the file.</param>
+    public void Declare(string file, string? text)
+    {
+        var path = deployment.Copy.At($"cluster/{file}");
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        if (text is null) File.Delete(path);
+        else File.WriteAllText(path, text);
+    }
+
+    /// <summary>What Deploy does after the roll.</summary>
+    public Task<StageOutcome> DeployAsync(params string[] options) => deployment.OnClusterAsync(
+        (context, cluster) => new ClusterDeclarations(context)
+            .ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Deployment.Quiet, default),
+        deployment.By(options));
+
+    /// <returns>Its name.</returns>
+    public async Task<string> SnapshotAsync()
+    {
+        var outcome = await deployment.OnClusterAsync(
+            (context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
+        return outcome.Facts.Single(fact => fact.Key == "Snapshot").Value;
+    }
+
+    /// <returns>Null when SSM has none.</returns>
+    public async Task<string?> PasswordAsync(string account)
+    {
+        var login = await Store.ReadAsync(Names.Login(account), default);
+        return login is null ? null : $"Basic {Base64(login)}";
+    }
+
+    /// <returns>Null when SSM has none.</returns>
+    public async Task<string?> KeyAsync(string account)
+    {
+        var key = await Store.ReadAsync(Names.ApiKey(account), default);
+        var pair = await Store.ReadAsync(Names.ApiKeyPair(account), default);
+
+        Assert.Equal(key, pair is null ? null : Base64(pair));
+        return key is null ? null : $"ApiKey {key}";
+    }
+
+    /// <summary>Makes a key past Quorum.</summary>
+    public async Task<string> MakeKeyAsync(string owner, string name)
+    {
+        using var answer = await SendAsync(owner, "POST /_security/api_key", new { name });
+        var key = await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonObject>();
+        return $"ApiKey {key!["encoded"]}";
+    }
+
+    public async Task<string> SuperuserAsync() => $"Basic {Base64($"elastic:{await Store.ReadAsync(Names.ElasticPassword, default)}")}";
+
+    /// <param name="request">Method and path.</param>
+    public async Task<int> StatusAsync(string? credential, string request = "GET /_security/_authenticate", object? body = null)
+    {
+        using var answer = await SendAsync(credential!, request, body);
+        return (int)answer.StatusCode;
+    }
+
+    public static string Warnings(StageOutcome outcome) =>
+        string.Join('\n', outcome.Facts.Where(fact => fact.Key == StageOutcome.Warning).Select(fact => fact.Value));
+
+    public void Dispose()
+    {
+        http.Dispose();
+        _aws.Dispose();
+    }
+
+    private async Task<HttpResponseMessage> SendAsync(string credential, string request, object? body)
+    {
+        Assert.NotNull(credential);
+        using var message = new HttpRequestMessage(new(request.Split(' ')[0]), request.Split(' ')[1]);
+        message.Headers.TryAddWithoutValidation("Authorization", credential);
+        if (body is not null) message.Content = JsonContent.Create(body);
+        return await http.SendAsync(message);
+    }
+
+    private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+}

@@ -1,0 +1,162 @@
+using Amazon.ECS.Model;
+using Quorum.Aws;
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
+using Quorum.Commands.Local;
+using Quorum.Features.Kibana;
+using Quorum.Foundation;
+using Quorum.Roll;
+using Quorum.Settings;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Pipeline.Tests;
+
+/// <summary>What a first deployment meets: instances that do not come, names that are not there yet, and no way in.</summary>
+[Trait("Kind", "Scenario")]
+public sealed class NewAccountTests : IAsyncDisposable
+{
+    private const string NoCapacity = "do not have sufficient m6i.large capacity";
+
+    private readonly Deployment _deployment = new(slotsPerZone: 1);
+
+    public NewAccountTests() => Assert.SkipWhen(System.OperatingSystem.IsWindows(), "the embedded bastion needs a POSIX shell");
+
+    private QuorumSettings ThroughSsm => _deployment.Settings with { Access = "ssm" };
+
+    public ValueTask DisposeAsync() => _deployment.DisposeAsync();
+
+    [Fact]
+    public async Task Deploy_WhenTheUsersCannotBeMade_FailsAfterTheRoll()
+    {
+        await _deployment.DeployAsync();
+        await _deployment.OpenAsync(false, "abc");
+        await _deployment.TerminateAsync([(await _deployment.BastionAsync())!]);
+
+        // A slot stands in for the bastion, and may not read the superuser's password.
+        var failure = await Assert.ThrowsAsync<AfterRollException>(() => _deployment.DeployAsync(ThroughSsm));
+
+        Assert.StartsWith("The roll is done, but Quorum's users and roles are not checked.", failure.Message);
+        Assert.Contains("cannot read a parameter", failure.Message);
+    }
+
+    [Fact]
+    public async Task Deploy_KibanaWithoutATunnel_IsRefusedBeforeTheRoll()
+    {
+        var refused = await Assert.ThrowsAnyAsync<StageException>(() => _deployment.DeployAsync(ThroughSsm with { Kibana = true }));
+
+        Assert.StartsWith("No slot was touched, because Kibana needs a tunnel", refused.Message);
+        Assert.Contains("1.2.764.0", refused.WayOut);
+        Assert.Empty(await _deployment.TasksAsync());
+    }
+
+    [Fact]
+    public async Task Kibana_ThatFailsAfterTheRoll_IsNotBlamedOnTheClusterFolder()
+    {
+        var settings = await ProvisionAsync(_deployment.Settings with { Kibana = true });
+        using var context = new StageContext(settings, SystemClock.Instance);
+        var cluster = await context.ReadClusterAsync(default);
+        var task = KibanaTask.Of("kibana", settings);
+
+        // No node runs, so Kibana gets no token.
+        var failure = await Assert.ThrowsAnyAsync<StageException>(() => cluster.Kibana!.DeployAsync(task, Deployment.Quiet, default));
+
+        Assert.StartsWith("The roll is done, but Kibana is not deployed.", new AfterRollException(failure).Message);
+    }
+
+    [Fact]
+    public async Task Deploy_WhenEc2RefusesTheInstances_GivesAwssReason()
+    {
+        var settings = await ProvisionAsync(_deployment.Settings);
+        await _deployment.OpenAsync(false, "abc");
+        await _deployment.TerminateAsync(await _deployment.InstancesAsync("running"));
+        using var context = new StageContext(settings, SystemClock.Instance);
+        var built = await new BuildImageCommand().RunOnAsync(context);
+        var pushed = await new PushToEcrCommand().RunOnAsync(context, built.Value);
+        var provisioned = await new ProvisionInfraCommand().RunOnAsync(context);
+        using var hurried = new StageContext(settings, new HurriedClock());
+        var cluster = new ProvisionedCluster(hurried, provisioned.Value.Cluster.Infra);
+        var roll = new RollServiceCommand();
+
+        var halted = await Assert.ThrowsAsync<RollEndedException>(() => roll.RunOnAsync(hurried, cluster, pushed.Value));
+
+        Assert.Matches($"es-b1 has no instance.*{NoCapacity}", halted.Message);
+        Assert.Contains(provisioned.Outcome.Facts, fact => fact.Key == StageOutcome.Warning && fact.Value.Contains(NoCapacity));
+    }
+
+    [Fact]
+    public async Task Status_OfASlotWithoutAnInstance_GivesAwssReason()
+    {
+        await _deployment.DeployAsync();
+        var instances = await _deployment.InstancesAsync("running");
+        await _deployment.OpenAsync(false, "c");
+        await _deployment.TerminateAsync(instances.Where(instance => instance.Placement.AvailabilityZone.EndsWith('c')));
+
+        var status = await _deployment.UntilAsync(seen => seen.Problem?.Name == "no-instance");
+
+        Assert.Contains(NoCapacity, status.Problem!.Why);
+    }
+
+    /// <summary>A slot writes its name into the private zone before its agent registers with ECS.</summary>
+    [Fact]
+    public async Task Name_OfASlotThatHasNotRegistered_IsNotLookedUp()
+    {
+        var settings = await ProvisionAsync(ThroughSsm with { SessionPlugin = PluginThatOpens() });
+        using var requests = new SentRequests(settings.LocalEndpoint);
+        using var context = new StageContext(settings, SystemClock.Instance);
+        await DeregisterAsync(context, "es-a1");
+        await context.Bastion.AwaitAsync(first: true, Deployment.Quiet, default);
+        var cluster = await context.ReadClusterAsync(default);
+
+        var nodes = await cluster.NodesAsync(default);
+
+        Assert.Equal(["es-b1.quorum-test.internal", "es-c1.quorum-test.internal"], nodes.Select(node => node.Host));
+        var session = Assert.Single(requests.All, sent => sent.Operation == "StartSession");
+        Assert.Equal("es-b1.quorum-test.internal", $"{session.Request["Parameters"]!["host"]![0]}");
+
+        await new ProvisionInfraCommand().RunOnAsync(context);
+        Assert.Equal(3, (await cluster.NodesAsync(default)).Count);
+    }
+
+    private static async Task DeregisterAsync(StageContext context, string slot)
+    {
+        var instances = await context.EcsCluster.InstancesAsync(default);
+        var request = new DeregisterContainerInstanceRequest
+        {
+            Cluster = context.Settings.EcsClusterName,
+            ContainerInstance = instances.Single(instance => EcsClusterReader.SlotOf(instance) == slot).ContainerInstanceArn,
+        };
+        await context.Aws.Ecs.DeregisterContainerInstanceAsync(request);
+    }
+
+    private static async Task<QuorumSettings> ProvisionAsync(QuorumSettings given)
+    {
+        var up = await new LocalUpCommand().RunOnAsync(given);
+        using var context = new StageContext(up.Value, SystemClock.Instance);
+        await new ProvisionInfraCommand().RunOnAsync(context);
+        return up.Value;
+    }
+
+    private string PluginThatOpens()
+    {
+        var file = _deployment.Copy.At("plugin");
+        File.WriteAllText(file, "#!/bin/sh\n[ \"$1\" != --version ] || exec echo 1.2.764.0\necho 'Port 9201 opened'\nexec sleep 600\n");
+        if (!System.OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        return file;
+    }
+
+    /// <summary>The roll's short pauses count as long ones, so that it gives up after a few looks.</summary>
+    private sealed class HurriedClock : IClock
+    {
+        private static readonly TimeSpan ShortPause = TimeSpan.FromSeconds(3), CountsAs = TimeSpan.FromSeconds(15);
+
+        private long _skippedTicks;
+
+        public DateTimeOffset Now => DateTimeOffset.UtcNow.AddTicks(Interlocked.Read(ref _skippedTicks));
+
+        public async Task Delay(TimeSpan time, CancellationToken cancellation)
+        {
+            await Task.Delay(time, cancellation);
+            if (time < ShortPause) Interlocked.Add(ref _skippedTicks, CountsAs.Ticks);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using System.Text.Json.Nodes;
+using Quorum.Rollout;
+
+namespace Quorum.Pipeline.Tests;
+
+/// <summary>A team that updates Quorum: its own code and files, and the cluster that a release has stored.</summary>
+[Trait("Kind", "Scenario")]
+public sealed class ReleasedStateTests
+{
+    private const string Index = "shop-books";
+    private const int Books = 20;
+
+    /// <summary>It had no team's repository. <see cref="TakeOverTests"/> opens its state.</summary>
+    private const string FirstRelease = "4be3468";
+
+    private static readonly string Folder = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
+
+    public static TheoryData<string> Releases =>
+        [.. Directory.GetDirectories(Folder).Select(folder => Path.GetFileName(folder)).Except([FirstRelease])];
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task Deploy_OnTheStateOfARelease_EndsGreenWithEveryDocument(string release)
+    {
+        await using var deployment = new Deployment(slotsPerZone: 2);
+        var build = await OpenAsync(deployment, release, "settled.tgz");
+
+        await build.RunAsync("Deploy");
+
+        Assert.Equal(HealthStatus.Green, (await deployment.StatusAsync()).Health);
+        using var http = await deployment.HttpAsync();
+        Assert.Equal(Books, (int?)JsonNode.Parse(await http.GetStringAsync($"/{Index}/_count"))!["count"]);
+        foreach (var id in Enumerable.Range(1, Books))
+        {
+            var book = JsonNode.Parse(await http.GetStringAsync($"/{Index}/_doc/{id}"))!["_source"]!;
+            Assert.Equal($"Book {id}", (string?)book["title"]);
+            Assert.Equal(id * 10, (int?)book["pages"]);
+        }
+    }
+
+    [Fact]
+    public async Task Rotation_ThatAReleaseLeftInItsFirstRoll_EndsWithOnlyTheNewCaOnEveryNode()
+    {
+        await using var deployment = new Deployment(slotsPerZone: 2);
+        var build = await OpenAsync(deployment, "5d55f744", "mid-rotation.tgz");
+        await build.RunAsync("Deploy");
+        Assert.Equal("rotating", (await deployment.StatusAsync()).Problem?.Name);
+
+        await build.RunAsync("RotateSecrets", "--clients-restarted");
+
+        Assert.Null((await deployment.StatusAsync()).Problem);
+        var client = await deployment.ClientAsync();
+        var loaded = await Task.WhenAll(client.Nodes.Select(node => client.Only(node).CertificatesAsync(default)));
+        Assert.Single(loaded.SelectMany(all => all!).Where(each => !each.HasPrivateKey).Select(each => each.SubjectDn).Distinct());
+        Assert.Equal(Books, await client.CountAsync(Index, default));
+    }
+
+    /// <returns>The team's build, in a checkout that has the state.</returns>
+    private static async Task<CompiledBuild> OpenAsync(Deployment deployment, string release, string state)
+    {
+        using var team = new TemporaryFolder();
+        await UnpackAsync(release, "repository.tgz", team.Path);
+        await UnpackAsync(release, state, deployment.Copy.At(".nuke/temp"));
+        TakeFiles(team, deployment.Copy);
+
+        var build = new CompiledBuild(deployment.Copy);
+        build.CompileInfra(File.ReadAllText(team.At("infra/Program.cs")));
+        build.CompileBuild(File.ReadAllText(team.At("build/Build.cs")));
+        return build;
+    }
+
+    private static async Task UnpackAsync(string release, string name, string folder)
+    {
+        Directory.CreateDirectory(folder);
+        await using var archive = new GZipStream(File.OpenRead(Path.Combine(Folder, release, name)), CompressionMode.Decompress);
+        await TarFile.ExtractToDirectoryAsync(archive, folder, overwriteFiles: false);
+    }
+
+    /// <summary>All that describes the team's cluster. Only the way to the embedded AWS stays the test's.</summary>
+    private static void TakeFiles(TemporaryFolder team, RepositoryCopy copy)
+    {
+        var files = Directory.GetFiles(team.At("images"), "*", SearchOption.AllDirectories)
+            .Concat(Directory.GetFiles(team.At("cluster"), "*", SearchOption.AllDirectories))
+            .Append(team.At(".nuke/parameters.json"));
+        foreach (var file in files) copy.Write(Path.GetRelativePath(team.Path, file), File.ReadAllText(file));
+
+        copy.Configure(("LocalPort", $"{copy.Port}"), ("LocalRuntime", "simulated"), ("SessionPlugin", "none"));
+    }
+}

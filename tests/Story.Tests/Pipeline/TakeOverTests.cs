@@ -1,0 +1,186 @@
+using System.Diagnostics;
+using System.Formats.Tar;
+using System.IO.Compression;
+using System.Text.RegularExpressions;
+using Quorum.Aws;
+using Quorum.Commands.Local;
+using Quorum.Commands.Recover;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Local;
+using Quorum.Provisioning;
+using Quorum.Rollout;
+using Quorum.Settings;
+
+namespace Quorum.Pipeline.Tests;
+
+/// <summary>The embedded AWS after an update of Quorum, and in a checkout that was copied, moved or deleted.</summary>
+[Trait("Kind", "Scenario")]
+public sealed class TakeOverTests
+{
+    private const string Index = "books";
+
+    [Theory]
+    [InlineData("tests/cases/released/4be3468/settled.tgz")]
+    [InlineData("../shared/released/4be3468/mid-roll.tgz")]
+    public async Task ReleasedState_InAnotherFolder_EndsGreenWithItsDocuments(string name)
+    {
+        var file = Path.Combine(ProcessRun.Repository, name);
+        Assert.SkipWhen(name.StartsWith("../", StringComparison.Ordinal) && !File.Exists(file), $"{name} is kept outside the repository");
+        await using var deployment = new Deployment(slotsPerZone: 2);
+        deployment.Copy.Configure(("ClusterName", "quorum-local"), ("DeployRegion", "us-east-1"));
+        await using (var archive = new GZipStream(File.OpenRead(file), CompressionMode.Decompress))
+            await TarFile.ExtractToDirectoryAsync(archive, Directory.CreateDirectory(deployment.Copy.At(".nuke/temp")).FullName, false);
+        // The process id in it is of another machine, and the clean-up must not kill whoever has it here.
+        File.Delete(Path.Combine(deployment.Copy.LocalFolder, "pid"));
+
+        var settings = UpgradeTests.To(deployment, "8.19.26");
+        var released = Applied(deployment);
+
+        await deployment.DeployAsync(settings);
+
+        await AssertOnlyNeededChangesAsync(released, Applied(deployment), settings);
+        Assert.Equal(HealthStatus.Green, (await deployment.StatusAsync()).Health);
+        Assert.Equal(20, await CountAsync(deployment));
+        Assert.Contains("Book 7", (await (await deployment.ClientAsync()).GetDocumentAsync(Index, "7", default)).Text);
+        await deployment.OnClusterAsync(
+            (context, cluster) => new RestoreDrillCommand(Index).RunOnAsync(context, cluster));
+    }
+
+    [Fact]
+    public async Task Checkout_CopiedThenMovedThenUpdated_GoesOnWithItsDataAndLeavesTheOriginalAlone()
+    {
+        await using Deployment original = new(slotsPerZone: 1), copy = new(slotsPerZone: 1), moved = new(slotsPerZone: 1);
+        await original.DeployAsync();
+        await original.CreateIndexAsync(Index);
+        await WriteAsync(original, "1");
+        var first = await HealthAsync(original);
+
+        CopyFiles(original.Copy.LocalFolder, copy.Copy.LocalFolder);
+        var down = await new LocalDownCommand(Forget: false).RunOnAsync(LocalCloudProcess.Locate(copy.Settings));
+        Assert.Equal(StageResult.Unchanged, down.Result);
+        await GoesOnAsync(copy);
+        await WriteAsync(copy, "2");
+        Assert.Equal((first.Pid, 1, 2), ((await HealthAsync(original)).Pid, await CountAsync(original), await CountAsync(copy)));
+
+        Directory.Move(copy.Copy.At(".nuke/temp"), moved.Copy.At(".nuke/temp"));
+        moved.Copy.Configure(("LocalPort", $"{copy.Copy.Port}"));
+        await GoesOnAsync(moved);
+        Assert.Equal(2, await CountAsync(moved));
+
+        var other = await RunAnotherVersionAsync(original, first.Modules![0]);
+        Assert.NotEqual(first.Modules[0], other.Modules![0]);
+        await original.StatusAsync();
+        Assert.Equal(first.Modules[0], (await HealthAsync(original)).Modules![0]);
+        Assert.Equal(1, await CountAsync(original));
+        Assert.Equal(StageResult.Unchanged, (await UpAsync(original)).Result);
+    }
+
+    [Fact]
+    public async Task Checkout_Deleted_ItsEmbeddedAwsEndsByItself()
+    {
+        await using var deployment = new Deployment(slotsPerZone: 1);
+        await UpAsync(deployment);
+        using var process = Process.GetProcessById(deployment.Copy.CloudPid!.Value);
+
+        Directory.Delete(deployment.Copy.LocalFolder, recursive: true);
+
+        await process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(5));
+        Assert.False(Directory.Exists(deployment.Copy.LocalFolder));
+    }
+
+    /// <summary>An earlier version does not end by itself. A script with its command line stands for it.</summary>
+    [Fact]
+    public async Task Checkout_DeletedAndClonedAgain_EndsTheProcessOfTheDeletedOneAndNoOther()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "it is found through /proc");
+        await using var deployment = new Deployment(slotsPerZone: 1);
+        deployment.Copy.Write("Quorum.LocalCloud.dll", "echo listening; read line");
+        using Process orphan = Serve(deployment.Copy.LocalFolder), other = Serve(deployment.Copy.LocalFolder + "-other");
+        Directory.Delete(deployment.Copy.At(".nuke/temp"), recursive: true);
+
+        await UpAsync(deployment);
+
+        Assert.Equal((true, false), (orphan.HasExited, other.HasExited));
+        other.Kill();
+
+        Process Serve(string folder)
+        {
+            string[] arguments = [deployment.Copy.At("Quorum.LocalCloud.dll"), "serve", "--folder", folder];
+            var process = Process.Start(ProcessRun.Start("/bin/sh", Directory.CreateDirectory(folder).FullName, arguments, null))!;
+            process.StandardOutput.ReadLine();
+            return process;
+        }
+    }
+
+    private static async Task GoesOnAsync(Deployment deployment)
+    {
+        var (outcomes, _) = await deployment.DeployAsync();
+        // PushToEcr attaches another SBOM, which names the registry's port.
+        Assert.All(["BuildImage", "ProvisionInfra", "RollService"], stage => Assert.Equal(StageResult.Unchanged, outcomes[stage].Result));
+        Assert.Empty(outcomes["RollService"].Next);
+    }
+
+    /// <summary>Starts a program with the same version number and other content.</summary>
+    private static async Task<LocalCloudHealth> RunAnotherVersionAsync(Deployment deployment, ProgramModule module)
+    {
+        var folder = deployment.Copy.At("another-version");
+        CopyFiles(Path.Combine(AppContext.BaseDirectory, "localcloud"), folder);
+        var bytes = File.ReadAllBytes(Path.Combine(folder, module.Name));
+        bytes[bytes.AsSpan().IndexOf(module.Id.ToByteArray())]++;
+        File.WriteAllBytes(Path.Combine(folder, module.Name), bytes);
+        var process = new LocalCloudProcess(deployment.Settings, SystemClock.Instance);
+        return (await process.EnsureStartedAsync(Path.Combine(folder, "Quorum.LocalCloud.dll"), default)).Health;
+    }
+
+    private static ResourceGraph Applied(Deployment deployment) =>
+        ResourceGraph.Parse(File.ReadAllText(Path.Combine(deployment.Copy.LocalFolder, "applied-graph.json")));
+
+    private static async Task AssertOnlyNeededChangesAsync(ResourceGraph released, ResourceGraph now, QuorumSettings settings)
+    {
+        var changes = GraphDiff.Between(released, now).Changes.Where(change => !change.Name.StartsWith("alarm-"))
+            .Select(change => Regex.Replace($"{change.Change} {change.Name} {change.Detail}".Trim(), "es-[abc][12]", "SLOT"));
+        // Besides alarms: no volume, no Auto Scaling group, no network. A template's change waits for the slot's next instance.
+        Assert.Equal(
+            [
+                "create dns-authority", "create parameter-initial-masters", "create tunnel-document", "update SLOT-template userData",
+                "update dashboard dashboardBody", "update policy-boundary policy", "update policy-execution policy",
+                "update smoke-document content",
+            ],
+            changes.Distinct().Order(StringComparer.Ordinal));
+
+        // Had the first deployment declared other groups, the released slots would have stayed as they are. Their outputs have no sizes.
+        using var aws = new AwsClients(settings);
+        var other = settings.Infra with { VolumeSize = 10, NodeGroups = """{ "next": { "Roles": "master data", "PerZone": 1 } }""" };
+        var kept = await SlotKeeping.KeepAsync(other, OutputsReader.Read(released.Outputs), aws.Ec2, new(), default);
+        Assert.All(
+            GraphDiff.Between(now, ResourceGraph.Parse(await GraphExport.ExportAsync(kept, settings.Profile))).Changes,
+            change => Assert.Matches("^(create (alarm-)?es-next|update parameter)-", $"{change.Change} {change.Name}"));
+    }
+
+    private static void CopyFiles(string from, string to)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(to)!);
+        using var copy = Process.Start("cp", ["-R", from, to]);
+        copy.WaitForExit();
+    }
+
+    private static async Task<StageOutcome> UpAsync(Deployment deployment) =>
+        (await new LocalUpCommand().RunOnAsync(deployment.Settings)).Outcome;
+
+    private static async Task<LocalCloudHealth> HealthAsync(Deployment deployment) =>
+        (await new LocalCloudProcess(deployment.Settings, SystemClock.Instance).FindAsync(default))!;
+
+    private static async Task WriteAsync(Deployment deployment, string id)
+    {
+        await deployment.UntilAsync(status => status.Health == HealthStatus.Green);
+        await (await deployment.ClientAsync()).CreateDocumentAsync(Index, id, """{ "title": "a book" }""", default);
+    }
+
+    private static async Task<int> CountAsync(Deployment deployment)
+    {
+        var client = await deployment.ClientAsync();
+        await client.RefreshAsync(Index, default);
+        return (int)await client.CountAsync(Index, default);
+    }
+}

@@ -1,0 +1,273 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using Quorum.Images;
+using Quorum.Roll;
+using Quorum.Rollout;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Real;
+
+/// <summary>Rolls that cannot go well, and blows from outside while one is under way.</summary>
+internal static class FailureTests
+{
+    private const string BrokenLine = "no.such.setting: true";
+
+    /// <summary>Step of a roll by the words its progress begins with, in the order they come.</summary>
+    private static readonly (string Step, string Words)[] Steps =
+    [
+        ("prepare", "keep copies of"),
+        ("stop", "stop "),
+        ("start", "start "),
+        ("join", "waiting for es-"),
+        ("recover", "let copies move again"),
+        ("close", "back, recovered"),
+    ];
+
+    public static readonly IReadOnlyList<ContainerTest> All =
+    [
+        new("config-cannot-start", "a configuration that cannot start is rolled back by itself, only the touched slot",
+            ConfigCannotStartAsync, Short: true),
+        new("kill-node-each-step",
+            "kill -9 of a node in another zone at each kind of step: the roll waits or halts, nothing is lost, it tells what was down",
+            KillNodeEachStepAsync),
+        new("other-node-id", "a slot that comes back without its data halts the roll; the next Deploy gives it back to it",
+            OtherNodeIdAsync),
+        new("ecs-alone", "two of three voters cut off after a roll: Rollback --ecs-alone brings the cluster back", EcsAloneAsync),
+        new("no-answer", "no elected master, then no node at all: Deploy says so at once and brings the cluster back", NoAnswerAsync),
+        new("kill-runner", "kill -9 of the runner in mid-roll: the rerun converges, no good slot is restarted twice", KillRunnerAsync),
+        new("kill-localcloud", "kill -9 of the embedded AWS in mid-roll: the rerun converges, no good slot is restarted twice",
+            KillCloudAsync),
+        // Last on its cluster: it leaves a slot down.
+        new("version-cannot-start", "a version that cannot start halts the roll with its ways out; the cluster serves",
+            VersionCannotStartAsync),
+    ];
+
+    private static async Task<Sight> ConfigCannotStartAsync(TestLab lab, CancellationToken cancellation)
+    {
+        var before = await lab.TasksAsync();
+        lab.Configure(BrokenLine);
+        try
+        {
+            var run = await lab.DeployAsync(cancellation);
+            Require(
+                run.Ended is RollEndedException { Report.Outcome: "rolled back" },
+                $"it ended otherwise: {run.Ended?.Message ?? "well"}");
+            Require(run.Ended!.Message.Contains("[no.such.setting]", StringComparison.Ordinal), $"no cause is told: {run.Ended.Message}");
+            var after = await lab.TasksAsync();
+            var touched = before.Keys.Where(slot => after.GetValueOrDefault(slot) != before[slot]).ToList();
+            Require(touched.Count == 1, $"{touched.Count} slots were touched: {string.Join(", ", touched)}");
+            Require(Revision(before[touched[0]]) == Revision(after[touched[0]]), "the touched slot does not run its earlier revision");
+            return new($"rolled back: {touched[0]} alone; {run.Ended!.Message.Split('\n')[0]}", Seconds: run.Roll!.Seconds);
+        }
+        finally
+        {
+            lab.Unconfigure(BrokenLine);
+        }
+    }
+
+    private static async Task<Sight> VersionCannotStartAsync(TestLab lab, CancellationToken cancellation)
+    {
+        const string broken = TestImages.BrokenVersion, image = TestImages.Broken;
+        await TestImages.MakeBrokenAsync(TestImages.Usual, image, cancellation);
+        try
+        {
+            var run = await lab.DeployAsync(cancellation, change: settings =>
+                settings with
+                {
+                    ElasticsearchVersion = broken,
+                    BaseImage = image,
+                });
+            Require(run.Ended is RollEndedException { Report.Outcome: "halted" }, $"it ended otherwise: {run.Ended?.Message ?? "well"}");
+            var end = (RollEndedException)run.Ended!;
+            Require(end.Report.Touched.Count == 1, $"it touched {string.Join(", ", end.Report.Touched)}");
+            Require(end.WayOut.Length > 0, "it names no way out");
+            var health = await (await lab.ClientAsync()).HealthAsync(cancellation);
+            Require(
+                health.NumberOfNodes == 5 && health.Status != HealthStatus.Red,
+                $"the cluster is {health.Status} with {health.NumberOfNodes} nodes");
+            return new(
+                $"halted at {end.Report.Touched[0]}, the cluster serves with {health.NumberOfNodes} nodes, {health.Status}; way out: "
+                    + $"{end.WayOut}",
+                Seconds: end.Report.Seconds);
+        }
+        finally
+        {
+            await TestImages.RemoveAsync(image);
+        }
+    }
+
+    // One roll, one blow for each kind of step, each only after the cluster has got over the last.
+    private static async Task<Sight> KillNodeEachStepAsync(TestLab lab, CancellationToken cancellation)
+    {
+        var struck = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        var blows = new List<Task>();
+        lab.Configure("indices.recovery.max_concurrent_file_chunks: 3");
+        var run = await lab.DeployAsync(cancellation, step =>
+        {
+            var kind = Steps.FirstOrDefault(each => step.State.Contains(each.Words, StringComparison.Ordinal)).Step;
+            if (
+                kind is null
+                || !step.Item.StartsWith("es-", StringComparison.Ordinal)
+                || struck.ContainsKey(kind)
+                || blows.Any(blow => !blow.IsCompleted))
+                return;
+            // A data node in the next zone: the step's own zone is down already, and the voters are what the other rules are for.
+            var other = $"es-{(char)('a' + (step.Item[3] - 'a' + 1) % 3)}2";
+            struck[kind] = other;
+            blows.Add(StrikeAsync(kind, other));
+        });
+        await Task.WhenAll(blows);
+        if (run.Ended is not null)
+        {
+            // Halted is an honest end; run again it must go on.
+            run = await RollTests.DeployedAsync(lab, cancellation);
+        }
+        Require(
+            struck.Count >= Steps.Length - 2,
+            $"only {struck.Count} kinds of steps were struck: {string.Join(", ", struck.Keys)}");
+        if (run.Proof is { } proof)
+        {
+            Require(proof.Proved, $"{proof}");
+            var told = run.Outcomes.Single(outcome => outcome.Stage == "RollService").Summary;
+            Require(told.Contains(proof.Seen, StringComparison.Ordinal), $"the result does not tell what was seen: {told}");
+        }
+        return new(
+            $"{struck.Count} kinds of steps struck ({string.Join(", ", struck.Select(pair => $"{pair.Key}: {pair.Value}"))}); "
+                + $"{RollTests.Sets(run)}",
+            run.Proof,
+            run.Roll!.Seconds);
+
+        async Task StrikeAsync(string kind, string slot)
+        {
+            try
+            {
+                await lab.StrikeAsync(slot, "kill");
+            }
+            catch (HttpRequestException down) when (down.StatusCode == HttpStatusCode.Conflict)
+            {
+                // It is not up again from the last blow: the next step of this kind is struck.
+                struck.TryRemove(kind, out _);
+            }
+        }
+    }
+
+    private static async Task<Sight> OtherNodeIdAsync(TestLab lab, CancellationToken cancellation)
+    {
+        // The entry point itself refuses a path that somebody configured, so it is the one that errs.
+        const string entryPoint = EntryPointFiles.Script, right = "path.data=$data\"", wrong = "path.data=$data/elsewhere\"";
+        var before = await RollTests.NodeIdsAsync(lab, cancellation);
+        var copy = Path.Combine(lab.Settings.ImageFolder, entryPoint);
+        await File.WriteAllBytesAsync(copy, EntryPointFiles.Read(entryPoint), cancellation);
+        lab.Replace(entryPoint, right, wrong);
+        DeployRun halted;
+        try
+        {
+            halted = await lab.DeployAsync(cancellation);
+        }
+        finally
+        {
+            File.Delete(copy);
+        }
+        Require(
+            halted.Ended is RollEndedException { Report: { Outcome: "halted", Touched.Count: 1 } },
+            $"it ended otherwise: {halted.Ended?.Message ?? "well"}");
+        var after = await RollTests.NodeIdsAsync(lab, cancellation);
+        Require(before.Except(after).Count() == 1, "not one slot alone has another node id");
+        await RollTests.DeployedAsync(lab, cancellation);
+        Require(before.SetEquals(await RollTests.NodeIdsAsync(lab, cancellation)), "a slot is still beside its data");
+        return new(halted.Ended!.Message.Split('\n')[0], Seconds: halted.Roll!.Seconds);
+    }
+
+    private static async Task<Sight> EcsAloneAsync(TestLab lab, CancellationToken cancellation)
+    {
+        lab.Configure("indices.recovery.max_bytes_per_sec: 60mb");
+        var before = await lab.TasksAsync();
+        await RollTests.DeployedAsync(lab, cancellation);
+        var healed = new ConcurrentDictionary<string, Task>(StringComparer.Ordinal);
+        string[] voters = ["es-b1", "es-c1"];
+        foreach (var slot in voters) await lab.StrikeAsync(slot, "cut");
+        // What is wrong with them ends with their tasks.
+        var report = await lab.RollBackByEcsAloneAsync(
+            step =>
+            {
+                if (!step.State.StartsWith("start ", StringComparison.Ordinal)) return;
+                foreach (var slot in voters.Where(slot => step.State.Contains(slot, StringComparison.Ordinal)))
+                    healed.GetOrAdd(slot, _ => lab.StrikeAsync(slot, "heal"));
+            },
+            cancellation);
+        await Task.WhenAll(healed.Values);
+        Require(healed.Count == voters.Length, "a slot that was cut off was not restarted");
+        var after = await lab.TasksAsync();
+        Require(before.All(slot => Revision(after[slot.Key]) == Revision(slot.Value)), "a slot does not run its earlier revision");
+        return new(string.Join(" → ", report.Sets.Select(set => string.Join(" ", set))), Seconds: report.Seconds);
+    }
+
+    private static async Task<Sight> NoAnswerAsync(TestLab lab, CancellationToken cancellation)
+    {
+        var slots = (await lab.TasksAsync()).Keys.Order(StringComparer.Ordinal).ToList();
+        var said = new List<string>();
+        foreach (var (stopped, words) in new[] { (["es-b1", "es-c1"], "there is no elected master"), (slots, "no") })
+        {
+            await lab.StopAsync(stopped, cancellation);
+            var run = await RollTests.DeployedAsync(lab, cancellation);
+            // Before the roll, or at its first look when the master left only then.
+            said.Add(run.Said.FirstOrDefault(line =>
+                line.Contains($"does not answer: {words}", StringComparison.Ordinal)
+                || line.Contains($"cannot be read: {words}", StringComparison.Ordinal))
+                ?? throw new PromiseBrokenException($"it did not say so: {string.Join("; ", run.Said)}"));
+        }
+        Require((await lab.TasksAsync()).Count == slots.Count, "a slot runs no task");
+        return new(string.Join("; ", said));
+    }
+
+    private static async Task<Sight> KillRunnerAsync(TestLab lab, CancellationToken cancellation)
+    {
+        lab.Configure("indices.recovery.max_bytes_per_sec: 70mb");
+        var before = await lab.TasksAsync();
+        await Programs.KillDeployAtAsync(lab, "start es-b", cancellation);
+        return await RerunAsync(lab, before, await lab.TasksAsync(), cancellation);
+    }
+
+    private static async Task<Sight> KillCloudAsync(TestLab lab, CancellationToken cancellation)
+    {
+        lab.Configure("indices.recovery.max_bytes_per_sec: 75mb");
+        var before = await lab.TasksAsync();
+        var pid = await lab.CloudPidAsync();
+        IReadOnlyDictionary<string, string>? half = null;
+        using var gone = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        try
+        {
+            await lab.DeployAsync(gone.Token, step =>
+            {
+                if (half is not null || !step.State.StartsWith("start es-b", StringComparison.Ordinal)) return;
+                half = lab.TasksAsync().GetAwaiter().GetResult();
+                using var process = Process.GetProcessById(pid);
+                process.Kill();
+                process.WaitForExit();
+                gone.Cancel();
+            });
+        }
+        catch (OperationCanceledException) when (half is not null)
+        {
+            // the run that saw it go
+        }
+        Require(half is not null, "the roll never came to zone b");
+        return await RerunAsync(lab, before, half!, cancellation);
+    }
+
+    /// <param name="half">What ran when the first run ended.</param>
+    private static async Task<Sight> RerunAsync(
+        TestLab lab, IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> half, CancellationToken cancellation)
+    {
+        var run = await RollTests.DeployedAsync(lab, cancellation);
+        var after = await lab.TasksAsync();
+        Require(after.Count == before.Count && after.Values.Select(Revision).Distinct().Count() >= 1, "a slot runs no task");
+        Require(before.Keys.All(slot => Revision(after[slot]) != Revision(before[slot])), "a slot runs its old revision");
+        Require(half["es-a2"] == after["es-a2"], "es-a2 was good already and was restarted again");
+        Require(run.Roll!.Sets.Sum(set => set.Count) == before.Count, $"it does not tell the whole roll: {RollTests.Sets(run)}");
+        return new($"both runs: {RollTests.Sets(run)}; every slot on its new revision", run.Proof, run.Roll.Seconds);
+    }
+
+    private static string Revision(string task) => task[(task.LastIndexOf('/') + 1)..];
+}

@@ -1,0 +1,124 @@
+using System.Diagnostics;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+
+namespace Quorum.Stories.Real;
+
+/// <param name="Lost">Acknowledged documents that some copy lacks.</param>
+/// <param name="WithoutMaster">Each time in which no node knew a master. An elected master that gives up its role causes one.</param>
+/// <param name="FewestVoters">The smallest voting configuration.</param>
+internal sealed record OutsideView(int Acknowledged, int Lost, int Looks, int Red, IReadOnlyList<TimeSpan> WithoutMaster, int FewestVoters)
+{
+    public bool IsUnharmed(int handovers) =>
+        this is { Acknowledged: > 0, Lost: 0, Looks: > 0, Red: 0, FewestVoters: >= 3 } && WithoutMaster.Count <= handovers;
+
+    public override string ToString() =>
+        $"{Acknowledged} acknowledged writes, {Lost} lost; {Looks} looks, {Red} red, at least {FewestVoters} voters, "
+        + (WithoutMaster is []
+            ? "always a master"
+            : $"no master for {string.Join(" and ", WithoutMaster.Select(time => $"{time.TotalSeconds:0.0} s"))}");
+}
+
+/// <summary>A writer and a watcher that share no code with the pipeline, and outlive its runners.</summary>
+/// <param name="findNodes">Asked again when a node fails: slots come and go.</param>
+internal sealed class OutsideClients(HttpClient http, Func<Task<IReadOnlyList<Uri>>> findNodes)
+{
+    private const int Indices = 4, Copies = 2;
+    private const string Settled = "/_cluster/health?wait_for_status=green&wait_for_no_relocating_shards=true&timeout=90s";
+    private const string State =
+        "/_cluster/state/master_node,metadata?local=true&filter_path=master_node,metadata.cluster_coordination.last_committed_config";
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    private readonly List<int> _acknowledged = [];
+    private Uri? _lastGood;
+    private int _written;
+
+    private static string Index(int number) => $"outside-{number % Indices}";
+
+    /// <summary>Writes and watches during a change. Then it reads all that was ever acknowledged from every copy.</summary>
+    public async Task<OutsideView> DuringAsync(Func<Task> change)
+    {
+        for (var number = 0; _written == 0 && number < Indices; number++)
+            await RequireAsync(HttpMethod.Put, $"/{Index(number)}", new { settings = new { number_of_replicas = Copies - 1 } });
+        await RequireAsync(HttpMethod.Get, Settled);
+        var (before, changing) = (_acknowledged.Count, change());
+        var watching = WatchAsync(changing);
+        await Task.WhenAll(changing, watching, WriteAsync(changing));
+        return await watching with { Acknowledged = _acknowledged.Count - before, Lost = await CountLostAsync() };
+    }
+
+    private async Task WriteAsync(Task change)
+    {
+        for (; !change.IsCompleted; await Task.Delay(Pause))
+        {
+            var id = ++_written;
+            if (await AskAsync(HttpMethod.Put, $"/{Index(id)}/_doc/{id}", new { id }) is not null) _acknowledged.Add(id);
+        }
+    }
+
+    private async Task<OutsideView> WatchAsync(Task change)
+    {
+        var (looks, red, voters, gaps, gap) = (0, 0, int.MaxValue, new List<TimeSpan>(), new Stopwatch());
+        for (; !change.IsCompleted; await Task.Delay(Pause))
+        {
+            if (await AskAsync(HttpMethod.Get, State, needs: "master_node") is not { } state)
+            {
+                gap.Start();
+                continue;
+            }
+            if (gap.IsRunning) gaps.Add(gap.Elapsed);
+            gap.Reset();
+            voters = Math.Min(voters, state["metadata"]!["cluster_coordination"]!["last_committed_config"]!.AsArray().Count);
+            if ((string?)(await RequireAsync(HttpMethod.Get, "/_cluster/health"))["status"] == "red") red++;
+            looks++;
+        }
+        return new(0, 0, looks, red, gap.IsRunning ? [.. gaps, gap.Elapsed] : gaps, voters);
+    }
+
+    private async Task<int> CountLostAsync()
+    {
+        await RequireAsync(HttpMethod.Get, Settled);
+        var found = new List<int>();
+        foreach (var copy in (await RequireAsync(HttpMethod.Get, "/_cat/shards?format=json&h=index,id")).AsArray())
+        {
+            var ids = _acknowledged.Where(id => Index(id) == (string?)copy!["index"]).Select(id => $"{id}").ToList();
+            if (ids.Count == 0) continue;
+            var read = await RequireAsync(HttpMethod.Post, $"/{copy!["index"]}/_mget?preference=_only_nodes:{copy["id"]}", new { ids });
+            found.AddRange(read["docs"]!.AsArray().Select(document => (int?)document!["_source"]?["id"]).OfType<int>());
+        }
+        return _acknowledged.Count - found.CountBy(id => id).Count(document => document.Value == Copies);
+    }
+
+    private async Task<JsonNode> RequireAsync(HttpMethod method, string path, object? body = null) =>
+        await AskAsync(method, path, body) ?? throw new InvalidOperationException($"no node answers {method} {path}");
+
+    /// <returns>The first good answer of any node; null when there is none.</returns>
+    private async Task<JsonNode?> AskAsync(HttpMethod method, string path, object? body = null, string? needs = null)
+    {
+        if (_lastGood is { } known && await TryAsync(known) is { } answer) return answer;
+        foreach (var node in await findNodes())
+        {
+            if (await TryAsync(node) is not { } good) continue;
+            _lastGood = node;
+            return good;
+        }
+        return null;
+
+        async Task<JsonNode?> TryAsync(Uri node)
+        {
+            try
+            {
+                using var request = new HttpRequestMessage(method, new Uri(node, path));
+                if (body is not null) request.Content = JsonContent.Create(body);
+                using var response = await http.SendAsync(request);
+                var json = response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<JsonNode>() : null;
+                return needs is null || json?[needs] is not null ? json : null;
+            }
+            catch (Exception down) when (down is HttpRequestException or TaskCanceledException)
+            {
+                return null;
+            }
+        }
+    }
+}

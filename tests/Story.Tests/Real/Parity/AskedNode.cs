@@ -1,0 +1,29 @@
+using System.Text;
+
+namespace Quorum.Stories.Real.Parity;
+
+/// <summary>One node, real or simulated. Requests go to it as they are written, past Quorum's client.</summary>
+/// <param name="http">Trusts the node, and has no login of its own.</param>
+internal sealed class AskedNode(HttpMessageInvoker http, Uri address)
+{
+    private string _lastScroll = "";
+
+    public async Task<Answer> SendAsync(Request request, string? authorization, CancellationToken cancellation)
+    {
+        using var message = new HttpRequestMessage(new(request.Method), new Uri(address, request.Target));
+        if (authorization is not null) message.Headers.TryAddWithoutValidation("Authorization", authorization);
+        if (request.RunAs is not null) message.Headers.TryAddWithoutValidation("es-security-runas-user", request.RunAs);
+        if (request.Body is not null)
+        {
+            var body = request.Body.Replace(Request.LastScroll, _lastScroll, StringComparison.Ordinal);
+            message.Content = new StringContent(body, Encoding.UTF8, "application/json");
+        }
+
+        using var response = await http.SendAsync(message, cancellation);
+        var text = await response.Content.ReadAsStringAsync(cancellation);
+        var answer = new Answer((int)response.StatusCode, text, $"{response.Headers.Warning}");
+
+        _lastScroll = answer.Field("_scroll_id")?.ToString() ?? _lastScroll;
+        return answer;
+    }
+}

@@ -1,0 +1,89 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+
+namespace Quorum.Stories.Real.Parity;
+
+internal enum Likeness
+{
+    Same,
+
+    /// <summary>The simulator says that it lacks this. That misleads nobody.</summary>
+    RefusedByName,
+
+    /// <summary>What works on the simulator would fail on a real node, or show less there.</summary>
+    Kinder,
+
+    /// <summary>The simulator denies, misses or hides what a real node has.</summary>
+    Misleading,
+
+    /// <summary>Another status, or a refusal that names another action or other privileges.</summary>
+    Different,
+}
+
+internal sealed record Finding(Likeness Likeness, Login Login, Request Request, Answer Real, Answer Simulated)
+{
+    public bool IsFault => Likeness is not (Likeness.Same or Likeness.RefusedByName);
+
+    public override string ToString() => $"{Likeness}: {Request} as {Login}: real {Real}; simulated {Simulated}";
+}
+
+/// <summary>Sends each request to both nodes, and keeps how their answers compare.</summary>
+internal sealed class Comparison(AskedNode real, AskedNode simulated, Login superuser, CancellationToken cancellation)
+{
+    private readonly ConcurrentQueue<Finding> _findings = new();
+
+    public IReadOnlyCollection<Finding> Findings => _findings;
+
+    public Login Superuser => superuser;
+
+    public async Task<Finding> CompareAsync(Login login, Request request)
+    {
+        var finding = await SendAsync(login, request);
+        _findings.Enqueue(finding);
+        return finding;
+    }
+
+    /// <summary>Prepares both clusters, as the superuser. It must succeed on both.</summary>
+    public async Task<Finding> ArrangeAsync(Request request)
+    {
+        var finding = await SendAsync(superuser, request);
+        PromiseBrokenException.Require(finding.Real.IsSuccess && finding.Simulated.IsSuccess, $"the trial cannot be prepared: {finding}");
+        return finding;
+    }
+
+    /// <summary>Removes something from both clusters, if it is there.</summary>
+    public Task RemoveAsync(string target) => SendAsync(superuser, new("DELETE", target));
+
+    private async Task<Finding> SendAsync(Login login, Request request)
+    {
+        var answers = await Task.WhenAll(
+            real.SendAsync(request, login.OnReal, cancellation),
+            simulated.SendAsync(request, login.OnSimulated, cancellation));
+        return new(Judge(request, answers[0], answers[1]), login, request, answers[0], answers[1]);
+    }
+
+    private static Likeness Judge(Request request, Answer real, Answer simulated)
+    {
+        if (request.ComparesContent) return HaveSameContent(real, simulated) ? Likeness.Same : Likeness.Different;
+        if (simulated.IsNotModelled) return Likeness.RefusedByName;
+        if (request.FailsInAnyOrder && simulated.Status == 403 && real.Status is 403 or 404) return Likeness.Same;
+
+        if (simulated.IsSuccess && !real.IsSuccess) return Likeness.Kinder;
+        if (real.IsDenial && !simulated.IsDenial) return Likeness.Kinder;
+        if (simulated.Indices.Except(real.Indices).Any()) return Likeness.Kinder;
+
+        var deniesOrMisses = simulated.IsDenial || simulated.Status == 404;
+        if (simulated.Status != real.Status) return deniesOrMisses ? Likeness.Misleading : Likeness.Different;
+        if (real.Indices.Except(simulated.Indices).Any()) return Likeness.Misleading;
+
+        var isSameUser = JsonText(real, "username") == JsonText(simulated, "username");
+        return isSameUser && real.MissingRight == simulated.MissingRight ? Likeness.Same : Likeness.Different;
+    }
+
+    private static bool HaveSameContent(Answer real, Answer simulated) =>
+        real.Status == simulated.Status
+        && real.ErrorType == simulated.ErrorType
+        && (!real.IsSuccess || JsonNode.DeepEquals(real.Fields, simulated.Fields));
+
+    private static string? JsonText(Answer answer, string field) => answer.Field(field)?.ToJsonString();
+}

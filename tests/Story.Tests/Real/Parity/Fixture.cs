@@ -1,0 +1,110 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Features.Secrets;
+using Quorum.Secrets;
+
+namespace Quorum.Stories.Real.Parity;
+
+/// <summary>The indices, roles and users that the trial gives both clusters. The name of each has the word "parity".</summary>
+internal sealed class Fixture(Comparison both)
+{
+    /// <summary>An index of the application <c>parity</c>.</summary>
+    public const string Own = "parity-own";
+
+    public const string Foreign = "foreign-parity", Dotted = ".dotted-parity", Hidden = "hidden-parity", OfQuorum = "quorum-parity";
+
+    /// <summary>An index of the application that does not exist until somebody writes to it.</summary>
+    public const string Absent = "parity-absent";
+
+    /// <summary>The name of the user, role, template or other thing that the routes read, change and delete.</summary>
+    public const string Thing = "parity-thing";
+
+    private const string Actor = "parity-actor", Keys = "/_security/api_key";
+
+    public static readonly string[] Indices = [Own, Foreign, Dotted, Hidden, OfQuorum];
+
+    private readonly HashSet<string> _made = [];
+
+    public string Password { get; } = RandomNumberGenerator.GetHexString(32);
+
+    /// <summary>One user who plays many roles in turn. A new user for each would cost a real node two slow hashes.</summary>
+    private Login ActorLogin => Login.Of(Actor, Password);
+
+    public async Task MakeAsync()
+    {
+        foreach (var index in Indices)
+        {
+            var settings = new { number_of_replicas = 0, hidden = index == Hidden };
+            await MakeAsync($"/{index}", new { settings });
+            await both.ArrangeAsync(new("PUT", $"/{index}/_doc/1?refresh=true", "{}"));
+        }
+
+        await UserAsync(Thing);
+        await UserAsync(Actor, Actor);
+    }
+
+    /// <summary>A user for each role that Quorum gives, made from the same definition.</summary>
+    public async Task<List<Login>> OurLoginsAsync()
+    {
+        Account[] accounts = [Account.Reader("parity", [Own, "hidden-*"]), Account.Shipper("parity", ["parity-*"])];
+        var roles = ClusterRoles.All.Select(each => each.Role).Concat(accounts.Select(account => account.OwnRole!));
+
+        var logins = new List<Login>();
+        foreach (var role in roles) logins.Add(await UserWithRoleAsync($"parity-{role.Name}", role.ToJson()));
+        foreach (var rights in Enum.GetValues<ApplicationRights>())
+            logins.Add(await UserWithRoleAsync($"parity-application-{rights}", ApplicationRole.For("parity", rights).ToJson()));
+        return logins;
+    }
+
+    public async Task<Login> UserAsync(string name, params string[] roles)
+    {
+        await MakeAsync($"/_security/user/{name}", new { password = Password, roles });
+        return Login.Of(name, Password);
+    }
+
+    public async Task<Login> UserWithRoleAsync(string name, JsonNode role)
+    {
+        await MakeAsync($"/_security/role/{name}", role);
+        return await UserAsync(name, name);
+    }
+
+    /// <summary>An API key that may do what both its owner and this role may.</summary>
+    public async Task<Login> KeyAsync(Login owner, JsonNode role)
+    {
+        var body = JsonSerializer.Serialize(new { name = Thing, role_descriptors = new { parity = role } });
+        var made = await both.CompareAsync(owner, new("PUT", Keys, body));
+        PromiseBrokenException.Require(made.Real.IsSuccess && made.Simulated.IsSuccess, $"no key was made: {made}");
+        return new($"a key of {owner}", $"ApiKey {made.Real.Field("encoded")}", $"ApiKey {made.Simulated.Field("encoded")}");
+    }
+
+    /// <summary>The actor has this role from now on.</summary>
+    public async Task<Login> ActorWithAsync(object role)
+    {
+        await MakeAsync($"/_security/role/{Actor}?refresh=false", role);
+        return ActorLogin with { Name = $"a user with {JsonSerializer.Serialize(role)}" };
+    }
+
+    /// <summary>The actor has this built-in role while <paramref name="act"/> runs.</summary>
+    public async Task AsBuiltInAsync(string role, Func<Login, Task> act)
+    {
+        await MakeAsync($"/_security/user/{Actor}?refresh=false", new { roles = new[] { role } });
+        await act(ActorLogin with { Name = $"a user with the role {role}" });
+        await MakeAsync($"/_security/user/{Actor}?refresh=false", new { roles = new[] { Actor } });
+    }
+
+    /// <summary>Notes something that a compared request may have made.</summary>
+    public void RemoveLater(string target) => _made.Add(target);
+
+    public async Task RemoveAsync()
+    {
+        foreach (var target in _made) await both.RemoveAsync(target);
+        await both.ArrangeAsync(new("DELETE", Keys, """{"name":"parity*"}"""));
+    }
+
+    private async Task MakeAsync(string target, object body)
+    {
+        RemoveLater(target.Split('?')[0]);
+        await both.ArrangeAsync(new("PUT", target, JsonSerializer.Serialize(body)));
+    }
+}

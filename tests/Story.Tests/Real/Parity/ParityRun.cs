@@ -1,0 +1,47 @@
+using System.Text.Json.Nodes;
+using Quorum.Secrets;
+
+namespace Quorum.Stories.Real.Parity;
+
+/// <summary>Plays all cases on a real and a simulated cluster, and leaves both as they were.</summary>
+internal static class ParityRun
+{
+    /// <summary>It tells the listings that leave out what a user may not see from those that show all.</summary>
+    private const string WatchesOneIndex =
+        $$"""{"cluster":["monitor"],"indices":[{"names":["{{Fixture.Own}}"],"privileges":["monitor"]}]}""";
+
+    /// <returns>The routes that were not compared, because the test nodes lack them.</returns>
+    public static async Task<IReadOnlyList<SimulatedRoute>> PlayAsync(Comparison both, IReadOnlyList<SimulatedRoute> routes)
+    {
+        var lacked = routes.Where(route => RouteSamples.LackedByTestNodes.Any(route.Path.Contains)).ToList();
+        var fixture = new Fixture(both);
+        try
+        {
+            await RestoreCases.RunAsync(both);
+            await fixture.MakeAsync();
+            var nobody = await fixture.UserAsync("parity-nobody");
+            var viewer = await fixture.UserAsync("parity-viewer", "viewer");
+            var watcher = await fixture.UserWithRoleAsync("parity-watcher", JsonNode.Parse(WatchesOneIndex)!);
+            var ours = await fixture.OurLoginsAsync();
+            var key = await fixture.KeyAsync(both.Superuser, Account.Application("parity").OwnRole!.ToJson());
+            List<Login> logins = [new("a stranger", null, null), viewer, watcher, .. ours, key, both.Superuser];
+
+            await new SecurityCases(both, fixture).RunAsync(logins);
+            await new RouteCases(both, fixture).RunAsync(routes.Except(lacked), nobody, logins);
+        }
+        finally
+        {
+            await fixture.RemoveAsync();
+        }
+
+        return lacked;
+    }
+
+    public static string Counts(IReadOnlyCollection<Finding> findings)
+    {
+        return $"{findings.Count} requests: {Count(Likeness.Same)} answered alike, {Count(Likeness.RefusedByName)} refused by name, "
+            + $"{Count(Likeness.Kinder)} kinder, {Count(Likeness.Misleading)} misleading, {Count(Likeness.Different)} different";
+
+        int Count(Likeness likeness) => findings.Count(finding => finding.Likeness == likeness);
+    }
+}

@@ -1,0 +1,69 @@
+using System.Net.Http.Json;
+using Quorum.Access;
+using Quorum.Aws;
+using Quorum.Clients.Access;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Real.Parity;
+
+/// <summary>Holds simulated nodes against the lab's real ones.</summary>
+internal static class ParityTests
+{
+    private const int MostShown = 20;
+
+    public static readonly ContainerTest SameAnswers = new(
+        "parity", "simulated nodes allow and deny what real ones do, and refuse by name what they lack", SameAnswersAsync);
+
+    private static async Task<Sight> SameAnswersAsync(TestLab lab, CancellationToken cancellation)
+    {
+        if (lab.Runtime == "simulated") throw new NotRunException("it compares simulated nodes with real ones");
+
+        await using var beside = new TestLab(lab.Repository, "simulated") { Version = lab.Version, SlotsPerZone = 1 };
+        var deployed = await beside.DeployAsync(cancellation);
+        Require(deployed.Ended is null, $"the simulated cluster was not deployed: {deployed.Ended?.Message}");
+
+        using var real = await WayIn.OpenAsync(lab, cancellation);
+        using var simulated = await WayIn.OpenAsync(beside, cancellation);
+        var superuser = new Login("elastic", real.Superuser, simulated.Superuser);
+        var both = new Comparison(new(real.Http, real.Node), new(simulated.Http, simulated.Node), superuser, cancellation);
+
+        var lacked = await ParityRun.PlayAsync(both, await RoutesAsync(beside, cancellation));
+
+        var counts = ParityRun.Counts(both.Findings);
+        var faults = both.Findings.Where(finding => finding.IsFault).OrderBy(finding => finding.Likeness).ToList();
+        Require(faults.Count == 0, $"{counts}. The first:\n{string.Join('\n', faults.Take(MostShown))}");
+
+        var notCompared = $"Not compared, because the test nodes lack them: {string.Join(", ", lacked)}";
+        return new($"{counts}. {notCompared}. {RouteSamples.KinderOnTestNodes}");
+    }
+
+    private static async Task<SimulatedRoute[]> RoutesAsync(TestLab lab, CancellationToken cancellation)
+    {
+        using var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client();
+        var routes = await http.GetFromJsonAsync<SimulatedRoute[]>($"{lab.Settings.LocalEndpoint}/_quorum/node-routes", cancellation);
+        Require(routes is [_, ..], "the embedded AWS lists no route of its simulated nodes");
+        return routes!;
+    }
+
+    /// <param name="Http">It has no login: each request brings its own.</param>
+    /// <param name="Superuser">The header <c>Authorization</c> of <c>elastic</c>.</param>
+    private sealed record WayIn(HttpMessageInvoker Http, Uri Node, string Superuser) : IDisposable
+    {
+        public static async Task<WayIn> OpenAsync(TestLab lab, CancellationToken cancellation)
+        {
+            using var context = new StageContext(lab.Settings, SystemClock.Instance);
+            var cluster = await context.ReadClusterAsync(cancellation);
+            var login = await cluster.LoginAsync(ClusterUse.Admin, cancellation) ?? throw new NotRunException("it needs security");
+            var nodes = await cluster.NodesAsync(cancellation);
+
+            var network = EmbeddedNetwork.Of(lab.Settings)!;
+            var handler = DirectAccess.Create(network.ConnectAsync, login.CaPem, credentials: null, Redaction.Shared, connectsAnew: false);
+            return new(new(handler), nodes[0], Login.Basic(login.User, login.Password));
+        }
+
+        public void Dispose() => Http.Dispose();
+    }
+}

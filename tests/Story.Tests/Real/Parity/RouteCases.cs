@@ -1,0 +1,80 @@
+namespace Quorum.Stories.Real.Parity;
+
+/// <summary>Every route of the simulator, with every kind of index name, as every login.</summary>
+internal sealed class RouteCases(Comparison both, Fixture fixture)
+{
+    private static readonly Request OpenScroll = new("POST", $"/{Fixture.Own}/_search?scroll=10s&size=1");
+
+    /// <param name="nobody">A user without a role.</param>
+    /// <param name="logins">The strongest last: what one of them deletes is gone for those that follow.</param>
+    public async Task RunAsync(IEnumerable<SimulatedRoute> routes, Login nobody, IReadOnlyList<Login> logins)
+    {
+        fixture.RemoveLater($"/{Fixture.Absent}");
+
+        foreach (var route in routes.OrderBy(Turn))
+        {
+            await RequireValidSampleAsync(route, nobody);
+            foreach (var request in route.Requests()) await SendAsync(route, request, logins);
+            await WithSingleActionsAsync(route);
+        }
+    }
+
+    /// <summary>Documents are deleted before indices are blocked, and whole things go last.</summary>
+    private static int Turn(SimulatedRoute route) => route.Deletes && !route.Path.Contains("/_doc/", StringComparison.Ordinal) ? 1 : 0;
+
+    /// <summary>A request that a real node cannot read is refused before rights are looked at, and would prove nothing.</summary>
+    private async Task RequireValidSampleAsync(SimulatedRoute route, Login nobody)
+    {
+        var real = (await SendAsync(route, route.Plain, nobody)).Real;
+        PromiseBrokenException.Require(
+            real.Status is not (400 or 405),
+            $"the real node answers {route.Plain} with {real}. Give '{route}' a valid request in {nameof(RouteSamples)}.");
+    }
+
+    private async Task SendAsync(SimulatedRoute route, Request request, IReadOnlyList<Login> logins)
+    {
+        if (route.Method is "GET" or "HEAD")
+        {
+            await Task.WhenAll(logins.Select(login => SendAsync(route, request, login)));
+            return;
+        }
+
+        foreach (var login in logins) await SendAsync(route, request, login);
+    }
+
+    private async Task<Finding> SendAsync(SimulatedRoute route, Request request, Login login)
+    {
+        if (route.Path == "/_search/scroll")
+        {
+            // A login that cannot open a scroll asks for the superuser's.
+            await both.ArrangeAsync(OpenScroll);
+            await both.CompareAsync(login, OpenScroll);
+        }
+
+        return await both.CompareAsync(login, request);
+    }
+
+    /// <summary>The actions that the simulator asks for must be enough for a real node, and a real node must miss each of them.</summary>
+    private async Task WithSingleActionsAsync(SimulatedRoute route)
+    {
+        if (route.Actions.Length == 0) return;
+
+        var withoutOne = route.Actions.Select(missing => route.Actions.Except([missing]).ToArray());
+        foreach (var actions in withoutOne.Where(rest => rest.Length > 0).Append(route.Actions))
+        {
+            var actor = await fixture.ActorWithAsync(RoleWith(actions));
+            await SendAsync(route, route.Plain, actor);
+        }
+    }
+
+    private static object RoleWith(string[] actions)
+    {
+        var cluster = actions.Where(IsOfCluster).ToArray();
+        var privileges = actions.Except(cluster).ToArray();
+        object[] indices = privileges.Length == 0 ? [] : [new { names = "*parity*", privileges }];
+        return new { cluster, indices };
+    }
+
+    private static bool IsOfCluster(string action) =>
+        action.StartsWith("cluster:", StringComparison.Ordinal) || action.Contains("template/", StringComparison.Ordinal);
+}

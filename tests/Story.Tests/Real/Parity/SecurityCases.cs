@@ -1,0 +1,199 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Quorum.Stories.Real.Parity;
+
+/// <summary>What no list of routes shows: run-as, odd names and passwords, patterns, built-in roles, and calls on oneself.</summary>
+internal sealed class SecurityCases(Comparison both, Fixture fixture)
+{
+    private const string Users = "/_security/user", Roles = "/_security/role";
+
+    private static readonly Request WhoAmI = new("GET", "/_security/_authenticate");
+    private static readonly Request Health = new("GET", "/_cluster/health");
+
+    private static readonly string[] OddNames =
+    [
+        " parity", "parity ", "par ity", "pärity", "parity\t", "Parity", "parity:a", "parity@example.com", "parity*", "_parity",
+        "parity".PadRight(507, 'y'), "parity".PadRight(508, 'y'), "parity".PadRight(1025, 'y'),
+    ];
+
+    private static readonly string[] BuiltInUsers =
+        ["kibana", "kibana_system", "logstash_system", "beats_system", "apm_system", "remote_monitoring_user", "_system", "_xpack"];
+
+    /// <summary>As JSON.</summary>
+    private static readonly string[] OddPasswords =
+        ["\"\"", "\"12345\"", "\"123456\"", "\"      \"", "\"pässwört\"", "\"a:b:c:d\"", "12345678", "true", "null", "[\"123456\"]", "{}"];
+
+    private static readonly string[] OddUsers =
+    [
+        """{}""", """{"roles":null}""", """{"roles":"viewer"}""", """{"roles":[1]}""", """{"roles":[" viewer"]}""",
+        """{"roles":["no-such-role"]}""", """{"roles":[],"enabled":"no"}""", """{"roles":[],"metadata":{"_a":1}}""",
+        """{"roles":[],"metadata":"a"}""", """{"roles":[],"full_name":"A","email":"a@example.com"}""",
+    ];
+
+    private static readonly string[] Patterns =
+    [
+        "parity-ow?", "parity\\-own", "parity-\\*", "PARITY-*", "-parity-own", ".*", "*", "/parity-(own|x)/", "/.*-parity/", "/[a-g].+/",
+        "/parity/", "/^parity-own$/", "/~(parity-.*)/", "/@&~(\\..*)/", "/parity-\\w{3}/", "/parity", "/(parity/", "parity-own,x",
+    ];
+
+    /// <summary>Real calls that the simulator has no route for, or whose path resembles that of a route.</summary>
+    private static readonly Request[] Neighbours =
+    [
+        new("GET", $"/{Fixture.Own}"), new("GET", $"/{Fixture.Own}/_mapping"), new("GET", "/_alias"), new("GET", "/_nodes/usage"),
+        new("GET", "/_nodes/_local/usage"), new("GET", "/_nodes/_local/os"), new("GET", "/_nodes/plugins"),
+        new("POST", $"/{Fixture.Own}/_update/1", """{"doc":{}}"""), new("HEAD", $"/{Fixture.Own}/_doc/1"),
+        new("GET", $"/{Fixture.Own},parity-none/_search?ignore_unavailable=true"), new("GET", $"/{Fixture.Own}/_doc/1?_source=false"),
+        new("GET", $"{Users}/_has_privileges", """{"cluster":["monitor"]}"""),
+        new("POST", $"{Users}/_has_privileges", """{"cluster":["monitor"]}"""),
+        new("PUT", $"{Users}/parity-absent/_disable"), new("POST", $"/_snapshot/{Fixture.Thing}/_cleanup"),
+        new("GET", $"{Users}/kibana_system"), new("GET", "/_security/service/elastic/fleet-server/credential"),
+    ];
+
+    public async Task RunAsync(IReadOnlyList<Login> logins)
+    {
+        foreach (var login in logins)
+        {
+            await RunAsAsync(login);
+            foreach (var request in Neighbours) await both.CompareAsync(login, request);
+            await both.CompareAsync(login, WriteOfNewField());
+        }
+
+        await RunAsAsync(await fixture.ActorWithAsync(new { run_as = new[] { "parity-*" } }));
+        await NodeStatsAsync();
+        await NamesAsync();
+        await PasswordsAsync();
+        await OnOneselfAsync();
+        await PatternsAsync();
+        await BuiltInRolesAsync();
+        await WritingAsync();
+    }
+
+    private static Request WriteOfNewField() => new("PUT", $"/{Fixture.Own}/_doc/1", $$"""{"f{{Guid.NewGuid():N}}":1}""")
+    {
+        Note = "a new field",
+    };
+
+    private static Request Put(string target, object body, string? note = null) =>
+        new("PUT", target, JsonSerializer.Serialize(body)) { Note = note };
+
+    private async Task RunAsAsync(Login login)
+    {
+        foreach (var other in new[] { "elastic", Fixture.Thing, "parity-quorum_metrics", "parity-unknown", "" })
+        {
+            await both.CompareAsync(login, WhoAmI with { RunAs = other });
+            await both.CompareAsync(login, Health with { RunAs = other });
+        }
+    }
+
+    /// <summary>Which actions these need depends on what they ask for.</summary>
+    private async Task NodeStatsAsync()
+    {
+        string[] cluster = ["cluster:monitor/state", "cluster:monitor/nodes/*"];
+        var user = await fixture.ActorWithAsync(new { cluster });
+        foreach (var target in new[] { "/_nodes/stats", "/_nodes/stats/fs", "/_nodes/stats/jvm", "/_cat/nodes?h=name,heap.percent" })
+            await both.CompareAsync(user, new("GET", target));
+    }
+
+    private async Task NamesAsync()
+    {
+        foreach (var name in OddNames.Select(Uri.EscapeDataString))
+        {
+            await PutAndDeleteAsync($"{Users}/{name}", new { password = fixture.Password, roles = Array.Empty<string>() });
+            await PutAndDeleteAsync($"{Roles}/{name}", new { });
+        }
+
+        // Without a password, so that nothing of a built-in user changes.
+        foreach (var name in BuiltInUsers) await PutAndDeleteAsync($"{Users}/{name}", new { roles = Array.Empty<string>() });
+    }
+
+    private async Task PutAndDeleteAsync(string target, object body)
+    {
+        await both.CompareAsync(both.Superuser, Put(target, body));
+        await both.CompareAsync(both.Superuser, new("DELETE", target));
+    }
+
+    private async Task PasswordsAsync()
+    {
+        const string user = $"{Users}/{Fixture.Thing}";
+        foreach (var password in OddPasswords)
+        {
+            var note = $"the password {password}";
+            await both.CompareAsync(both.Superuser, new("PUT", user, $$"""{"password":{{password}},"roles":[]}""") { Note = note });
+            await both.CompareAsync(both.Superuser, new("PUT", $"{user}/_password", $$"""{"password":{{password}}}""") { Note = note });
+        }
+
+        foreach (var body in OddUsers) await both.CompareAsync(both.Superuser, new("PUT", user, body) { Note = body });
+    }
+
+    private async Task OnOneselfAsync()
+    {
+        const string name = "parity-self", user = $"{Users}/{name}";
+        var self = await fixture.UserAsync(name);
+        await both.CompareAsync(self, Put($"{user}/_password", new { password = fixture.Password }));
+        await both.CompareAsync(self, Put($"{Users}/_password", new { password = fixture.Password }));
+        await both.CompareAsync(self, new("GET", user));
+
+        string[] roles = ["superuser"];
+        await both.ArrangeAsync(Put(user, new { roles }));
+        await both.CompareAsync(self, Put(user, new { roles, enabled = false }, "disables itself"));
+        await both.CompareAsync(self, WhoAmI);
+
+        await both.ArrangeAsync(Put(user, new { roles, enabled = false }));
+        await both.CompareAsync(self, WhoAmI with { Note = "disabled" });
+        await both.CompareAsync(both.Superuser, Health with { RunAs = name });
+
+        await both.ArrangeAsync(Put(user, new { roles, enabled = true }));
+        await both.CompareAsync(self, new("DELETE", user));
+        await both.CompareAsync(self, WhoAmI with { Note = "deleted" });
+    }
+
+    private async Task PatternsAsync()
+    {
+        const string name = "parity-pattern";
+        var user = await fixture.UserWithRoleAsync(name, new JsonObject());
+        foreach (var pattern in Patterns)
+        {
+            var role = new { indices = new[] { new { names = new[] { pattern }, privileges = new[] { "read" } } } };
+            var put = await both.CompareAsync(both.Superuser, Put($"{Roles}/{name}", role, pattern));
+            if (!put.Real.IsSuccess || !put.Simulated.IsSuccess) continue;
+
+            foreach (var index in new[] { "*", Fixture.Own, Fixture.Dotted, ".tasks" })
+                await both.CompareAsync(user, new("GET", $"/{index}/_search?size=100") { Note = $"may read {pattern}" });
+        }
+    }
+
+    private async Task BuiltInRolesAsync()
+    {
+        Request[] requests =
+        [
+            Health, new("GET", "/_index_template"), new("GET", "/_snapshot"), new("GET", "/_ingest/pipeline/parity-none"),
+            new("GET", "/*parity*/_settings"), new("GET", $"/{Fixture.Own}/_count"), new("GET", $"/{Fixture.Dotted}/_count"),
+        ];
+
+        var listed = await both.ArrangeAsync(new("GET", Roles));
+        foreach (var role in listed.Real.Fields.Where(role => role.Value?["metadata"]?["_reserved"] is not null))
+            await fixture.AsBuiltInAsync(role.Key, user => Task.WhenAll(requests.Select(request => both.CompareAsync(user, request))));
+    }
+
+    /// <summary>A write also needs the rights to make its index and to add its fields.</summary>
+    private async Task WritingAsync()
+    {
+        string[][] rights =
+        [
+            ["create_doc"], ["create"], ["index"], ["delete"], ["create_doc", "auto_configure"], ["write", "create_index"],
+            ["indices:data/write/*"], ["indices:data/write/*", "indices:admin/auto_create", "indices:admin/mapping/auto_put"],
+        ];
+        const string fresh = "/parity-fresh";
+
+        foreach (var privileges in rights)
+        {
+            var writer = await fixture.ActorWithAsync(new { indices = new[] { new { names = "parity-*", privileges } } });
+            await both.CompareAsync(writer, WriteOfNewField());
+            await both.CompareAsync(writer, WriteOfNewField() with { Method = "POST", Target = $"/{Fixture.Own}/_doc" });
+            await both.CompareAsync(writer, new("DELETE", $"/{Fixture.Own}/_doc/none"));
+            await both.CompareAsync(writer, new("POST", $"{fresh}/_doc", "{}"));
+            await both.RemoveAsync(fresh);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+using System.Diagnostics;
+using System.Text.Json;
+
+namespace Quorum.Stories.Real;
+
+/// <param name="Client">The version of Elastic's client.</param>
+/// <param name="Found">Documents in the index at the end.</param>
+internal sealed record PythonResult(string Client, int Written, int Refused, int Found, string LastError);
+
+/// <summary>An application that writes without a pause, with Elastic's Python client and the API key that it was handed.</summary>
+internal sealed class PythonWriter : IDisposable
+{
+    // It never repeats a request, so that no refusal is hidden. It takes an order a line, and answers each with a line.
+    private const string Script = """
+        import elasticsearch, json, queue, ssl, sys, threading, time
+        orders = queue.Queue()
+        threading.Thread(target=lambda: [orders.put(json.loads(line)) for line in sys.stdin], daemon=True).start()
+        index, written, refused, error = sys.argv[1], 0, 0, ""
+        while (order := orders.get()) != "stop":
+            if order != "write":
+                tls = ssl.create_default_context(cadata=order["ELASTICSEARCH_CA"])
+                client = elasticsearch.Elasticsearch(
+                    order["ELASTICSEARCH_URL"], api_key=order["ELASTICSEARCH_API_KEY"], ssl_context=tls, max_retries=0, request_timeout=120)
+            sent = 0
+            while sent < 10 or orders.empty():
+                try:
+                    client.index(index=index, document={"number": written})
+                    written += 1
+                except Exception as failure:
+                    refused, error = refused + 1, str(failure)
+                sent += 1
+                if sent == 10: print("sent", flush=True)
+                time.sleep(0.02)
+        client.indices.refresh(index=index)
+        found = client.count(index=index)["count"]
+        client.indices.delete(index=index)
+        print(json.dumps(dict(Client=elasticsearch.__versionstr__, Written=written, Refused=refused, Found=found, LastError=error)))
+        """;
+
+    private readonly TestLab _lab;
+    private readonly string _application;
+    private readonly CancellationToken _cancellation;
+    private readonly Process _process;
+
+    private PythonWriter(TestLab lab, string application, CancellationToken cancellation)
+    {
+        _lab = lab;
+        _application = application;
+        _cancellation = cancellation;
+        _process = Process.Start(new ProcessStartInfo(Python, ["-c", Script, $"{application}-lines"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+    }
+
+    private static string Python => Environment.GetEnvironmentVariable("QUORUM_PYTHON") is { Length: > 0 } given ? given : "python3";
+
+    /// <exception cref="NotRunException">Python or the client is not installed.</exception>
+    public static async Task RequireClientAsync(CancellationToken cancellation)
+    {
+        var missing = new NotRunException($"{Python} lacks the package elasticsearch; QUORUM_PYTHON names a Python that has it");
+        if (await Programs.WhyNotAsync(Python) is not null) throw missing;
+
+        using var import = Programs.Start(Python, ["-c", "import elasticsearch"]);
+        await import.WaitForExitAsync(cancellation);
+        if (import.ExitCode != 0) throw missing;
+    }
+
+    public static async Task<PythonWriter> StartAsync(TestLab lab, string application, CancellationToken cancellation)
+    {
+        var writer = new PythonWriter(lab, application, cancellation);
+        await writer.RestartAsync();
+        return writer;
+    }
+
+    /// <summary>Goes on with what SSM has now, as a new task of the application would.</summary>
+    public async Task RestartAsync()
+    {
+        var variables = await ApplicationTests.VariablesAsync(_lab, _application, _cancellation);
+        await AskAsync(variables.ToDictionary());
+    }
+
+    /// <summary>Returns when it has sent ten more requests.</summary>
+    public Task AwaitWritesAsync() => AskAsync("write");
+
+    public async Task<PythonResult> StopAsync() => JsonSerializer.Deserialize<PythonResult>(await AskAsync("stop"))!;
+
+    public void Dispose()
+    {
+        _process.Kill();
+        _process.Dispose();
+    }
+
+    private async Task<string> AskAsync(object order)
+    {
+        await _process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(order));
+        var answer = await _process.StandardOutput.ReadLineAsync(_cancellation);
+
+        return answer ?? throw new PromiseBrokenException(
+            $"the Python client ended: {await _process.StandardError.ReadToEndAsync(_cancellation)}");
+    }
+}

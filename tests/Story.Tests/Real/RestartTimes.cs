@@ -1,0 +1,40 @@
+using Quorum.Rollout;
+
+namespace Quorum.Stories.Real;
+
+/// <summary>When one set of slots began each part of its restart. The parts follow each other without a gap.</summary>
+/// <param name="Marks">The start of each of <see cref="Parts"/>, then the end of the last one.</param>
+public sealed record RestartTimes(string Slots, IReadOnlyList<DateTimeOffset> Marks)
+{
+    /// <summary>
+    /// Until the stop is asked for; until the node is gone; until the last Java process exists; until all nodes are members; until the
+    /// cluster is green; until the next set begins.
+    /// </summary>
+    public static IReadOnlyList<string> Parts { get; } = ["drain", "stop", "start", "join", "recovery", "the rest"];
+
+    public IEnumerable<double> Seconds => Marks.Zip(Marks.Skip(1), (from, to) => (to - from).TotalSeconds);
+
+    /// <param name="processes">When each slot's new process started.</param>
+    internal static IReadOnlyList<RestartTimes> Of(
+        IReadOnlyList<JournalEntry> journal, IReadOnlyDictionary<string, DateTimeOffset> processes)
+    {
+        var decided = journal.Where(step => step.TookSeconds is null).ToList();
+        var opened = decided.Where(step => step.Kind == nameof(DecisionKind.OpenSet)).ToList();
+        var ends = opened.Skip(1).Select(step => step.At).Append(journal[^1].At);
+        return [.. opened.Zip(ends, Set)];
+
+        RestartTimes Set(JournalEntry open, DateTimeOffset end)
+        {
+            var steps = decided.Skip(decided.IndexOf(open) + 1).TakeWhile(step => step.Kind != open.Kind).ToList();
+            DateTimeOffset Last(DecisionKind kind) => steps.FindLast(step => step.Kind == $"{kind}")?.At ?? open.At;
+            return InOrder(
+                string.Join(' ', open.Slots),
+                open.At, Last(DecisionKind.Stop), Last(DecisionKind.Start), open.Slots.Max(slot => processes[slot]),
+                Last(DecisionKind.Unsuppress), Last(DecisionKind.CloseSet), end);
+        }
+    }
+
+    /// <summary>A part that was not seen takes no time, so the parts always add up to the whole.</summary>
+    internal static RestartTimes InOrder(string slots, params DateTimeOffset[] marks) =>
+        new(slots, [.. marks.Select((_, index) => marks[..(index + 1)].Max()).Select(mark => mark < marks[^1] ? mark : marks[^1])]);
+}

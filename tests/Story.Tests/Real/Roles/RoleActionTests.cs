@@ -1,0 +1,98 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Features.Secrets;
+using Quorum.Secrets;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Real.Roles;
+
+/// <summary>Holds each of Quorum's roles against every action that a real node knows.</summary>
+internal static class RoleActionTests
+{
+    public static readonly ContainerTest Listed = new(
+        "role-actions", "Deploy narrows the roles of an earlier release; each then has the actions of its list, and no other", RunAsync);
+
+    /// <param name="Role">As <c>actions.txt</c> names it.</param>
+    /// <param name="OwnIndex">An index that is meant for it.</param>
+    private sealed record Holder(string Role, string User, string OwnIndex);
+
+    private static async Task<Sight> RunAsync(TestLab lab, CancellationToken cancellation)
+    {
+        await using var node = await RoleLab.OpenAsync(lab, cancellation);
+        var actions = await NodeActions.ListAsync(lab, cancellation);
+        var holders = await HoldersAsync(node);
+
+        foreach (var role in ReleasedRoles.All)
+            await node.ReadAsync(RoleLab.Superuser, $"PUT /_security/role/{role.Name} {role.ToJson().ToJsonString()}");
+        await node.UserAsync(Account.Application("till").WithRights(ApplicationRights.Wide));
+        var before = await GrantsAsync(node, holders, actions);
+
+        var deployed = await lab.DeployAsync(cancellation);
+        Require(deployed.Ended is null, $"Deploy failed: {deployed.Ended?.Message}");
+        await node.UserAsync(Account.Application("till").WithRights(ApplicationRights.Narrow));
+        var after = await GrantsAsync(node, holders, actions);
+
+        // The list is for all versions, so it has actions that these nodes lack.
+        var known = actions.Select(action => action.Name).ToHashSet();
+        var lines = await File.ReadAllLinesAsync(Path.Combine(lab.Repository, ActionList.File), cancellation);
+        var listed = ActionList.Parse(lines).Where(grant => known.Contains(grant.Action)).ToList();
+        string[] differences = [.. Describe("may also", after.Except(listed)), .. Describe("may not", listed.Except(after))];
+        Require(differences.Length == 0, $"the roles differ from {ActionList.File}:\n{string.Join('\n', differences)}");
+
+        var counts = holders.Select(holder => $"{holder.Role} {Count(before, holder)} → {Count(after, holder)}");
+        return new($"of the {actions.Count} actions of {lab.Version}: {string.Join(", ", counts)}");
+    }
+
+    private static async Task<List<Holder>> HoldersAsync(RoleLab node)
+    {
+        var holders = new List<Holder>();
+        foreach (var (use, _) in ClusterRoles.All) holders.Add(new(ClusterRoles.Of(use), await node.UserAsync(use), "quorum-1"));
+
+        var rollsOver = Account.Application("diary").WithRights(ApplicationRights.Rollover);
+        holders.Add(new("application", await node.UserAsync(Account.Application("till")), "till-1"));
+        holders.Add(new("rollover", await node.UserAsync(rollsOver), "diary-1"));
+        holders.Add(new("reader", await node.UserAsync(Account.Reader("rita", ["till-*"])), "till-1"));
+        holders.Add(new("shipper", await node.UserAsync(Account.Shipper("courier", ["events-*"])), "events-1"));
+        return holders;
+    }
+
+    private static async Task<List<Grant>> GrantsAsync(RoleLab node, List<Holder> holders, IReadOnlyList<NodeAction> actions)
+    {
+        var ofCluster = actions.Where(action => action.IsOfCluster).ToList();
+        var ofIndices = actions.Where(action => !action.IsOfCluster).ToList();
+        var grants = new List<Grant>();
+        foreach (var holder in holders)
+        {
+            var indices = new Dictionary<string, string> { ["own"] = holder.OwnIndex, ["other"] = "billing-1", ["system"] = ".security-7" };
+            var question = JsonSerializer.Serialize(new
+            {
+                cluster = Names(ofCluster),
+                index = new[] { new { names = indices.Values, privileges = Names(ofIndices), allow_restricted_indices = true } },
+            });
+            var answer = await node.ReadAsync(holder.User, $"POST /_security/user/_has_privileges {question}");
+
+            grants.AddRange(Allowed(ofCluster, answer["cluster"]!).Select(action => new Grant(holder.Role, Grant.Cluster, action)));
+            foreach (var (place, index) in indices)
+                grants.AddRange(Allowed(ofIndices, answer["index"]![index]!).Select(action => new Grant(holder.Role, place, action)));
+        }
+        return grants;
+    }
+
+    // A node reads an action in a question as "all that begin like it", and says no for a named privilege that has just that action.
+    // So the named privileges are asked for too.
+    private static IEnumerable<string> Names(List<NodeAction> actions) =>
+        actions.SelectMany(action => action.Privileges.Append(action.Name)).Distinct();
+
+    private static IEnumerable<string> Allowed(List<NodeAction> actions, JsonNode answers) =>
+        from action in actions
+        where action.Privileges.Append(action.Name).Any(name => (bool)answers[name]!)
+        select action.Name;
+
+    private static IEnumerable<string> Describe(string verb, IEnumerable<Grant> grants) =>
+        from grant in grants
+        group grant.Action by (grant.Role, grant.Place) into actions
+        select $"{actions.Key.Role}@{actions.Key.Place} {verb}: {string.Join(' ', actions)}";
+
+    private static int Count(List<Grant> grants, Holder holder) =>
+        grants.Where(grant => grant.Role == holder.Role).DistinctBy(grant => grant.Action).Count();
+}

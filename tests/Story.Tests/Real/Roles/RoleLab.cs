@@ -1,0 +1,117 @@
+using System.Net;
+using System.Text;
+using System.Text.Json.Nodes;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Real.Roles;
+
+internal sealed record Answer(HttpStatusCode Status, string Body)
+{
+    public bool IsSuccess => (int)Status is >= 200 and < 300;
+
+    public override string ToString() => $"{(int)Status} {Body[..Math.Min(Body.Length, 300)]}";
+}
+
+/// <summary>Sends requests to a real node as any of its users. In the end it deletes what the test has made.</summary>
+internal sealed class RoleLab : IAsyncDisposable
+{
+    public const string Superuser = LoginReader.Superuser;
+
+    private readonly StageContext _context;
+    private readonly ProvisionedCluster _cluster;
+    private readonly HttpClient _http;
+    private readonly CancellationToken _cancellation;
+    private readonly List<string> _accounts = [];
+
+    private RoleLab(StageContext context, ProvisionedCluster cluster, HttpClient http, CancellationToken cancellation)
+    {
+        _context = context;
+        _cluster = cluster;
+        _http = http;
+        _cancellation = cancellation;
+    }
+
+    /// <summary>Paths that are deleted at the end, if they exist.</summary>
+    public List<string> Leftovers { get; } = [];
+
+    public static async Task<RoleLab> OpenAsync(TestLab lab, CancellationToken cancellation)
+    {
+        if (lab.Runtime != "containers") throw new NotRunException("only a real node can say what a role allows");
+
+        var context = new StageContext(lab.Settings, SystemClock.Instance);
+        return new(context, await context.ReadClusterAsync(cancellation), await lab.HttpAsync(), cancellation);
+    }
+
+    public async Task<string> UserAsync(ClusterUse use) => (await _cluster.LoginAsync(use, _cancellation))!.User;
+
+    /// <summary>Makes the account as the commands do.</summary>
+    /// <returns>Its user.</returns>
+    public async Task<string> UserAsync(Account account)
+    {
+        var accounts = await AccountsAsync();
+        _accounts.Add(account.Name);
+        await accounts.EnsureAsync(account, _cancellation);
+        return $"{account.Name}-a";
+    }
+
+    /// <param name="request">The method, the path and any JSON body, with a space between them.</param>
+    public async Task<Answer> SendAsync(string user, string request)
+    {
+        var parts = request.Split(' ', 3);
+        using var message = new HttpRequestMessage(new HttpMethod(parts[0]), parts[1]);
+        if (parts.Length == 3) message.Content = new StringContent(parts[2], Encoding.UTF8, "application/json");
+        if (user != Superuser) message.Headers.Add("es-security-runas-user", user);
+
+        using var response = await _http.SendAsync(message, _cancellation);
+        return new(response.StatusCode, await response.Content.ReadAsStringAsync(_cancellation));
+    }
+
+    /// <inheritdoc cref="SendAsync"/>
+    public async Task<JsonNode> ReadAsync(string user, string request)
+    {
+        var answer = await SendAsync(user, request);
+        Require(answer.IsSuccess, $"{user}: {request.Split(' ')[1]} got {answer}");
+        return JsonNode.Parse(answer.Body)!;
+    }
+
+    public async Task RequireAllowedAsync(string user, IEnumerable<string> requests)
+    {
+        foreach (var request in requests)
+        {
+            var answer = await SendAsync(user, request);
+            Require(answer.IsSuccess && !answer.Body.Contains("security_exception"), $"{user}: {request} got {answer}");
+        }
+    }
+
+    /// <summary>Sends all of them, so that one run names every request that got through.</summary>
+    public async Task RequireRefusedAsync(IEnumerable<string> users, IReadOnlyList<string> requests)
+    {
+        var through = new List<string>();
+        foreach (var user in users)
+        {
+            foreach (var request in requests)
+            {
+                var answer = await SendAsync(user, request);
+                if (answer.Status != HttpStatusCode.Forbidden) through.Add($"{user}: {request} got {answer}");
+            }
+        }
+        Require(through.Count == 0, string.Join('\n', through));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var path in Leftovers) await SendAsync(Superuser, $"DELETE {path}");
+
+        var accounts = await AccountsAsync();
+        foreach (var account in _accounts.Distinct()) await accounts.RemoveAsync(account, _cancellation);
+
+        _http.Dispose();
+        _context.Dispose();
+    }
+
+    private async Task<ClusterAccounts> AccountsAsync() =>
+        new(_cluster.Secrets.Store, _cluster.Secrets.Names, await _cluster.ClientAsync(ClusterUse.Admin, _cancellation));
+}

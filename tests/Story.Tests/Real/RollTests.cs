@@ -1,0 +1,160 @@
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Smoke;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Real;
+
+/// <summary>Rolls that must go well, one after the other on the same cluster.</summary>
+internal static class RollTests
+{
+    private const double ClassAGapSeconds = 5;
+
+    public static readonly IReadOnlyList<ContainerTest> SixNodes =
+    [
+        new("first-deployment", "six nodes in three zones form one cluster; a second Deploy changes nothing",
+            FirstAsync(TestLab.UsualVersion), Short: true),
+        new("config-roll",
+            "a configuration change is rolled: nothing lost, never red, one zone at a time, write gap < 5 s; path.data in it moves no node",
+            ConfigRollAsync),
+        new("careless", "the same restarts by a loop that takes the next node when the last one has joined, for comparison",
+            ScriptedRoll.CarelessAsync),
+        new("by-script", "the same restarts, one node at a time by Elasticsearch's own steps and the AWS CLI, for comparison",
+            ScriptedRoll.CarefulAsync),
+    ];
+
+    public static readonly IReadOnlyList<ContainerTest> Upgrade8 =
+    [
+        new("first-deployment-8.16", "six nodes of 8.16.6 form one cluster", FirstAsync("8.16.6"), Short: true),
+        new("upgrade-8.16-8.17", "8.16.6 → 8.17.2 is rolled: nothing lost, never red, one zone at a time",
+            UpgradeAsync("8.17.2"), Short: true),
+        new("refuse-downgrade", "8.17.2 → 8.16.6 is refused before anything changes", RefusedAsync("8.16.6"), Short: true),
+    ];
+
+    public static readonly IReadOnlyList<ContainerTest> Upgrade7 =
+    [
+        new("first-deployment-7.17", "six nodes of 7.17.29 form one cluster", FirstAsync("7.17.29")),
+        new("refuse-7.17-9", "7.17.29 → 9.x is refused before anything changes", RefusedAsync("9.0.0")),
+        new("upgrade-7.17-8.17", "7.17.29 → 8.17.2 is rolled by the allocation setting, the elected master last", MajorAsync),
+    ];
+
+    /// <summary>The quickest way to learn whether an engine can build, push and run the image.</summary>
+    public static readonly ContainerTest Small =
+        new("small-deploy", "a first, an unchanged and a changed Deploy of three nodes", SmallAsync);
+
+    private static async Task<Sight> SmallAsync(TestLab lab, CancellationToken cancellation)
+    {
+        lab.SlotsPerZone = 1;
+        var first = await FirstAsync(lab.Version)(lab, cancellation);
+        var before = await lab.TasksAsync();
+        lab.Configure("indices.recovery.max_bytes_per_sec: 80mb");
+        var changed = await DeployedAsync(lab, cancellation);
+        Require(!before.Intersect(await lab.TasksAsync()).Any(), "the changed Deploy left a task as it was");
+        var push = changed.Outcomes.Single(outcome => outcome.Stage == nameof(Pipeline.PushToEcr));
+        return new($"{first.Saw}; changed: {push.Summary}; {Sets(changed)}", Proved(changed));
+    }
+
+    internal static Func<TestLab, CancellationToken, Task<Sight>> FirstAsync(string version) => async (lab, cancellation) =>
+    {
+        lab.Version = version;
+        var first = await DeployedAsync(lab, cancellation);
+        var tasks = await lab.TasksAsync();
+        var again = await DeployedAsync(lab, cancellation);
+        Require(again.Outcomes.All(outcome => outcome.Result == StageResult.Unchanged), "the second Deploy changed something");
+        Require(Same(tasks, await lab.TasksAsync()), "the second Deploy restarted a task");
+        var client = await lab.ClientAsync();
+        await client.CreateIndexAsync("kept", shards: 3, replicas: 1, cancellation);
+        await client.WaitAsync("wait_for_status=green", TimeSpan.FromMinutes(2), cancellation);
+        var smoke = again.Outcomes[^1].Summary;
+        return new($"{tasks.Count} nodes of {version}; again: nothing changed; {smoke}", Seconds: first.Roll!.Seconds);
+    };
+
+    private static async Task<Sight> ConfigRollAsync(TestLab lab, CancellationToken cancellation)
+    {
+        const string elsewhere = "path.data: /tmp/elsewhere";
+        lab.Configure("indices.recovery.max_bytes_per_sec: 80mb");
+        lab.Configure(elsewhere);
+        var before = await NodeIdsAsync(lab, cancellation);
+        var run = await DeployedAsync(lab, cancellation);
+        lab.Unconfigure(elsewhere);
+        Require(before.SetEquals(await NodeIdsAsync(lab, cancellation)), "a node came back beside its volume");
+        var proof = Proved(run);
+        Require(proof.LongestWriteGap.TotalSeconds < ClassAGapSeconds, $"the longest write gap was {proof.WorstWrite}");
+        // From the first set on: the scripts' write proof, too, has begun when their time does.
+        var begun = run.Roll!.Steps.First(step => step.Kind == nameof(DecisionKind.OpenSet)).At;
+        return new(Sets(run), proof, (run.Roll.Steps[^1].At - begun).TotalSeconds);
+    }
+
+    internal static async Task<HashSet<string>> NodeIdsAsync(TestLab lab, CancellationToken cancellation) =>
+        [.. (await (await lab.ClientAsync()).NodesAsync(cancellation)).Select(node => $"{node.Name} {node.Id}")];
+
+    internal static Func<TestLab, CancellationToken, Task<Sight>> UpgradeAsync(string version) =>
+        async (lab, cancellation) =>
+        {
+            lab.Version = version;
+            var run = await DeployedAsync(lab, cancellation);
+            var nodes = await (await lab.ClientAsync()).NodesAsync(cancellation);
+            Require(
+                nodes.All(node => node.Version == version),
+                $"nodes run {string.Join(", ", nodes.Select(node => node.Version).Distinct())}");
+            return new($"{nodes.Count} nodes of {version}; {Sets(run)}", Proved(run), run.Roll!.Seconds);
+        };
+
+    private static async Task<Sight> MajorAsync(TestLab lab, CancellationToken cancellation)
+    {
+        var master = (await (await lab.ClientAsync()).MasterAsync(cancellation))!;
+        var sight = await UpgradeAsync("8.17.2")(lab, cancellation);
+        Require(sight.Saw.EndsWith(master, StringComparison.Ordinal), $"{master} was the master and not the last: {sight.Saw}");
+        return sight;
+    }
+
+    private static Func<TestLab, CancellationToken, Task<Sight>> RefusedAsync(string version) =>
+        async (lab, cancellation) =>
+        {
+            var before = await lab.TasksAsync();
+            // Nobody has an image of the version: the refusal must not be about that.
+            var wanted = lab.Settings with { ElasticsearchVersion = version, BaseImage = TestLab.BaseOf(version) };
+            var lent =
+                lab.Runtime == "containers"
+                && await TestImages.LendAsync(lab.Settings.BaseImages, wanted.BaseImages, cancellation);
+            DeployRun run;
+            try
+            {
+                run = await lab.DeployAsync(cancellation, change: _ => wanted);
+            }
+            finally
+            {
+                if (lent) await TestImages.RemoveAsync(wanted.BaseImages[^1]);
+            }
+            Require(
+                run.Ended?.Message.Contains($"→ {version}", StringComparison.Ordinal) == true,
+                $"it was not refused for its version: {run.Ended?.Message ?? "it was not refused at all"}");
+            Require(Same(before, await lab.TasksAsync()), "a task was restarted");
+            Require(!run.Outcomes.Any(outcome => outcome.Stage is "BuildImage" or "PushToEcr"), "an image was built");
+            return new(run.Ended!.Message.Split('\n')[0]);
+        };
+
+    internal static async Task<DeployRun> DeployedAsync(
+        TestLab lab,
+        CancellationToken cancellation,
+        Func<Settings.QuorumSettings, Settings.QuorumSettings>? change = null)
+    {
+        var run = await lab.DeployAsync(cancellation, change: change);
+        return run.Ended is null ? run : throw new PromiseBrokenException(run.Ended.ToString());
+    }
+
+    internal static ProofResult Proved(DeployRun run)
+    {
+        var proof = run.Proof ?? throw new PromiseBrokenException("the roll had no write proof");
+        Require(proof.Proved, $"{proof}");
+        Require(proof.Red.Count == 0 && proof.RedMoments.Count == 0, $"red: {string.Join("; ", proof.RedMoments)}");
+        Require(proof.MostZonesDown <= 1, $"{proof.MostZonesDown} zones missed a node at once");
+        Require(proof.Views > 0, "no node was asked for what it knows");
+        return proof;
+    }
+
+    internal static string Sets(DeployRun run) => string.Join(" → ", run.Roll!.Sets.Select(set => string.Join(" ", set)));
+
+    internal static bool Same(IReadOnlyDictionary<string, string> a, IReadOnlyDictionary<string, string> b) =>
+        a.Count == b.Count && a.All(pair => b.GetValueOrDefault(pair.Key) == pair.Value);
+}

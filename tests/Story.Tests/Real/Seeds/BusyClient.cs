@@ -1,0 +1,45 @@
+using System.Text.Json.Nodes;
+using Quorum.Stories.BadDays;
+
+namespace Quorum.Stories.Real.Seeds;
+
+/// <summary>
+/// Goes on writing while data is brought back. Its writes may be refused, but none that was taken may be lost.
+/// </summary>
+internal sealed class BusyClient(Lab lab, PlainClient client, IReadOnlyList<string> indices)
+{
+    private const string Prefix = "busy-";
+
+    /// <summary>With one search a shard, every document must still be read.</summary>
+    private const int MostWrites = 1500;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    private volatile bool _isOver;
+    private Task _writing = Task.CompletedTask;
+
+    public List<(string Index, string Id)> Acknowledged { get; } = [];
+
+    public static bool HasWritten(string id) => id.StartsWith(Prefix, StringComparison.Ordinal);
+
+    public void Start() => _writing = indices.Count == 0 ? Task.CompletedTask : WriteAsync();
+
+    public Task StopAsync()
+    {
+        _isOver = true;
+        return _writing;
+    }
+
+    private async Task WriteAsync()
+    {
+        for (var number = 0; number < MostWrites && !_isOver; number++)
+        {
+            var id = $"{Prefix}{number}";
+            var path = $"/{indices[number % indices.Count]}/_doc/{id}?routing={id}&timeout=10ms";
+            var (isTaken, text) = await client.TrySendAsync("PUT", path, """{"secret":"kept"}""");
+            if (isTaken) Acknowledged.Add(($"{JsonNode.Parse(text)!["_index"]}", id));
+
+            await lab.Clock.Delay(Pause, lab.Cancellation);
+        }
+    }
+}

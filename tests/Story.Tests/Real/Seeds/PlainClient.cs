@@ -1,0 +1,67 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Quorum.Stories.BadDays;
+using Quorum.Secrets;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Real.Seeds;
+
+/// <summary>
+/// Asks one node as <c>elastic</c>, past Quorum's client, so that a fault of that cannot hide itself.
+/// </summary>
+internal sealed class PlainClient(HttpClient http, Lab lab) : IDisposable
+{
+    public bool IsReal => lab.IsReal;
+
+    /// <param name="slot">Its place among the cluster's slots.</param>
+    public static Task<PlainClient> OpenAsync(Lab lab, int slot) => lab.OnClusterAsync(async cluster =>
+    {
+        var login = await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation);
+        var nodes = await cluster.NodesAsync(lab.Cancellation);
+        return new PlainClient(new(cluster.Connections.Reach(login)) { BaseAddress = nodes[slot] }, lab);
+    });
+
+    public async Task<(bool IsSuccess, string Text)> TrySendAsync(string method, string path, string? body)
+    {
+        using var request = new HttpRequestMessage(new(method), path);
+        if (body is not null) request.Content = new StringContent(body, Encoding.UTF8, "application/json");
+
+        using var answer = await http.SendAsync(request, lab.Cancellation);
+        return (answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync(lab.Cancellation));
+    }
+
+    /// <summary>It must succeed.</summary>
+    public async Task<JsonNode> SendAsync(string method, string path, string? body = null)
+    {
+        var (isSuccess, text) = await TrySendAsync(method, path, body);
+        Require(isSuccess, $"{method} {path}: {text}");
+        return JsonNode.Parse(text)!;
+    }
+
+    public Task<JsonNode> SendAsync(string method, string path, JsonObject body) =>
+        SendAsync(method, path, body.ToJsonString());
+
+    public Task<JsonNode> GetAsync(string path) => SendAsync("GET", path);
+
+    public Task UntilGreenAsync() =>
+        GetAsync("/_cluster/health?wait_for_status=green&wait_for_no_relocating_shards=true&timeout=90s");
+
+    /// <summary>Each index with <c>open</c> or <c>close</c>.</summary>
+    /// <param name="part">What its name has in it.</param>
+    public async Task<Dictionary<string, string>> IndicesAsync(string part)
+    {
+        var rows = await GetAsync("/_cat/indices?format=json&h=index,status&expand_wildcards=all");
+        return rows.AsArray().Where(row => $"{row!["index"]}".Contains(part, StringComparison.Ordinal))
+            .ToDictionary(row => $"{row!["index"]}", row => $"{row!["status"]}");
+    }
+
+    /// <summary>The shards that have no primary, as <c>books[0]</c>.</summary>
+    public async Task<List<string>> LostShardsAsync()
+    {
+        var rows = await GetAsync("/_cat/shards?format=json&h=index,shard,prirep,state");
+        var lost = rows.AsArray().Where(row => $"{row!["prirep"]} {row["state"]}" == "p UNASSIGNED");
+        return [.. lost.Select(row => $"{row!["index"]}[{row["shard"]}]").Order(StringComparer.Ordinal)];
+    }
+
+    public void Dispose() => http.Dispose();
+}

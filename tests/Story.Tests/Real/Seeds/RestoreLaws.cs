@@ -1,0 +1,146 @@
+using System.Text.Json.Nodes;
+using Quorum.Stories.BadDays;
+
+namespace Quorum.Stories.Real.Seeds;
+
+/// <summary>Judges what the printed commands have made of a seed's cluster. It collects every broken law.</summary>
+/// <param name="lost">The shards that had no primary after the loss, as <c>books[0]</c>.</param>
+internal sealed class RestoreLaws(Lab lab, PlainClient client, SeededHistory history, List<string> lost)
+{
+    private const string Beside = "restored-";
+
+    private readonly HashSet<string> _copies = [];
+    private (string Command, string Traces)? _unconfirmed;
+
+    public List<string> Broken { get; } = [];
+
+    /// <summary>What became of each lost shard, in a word or two.</summary>
+    public List<string> Fates { get; } = [];
+
+    /// <summary>
+    /// Law 2: only a confirmed command gives up a shard or replaces an index, and a warning comes first.
+    /// </summary>
+    public async Task BeforeAsync(string command)
+    {
+        var traces = await TracesAsync();
+        if (_unconfirmed is var (last, earlier) && earlier != traces)
+            Broken.Add($"law 2: {last} did what cannot be taken back. Before: {earlier}. After: {traces}");
+
+        var isConfirmed = command.Contains("--confirm", StringComparison.Ordinal);
+        _unconfirmed = isConfirmed ? null : (command, traces);
+        if (isConfirmed && !lab.Printed.Contains("detached", StringComparison.Ordinal))
+            Broken.Add($"law 2: nothing said to look for a detached volume before {command}");
+    }
+
+    public async Task JudgeEndAsync(BusyClient busy)
+    {
+        var present = await client.IndicesAsync(history.Mark);
+        foreach (var (name, before) in history.Before)
+        {
+            if (!present.TryGetValue(name, out var state))
+            {
+                Broken.Add($"law 1: {name} is gone");
+                continue;
+            }
+
+            if (history.Closed.Contains(name) != (state == "close"))
+                Broken.Add($"law 1: {name} is now in the state {state}");
+            if (state == "close") await client.SendAsync("POST", $"/{name}/_open");
+
+            var after = await IndexReading.ReadAsync(client, name);
+            Compare($"laws 1 and 4: of {name},", before.Definition, after.Definition);
+            for (var shard = 0; shard < before.Shards.Count; shard++) await JudgeShardAsync(name, shard, after);
+
+            var missing = busy.Acknowledged.FindAll(
+                each => each.Index == name && !after.Shards.Any(s => s.ContainsKey(each.Id)));
+            if (missing.Count > 0)
+                Broken.Add($"law 3: {name} lacks {missing.Count} writes that it took during the restore");
+        }
+
+        var snapshots = (await client.GetAsync("/_snapshot/quorum/_all"))["snapshots"]!.AsArray();
+        var scratch = snapshots.Select(each => $"{each!["snapshot"]}")
+            .Where(name => name.Contains("refill", StringComparison.Ordinal));
+        foreach (var name in present.Keys.Except(history.Before.Keys).Except(_copies).Concat(scratch))
+            Broken.Add($"{name} is left behind");
+    }
+
+    /// <summary>
+    /// Laws 4 and 5: a deleted index comes back from its best snapshot, and takes no alias from another.
+    /// </summary>
+    public async Task JudgeRestoredAsync(string deleted)
+    {
+        var restored = await IndexReading.ReadAsync(client, deleted);
+        for (var shard = 0; shard < restored.Shards.Count; shard++)
+            Compare($"law 5: in {deleted}[{shard}],", history.Saved[deleted].Content(shard), restored.Content(shard));
+
+        foreach (var (name, before) in history.Before.Where(index => index.Key != deleted))
+        {
+            var aliases = before.Definition["aliases"]!.AsObject();
+            Compare($"law 4: of {name},", aliases, (await IndexReading.DefinitionAsync(client, name))["aliases"]);
+
+            // The old index of a rollover shares the alias for reading. That must not change who gets the writes.
+            var shared = aliases.Where(alias => restored.Definition["aliases"]![alias.Key] is not null);
+            foreach (var (alias, today) in shared)
+            {
+                if ($"{today!["is_write_index"]}" != "true")
+                    Broken.Add($"law 4: {deleted} has {name}'s alias {alias} again");
+            }
+        }
+    }
+
+    private async Task JudgeShardAsync(string name, int shard, IndexReading after)
+    {
+        var label = $"{name}[{shard}]";
+        if (!lost.Contains(label))
+        {
+            Compare($"law 1: in the surviving {label},", history.Before[name].Content(shard), after.Content(shard));
+            return;
+        }
+
+        if (!history.Saved.TryGetValue(name, out var saved))
+        {
+            Fates.Add("unsaved");
+            Compare($"law 6: in the unsaved {label},", new JsonObject(), after.Content(shard));
+            return;
+        }
+
+        var owner = history.OwnerOf(name);
+        var hasSurvivors = Enumerable.Range(0, after.Shards.Count).Any(other => !lost.Contains($"{name}[{other}]"));
+        if (!owner.ExcludesFields || !hasSurvivors)
+        {
+            Fates.Add(owner.GetsOutdated ? "from an outdated copy" : "in place");
+            var where = $"laws 5 and 6: in the lost {label},";
+            Compare(where, saved.Content(shard), after.Content(shard), allowsRounding: true);
+            return;
+        }
+
+        Fates.Add("beside");
+        Compare($"law 3: in {label}, which cannot be refilled faithfully,", new JsonObject(), after.Content(shard));
+        var copy = (await client.IndicesAsync(name)).Keys.FirstOrDefault(each => each == Beside + name);
+        if (copy is null)
+        {
+            Broken.Add($"law 6: {label} was in a snapshot, and is neither back nor in {Beside}{name}");
+            return;
+        }
+
+        _copies.Add(copy);
+        var beside = await IndexReading.ReadAsync(client, copy);
+        Compare($"law 6: in {copy}[{shard}],", saved.Content(shard), beside.Content(shard));
+    }
+
+    private void Compare(string where, JsonNode? wanted, JsonNode? found, bool allowsRounding = false)
+    {
+        var difference = IndexReading.Difference(wanted, found, allowsRounding);
+        if (difference is not null) Broken.Add($"{where} {difference}");
+    }
+
+    /// <summary>What changes when a shard is given up, or when an index is deleted or replaced.</summary>
+    private async Task<string> TracesAsync()
+    {
+        const string ids = "filter_path=*.settings.index.uuid,*.settings.index.history";
+        var settings = await client.GetAsync($"/*{history.Mark}*/_settings?expand_wildcards=all&{ids}");
+        var identities = history.Before.Keys.Select(name => settings[name]?["settings"]?["index"])
+            .Select(index => $"{index?["uuid"]}/{index?["history"]?["uuid"]}");
+        return string.Join(' ', (await client.LostShardsAsync()).Intersect(lost).Concat(identities));
+    }
+}

@@ -1,0 +1,133 @@
+using Amazon.SimpleSystemsManagement;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Aws;
+using Quorum.Features.Roll;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Real;
+
+/// <summary>
+/// Remembers a settled cluster with its checkout and its SSM parameters, so that the next day can have it too.
+/// </summary>
+internal sealed class SettledState(Lab lab)
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
+
+    /// <summary>SSM gives the name of a deleted parameter out again only after 30 seconds.</summary>
+    private static readonly TimeSpan NameRests = TimeSpan.FromSeconds(31);
+
+    private readonly SettledContent _content = new(lab);
+    private Dictionary<string, byte[]> _files = [];
+    private Dictionary<string, Parameter> _parameters = [];
+    private string[] _slots = [];
+    private string _revisions = "";
+
+    private string LockName => $"{lab.Settings.ParameterPath}/roll/lock";
+
+    public async Task ReadAsync()
+    {
+        _files = Files().ToDictionary(file => file, File.ReadAllBytes);
+        _parameters = await ParametersAsync();
+        _slots = [.. Lab.Slots(await lab.StatusAsync()).Select(slot => slot.Name)];
+        _revisions = await RevisionsAsync();
+        await _content.ReadAsync();
+    }
+
+    /// <param name="wasBroken">The last day failed, so a command may have left its record.</param>
+    /// <returns>Why the cluster cannot be used again; null when it is as it was.</returns>
+    public async Task<string?> PutBackAsync(bool wasBroken, bool keepsStreams, CancellationToken cancellation)
+    {
+        lab.Begin(Limit);
+        try
+        {
+            Require(lab.Profile == Lab.DefaultProfile, "the last day went on with another profile");
+            PutFilesBack();
+            Require(lab.IsUp, "the embedded AWS was down");
+            Require(await RevisionsAsync() == _revisions, "the last day deployed other revisions");
+            await PutParametersBackAsync(wasBroken);
+            lab.ForgetDetachedVolumes();
+            await lab.StartAsync(_slots);
+            await lab.UntilAsync(status => Lab.Slots(status).All(slot => slot.InCluster));
+            await _content.PutBackAsync(keepsStreams);
+            await lab.UntilAsync(Lab.IsWhole);
+            var advice = PrintedAdvice.First((await lab.MustAsync("Status")).Output);
+            Require(advice is null, $"Status still advised: {advice?.Line.Trim()}");
+            return null;
+        }
+        catch (Exception failure) when (!cancellation.IsCancellationRequested)
+        {
+            return failure is OperationCanceledException ? "it did not settle again" : failure.Message.Split('\n')[0];
+        }
+    }
+
+    private List<string> Files()
+    {
+        var temporary = lab.At(".nuke/temp");
+        var files = Directory.EnumerateFiles(lab.Root, "*", SearchOption.AllDirectories);
+        return [.. files.Where(file => !file.StartsWith(temporary, StringComparison.Ordinal))];
+    }
+
+    private void PutFilesBack()
+    {
+        foreach (var file in Files().Except(_files.Keys)) File.Delete(file);
+        foreach (var (file, bytes) in _files)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+            File.WriteAllBytes(file, bytes);
+        }
+
+        var declarations = new DirectoryInfo(lab.At("cluster"));
+        var isEmpty = declarations.Exists && declarations.GetFiles("*", SearchOption.AllDirectories) is [];
+        if (isEmpty) declarations.Delete(recursive: true);
+    }
+
+    private Task<string> RevisionsAsync() => lab.OnClusterAsync(async cluster =>
+    {
+        var seen = await cluster.ObserveAsync(lab.Cancellation);
+        return string.Join(' ', seen.Ecs.Slots.Select(slot => slot.TaskDefinition).Order(StringComparer.Ordinal));
+    });
+
+    private async Task<Dictionary<string, Parameter>> ParametersAsync()
+    {
+        using var aws = new AwsClients(lab.Settings);
+        var asked = new GetParametersByPathRequest { Path = "/", Recursive = true, WithDecryption = true };
+        var parameters = new List<Parameter>();
+        do
+        {
+            var page = await aws.Ssm.GetParametersByPathAsync(asked, lab.Cancellation);
+            parameters.AddRange(page.Parameters ?? []);
+            asked.NextToken = page.NextToken;
+        }
+        while (asked.NextToken is not null);
+
+        return parameters.Where(each => each.Name != LockName).ToDictionary(each => each.Name);
+    }
+
+    private async Task PutParametersBackAsync(bool wasBroken)
+    {
+        using var aws = new AwsClients(lab.Settings);
+        await new SsmLock(aws.Ssm, LockName).BreakAsync(lab.Cancellation);
+
+        var present = await ParametersAsync();
+        foreach (var (name, settled) in _parameters)
+        {
+            if (present.GetValueOrDefault(name)?.Value == settled.Value) continue;
+
+            Require(settled.Type != ParameterType.SecureString, $"the last day changed the secret {name}");
+            var former = new PutParameterRequest
+            {
+                Name = name,
+                Value = settled.Value,
+                Type = settled.Type,
+                Overwrite = true,
+            };
+            await aws.Ssm.PutParameterAsync(former, lab.Cancellation);
+        }
+
+        var added = present.Keys.Except(_parameters.Keys).ToList();
+        if (!wasBroken || added is []) return;
+
+        foreach (var name in added) await aws.Ssm.DeleteParameterAsync(new() { Name = name }, lab.Cancellation);
+        await lab.Clock.Delay(NameRests, lab.Cancellation);
+    }
+}

@@ -1,0 +1,48 @@
+using System.Text.Json.Nodes;
+
+namespace Quorum.Stories.Real.Verdicts;
+
+/// <summary>Generates a component and a template that depend on each other, and pipelines.</summary>
+internal sealed class TemplateSamples(Dice dice)
+{
+    /// <summary>The template uses the analyzer that the component defines, unless it slips.</summary>
+    public (JsonObject Component, JsonObject Template) Pair(string name)
+    {
+        var analyzer = dice.Pick(["titles", "headings"]);
+        var definition = dice.Value("{'tokenizer': 'standard'}", "{'tokenizer': 'standart'} | {'type': 'nothing'}");
+        var settings = dice.Object(("number_of_shards", 40, () => dice.Value("1 | '2'", "0 | 'two'")));
+        settings[$"analysis.analyzer.{analyzer}"] = definition;
+
+        var component = new JsonObject { ["settings"] = settings, ["mappings"] = Mappings(analyzer) };
+        var template = dice.Object(
+            ("mappings", 90, () => Mappings(analyzer)),
+            ("settings", 30, () => dice.Value("{'index': {'number_of_shards': 3}}", "{'refresh_interval': 5}")),
+            ("aliases", 20, () => dice.Value($"{{'{name}-all': {{}}}}", "{'_all': {}}")));
+        return (new() { ["template"] = component }, new()
+        {
+            ["index_patterns"] = new JsonArray($"{name}-x*"),
+            ["composed_of"] = new JsonArray(name),
+            ["template"] = template,
+        });
+    }
+
+    // Test nodes have no processors, so none here could be accepted by Elastic's nodes only.
+    public JsonObject Pipeline() => dice.Object(
+        ("processors", 95, () => dice.Value("[]", "[{'nothing': {}}] | ['set'] | {}")),
+        ("description", 50, () => dice.Value("'tidies'", "5 | ['a']")),
+        ("version", 40, () => dice.Value("1", "'one'")),
+        ("on_failure", 10, () => dice.Value("[]", "[{'nothing': {}}]")));
+
+    private JsonObject Mappings(string analyzer) => new()
+    {
+        ["properties"] = dice.Object(
+            ("title", 70, () => dice.Value(
+                $"{{'type': 'text', 'analyzer': '{analyzer}'}}",
+                "{'type': 'text', 'analyzer': 'other'} | {'type': 'string'}")),
+            ("shelf", 50, () => dice.Value(
+                "{'type': 'keyword', 'ignore_above': 100} | {'type': 'integer'} "
+                + "| {'properties': {'row': {'type': 'byte'}}} "
+                + "| {'properties': {'room': {'type': 'keyword'}}}",
+                "{'type': 'keyword', 'ignore_abov': 100} | {'type': 'integer', 'analyzer': 'standard'} | 'keyword'"))),
+    };
+}

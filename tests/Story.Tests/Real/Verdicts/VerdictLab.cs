@@ -1,0 +1,133 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Features.Declarations;
+using Quorum.Features.Declarations.Known;
+using Quorum.Features.Declarations.Simulation;
+using Quorum.Features.Images.Config;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Real.Verdicts;
+
+/// <summary>Asks Plan and a node about the same files. A verdict is null for "accepted", or else the reason.</summary>
+internal sealed class VerdictLab(
+    ElasticsearchClient client, ElasticsearchVersion version, CancellationToken cancellation)
+{
+    /// <summary>The name of everything that is put on the node.</summary>
+    public const string Name = "verdicts";
+
+    /// <summary>
+    /// A node refuses this only after it has checked all transient settings, also against each other.
+    /// </summary>
+    private const string LastStraw = $"cluster.remote.{Name}.proxy_address";
+
+    public async Task<(string? Verdict, ChangeSet? Changes)> PlanAsync(
+        ClusterContent content, params (string Path, JsonObject Body)[] files)
+    {
+        var root = Directory.CreateTempSubdirectory("quorum-verdicts-");
+        try
+        {
+            foreach (var (path, body) in files)
+            {
+                var file = new FileInfo(Path.Combine(root.FullName, ClusterFolder.Name, path));
+                file.Directory!.Create();
+                await File.WriteAllTextAsync(file.FullName, body.ToJsonString(), cancellation);
+            }
+
+            var declared = ClusterFolder.Read(root.FullName, version);
+            var changes = ChangeSet.Between(content, declared);
+            var simulator = new Simulator(() => Task.FromResult(client), content);
+            var refusal = await simulator.RefusalsAsync(declared, cancellation).FirstOrDefaultAsync(cancellation);
+            return (refusal, refusal is null ? changes : null);
+        }
+        catch (StageException refused)
+        {
+            return (refused.Message, null);
+        }
+        finally
+        {
+            root.Delete(recursive: true);
+        }
+    }
+
+    /// <summary>Puts the definitions in order until one is refused, and deletes them again.</summary>
+    public async Task<string?> NodeAsync(params (Kind Kind, JsonObject Body)[] definitions)
+    {
+        var stored = new Stack<Kind>();
+        string? verdict = null;
+        foreach (var (kind, body) in definitions)
+        {
+            verdict = await PutAsync(new Id(kind, Name).Path, body);
+            if (verdict is not null) break;
+
+            stored.Push(kind);
+        }
+
+        await DeleteAsync([.. stored]);
+        return verdict;
+    }
+
+    /// <summary>The request always fails, so no generated setting ever takes effect.</summary>
+    public async Task<string?> NodeOnSettingsAsync(JsonObject settings)
+    {
+        var request = new JsonObject
+        {
+            ["transient"] = settings.DeepClone(),
+            ["persistent"] = new JsonObject { [LastStraw] = "127.0.0.1:1" },
+        };
+        var verdict = await PutAsync(Kind.Setting.Api, request);
+        Require(verdict is not null, $"the node has accepted {LastStraw} without its mode");
+        return verdict!.Contains(LastStraw, StringComparison.Ordinal) ? null : verdict;
+    }
+
+    /// <summary>Whether the setting is one of a module without a list, or the list lacks its form.</summary>
+    public bool IsUnlisted(string setting)
+    {
+        var form = ChangeableSettings.For(new(version.Major, version.Minor, version.Patch)).Find(setting);
+        return form is null ? KnownSettings.For(version.Major, version.Minor).TakesOnTrust(setting) : !form.IsKnown;
+    }
+
+    public async Task<string?> TryBeforeRollAsync(ChangeSet changes)
+    {
+        var refusals = await new Trial(client, client).RefusalsAsync(changes, new(), cancellation);
+        return refusals.FirstOrDefault();
+    }
+
+    /// <summary>Applies the changes as Deploy does, and takes their receipts away again.</summary>
+    public async Task<string?> DeployAsync(ChangeSet changes)
+    {
+        try
+        {
+            await new Applier(client, client, users: null!).ApplyAsync(changes, cancellation);
+            return null;
+        }
+        catch (StageException refused)
+        {
+            return refused.Message;
+        }
+        finally
+        {
+            var receipts = changes.Changes.ToDictionary(change => Receipt.SettingOf(change.Id), _ => (string?)null);
+            await client.PutSettingsAsync(receipts, cancellation);
+        }
+    }
+
+    public async Task<string?> PutAsync(string path, JsonObject body)
+    {
+        try
+        {
+            await client.DefineAsync(path, body, cancellation);
+            return null;
+        }
+        catch (ElasticsearchException refused) when (refused.Status is not null)
+        {
+            return $"{refused.Reason} {refused.Cause}";
+        }
+    }
+
+    public async Task DeleteAsync(params Kind[] kinds)
+    {
+        foreach (var kind in kinds) await client.DefineAsync(new Id(kind, Name).Path, body: null, cancellation);
+    }
+}

@@ -1,0 +1,131 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Features.Declarations;
+using Quorum.Rollout;
+using Quorum.Secrets;
+
+namespace Quorum.Stories.Real.Verdicts;
+
+/// <summary>
+/// Generates definitions, and compares Plan's verdict with a node's. The node must take what Plan accepts, in the form
+/// that Deploy sends. It must refuse what Plan refuses, in the form that the file has.
+/// </summary>
+internal sealed class VerdictRun(ElasticsearchClient client, string repository, int seed)
+{
+    private const string Name = VerdictLab.Name;
+
+    /// <summary>A pair of templates takes ten requests, and the other kinds take two.</summary>
+    private const int RoundsPerPair = 5;
+
+    /// <summary>Quorum refuses these settings on purpose, whatever a node says.</summary>
+    private static readonly string[] OnPurpose = ["is managed by the roll", "is for emergencies", "is a secret"];
+
+    private readonly Dice _dice = new(seed);
+    private readonly Dictionary<string, (int Generated, int Refused)> _counts = [];
+
+    public List<string> Differences { get; } = [];
+
+    /// <summary>Settings that Plan passes because no list describes them, and that the node refuses.</summary>
+    public List<string> LeftToDeploy { get; } = [];
+
+    public string Summary =>
+        $"{_counts.Values.Sum(count => count.Generated)} definitions, {Differences.Count} verdicts differ, "
+        + $"and {LeftToDeploy.Count} more of settings without a list, which Deploy refuses before the roll; "
+        + string.Join(
+            ", ", _counts.Select(each => $"{each.Key} {each.Value.Generated} ({each.Value.Refused} refused)"));
+
+    public async Task RunAsync(int rounds, CancellationToken cancellation)
+    {
+        var root = await client.DefinitionsAsync("/", cancellation);
+        var lab = new VerdictLab(client, ElasticsearchVersion.Parse($"{root!["version"]!["number"]}"), cancellation);
+        var privileges = await client.DefinitionsAsync("/_security/privilege/_builtin", cancellation);
+        var all = await client.DefinitionsAsync(
+            "/_cluster/settings?include_defaults=true&flat_settings=true", cancellation);
+
+        var policies = new PolicySamples(_dice);
+        var roles = new RoleSamples(_dice, privileges!);
+        var settings = new SettingSamples(_dice, all!["defaults"]!.AsObject());
+        var templates = new TemplateSamples(_dice);
+        for (var round = 0; round < rounds; round++)
+        {
+            await CompareAsync(lab, Kind.Ilm, policies.Lifecycle());
+            await CompareAsync(lab, Kind.Slm, policies.Snapshot(repository));
+            await CompareAsync(lab, Kind.Role, roles.Role());
+            for (var each = 0; each < 3; each++) await CompareSettingsAsync(lab, settings.Settings());
+            if (round % RoundsPerPair != 0) continue;
+
+            await CompareAsync(lab, Kind.Pipeline, templates.Pipeline());
+            await CompareReaderAsync(lab, roles.Reader());
+            await CompareTemplatesAsync(lab, templates);
+        }
+    }
+
+    private static (string, JsonObject) FileOf(Kind kind, JsonObject body) => ($"{kind.Folder}/{Name}.json", body);
+
+    private async Task CompareAsync(VerdictLab lab, Kind kind, JsonObject body)
+    {
+        // Test nodes ask for no licence for a searchable snapshot. Elastic's do, after they have checked all else.
+        var content = new ClusterContent { IsBasic = kind != Kind.Ilm, Repositories = { repository } };
+        var (plan, changes) = await lab.PlanAsync(content, FileOf(kind, body));
+        var node = await lab.NodeAsync((kind, changes?.Changes[0].Wanted!.Body.AsObject() ?? body));
+
+        var lacksOnlyLicence = kind == Kind.Ilm && node?.Contains("non-compliant", StringComparison.Ordinal) == true;
+        Note(kind.Folder, body, plan, lacksOnlyLicence ? null : node);
+    }
+
+    private async Task CompareSettingsAsync(VerdictLab lab, JsonObject settings)
+    {
+        var (plan, changes) = await lab.PlanAsync(new(), ("settings.json", settings));
+        if (OnPurpose.Any(words => plan?.Contains(words, StringComparison.Ordinal) == true)) return;
+
+        var node = await lab.NodeOnSettingsAsync(settings);
+        if (changes is not null && node is not null && settings.All(setting => lab.IsUnlisted(setting.Key)))
+        {
+            plan = await lab.TryBeforeRollAsync(changes);
+            if (plan is not null) LeftToDeploy.Add(plan);
+        }
+
+        Note(Kind.Setting.Folder, settings, plan, node);
+    }
+
+    private async Task CompareReaderAsync(VerdictLab lab, JsonObject reader)
+    {
+        var (plan, changes) = await lab.PlanAsync(new(), ("users.json", new() { [Name] = reader }));
+        var account = changes?.Changes[0].Wanted!.Account ?? Account.Reader(Name, JsonTree.Texts(reader["read"]));
+        Note(Kind.User.Folder, reader, plan, await lab.NodeAsync((Kind.Role, account.OwnRole!.ToJson())));
+    }
+
+    /// <summary>
+    /// The node has an earlier pair, if it takes one. Deploy must then get from there to the new pair.
+    /// </summary>
+    private async Task CompareTemplatesAsync(VerdictLab lab, TemplateSamples samples)
+    {
+        var (component, template) = samples.Pair(Name);
+        var node = await lab.NodeAsync((Kind.Component, component), (Kind.Template, template));
+
+        var content = new ClusterContent();
+        var earlier = samples.Pair(Name);
+        foreach (var (kind, body) in new[] { (Kind.Component, earlier.Component), (Kind.Template, earlier.Template) })
+        {
+            var id = new Id(kind, Name);
+            if (await lab.PutAsync(id.Path, body) is null) content.Stored[id] = new(id, body);
+        }
+
+        var (plan, changes) = await lab.PlanAsync(
+            content, FileOf(Kind.Component, component), FileOf(Kind.Template, template));
+        if (changes is not null) node ??= await lab.DeployAsync(changes);
+
+        await lab.DeleteAsync(Kind.Template, Kind.Component);
+        Note("templates", new JsonArray(component.DeepClone(), template.DeepClone()), plan, node);
+    }
+
+    private void Note(string kind, JsonNode sample, string? plan, string? node)
+    {
+        var (generated, refused) = _counts.GetValueOrDefault(kind);
+        _counts[kind] = (generated + 1, node is null ? refused : refused + 1);
+        if ((plan is null) == (node is null)) return;
+
+        var difference = $"{kind} {sample.ToJsonString()}: Plan: {plan ?? "accepts"}; the node: {node ?? "accepts"}";
+        Differences.Add(difference.ReplaceLineEndings(" "));
+    }
+}
