@@ -51,7 +51,7 @@ internal sealed record Advice(string Target, string? Argument = null)
 
     public override string ToString()
     {
-        if (Invocation.OfThisProcess is { } run) return run.Write(this);
+        if (Invocation.Current is { } run) return run.Write(this);
 
         // A shell would take a JSON body apart.
         var options = Words().Select(word => word.StartsWith('{') ? $"'{word}'" : word);

@@ -12,7 +12,13 @@ public sealed class SystemClock : IClock
 {
     public static readonly SystemClock Instance = new();
 
-    public DateTimeOffset Now => DateTimeOffset.UtcNow;
+    /// <summary>A story in virtual time sets this, so that code which was not given its clock fails at once.</summary>
+    internal static bool IsBarred { get; set; }
 
-    public Task Delay(TimeSpan time, CancellationToken cancellation) => Task.Delay(time, cancellation);
+    public DateTimeOffset Now => Time.GetUtcNow();
+
+    internal static TimeProvider Time =>
+        IsBarred ? throw new InvalidOperationException("The real clock was used in virtual time.") : TimeProvider.System;
+
+    public Task Delay(TimeSpan time, CancellationToken cancellation) => Task.Delay(time, Time, cancellation);
 }

@@ -15,14 +15,20 @@ internal sealed class Invocation(
 
     private static readonly string[] Truths = ["true", "false", "yes", "no", "on", "off", "1", "0"];
 
+    private static readonly AsyncLocal<Invocation?> Running = new();
+
     /// <summary>The options that need no value, so that a target may follow them.</summary>
     public IReadOnlyList<string> Switches { get; init; } = [];
 
     /// <summary>
-    /// The build sets this once, when it has read its input. In any other program it is null, and advice gets no
-    /// options from the run.
+    /// The run that the calling code belongs to. The build sets it when it has read its input, and the lab for each
+    /// command line. Where it is null, advice gets no options from the run.
     /// </summary>
-    public static Invocation? OfThisProcess { get; set; }
+    public static Invocation? Current
+    {
+        get => Running.Value;
+        set => Running.Value = value;
+    }
 
     public string Write(Advice advice)
     {

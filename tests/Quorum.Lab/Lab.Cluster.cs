@@ -5,12 +5,13 @@ using Quorum.Elasticsearch;
 using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Secrets;
+using Quorum.Settings;
 using Quorum.Smoke;
 using DesiredStatus = Amazon.ECS.DesiredStatus;
 
 namespace Quorum.Testing;
 
-// What a day does to the cluster past Quorum's commands.
+// What a story does to the cluster past Quorum's commands.
 internal sealed partial class Lab
 {
     /// <summary>The index that every settled cluster has.</summary>
@@ -20,31 +21,60 @@ internal sealed partial class Lab
 
     public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
+    private QuorumSettings Directly => Settings with { Access = "direct" };
+
     public static IEnumerable<SlotStatus> Slots(ClusterStatus status) => status.Zones.SelectMany(zone => zone.Slots);
+
+    public static SlotStatus Slot(ClusterStatus status, string name) => Slots(status).Single(slot => slot.Name == name);
 
     public static bool IsWhole(ClusterStatus status) =>
         status is { Health: HealthStatus.Green, Deployments: [] } && Slots(status).All(slot => slot.InCluster);
 
     public string VolumeOf(string slot) => Path.Combine(Settings.LocalFolder, "volumes", slot);
 
-    public async Task<T> OnClusterAsync<T>(Func<ProvisionedCluster, Task<T>> work)
-    {
-        using var context = new StageContext(Settings, Clock);
-        return await work(await context.ReadClusterAsync(Cancellation));
-    }
+    public Task<T> OnClusterAsync<T>(Func<ProvisionedCluster, Task<T>> work) => OnClusterAsync((_, cluster) => work(cluster));
 
     public Task<ClusterStatus> StatusAsync() => OnClusterAsync(cluster => cluster.StatusAsync(Cancellation));
 
+    /// <summary>Waits between two looks. It fails when the story has run into its limit.</summary>
+    public Task PauseAsync() => Clock.Delay(Pause, Cancellation);
+
     public async Task UntilAsync(Func<Task<bool>> holds)
     {
-        while (!await holds()) await Clock.Delay(Pause, Cancellation);
+        while (!await holds()) await PauseAsync();
     }
 
-    public Task UntilAsync(Func<ClusterStatus, bool> holds) =>
-        UntilAsync(async () => await OnClusterAsync(cluster => cluster.StatusOrNullAsync(Cancellation)) is { } status && holds(status));
+    public async Task<ClusterStatus> UntilAsync(Func<ClusterStatus, bool> holds)
+    {
+        while (true)
+        {
+            var status = await OnClusterAsync(cluster => cluster.StatusOrNullAsync(Cancellation));
+            if (status is not null && holds(status)) return status;
+
+            await PauseAsync();
+        }
+    }
 
     /// <summary>As <c>elastic</c>.</summary>
-    public Task<ElasticsearchClient> ClientAsync() => OnClusterAsync(cluster => cluster.ClientAsync(ClusterUse.Admin, Cancellation));
+    public Task<ElasticsearchClient> ClientAsync() =>
+        OnClusterAsync((_, cluster) => cluster.ClientAsync(ClusterUse.Admin, Cancellation), Directly);
+
+    /// <summary>Sends any request as <c>elastic</c>. A relative address goes to the first node.</summary>
+    public async Task<HttpClient> HttpAsync()
+    {
+        using var context = new StageContext(Directly, Clock);
+        var cluster = await context.ReadClusterAsync(Cancellation);
+        var login = await cluster.LoginAsync(ClusterUse.Admin, Cancellation);
+        var nodes = await cluster.NodesAsync(Cancellation);
+        return new(cluster.Connections.Reach(login)) { BaseAddress = nodes[0] };
+    }
+
+    /// <summary>Makes an empty index in which each shard has a replica.</summary>
+    public async Task CreateIndexAsync(string name, int shards = 1) =>
+        await (await ClientAsync()).CreateIndexAsync(name, shards, replicas: 1, Cancellation);
+
+    public async Task<int> StartedCopiesAsync(string index) =>
+        (await (await ClientAsync()).ShardsAsync(Cancellation)).Count(copy => copy.Index == index && copy.State == ShardState.Started);
 
     /// <summary>Any request, as <c>elastic</c>. It must succeed.</summary>
     public Task<string> SendAsync(string method, string path, string? json = null) => OnClusterAsync(async cluster =>

@@ -16,7 +16,7 @@ internal sealed partial class Lab
     public async Task DetachVolumeAsync(string slot)
     {
         await StopAsync(slot);
-        await MoveAsync(VolumeOf(slot), At($"{Detached}/{slot}"));
+        Move(VolumeOf(slot), At($"{Detached}/{slot}"));
         await StartAsync(slot);
     }
 
@@ -25,7 +25,7 @@ internal sealed partial class Lab
     {
         await StopAsync(slot);
         Empty(slot);
-        await MoveAsync(At($"{Detached}/{slot}"), VolumeOf(slot));
+        Move(At($"{Detached}/{slot}"), VolumeOf(slot));
         await StartAsync(slot);
     }
 
@@ -92,57 +92,11 @@ internal sealed partial class Lab
         foreach (var index in waiting) await SetAsync(index, Delay, null);
     }
 
-    /// <summary>
-    /// Runs a command in the compiled build, and sends it SIGKILL as soon as it prints <paramref name="killAt"/>. So
-    /// it frees no lock and takes nothing back.
-    /// </summary>
-    public async Task KillAsync(string command, string killAt)
-    {
-        string[] words = [.. PrintedAdvice.Words(command), "--profile", Profile];
-        using var runner = Programs.Start(
-            "dotnet", [CompiledBuild(), .. words, "--root", Root], ("NO_COLOR", "1"), ("QUORUM_PROGRESS", "all"));
-        using var ending = Cancellation.Register(runner.Kill);
-        var errors = runner.StandardError.ReadToEndAsync(CancellationToken.None);
-        _printed.Append($"$ ./build.sh {string.Join(' ', words)}\n");
-
-        // A busy thread pool would let the runner get ahead.
-        var wasKilled = await Task.Factory.StartNew(
-            ReadAndKill, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        await runner.WaitForExitAsync(Cancellation);
-        _printed.Append(await errors).Append('\n');
-        Require(wasKilled, $"{command} ended before it printed: {killAt}");
-
-        bool ReadAndKill()
-        {
-            while (runner.StandardOutput.ReadLine() is { } line)
-            {
-                _printed.Append(line).Append('\n');
-                if (!line.Contains(killAt, StringComparison.Ordinal)) continue;
-
-                runner.Kill();
-                return true;
-            }
-            return false;
-        }
-    }
-
-    private static string CompiledBuild()
-    {
-        var program = Assembly.GetEntryAssembly()!;
-        if (program.GetName().Name == "_build") return program.Location;
-
-        var folder = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(folder, "Quorum.slnx"))) folder = Path.GetDirectoryName(folder)!;
-        return Path.Combine(folder, "build", "bin", "Debug", "_build.dll");
-    }
-
     /// <summary>Moves a folder's content, with the files' owners. The folder may be a disk of its own.</summary>
-    private static async Task MoveAsync(string from, string to)
+    private static void Move(string from, string to)
     {
         Directory.CreateDirectory(to);
-        using var move = Programs.Start("mv", [.. Directory.GetFileSystemEntries(from), to]);
-        await move.WaitForExitAsync();
-        Require(move.ExitCode == 0, $"{from} could not be moved");
+        ProcessRun.Must("mv", [.. Directory.GetFileSystemEntries(from), to]);
     }
 
     private Task<string> SetAsync(string index, string setting, string? value) =>

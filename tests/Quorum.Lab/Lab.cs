@@ -1,214 +1,174 @@
-using System.Text;
-using System.Text.Json.Nodes;
-using Quorum.Build;
-using Quorum.Build.Engine;
-using Quorum.Build.Targets;
-using Quorum.Commands;
+using System.Collections.Concurrent;
 using Quorum.Foundation;
-using Quorum.Input.Settings;
 using Quorum.Local;
-using Quorum.Pipeline;
-using Quorum.Reporting;
-using Quorum.Settings;
+using Quorum.LocalCloud.Foundation;
+using Quorum.Testing.Machine;
 
 namespace Quorum.Testing;
 
-/// <param name="Command">As it was typed, without <c>./build.sh</c>.</param>
-internal sealed record LabRun(string Command, bool Succeeded, string Output);
-
-/// <summary>A checkout with an embedded AWS of its own. It runs command lines as the build does, but in this process.</summary>
-/// <param name="borrowed">The checkout of somebody else, who also ends its cluster. Null for a new one.</param>
-internal sealed partial class Lab(string runtime, CancellationToken cancellation, string? borrowed = null)
-    : IAsyncDisposable
+/// <summary>A checkout with an embedded AWS of its own. This part opens, saves and ends it.</summary>
+internal sealed partial class Lab : IAsyncDisposable
 {
-    public const string ClusterName = "quorum-days", ParameterFile = ".nuke/parameters.json";
-    public const string ConfigFile = "images/elasticsearch/config/elasticsearch.yml";
+    public const string ClusterName = "quorum-test", DefaultProfile = "local";
 
-    public const string DefaultProfile = "local";
+    /// <summary>The test images of these versions have Elastic's security.</summary>
+    public const string UsualVersion = "8.19.21", NextMajor = "9.5.3";
 
-    private static readonly BuildShape Shape = BuildMembers.ShapeOf(typeof(QuorumBuild));
+    private const string SimulatedVersion = "8.17.2";
 
-    /// <summary>Targets that bring others along.</summary>
-    private static readonly Dictionary<string, string> Plans = new()
+    /// <summary>Far above what any story needs, so that one which hangs becomes a failure.</summary>
+    private static readonly TimeSpan StoryLimit = TimeSpan.FromMinutes(30);
+
+    /// <summary>The nodes start with the embedded AWS, and need a part of this time to recover their shards.</summary>
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10);
+
+    /// <summary>Lies between two states, so that no name which SSM has just deleted is still blocked.</summary>
+    private static readonly TimeSpan Rest = TimeSpan.FromMinutes(5);
+
+    private static readonly ConcurrentDictionary<(string Shape, Place), SavedState> Saved = new();
+
+    private readonly MemoryMachine? _machine;
+    private CancellationTokenSource _end = new();
+
+    private Lab(Place place, MemoryMachine? machine)
     {
-        ["Deploy"] = "LocalUp BuildImage PushToEcr ProvisionInfra RollService SmokeTestCluster",
-        ["RollService"] = "LocalUp BuildImage PushToEcr ProvisionInfra RollService",
-        ["ProvisionInfra"] = "LocalUp ProvisionInfra",
-        ["Plan"] = "LocalUp Plan",
-        ["Rollback"] = "Rollback Smoke",
-    };
+        Place = place;
+        _machine = machine;
+        Begin(StoryLimit);
+    }
 
-    private readonly StringBuilder _printed = new();
-    private CancellationTokenSource _end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-    private LabRun? _last;
+    public Place Place { get; }
 
-    public string Root { get; } = borrowed ?? Directory.CreateTempSubdirectory("quorum-day-").FullName;
+    public bool IsReal => Place == Place.Real;
 
-    /// <summary>Every wait of the lab goes by this clock, so that it can run in virtual time.</summary>
-    public IClock Clock { get; init; } = SystemClock.Instance;
+    /// <summary>The checkout. Outside memory, it also runs the compiled build as a process.</summary>
+    public RepositoryCopy Copy { get; } = new();
 
-    public bool IsReal => runtime != "simulated";
-
-    public bool IsUp => File.Exists(Path.Combine(Settings.LocalFolder, "pid"));
-
-    /// <summary>Of the last command that named one.</summary>
-    public string Profile { get; private set; } = DefaultProfile;
-
-    public QuorumSettings Settings => SettingsOf(Read(["--profile", Profile]));
-
-    /// <summary>Every command, with its output.</summary>
-    public string Printed => _printed.ToString();
+    /// <summary>Every wait of a story goes by this clock, so that it can run in virtual time.</summary>
+    public IClock Clock => (IClock?)_machine?.Clock ?? SystemClock.Instance;
 
     public CancellationToken Cancellation => _end.Token;
 
-    /// <summary>Runs command lines on the cluster of another lab, which keeps its parameters in memory.</summary>
-    public static Lab Beside(TestLab other, CancellationToken cancellation)
-    {
-        var lab = new Lab(other.Runtime, cancellation, other.Root);
-        foreach (var (name, value) in other.Parameters) lab.Set(name, value);
-        lab.Set("ElasticsearchVersion", other.Version);
-        lab.Set("SlotsPerZone", $"{other.SlotsPerZone}");
-        return lab;
-    }
+    public bool IsUp => File.Exists(Path.Combine(Settings.LocalFolder, "pid"));
 
-    public static void Copy(string from, string to)
+    /// <summary>The inside of the embedded AWS. Only a lab in memory has it.</summary>
+    public World World => _machine!.WorldAt(Path.Combine(Clouds, Profile));
+
+    private string Clouds => At(".nuke/temp/local");
+
+    private int Port => _machine?.Port ?? Copy.Port;
+
+    public static async Task<Lab> OpenAsync(Shape shape, Place place = Place.Memory)
     {
-        foreach (var file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the lab has links and volumes as a POSIX machine has them");
+
+        var lab = new Lab(place, place == Place.Memory ? await MemoryMachine.EnterAsync() : null);
+        try
         {
-            var copy = Path.Combine(to, Path.GetRelativePath(from, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy, overwrite: true);
+            await lab.TakeAsync(shape);
+            lab.ForgetPrinted();
+            return lab;
+        }
+        catch
+        {
+            await lab.DisposeAsync();
+            throw;
         }
     }
-
-    public string At(string relative) => Path.Combine(Root, relative);
 
     /// <summary>Begins a piece of work with a limit of its own, even if the last one ran into its limit.</summary>
     public void Begin(TimeSpan limit)
     {
         _end.Dispose();
-        _end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        _end.CancelAfter(limit);
+        _end = new(limit, Clock.Timers());
         ForgetPrinted();
     }
 
-    public void ForgetPrinted()
+    /// <summary>Stops the embedded AWS, and reads the checkout.</summary>
+    public async Task<SavedState> SaveAsync()
     {
-        _printed.Clear();
-        _last = null;
+        await StopCloudsAsync(forget: false);
+        return SavedState.Read(Root, Clock.Now + Rest);
     }
 
-    /// <summary>Sets a parameter in a file.</summary>
-    public void Set(string name, string value, string file = ParameterFile)
+    /// <summary>Goes back to a state of any lab in the same place, and starts the embedded AWS.</summary>
+    public async Task RestoreAsync(SavedState state)
     {
-        var parameters = JsonNode.Parse(File.ReadAllText(At(file)))!;
-        parameters[name] = value;
-        File.WriteAllText(At(file), parameters.ToJsonString());
+        await StopCloudsAsync(forget: false);
+        state.WriteTo(Root);
+        Set("LocalPort", $"{Port}");
+        if (_machine is null)
+        {
+            await MustAsync("LocalUp");
+            await UntilAsync(IsWhole);
+        }
+        else
+        {
+            _machine.Reset(state.Time);
+            await _machine.StartAsync(Copy.LocalFolder, Port);
+            await Clock.Delay(Settling, CancellationToken.None);
+        }
+        Begin(StoryLimit);
     }
 
-    /// <summary>Sets one line of <c>elasticsearch.yml</c>, in the place of an earlier one for the same setting.</summary>
-    public void Configure(string line)
+    /// <summary>With <c>auto</c>, a missing engine or image gives simulated nodes. A story on real nodes must not pass on those.</summary>
+    public async Task RequireRealNodesAsync()
     {
-        Unconfigure(line.Split(':')[0]);
-        File.AppendAllLines(At(ConfigFile), [line]);
-    }
-
-    public void Unconfigure(string setting) => File.WriteAllLines(
-        At(ConfigFile), [.. File.ReadAllLines(At(ConfigFile)).Where(line => !line.StartsWith($"{setting}:", StringComparison.Ordinal))]);
-
-    /// <summary>Runs a command that must succeed.</summary>
-    public async Task<LabRun> MustAsync(string command)
-    {
-        var run = await RunAsync(command);
-        PromiseBrokenException.Require(run.Succeeded, $"{command} failed: {run.Output}");
-        return run;
-    }
-
-    /// <param name="command">What follows <c>./build.sh</c>.</param>
-    /// <param name="interruptAt">Ctrl+C comes as soon as these words are printed.</param>
-    public async Task<LabRun> RunAsync(string command, string? interruptAt = null, CancellationToken ctrlC = default)
-    {
-        Cancellation.ThrowIfCancellationRequested();
-        var words = PrintedAdvice.Words(command);
-        if (words.SkipWhile(word => word != "--profile").ElementAtOrDefault(1) is { } named) Profile = named;
-        else if (Profile != DefaultProfile) words = [.. words, "--profile", Profile];
-        using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(Cancellation, ctrlC);
-        using var typed = new TypedCommand(Profile, words);
-        using var screen = new Screen(interruptAt, interrupt);
-        var succeeded = await RunAsync(Read(words), screen, interrupt.Token);
-        var run = new LabRun(command, succeeded, NextCommand.For(screen.ToString(), Profile, words));
-        if (run != _last) _printed.Append($"$ ./build.sh {string.Join(' ', words)}\n{run.Output}\n");
-        return _last = run;
+        var cloud = await new LocalCloudProcess(Settings, Clock).FindAsync(Cancellation);
+        PromiseBrokenException.Require(cloud?.Runtime == "containers", $"the test needs real nodes, and got {cloud?.RuntimeReason}");
     }
 
     public async ValueTask DisposeAsync()
     {
-        _end.Dispose();
-        if (borrowed is not null) return;
-
-        var clouds = new DirectoryInfo(At(".nuke/temp/local"));
-        foreach (var profile in clouds.Exists ? clouds.GetDirectories() : [])
-        {
-            Profile = profile.Name;
-            await new LocalCloudProcess(Settings, Clock).StopAsync(forget: true, CancellationToken.None);
-        }
-        Directory.Delete(Root, recursive: true);
-    }
-
-    private static QuorumSettings SettingsOf(BuildInput input) =>
-        input.Problems.Count > 0 ? throw new InputException(input.Problems) : LocalCloudProcess.Locate(GivenSettings.Read(input));
-
-    private async Task<bool> RunAsync(BuildInput input, TextWriter screen, CancellationToken interrupt)
-    {
-        var console = Terminal.Create(screen, redirected: true, _ => null);
-        var targets = input.Targets.SelectMany(target => Plans.GetValueOrDefault(target, target).Split(' ')).Distinct();
-        var plan = new TargetCommands(input).Of(targets);
-        if (CommandRunner.Problems(plan).ToList() is [_, ..] problems) throw new InputException(problems);
-        var display = new ConsoleDisplay(console, console) { ShowsEverything = true };
-        await using var runner = new CommandRunner(SettingsOf(input), Clock, plan, display)
-        {
-            DryRun = input.IsOn("DryRun"),
-        };
         try
         {
-            foreach (var command in plan) await runner.RunAsync(command, interrupt);
-            return true;
-        }
-        catch (StageException)
-        {
-            return false;
+            _end.Dispose();
+            await StopCloudsAsync(forget: true);
+            await Copy.DisposeAsync();
         }
         finally
         {
-            RunSummary.WriteEnd(console, [.. display.Outcomes, .. display.FailedViews], hasReport: false);
+            _machine?.Leave();
         }
     }
 
-    private BuildInput Read(IReadOnlyList<string> words) => InputReader.Read(
-        Shape, InputSources.OfThisProcess() with { Arguments = words, Variables = new Dictionary<string, string>(), WorkingFolder = Root });
-
-    /// <summary>
-    /// Inside the build, advice would repeat the command line of <c>TestContainers</c>. So the day's command takes its
-    /// place for a while. There the days run one at a time; a test program, which runs several, has no such line.
-    /// </summary>
-    private sealed class TypedCommand : IDisposable
+    private async Task TakeAsync(Shape shape)
     {
-        private readonly Invocation? _ofBuild = Invocation.OfThisProcess;
-
-        public TypedCommand(string profile, string[] words)
+        if (Saved.TryGetValue((shape.Key, Place), out var state))
         {
-            if (_ofBuild is not null) Invocation.OfThisProcess = Setting.Run(profile, words);
+            await RestoreAsync(state);
+            return;
         }
 
-        public void Dispose() => Invocation.OfThisProcess = _ofBuild;
+        SetParameters(shape);
+        if (shape.Steps is []) return;
+
+        foreach (var step in shape.Steps) await step.Take(this);
+        await UntilAsync(IsWhole);
+        if (IsReal) await RequireRealNodesAsync();
+        else await RestoreAsync(Saved[(shape.Key, Place)] = await SaveAsync());
     }
 
-    private sealed class Screen(string? interruptAt, CancellationTokenSource interrupt) : StringWriter
+    private void SetParameters(Shape shape)
     {
-        public override void Write(string? value)
+        Copy.Configure(
+            ("ClusterName", ClusterName), ("DeployRegion", "eu-central-1"), ("LocalPort", $"{Port}"), ("SlotsPerZone", "1"),
+            ("LocalRuntime", "simulated"), ("ElasticsearchVersion", SimulatedVersion), ("SessionPlugin", "none"));
+
+        // Users get real nodes by leaving LocalRuntime at auto, so the tests get them that way too.
+        if (IsReal) Copy.Configure(("LocalRuntime", "auto"), ("ElasticsearchVersion", UsualVersion), ("VolumeSize", "20"));
+        Copy.Configure(shape.Parameters);
+    }
+
+    /// <summary>Each profile has an embedded AWS of its own.</summary>
+    private async Task StopCloudsAsync(bool forget)
+    {
+        foreach (var folder in Directory.Exists(Clouds) ? Directory.GetDirectories(Clouds) : [])
         {
-            base.Write(value);
-            if (interruptAt is not null && value?.Contains(interruptAt, StringComparison.Ordinal) == true) _ = interrupt.CancelAsync();
+            Profile = Path.GetFileName(folder);
+            if (_machine is not null) await _machine.StopAsync(folder);
+            else await new LocalCloudProcess(Settings, Clock).StopAsync(forget, CancellationToken.None);
         }
+        Profile = DefaultProfile;
     }
 }

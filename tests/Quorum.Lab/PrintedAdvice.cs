@@ -14,9 +14,12 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
         .Select(line => new PrintedAdvice(line,
         [
             .. Command.Matches(line).Where((match, place) => place == 0 || match.Groups["then"].Success)
-                .Select(match => match.Groups["words"].Value.Trim().TrimEnd('.', ':')),
+                .Select(Typed),
         ]))
         .FirstOrDefault(advice => advice.Commands.Count > 0);
+
+    /// <summary>Returns the words of each command in a text, wherever it stands.</summary>
+    public static IReadOnlyList<string[]> AllCommands(string text) => [.. Command.Matches(text).Select(Typed).Select(Words)];
 
     /// <summary>As a shell splits them.</summary>
     public static string[] Words(string command) => [.. Word.Matches(command).Select(match => match.Value.Trim('\''))];
@@ -27,6 +30,8 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
         foreach (Match copy in Copy.Matches(Line)) File.Copy(lab.At(copy.Groups["from"].Value), lab.At(copy.Groups["to"].Value));
         foreach (Match set in Set.Matches(Line)) lab.Set(set.Groups["name"].Value, set.Groups["value"].Value, set.Groups["file"].Value);
     }
+
+    private static string Typed(Match command) => command.Groups["words"].Value.Trim().TrimEnd('.', ':');
 
     [GeneratedRegex(
         @"(?<then>then:? )?\./build\.sh(?! Docs)(?<words>( ([A-Z][A-Za-z]+\b|'?/[^\s,;]+"

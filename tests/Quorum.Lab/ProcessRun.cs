@@ -92,6 +92,15 @@ internal static class ProcessRun
         return new ProcessResult(process.ExitCode, output.ToString(), await error, process.Id);
     }
 
+    /// <summary>Runs a quiet tool that must succeed. It blocks, because virtual time would run on during an <c>await</c>.</summary>
+    public static void Must(string tool, params string[] arguments)
+    {
+        using var process = Process.Start(Start(tool, Path.GetTempPath(), arguments, null))!;
+        var errors = process.StandardError.ReadToEnd();
+        process.WaitForExit();
+        Assert.True(process.ExitCode == 0, $"{tool} {string.Join(' ', arguments)} failed: {errors}");
+    }
+
     public static async Task KillAsync(int pid)
     {
         using var process = Process.GetProcessById(pid);

@@ -89,6 +89,14 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
             .Select(name => $"{name} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(At(name))))}"));
     }
 
+    /// <summary>The profiles and the image's files, each with a hash of its content.</summary>
+    public string Inputs() =>
+        string.Join('\n', new[] { ".nuke", "images" }
+            .SelectMany(folder => Directory.EnumerateFiles(At(folder), "*", SearchOption.AllDirectories))
+            .Where(file => !file.StartsWith(At(".nuke/temp"), StringComparison.Ordinal))
+            .Order(StringComparer.Ordinal)
+            .Select(file => $"{Path.GetRelativePath(Root, file)} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file)))}"));
+
     /// <summary>A file that others may be writing, its bytes as characters.</summary>
     public static string Read(string file)
     {
@@ -126,7 +134,7 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
     {
         try
         {
-            if (CloudPid is { } pid) await ProcessRun.KillAsync(pid);
+            if (CloudPid is { } pid && pid != Environment.ProcessId) await ProcessRun.KillAsync(pid);
         }
         catch (ArgumentException)
         {

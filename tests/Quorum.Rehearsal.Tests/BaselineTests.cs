@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Quorum.Rehearsal.Tests;
 
-[Trait("Kind", "Scenario")]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class BaselineTests
 {
     private static readonly int[] Sizes = [3, 6, 9, 30, 90];

@@ -7,7 +7,7 @@ namespace Quorum.Rehearsal.Tests;
 /// <summary>
 /// The runner dies at every single call, before and after its effect; the next run must finish, restart nothing twice, leave nothing.
 /// </summary>
-[Trait("Kind", "Scenario")]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class KillTests
 {
     public static TheoryData<int, ChangeKind, bool> Cases => new()

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Build.Tests;
+using Quorum.Testing;
 
 namespace Team.Tests;
 

@@ -1,12 +1,12 @@
 using System.IO.Compression;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Build.Tests;
+using Quorum.Testing;
 
 namespace Team.Tests;
 
 /// <summary>What docs/your-repository.md and docs/from-a-fork.md promise, with real packages in a folder feed.</summary>
-[Trait("Kind", "Scenario")]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
 {
     private const int MostFiles = 27, Books = 20;

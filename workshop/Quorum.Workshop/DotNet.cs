@@ -23,7 +23,7 @@ internal static class DotNet
     public static Task<(int Exit, string Output)> RunAsync(string folder, params IEnumerable<string> arguments) =>
         RunToolAsync("dotnet", folder, arguments);
 
-    public static async Task<(int Exit, string Output)> RunToolAsync(string tool, string folder, IEnumerable<string> arguments)
+    public static ProcessStartInfo StartOf(string tool, string folder, IEnumerable<string> arguments)
     {
         var start = new ProcessStartInfo(tool, arguments)
         {
@@ -38,6 +38,12 @@ internal static class DotNet
         start.Environment["DOTNET_TieredPGO"] = "0";
         // On a busy machine, dotnet new can fail on a lock of its own packages.json. We give it a hive that nobody shares.
         if (start.ArgumentList.FirstOrDefault() == "new") start.Environment["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1";
+        return start;
+    }
+
+    public static async Task<(int Exit, string Output)> RunToolAsync(string tool, string folder, IEnumerable<string> arguments)
+    {
+        var start = StartOf(tool, folder, arguments);
         using var process = Process.Start(start) ?? throw new StageException("dotnet could not be started.", "Is the .NET SDK on PATH?");
         process.StandardInput.Close();
         var output = new StringBuilder();

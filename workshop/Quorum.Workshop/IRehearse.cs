@@ -3,6 +3,7 @@ using Quorum.Build;
 using Quorum.Foundation;
 using Quorum.Rehearsal.Running;
 using Quorum.Rehearsal.Scenarios;
+using Quorum.Workshop.Testing;
 
 namespace Quorum.Workshop;
 
@@ -38,7 +39,7 @@ public interface IRehearse : IStage
             var options = Options();
             if (Interruptions is not null)
             {
-                Interrupt(Interruptions);
+                await InterruptAsync(Interruptions, run.Cancellation);
                 return;
             }
             if (FromLive)
@@ -48,18 +49,23 @@ public interface IRehearse : IStage
             }
             var report = await Session.ProgressAsync(progress => RehearsalRunner.RunAsync(options, progress, run.Cancellation));
             Console.WriteLine(string.Join(Environment.NewLine, (IEnumerable<string>)[.. report.Timeline, report.ToString()]));
-            if (report.Passed && !ChoosesRolls) Interrupt("all");
+            if (report.Passed && !ChoosesRolls) await InterruptAsync("all", run.Cancellation);
             if (report.Passed) return;
             Session.ExitCode = report.ExitCode;
             throw new StageException(
                 $"{report.Failures.Count} rehearsals failed.", "each line FAILED above names its seed and how to play it again");
         }));
 
-    private void Interrupt(string choice) => OwnProgram.Run(
-        RootDirectory,
-        ["workshop/Quorum.Interruptions/Quorum.Interruptions.csproj"],
-        [choice],
-        "each line FAILED above names its point and how to play it again");
+    private Task InterruptAsync(string choice, CancellationToken cancellation)
+    {
+        var law = new TestRun(RootDirectory, "", WorkshopCommands.Say)
+        {
+            Project = TestRun.Stories,
+            Variables = { ["QUORUM_INTERRUPTIONS"] = choice },
+            Ended = situation => WorkshopCommands.Say($"{situation.End} in {situation.Seconds:0} s: {situation.Name}"),
+        };
+        return Session.PlayAsync(law, test => test.IsOfTheLaw, cancellation);
+    }
 
     private RehearsalOptions Options()
     {

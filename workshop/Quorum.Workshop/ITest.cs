@@ -1,6 +1,8 @@
 using Nuke.Common;
 using Quorum.Build;
 using Quorum.Foundation;
+using Quorum.Testing;
+using Quorum.Workshop.Testing;
 using Serilog;
 
 namespace Quorum.Workshop;
@@ -11,17 +13,25 @@ public interface ITest : IStage
     [Parameter("Test, TestScenarios: name of one test project, e.g. Quorum.Tests; all when not given")]
     string? TestProject => TryGetValue(() => TestProject);
 
+    [Parameter("Test: runs the tests of any tier whose name has this text, e.g. DestroyTests")]
+    string? TestName => TryGetValue(() => TestName);
+
     [Parameter("TestFormat: corrects the files")]
     bool Fix => TryGetValue<bool?>(() => Fix) ?? false;
 
     Target Test => _ => _
-        .Description("Compiles everything and runs the tests, without the long scenarios; with --test-project, all tests of that project")
-        .Executes(() => RunTestsAsync(TestProject is null ? TestPart.Quick : TestPart.Whole));
+        .Description("Compiles everything, and runs the units, the stories in memory and a sample of each law")
+        .Executes(() => RunTestsAsync(nameof(Test), "", TestProject is null ? [Tier.Test] : [Tier.Test, Tier.Ci]));
 
     Target TestScenarios => _ => _
-        .Description("Compiles everything and plays the long scenarios that Test leaves out")
+        .Description("Plays what CI adds to Test without real nodes: the whole laws, and the tests that need processes")
         .After(Test)
-        .Executes(() => RunTestsAsync(TestPart.Scenarios));
+        .Executes(() => RunTestsAsync(nameof(TestScenarios), ".Scenarios", Tier.Ci));
+
+    Target TestScheduled => _ => _
+        .Description("Plays the tests of the scheduled tier that need no real nodes")
+        .After(TestScenarios)
+        .Executes(() => RunTestsAsync(nameof(TestScheduled), ".Scheduled", Tier.Scheduled));
 
     Target TestFormat => _ => _
         .Description("Checks the formatting and the using lines of the C# files that changed since the first release")
@@ -33,16 +43,13 @@ public interface ITest : IStage
             Session.SayLast($"{files.Count} files are formatted");
         }));
 
-    private Task RunTestsAsync(TestPart part) => Session.ShowAsync(part.Target, async _ =>
+    /// <param name="tiers">Their tests on real nodes are left to <c>TestContainers</c>.</param>
+    private Task RunTestsAsync(string target, string label, params string[] tiers) => Session.ShowAsync(target, command =>
     {
-        var run = new TestRun(RootDirectory, part, line => Log.Information("{Line}", line));
-        var counts = await run.RunAsync(TestProject);
+        var run = new TestRun(RootDirectory, label, WorkshopCommands.Say) { Project = TestProject, Precompiles = tiers is not [Tier.Test] };
+        return Session.PlayAsync(run, IsChosen, command.Cancellation);
 
-        foreach (var line in SkippedTest.Summary(run.Skipped)) Session.SayLast(line);
-        if (part == TestPart.Quick)
-            Session.SayLast($"{counts.Left} scenarios were left out: ./build.sh {nameof(TestScenarios)} plays them");
-        Session.SayLast($"{counts.Passed} passed, {counts.Failed} failed, {counts.Skipped} skipped");
-        if (counts.Failed > 0)
-            throw new StageException($"{Durations.Count(counts.Failed, "test")} failed.", "their output is in artifacts/tests");
+        bool IsChosen(TestCase test) =>
+            test.Trial is null && (TestName is null ? tiers.Contains(test.Tier) : test.DisplayName.Contains(TestName));
     });
 }

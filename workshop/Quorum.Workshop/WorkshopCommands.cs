@@ -1,6 +1,9 @@
 using Quorum.Build.Engine;
 using Quorum.Commands;
 using Quorum.Foundation;
+using Quorum.Testing;
+using Quorum.Workshop.Testing;
+using Serilog;
 
 namespace Quorum.Workshop;
 
@@ -14,6 +17,21 @@ internal static class WorkshopCommands
     /// <summary>Work that writes files and has no dry run.</summary>
     public static Task MakeAsync(this BuildSession session, string name, Func<CommandRun, Task<StageOutcome>> make) =>
         session.RunAsync(new Made(name, make));
+
+    public static void Say(string line) => Log.Information("{Line}", line);
+
+    /// <summary>Runs the chosen tests, and ends the build's output with their report.</summary>
+    /// <exception cref="StageException">A test failed, or none ran.</exception>
+    public static async Task PlayAsync(
+        this BuildSession session, TestRun run, Func<TestCase, bool> isChosen, CancellationToken cancellation)
+    {
+        var all = await run.ListAsync(cancellation);
+        var report = await run.RunAsync(all.Where(each => isChosen(each.Test)), cancellation);
+
+        session.SayLast($"The seed of the samples: {CommitSeed.Variable}={CommitSeed.Value}");
+        foreach (var line in report.Lines) session.SayLast(line);
+        report.RequireSuccess();
+    }
 
     private sealed record Shown(string Target, Func<CommandRun, Task> Show) : View
     {

@@ -47,7 +47,7 @@ internal sealed class NetworkBalancer(World world, Inventory inventory) : IAsync
     private async Task RunAsync(InventoryBalancer balancer, CancellationToken stop)
     {
         var network = world.Get<PrivateNetwork>();
-        using var route = network.Open(
+        using var route = world.Options.Machine?.OpenBalancer(inventory.BalancerAddress, Choose) ?? network.Open(
             new(IPAddress.Parse(inventory.BalancerAddress), balancer.Port),
             async cancellation => await network.ConnectAsync(new(IPAddress.Parse(Choose()), balancer.TargetPort), cancellation));
         await CheckAsync(balancer, stop);
@@ -76,7 +76,7 @@ internal sealed class NetworkBalancer(World world, Inventory inventory) : IAsync
                 {
                     foreach (var ((_, health), answered) in targets.Zip(answers)) health.Check(answered, world.UtcNow);
                 });
-                await Task.Delay(TimeSpan.FromSeconds(balancer.CheckSeconds), stop);
+                await Task.Delay(TimeSpan.FromSeconds(balancer.CheckSeconds), world.Time, stop);
             }
         }
         catch (OperationCanceledException)

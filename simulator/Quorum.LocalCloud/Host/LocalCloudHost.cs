@@ -58,7 +58,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
                 kestrel.AllowSynchronousIO = false;
             });
             builder.Services.AddRoutingCore();
-            options.Machine?.AddServer(builder.Services);
+            options.Machine?.AddServer(builder.Services, options.Port);
             app = builder.Build();
             world = new World(options, new HostLog(Path.Combine(options.Folder, "log.txt"))) { Port = options.Port };
             world.Hold();

@@ -26,19 +26,20 @@ internal sealed class KibanaNodes : IDisposable
         _hosts = JsonSerializer.Deserialize<Uri[]>(launch.Environment["QUORUM_HOSTS"])!;
         _token = launch.Secrets.TryGetValue("QUORUM_TOKEN", out var token) ? new("Bearer", token) : null;
         var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        trust.CustomTrustStore.ImportFromPem(launch.Secrets.GetValueOrDefault("QUORUM_TLS_CA", ""));
-        var handler = new SocketsHttpHandler
+        var cas = launch.Secrets.GetValueOrDefault("QUORUM_TLS_CA", "");
+        trust.CustomTrustStore.ImportFromPem(cas);
+        var handler = world.Options.Machine?.Client(cas, Resolve) ?? new SocketsHttpHandler
         {
             UseProxy = false,
             SslOptions = { CertificateChainPolicy = trust },
-            ConnectCallback = async (to, cancellation) =>
-            {
-                var address = world.Do(() => BastionShell.Nodes(world)).FirstOrDefault(node => node.Name == to.DnsEndPoint.Host).Address
-                    ?? throw new IOException($"{to.DnsEndPoint.Host} was not found");
-                return await world.Get<PrivateNetwork>().ConnectAsync(new(IPAddress.Parse(address), to.DnsEndPoint.Port), cancellation);
-            },
+            ConnectCallback = async (to, cancellation) => await world.Get<PrivateNetwork>().ConnectAsync(
+                new(IPAddress.Parse(Resolve(to.DnsEndPoint.Host)), to.DnsEndPoint.Port), cancellation),
         };
         _http = new(handler) { Timeout = AnswerLimit };
+
+        string Resolve(string host) =>
+            world.Do(() => BastionShell.Nodes(world)).FirstOrDefault(node => node.Name == host).Address
+            ?? throw new HttpRequestException(HttpRequestError.NameResolutionError, $"{host} was not found");
     }
 
     public Version Version { get; }

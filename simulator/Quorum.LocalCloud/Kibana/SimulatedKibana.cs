@@ -75,18 +75,8 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
         try
         {
             using var nodes = new KibanaNodes(world, launch);
-            var builder = WebApplication.CreateEmptyBuilder(new());
-            builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-            await using var app = builder.Build();
-            app.RefuseWebPages();
-            app.Run(new KibanaPage(nodes).ServeAsync);
-            await app.StartAsync(CancellationToken.None);
-            var port = new Uri(app.Urls.First()).Port;
-            using var route = world.Get<PrivateNetwork>().Open(
-                new(IPAddress.Parse(launch.Address), launch.FargatePort!.Value), dial => PrivateNetwork.DialLoopbackAsync(port, dial));
             Log(launch, $"Kibana {nodes.Version} is starting (simulated)");
-            await WatchAsync(launch, events, nodes, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await app.StopAsync(CancellationToken.None);
+            await ServeWhileAsync(launch, new KibanaPage(nodes), () => WatchAsync(launch, events, nodes, stop));
             Log(launch, $"Kibana {nodes.Version} has stopped");
             return 0;
         }
@@ -96,6 +86,28 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
             Log(launch, $"FATAL {failure.Message}");
             return ExitNotPossible;
         }
+    }
+
+    private async Task ServeWhileAsync(TaskLaunch launch, KibanaPage page, Func<Task> work)
+    {
+        if (world.Options.Machine is { } machine)
+        {
+            using var open = machine.OpenNode(launch.Address, certificate: null, page.ServeAsync);
+            await work().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return;
+        }
+
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        await using var app = builder.Build();
+        app.RefuseWebPages();
+        app.Run(page.ServeAsync);
+        await app.StartAsync(CancellationToken.None);
+        var port = new Uri(app.Urls.First()).Port;
+        using var route = world.Get<PrivateNetwork>().Open(
+            new(IPAddress.Parse(launch.Address), launch.FargatePort!.Value), dial => PrivateNetwork.DialLoopbackAsync(port, dial));
+        await work().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await app.StopAsync(CancellationToken.None);
     }
 
     private async Task WatchAsync(TaskLaunch launch, ITaskEvents events, KibanaNodes nodes, CancellationToken stop)
@@ -108,7 +120,7 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
             (told, failures, wasHealthy) = (problem, problem is null ? 0 : failures + 1, wasHealthy || problem is null);
             var retries = wasHealthy ? Retries : StartRetries;
             if (failures == 0 || failures >= retries) world.Do(() => events.Health(launch.TaskArn, failures == 0));
-            await Task.Delay(wasHealthy ? Pause : StartPause, stop);
+            await Task.Delay(wasHealthy ? Pause : StartPause, world.Time, stop);
         }
     }
 

@@ -39,7 +39,7 @@ internal static class TypedOptions
     /// </summary>
     public static IReadOnlyList<WorkOption> Of(QuorumSettings settings, Advice command)
     {
-        var typed = Invocation.OfThisProcess?.Shaping(command) ?? [];
+        var typed = Invocation.Current?.Shaping(command) ?? [];
         var options = typed
             .Where(option => command.Options.All(own => own.Name != option.Name))
             .Select(option => new WorkOption(option.Name, option.Value))

@@ -7,7 +7,7 @@ namespace Build.Tests.Aws;
 /// The whole way: a person deploys into an empty account, pushes, and GitHub deploys, looks at it in the night, and plans for a pull
 /// request. The workflows are the real ones, each run is of the real build, and each call has the rights that its caller really has.
 /// </summary>
-[Trait("Kind", "Scenario")]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class AwsProfileTests
 {
     private const string Profile = ".nuke/parameters.staging.json", Role = $"quorum-staging-{AwsAccount.Region}";

@@ -1,7 +1,7 @@
 namespace Build.Tests.BadInput;
 
 /// <summary>What GitHub shows of a run must be what the run has found.</summary>
-[Trait("Kind", "Scenario")]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class ActionsSummaryTests
 {
     [Fact]

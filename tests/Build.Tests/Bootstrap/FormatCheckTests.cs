@@ -3,7 +3,7 @@ using Build.Tests.BadInput;
 namespace Build.Tests.Bootstrap;
 
 /// <summary>TestFormat in a tiny repository, where a tag stands for the first release.</summary>
-[Trait("Kind", "Scenario")]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class FormatCheckTests
 {
     [Fact]

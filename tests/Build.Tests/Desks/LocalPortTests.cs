@@ -5,7 +5,6 @@ using Build.Tests.BadInput;
 using Quorum.Commands.Local;
 using Quorum.Foundation;
 using Quorum.Local;
-using Quorum.Pipeline.Tests;
 using Quorum.Testing;
 
 namespace Build.Tests.Desks;
@@ -36,10 +35,10 @@ public sealed class LocalPortTests
     [Fact]
     public async Task Port_ThatIsTakenWhileTheEmbeddedAwsStarts_GivesWayToTheNextFreeOne()
     {
-        await using var deployment = new Deployment(slotsPerZone: 1);
-        var chosen = deployment.Settings.LocalPort;
+        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        var chosen = lab.Settings.LocalPort;
         using var other = new TcpListener(IPAddress.Loopback, chosen);
-        using var context = new Quorum.Pipeline.StageContext(deployment.Settings, SystemClock.Instance);
+        using var context = new Quorum.Pipeline.StageContext(lab.Settings, SystemClock.Instance);
 
         // The first report comes when the port has been chosen.
         var takePort = new SynchronousProgress<StageProgress>(_ => other.Start());
@@ -52,13 +51,13 @@ public sealed class LocalPortTests
     [Fact]
     public async Task ProcessIdAndPort_ThatAnotherProgramHasNow_AreNotTakenForTheEmbeddedAws()
     {
-        await using var deployment = new Deployment(slotsPerZone: 1);
+        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
         await using var other = new LoopbackServer(context => LoopbackServer.EndAsync(context, "hello"u8.ToArray()));
-        var file = Path.Combine(Directory.CreateDirectory(deployment.Copy.LocalFolder).FullName, "pid");
+        var file = Path.Combine(Directory.CreateDirectory(lab.Copy.LocalFolder).FullName, "pid");
         File.WriteAllText(file, $"{Environment.ProcessId}\n{other.Port}\n");
         try
         {
-            var settings = LocalCloudProcess.Locate(deployment.Settings);
+            var settings = LocalCloudProcess.Locate(lab.Settings);
 
             Assert.False(await new LocalCloudProcess(settings, SystemClock.Instance).StopAsync(forget: false, default));
             Assert.NotEqual(other.Port, (await LocalCloudProcess.OnFreePortAsync(settings, SystemClock.Instance, default)).LocalPort);

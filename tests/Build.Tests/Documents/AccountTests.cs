@@ -7,7 +7,7 @@ namespace Build.Tests.Documents;
 /// A profile for an AWS account, as far as a machine without one can tell: the embedded AWS answers in the account's place
 /// (AWS_ENDPOINT_URL), the profile is no local one, and a <c>pulumi</c> that has no stack yet writes down what it is asked.
 /// </summary>
-[Trait("Kind", "Scenario")]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class AccountTests : IClassFixture<EmptyAccount>
 {
     private readonly EmptyAccount _account;

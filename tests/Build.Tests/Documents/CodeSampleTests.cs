@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Quorum.Pipeline.Tests;
 
 namespace Build.Tests.Documents;
 
@@ -19,11 +18,11 @@ public sealed partial class CodeSampleTests
     }
 
     [Fact]
-    [Trait("Kind", "Scenario")]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task SingleStages_AsTheWholeBuild_RollsACluster()
     {
-        await using var deployment = new Deployment(slotsPerZone: 1);
-        var build = new CompiledBuild(deployment.Copy);
+        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        var build = new CompiledBuild(lab.Copy);
         build.CompileBuild(Assert.Single(SamplesOf(new Page(SingleStages))));
 
         var output = await build.RunAsync();
@@ -33,13 +32,13 @@ public sealed partial class CodeSampleTests
     }
 
     [Fact]
-    [Trait("Kind", "Scenario")]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Resource_InTheProgramOfInfra_IsInThePlan()
     {
-        await using var deployment = new Deployment(slotsPerZone: 1);
-        var build = new CompiledBuild(deployment.Copy);
+        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        var build = new CompiledBuild(lab.Copy);
         var sample = Assert.Single(SamplesOf(new Page(Resource)));
-        var program = File.ReadAllText(deployment.Copy.At("infra/Program.cs"));
+        var program = File.ReadAllText(lab.At("infra/Program.cs"));
         build.CompileInfra(MethodAddTo().Replace(program, _ => sample));
         build.CompileBuild(File.ReadAllText(Path.Combine(ProcessRun.Repository, "build", "Build.cs")));
 
@@ -47,12 +46,12 @@ public sealed partial class CodeSampleTests
     }
 
     [Fact]
-    [Trait("Kind", "Scenario")]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Command_WithItsTarget_RunsOnACluster()
     {
-        const string friend = "Quorum.ContainerTests";
-        await using var deployment = new Deployment(slotsPerZone: 1);
-        var build = new CompiledBuild(deployment.Copy);
+        const string friend = "Quorum.Workshop";
+        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        var build = new CompiledBuild(lab.Copy);
         var samples = SamplesOf(new Page(Command));
         var component = $$"""
             using Nuke.Common;
@@ -64,7 +63,7 @@ public sealed partial class CodeSampleTests
             """;
         build.CompileInPlaceOf(friend, samples[0], component);
         build.CompileBuild("class Build : QuorumBuild, IFlush { static int Main() => Run<Build>(); }", $"{friend}.dll");
-        await deployment.DeployAsync();
+        await lab.DeployAsync();
 
         Assert.Matches("Flush +Changed .*all indices are flushed", await build.RunAsync("Flush"));
     }

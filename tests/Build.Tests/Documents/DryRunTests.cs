@@ -28,13 +28,13 @@ public sealed class DryRunTests(Ward ward)
     public async Task DryRun_WhereNothingRuns_TellsWhatWouldBeMade()
     {
         await using var copy = new RepositoryCopy();
-        var untouched = Files(copy);
+        var untouched = copy.Inputs();
         var nothing = await copy.RunAsync("Deploy", "--dry-run");
         Assert.True(nothing.ExitCode == 0, nothing.All);
         Assert.Contains("would start on", nothing.Output, StringComparison.Ordinal);
         Assert.Contains("would create", nothing.Output, StringComparison.Ordinal);
         Assert.Null(copy.CloudPid);
-        Assert.Equal(untouched, Files(copy));
+        Assert.Equal(untouched, copy.Inputs());
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class DryRunTests(Ward ward)
         var parameters = await CallAsync("AmazonSSM.GetParametersByPath", """{ "Path": "/quorum", "Recursive": true }""");
         Assert.Contains("es-a1", services, StringComparison.Ordinal);
         Assert.Contains("sha256:", images, StringComparison.Ordinal);
-        return $"{copy.CloudPid}\n{string.Join(' ', Running(services))}\n{definitions}\n{images}\n{parameters}\n{Files(copy)}";
+        return $"{copy.CloudPid}\n{string.Join(' ', Running(services))}\n{definitions}\n{images}\n{parameters}\n{copy.Inputs()}";
 
         async Task<string> CallAsync(string target, string body) => (await copy.AwsAsync(target, body)).ToJsonString();
     }
@@ -113,12 +113,4 @@ public sealed class DryRunTests(Ward ward)
                 service => $"{service.GetProperty("taskDefinition")} {service.GetProperty("desiredCount")} {service.GetProperty("runningCount")}")
             .Order(StringComparer.Ordinal)];
     }
-
-    // What git or a person would call a change: artifacts, logs and the embedded AWS's own folder are what a run leaves behind.
-    internal static string Files(RepositoryCopy copy) =>
-        string.Join('\n', new[] { ".nuke", "images" }.SelectMany(
-            folder => Directory.EnumerateFiles(copy.At(folder), "*", SearchOption.AllDirectories))
-        .Where(file => !file.Contains($"{Path.DirectorySeparatorChar}temp{Path.DirectorySeparatorChar}", StringComparison.Ordinal))
-        .Order(StringComparer.Ordinal).Select(
-            file => $"{Path.GetRelativePath(copy.Root, file)} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file)))}"));
 }

@@ -10,7 +10,7 @@ namespace Build.Tests.Secrets;
 /// Planted secrets in every place one can enter, and a search for them in everything that runs of the real program leave behind: output,
 /// job summary, artifacts, .nuke, the embedded AWS's state and log, and the arguments of every process while it runs.
 /// </summary>
-[Trait("Kind", "Scenario")]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class LeakTests
 {
     private const string SsmTarget = "AmazonSSM";

@@ -4,7 +4,7 @@ using Build.Tests.BadInput;
 namespace Build.Tests.Workflows;
 
 /// <summary>The workflows as GitHub plays them, by its own parser and expressions.</summary>
-[Trait("Kind", "Scenario")]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class PlayedWorkflowTests : IAsyncLifetime
 {
     private PlayedRepository _repository = null!;

@@ -1,148 +1,100 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
-using Amazon;
-using Amazon.Runtime;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Quorum.Clients.Aws;
+using Quorum.Clients.Local;
+using Quorum.Foundation;
+using Quorum.LocalCloud;
 using Quorum.LocalCloud.Foundation;
-using Quorum.Smoke;
+using Quorum.LocalCloud.Host;
 
 namespace Quorum.Testing.Machine;
 
 /// <summary>
-/// Carries every call of this process to the embedded AWS and its nodes, in memory. It is here that a runner dies.
+/// Runs each embedded AWS in this process. While a lab is open on it, it has the process's clock, network and thread pool.
 /// </summary>
-internal sealed class MemoryMachine : IMachine, IDisposable
+internal sealed class MemoryMachine : LocalMachine
 {
-    /// <summary>Slows the write proof's clients, whose calls would take most of the processor's time.</summary>
-    private static readonly TimeSpan ProofLatency = TimeSpan.FromMilliseconds(400);
+    private static readonly MemoryMachine Instance = new();
 
-    private readonly Dictionary<string, Node> _nodes = [];
-    private readonly Dictionary<(string Cas, string Certificate), bool> _trusted = [];
-    private readonly MemoryServer _aws;
+    private readonly Dictionary<string, LocalCloudHost> _hosts = [];
+    private readonly MemoryNetwork _network;
 
     /// <summary>Holds the port without listening, so that no other program can get a call that goes astray.</summary>
     private readonly Socket _port = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
-    public MemoryMachine(VirtualClock clock)
+    private int _labs;
+
+    private MemoryMachine()
     {
-        Clock = clock;
         _port.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        _aws = new(Port);
-        Wire.Rehearsed = cas => new Client(this, cas);
-        AWSConfigs.HttpClientFactory = new SdkClients(new(new Client(this, null)));
+        _network = new(Clock);
     }
 
-    public VirtualClock Clock { get; }
-
-    public TimeProvider Time => Clock;
+    public VirtualClock Clock { get; } = new();
 
     public int Port => ((IPEndPoint)_port.LocalEndPoint!).Port;
 
-    public void AddServer(IServiceCollection services) =>
-        services.AddSingleton<IServer>(_aws).AddSingleton<IHostLifetime>(_aws);
-
-    public IDisposable OpenNode(string address, X509Certificate2? certificate, RequestDelegate serve) =>
-        _nodes[address] = new Node(certificate, serve, () => _nodes.Remove(address));
-
-    public void Dispose()
+    public static async Task<MemoryMachine> EnterAsync()
     {
-        _aws.Dispose();
-        _port.Dispose();
+        if (++Instance._labs > 1) return Instance;
+
+        Current = Instance;
+        SystemClock.IsBarred = true;
+        Instance._network.TakeOver();
+        Instance.Reset(VirtualClock.Beginning);
+        await Instance.Clock.StartAsync();
+        return Instance;
     }
 
-    private static Task Forever() => new TaskCompletionSource().Task;
-
-    private static bool IsOfAProofClient(HttpRequestMessage request) =>
-        request.RequestUri!.AbsolutePath.Split('/') is [_, var index, "_create" or "_doc", _]
-        && index.StartsWith(WriterProof.IndexPrefix, StringComparison.Ordinal);
-
-    private async Task<HttpResponseMessage> SendAsync(
-        HttpRequestMessage request, string? cas, CancellationToken cancellation)
+    public void Leave()
     {
-        var runner = Runner.Current;
-        var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellation);
-        if (IsOfAProofClient(request)) await Clock.Delay(ProofLatency, cancellation);
-        if (runner is { IsDead: true }) await Forever();
+        if (--_labs > 0) return;
 
-        cancellation.ThrowIfCancellationRequested();
-        var serve = Connect(request.RequestUri!, cas);
-        var write = runner is null ? null : Write.Of(request, body);
-        if (write is not null && !runner!.Sends(write)) await Forever();
+        Clock.Stop();
+        _network.GiveBack();
+        SystemClock.IsBarred = false;
+        Current = new();
+    }
 
-        try
+    /// <summary>Forgets all timers and secrets, as a new process would.</summary>
+    public void Reset(DateTimeOffset now)
+    {
+        if (_labs > 1) throw new InvalidOperationException("Labs in memory share one clock, so a second one must begin empty.");
+
+        Redaction.Shared.Forget();
+        Clock.Reset(now);
+    }
+
+    public World WorldAt(string folder) => _hosts[folder].World;
+
+    public override bool IsFree(int port) => _hosts.Values.All(host => host.World.Port != port);
+
+    public override bool HasEnded(int pid) => !_hosts.Values.Any(host => host.Ended.IsCompleted);
+
+    public override async Task<bool> HostAsync(string folder, int port)
+    {
+        await StartAsync(folder, port);
+        return true;
+    }
+
+    public async Task StartAsync(string folder, int port)
+    {
+        // The embedded AWS is no part of the runner that starts it, and goes on when that dies.
+        Runner.Current = null;
+
+        var options = new HostOptions(folder, port, "simulated", HostOptions.DefaultIdleTimeout, Background: false, Seed: 1);
+        var host = _hosts[folder] = await LocalCloudHost.StartAsync(options with { Machine = _network }, Areas.All);
+        _ = StopWhenAskedAsync();
+
+        async Task StopWhenAskedAsync()
         {
-            return await Exchange.RunAsync(request, body, serve, cancellation);
-        }
-        finally
-        {
-            if (runner is { IsDead: true }) await Forever();
+            await host.Ended;
+            await StopAsync(folder);
         }
     }
 
-    private Func<IFeatureCollection, Task> Connect(Uri to, string? cas)
+    public async Task StopAsync(string folder)
     {
-        if (to.Port == Port) return _aws.Serve ?? throw Refused();
-
-        var node = _nodes.GetValueOrDefault(to.Host) ?? throw Refused();
-        var isAccepted = to.Scheme == Uri.UriSchemeHttps ? Trusts(cas, node.Certificate, to) : node.Certificate is null;
-        if (!isAccepted) throw new HttpRequestException(HttpRequestError.SecureConnectionError, "TLS has failed");
-
-        return features => node.Serve(new DefaultHttpContext(features));
-
-        static HttpRequestException Refused() => new(
-            HttpRequestError.ConnectionError,
-            "Connection refused",
-            new SocketException((int)SocketError.ConnectionRefused));
-    }
-
-    /// <summary>Nothing is encrypted here, but a client still talks only to nodes that its CAs have signed.</summary>
-    private bool Trusts(string? cas, X509Certificate2? certificate, Uri node)
-    {
-        if (cas is null || certificate is null) return false;
-        if (_trusted.TryGetValue((cas, certificate.Thumbprint), out var known)) return known;
-
-        using var chain = new X509Chain();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.ImportFromPem(cas);
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.VerificationTime = Clock.Now.LocalDateTime;
-        var isTrusted = chain.Build(certificate) && certificate.MatchesHostname(node.Host);
-        _trusted[(cas, certificate.Thumbprint)] = isTrusted;
-        return isTrusted;
-    }
-
-    private sealed record Node(X509Certificate2? Certificate, RequestDelegate Serve, Action Close) : IDisposable
-    {
-        public void Dispose() => Close();
-    }
-
-    private sealed class Client(MemoryMachine machine, string? cas) : HttpMessageHandler
-    {
-        protected override Task<HttpResponseMessage> SendAsync(
-            HttpRequestMessage request, CancellationToken cancellationToken) =>
-            machine.SendAsync(request, cas, cancellationToken);
-    }
-
-    private sealed class SdkClients : HttpClientFactory
-    {
-        private readonly HttpClient _shared;
-
-        public SdkClients(HttpClient shared)
-        {
-            _shared = shared;
-            _shared.Timeout = Timeout.InfiniteTimeSpan;
-        }
-
-        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => _shared;
-
-        public override bool UseSDKHttpClientCaching(IClientConfig clientConfig) => false;
-
-        public override bool DisposeHttpClientsAfterUse(IClientConfig clientConfig) => false;
+        if (_hosts.TryGetValue(folder, out var host)) await host.DisposeAsync();
+        _hosts.Remove(folder);
     }
 }

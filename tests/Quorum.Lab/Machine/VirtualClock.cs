@@ -6,26 +6,39 @@ namespace Quorum.Testing.Machine;
 /// The one clock of the runner and the embedded AWS. All their work runs on the only thread of the pool, and time jumps
 /// to the next timer when none is left. So a run takes the same steps each time, however busy the machine is.
 /// </summary>
-internal sealed class VirtualClock : TimeProvider, IClock, IThreadPoolWorkItem
+internal sealed class VirtualClock : TimeProvider, IClock
 {
+    public static readonly DateTimeOffset Beginning = new(2026, 12, 1, 12, 1, 0, TimeSpan.Zero);
+
     private readonly PriorityQueue<VirtualTimer, (DateTimeOffset Due, long Turn)> _timers = new();
     private long _turns;
-    private Task _work = Task.CompletedTask;
+    private Pump? _pump;
 
-    public DateTimeOffset Now { get; private set; } = new(2026, 12, 1, 12, 1, 0, TimeSpan.Zero);
+    public DateTimeOffset Now { get; private set; } = Beginning;
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-    /// <summary>Runs the work in virtual time, and blocks until it has ended.</summary>
-    public T Run<T>(Func<Task<T>> work)
+    /// <summary>Limits the pool to one thread, and goes on there. Time passes until <see cref="Stop"/>.</summary>
+    public async Task StartAsync()
     {
         if (!ThreadPool.SetMinThreads(1, 1) || !ThreadPool.SetMaxThreads(1, 1))
             throw new InvalidOperationException("The thread pool cannot be limited to one thread.");
 
-        var running = Task.Run(work);
-        _work = running;
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
-        return running.GetAwaiter().GetResult();
+        // The other threads leave the pool when their work is done. The caller's must be among them.
+        do
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(1));
+        }
+        while (HasOtherThreadsAtWork());
+
+        ThreadPool.UnsafeQueueUserWorkItem(_pump = new(this), preferLocal: false);
+    }
+
+    public void Stop()
+    {
+        _pump = null;
+        ThreadPool.SetMaxThreads(short.MaxValue, short.MaxValue);
+        ThreadPool.SetMinThreads(Environment.ProcessorCount, 1);
     }
 
     /// <summary>Drops every timer, and sets the time.</summary>
@@ -48,12 +61,13 @@ internal sealed class VirtualClock : TimeProvider, IClock, IThreadPoolWorkItem
         return timer;
     }
 
-    void IThreadPoolWorkItem.Execute()
+    /// <summary>The pool counts only the threads that it has left, so it gets a higher limit while it is asked.</summary>
+    private static bool HasOtherThreadsAtWork()
     {
-        if (_work.IsCompleted) return;
-
-        if (ThreadPool.PendingWorkItemCount == 0) FireNext();
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        ThreadPool.SetMaxThreads(2, 1);
+        ThreadPool.GetAvailableThreads(out var left, out _);
+        ThreadPool.SetMaxThreads(1, 1);
+        return left == 0;
     }
 
     private void FireNext()
@@ -65,6 +79,18 @@ internal sealed class VirtualClock : TimeProvider, IClock, IThreadPoolWorkItem
             Now = at.Due;
             timer.Fire();
             return;
+        }
+    }
+
+    /// <summary>Queues itself behind all other work, and lets time pass when there is none.</summary>
+    private sealed class Pump(VirtualClock clock) : IThreadPoolWorkItem
+    {
+        public void Execute()
+        {
+            if (clock._pump != this) return;
+
+            if (ThreadPool.PendingWorkItemCount == 0) clock.FireNext();
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         }
     }
 

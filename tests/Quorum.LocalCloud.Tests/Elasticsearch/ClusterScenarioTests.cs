@@ -3,7 +3,7 @@ namespace Quorum.LocalCloud.Tests.Elasticsearch;
 /// <summary>
 /// The model against the thing itself: scenarios, their answers line by line. What is written down is what real nodes answered.
 /// </summary>
-[Trait("Kind", "Scenario")]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class ClusterScenarioTests
 {
     /// <summary>Folder to write real nodes' answers to, instead of comparing them.</summary>

@@ -32,6 +32,11 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
     /// <summary>What the parameters file has before the first deployment. The default is three slots.</summary>
     public (string Name, string Value)[] Parameters { get; init; } = [];
 
+    public Shape Shape => Shape.Settled.With(Parameters);
+
+    /// <summary>What memory cannot show of this day; null for most.</summary>
+    public string? NeedsProcess { get; init; }
+
     /// <summary>The follower's first command.</summary>
     public string Begins { get; init; } = "Status";
 
@@ -61,11 +66,8 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
 
     /// <returns>The commands that were followed, and how it ended.</returns>
     /// <exception cref="PromiseBrokenException">With all that was printed.</exception>
-    public Task<string> PlayAsync(SettledClusters clusters, CancellationToken cancellation) =>
-        clusters.LendAsync(Parameters, lab => PlayAsync(lab, clusters.Repository, cancellation), cancellation);
-
-    /// <param name="repository">What was printed is kept in its <c>artifacts/bad-days</c>.</param>
-    public async Task<string> PlayAsync(Lab lab, string repository, CancellationToken cancellation)
+    /// <remarks>What was printed is kept in <c>artifacts/bad-days</c>.</remarks>
+    public async Task<string> PlayAsync(Lab lab)
     {
         lab.Begin(Limit);
         try
@@ -75,13 +77,13 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
             await RequireGoodEndAsync(lab);
             return $"{string.Join(" → ", followed)}: green, {Documents.Sum(index => index.Count)} documents";
         }
-        catch (Exception broken) when (!cancellation.IsCancellationRequested)
+        catch (Exception broken)
         {
             throw new PromiseBrokenException($"{(broken is PromiseBrokenException ? broken.Message : broken)}\n{lab.Printed}");
         }
         finally
         {
-            var folder = Directory.CreateDirectory(Path.Combine(repository, "artifacts", "bad-days"));
+            var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "bad-days"));
             await File.WriteAllTextAsync(Path.Combine(folder.FullName, $"{Name}.txt"), lab.Printed, CancellationToken.None);
         }
     }

@@ -1,34 +1,27 @@
-using Quorum.Stories.BadDays;
-
 namespace Quorum.Stories.BadDays;
 
-/// <summary>
-/// The table of bad days on simulated nodes. <c>QUORUM_DAYS=a+b</c> chooses rows, and <c>QUORUM_DAYS_RUNTIME=containers</c> gives them real
-/// nodes. What each day printed is in <c>artifacts/bad-days</c>.
-/// </summary>
-public sealed class BadDayTests(BadDayTests.Days days) : IClassFixture<BadDayTests.Days>
+/// <summary>The table of bad days on simulated nodes. <c>QUORUM_DAYS=a+b</c> chooses rows.</summary>
+public sealed class BadDayTests
 {
-    internal static readonly string Repository = FindRepository();
+    public static IEnumerable<TheoryDataRow<string>> Days => Chosen.Select(day =>
+        new TheoryDataRow<string>(day.Name).WithTrait(Tier.Name, day.NeedsProcess is null ? Tier.Test : Tier.Ci));
 
-    private static readonly IReadOnlyList<BadDay> Chosen = Environment.GetEnvironmentVariable("QUORUM_DAYS") is { Length: > 0 } names
-        ? [.. names.Split('+').Select(name => BadDay.All.Single(day => day.Name == name))]
-        : BadDay.All;
-
-    public static TheoryData<string> Names => [.. Chosen.Select(day => day.Name)];
+    private static IEnumerable<BadDay> Chosen =>
+        Environment.GetEnvironmentVariable("QUORUM_DAYS") is { Length: > 0 } names ? names.Split('+').Select(Named) : BadDay.All;
 
     [Theory]
-    [MemberData(nameof(Names))]
-    [Trait("Kind", "Scenario")]
+    [MemberData(nameof(Days))]
     public async Task Day_FollowedAsPrinted_EndsGreenWithItsDocuments(string name)
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "the days change volumes as a POSIX machine has them");
+        var day = Named(name);
+        await using var lab = await Lab.OpenAsync(day.Shape, day.NeedsProcess is null ? Place.Memory : Place.Process);
 
-        Assert.Contains("green", await days.EndOf(name), StringComparison.Ordinal);
+        await day.PlayAsync(lab);
     }
 
     [Fact]
     public void Runbooks_EachOfThem_IsARow() => Assert.Equal(
-        Directory.GetFiles(Path.Combine(Repository, "docs", "runbooks")).Select(Path.GetFileNameWithoutExtension)
+        Directory.GetFiles(Path.Combine(ProcessRun.Repository, "docs", "runbooks")).Select(Path.GetFileNameWithoutExtension)
             .Except(["README"]).Order(),
         BadDay.All.Select(day => day.Runbook).OfType<string>().Distinct().Order());
 
@@ -43,43 +36,5 @@ public sealed class BadDayTests(BadDayTests.Days days) : IClassFixture<BadDayTes
     public void Advice_AsPrinted_IsReadAsAPersonCopiesIt(string printed, string commands) =>
         Assert.Equal(commands, string.Join('|', PrintedAdvice.First(printed)?.Commands ?? []));
 
-    private static string FindRepository()
-    {
-        var folder = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(folder, "Quorum.slnx"))) folder = Path.GetDirectoryName(folder)!;
-        return folder;
-    }
-
-    /// <summary>The days mostly wait for their clusters, so several pass at once. The first test that asks starts them all.</summary>
-    public sealed class Days : IAsyncDisposable
-    {
-        private const int SimulatedAtOnce = 4;
-        private static readonly string Runtime = Environment.GetEnvironmentVariable("QUORUM_DAYS_RUNTIME") ?? "simulated";
-
-        private readonly SemaphoreSlim _free = new(Runtime == "simulated" ? SimulatedAtOnce : 1);
-        private readonly SettledClusters _clusters = new(Repository, Runtime);
-        private Dictionary<string, Task<string>>? _ends;
-
-        internal Task<string> EndOf(string name) => (_ends ??= Chosen.ToDictionary(day => day.Name, PlayAsync))[name];
-
-        public async ValueTask DisposeAsync()
-        {
-            await ((Task)Task.WhenAll(_ends?.Values.AsEnumerable() ?? [])).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await _clusters.DisposeAsync();
-            _free.Dispose();
-        }
-
-        private Task<string> PlayAsync(BadDay day) => Task.Run(async () =>
-        {
-            await _free.WaitAsync();
-            try
-            {
-                return await day.PlayAsync(_clusters, CancellationToken.None);
-            }
-            finally
-            {
-                _free.Release();
-            }
-        });
-    }
+    private static BadDay Named(string name) => BadDay.All.Single(day => day.Name == name);
 }

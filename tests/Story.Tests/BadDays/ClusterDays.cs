@@ -119,7 +119,7 @@ internal static class ClusterDays
     {
         var (volume, kept) = (lab.VolumeOf("es-a1"), lab.At("kept"));
         await lab.StopAsync("es-a1");
-        await CopyAsync(volume, kept);
+        Copy(volume, kept);
         await lab.MustAsync(Destroy);
         await lab.MustAsync("Deploy");
         await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
@@ -127,7 +127,7 @@ internal static class ClusterDays
         // Simulated nodes read their volumes when the embedded AWS starts.
         if (!lab.IsReal) await lab.MustAsync("LocalDown");
         lab.Empty("es-a1");
-        await CopyAsync(kept, volume);
+        Copy(kept, volume);
         await lab.MustAsync("LocalUp");
         await lab.StartAsync("es-a1");
         await lab.UntilAsync(status => status is { Problem.Name: "other-cluster", Health: HealthStatus.Green or HealthStatus.Yellow });
@@ -136,10 +136,5 @@ internal static class ClusterDays
     }
 
     /// <summary>With the files' owners.</summary>
-    private static async Task CopyAsync(string from, string to)
-    {
-        using var copy = Programs.Start("cp", ["-a", $"{from}/.", to]);
-        await copy.WaitForExitAsync();
-        Require(copy.ExitCode == 0, $"{from} could not be copied");
-    }
+    private static void Copy(string from, string to) => ProcessRun.Must("cp", "-a", $"{from}/.", to);
 }

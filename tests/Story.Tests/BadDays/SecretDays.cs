@@ -104,7 +104,7 @@ internal static class SecretDays
 
     private static async Task<HashSet<string>> TasksAsync(Lab lab)
     {
-        using var context = new StageContext(lab.Settings, Foundation.SystemClock.Instance);
+        using var context = new StageContext(lab.Settings, lab.Clock);
         var running = await context.EcsCluster.TasksAsync([Amazon.ECS.DesiredStatus.RUNNING], lab.Cancellation);
         return [.. running.Select(task => task.TaskArn)];
     }
@@ -112,7 +112,7 @@ internal static class SecretDays
     /// <summary>The token that Kibana's healthy task was started with.</summary>
     private static async Task<string> KibanaTokenAsync(Lab lab)
     {
-        using var context = new StageContext(lab.Settings, Foundation.SystemClock.Instance);
+        using var context = new StageContext(lab.Settings, lab.Clock);
         var cluster = await context.ReadClusterAsync(lab.Cancellation);
         var kibana = await cluster.Kibana!.Service.ReadAsync(lab.Cancellation);
         Require(kibana.Healthy is not null, $"Kibana is not healthy: {kibana}");

@@ -1,3 +1,6 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+
 namespace Quorum.Stories.BadDays;
 
 /// <summary>Days on which a run finds the nodes with different versions. On real nodes, the trial upgrade-8.19-9.5 plays this.</summary>
@@ -22,7 +25,18 @@ internal static class UpgradeDays
         await lab.RunAsync("Deploy");
 
         var canary = Lab.Slots(await lab.StatusAsync()).Single(slot => !slot.InCluster);
-        await MajorVersionTests.FillOtherNodesAsync(await lab.ClientAsync(), canary.Name, lab.Cancellation);
+        await FillOtherNodesAsync(await lab.ClientAsync(), canary.Name, lab.Cancellation);
         lab.Unconfigure(BrokenSetting);
+    }
+
+    /// <summary>Elasticsearch gives a new primary to the emptiest node. This makes the canary that node.</summary>
+    internal static async Task FillOtherNodesAsync(ElasticsearchClient client, string canary, CancellationToken cancellation)
+    {
+        var settings = new JsonObject
+        {
+            ["index.number_of_shards"] = 4,
+            ["index.routing.allocation.exclude._name"] = canary,
+        };
+        await client.DefineAsync("/ballast", new JsonObject { ["settings"] = settings }, cancellation);
     }
 }

@@ -1,12 +1,9 @@
-using Quorum.Stories.BadDays;
-using Quorum.Stories.Moving;
-
 namespace Quorum.Stories.Moving;
 
 /// <summary>Rounds of a move on simulated nodes. Trials play the same cases on real ones.</summary>
-public sealed class MoveInTests(MoveInTests.Cluster cluster) : IClassFixture<MoveInTests.Cluster>
+public sealed class MoveInTests : Story
 {
-    private Lab Lab => cluster.Lab;
+    internal override Shape Shape => Shape.Settled;
 
     [Fact]
     public Task Round_Interrupted_IsNamedByStatusAndFinished() => new MoveCases(Lab, "orders").InterruptedAsync();
@@ -43,20 +40,5 @@ public sealed class MoveInTests(MoveInTests.Cluster cluster) : IClassFixture<Mov
 
         Assert.Equal("ours", Assert.Single(holders.AsObject()).Key);
         Assert.Contains("no alias came", last.Output, StringComparison.Ordinal);
-    }
-
-    public sealed class Cluster : IAsyncLifetime
-    {
-        private readonly SettledClusters _clusters = new(BadDayTests.Repository, "simulated");
-
-        internal Lab Lab { get; private set; } = null!;
-
-        public async ValueTask InitializeAsync() => Lab = await _clusters.OpenAsync([], CancellationToken.None);
-
-        public async ValueTask DisposeAsync()
-        {
-            if (Lab is not null) await Lab.DisposeAsync();
-            await _clusters.DisposeAsync();
-        }
     }
 }

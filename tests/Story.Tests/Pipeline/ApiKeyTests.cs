@@ -4,29 +4,29 @@ using Quorum.Features.Smoke;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Secrets;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>API keys, by the commands of their page. <see cref="LoginLawTests"/> has the sequences.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
+public sealed class ApiKeyTests : Story
 {
     private static readonly string[] ByCommands = ["--cluster-access", "ssm"];
 
-    private readonly Deployment _deployment = cluster.Deployment;
     private readonly Page _page = new("docs/api-keys.md");
 
     [Fact]
+    [NeedsProcess("the sample programs")]
     public async Task Application_WithAKey_GetsItFromEcsAndTheSamplesUseIt()
     {
-        using var logins = await Logins.OfAsync(_deployment);
+        using var logins = await Logins.OfAsync(Lab);
         await logins.RunAsync(_page.Take("./build.sh Application --application-name shop --login-key true"));
         var key = (await logins.KeyAsync("shop"))!;
 
         Assert.Equal(StageResult.Unchanged, (await logins.RunAsync("Application", "--application-name", "shop")).Result);
         Assert.Equal(key, await logins.KeyAsync("shop"));
 
-        var task = new ApplicationTask(_deployment, "shop");
+        var task = new ApplicationTask(Lab, "shop");
         var started = await task.StartAsync();
         Assert.True(started.End == InstanceTaskEnd.Done, started.Reason);
         task.ForgetPassword();
@@ -35,21 +35,21 @@ public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<Deploye
 
         foreach (var request in new[] { "PUT /blog", "GET /_security/user", "POST /_security/api_key" })
             Assert.Equal((request, 403), (request, await logins.StatusAsync(key, request)));
-        Assert.Empty(_deployment.FilesWith([key.Split(' ')[1], (await logins.Store.ReadAsync(logins.Names.ApiKeyPair("shop"), default))!]));
+        Assert.Empty(Lab.FilesWith([key.Split(' ')[1], (await logins.Store.ReadAsync(logins.Names.ApiKeyPair("shop"), default))!]));
     }
 
     [Fact]
     public async Task Key_AfterRotateSecrets_WorksAndStillFollowsItsRights()
     {
-        using var before = await Logins.OfAsync(_deployment);
+        using var before = await Logins.OfAsync(Lab);
         await before.RunAsync(_page.Take("./build.sh Shipper --shipper-name filebeat --shipper-indices \"logs-*\" --login-key true"));
         var key = await before.KeyAsync("filebeat");
 
-        await _deployment.OnClusterAsync(
+        await Lab.OnClusterAsync(
             (context, found) => new RotateSecretsCommand().RollOnAsync(context, found),
-            _deployment.Settings with { ClientsRestarted = true });
+            Lab.Settings with { ClientsRestarted = true });
 
-        using var after = await Logins.OfAsync(_deployment);
+        using var after = await Logins.OfAsync(Lab);
         await after.RunAsync("Shipper", "--shipper-name", "filebeat", "--shipper-indices", "lines");
         Assert.Equal(201, await after.StatusAsync(key, "PUT /lines/_create/1", new { }));
         foreach (var request in new[] { "PUT /lines/_doc/1", "POST /lines/_search", "DELETE /lines/_doc/1", "POST /logs-a/_doc" })
@@ -57,10 +57,11 @@ public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<Deploye
     }
 
     [Fact]
+    [NeedsProcess("the bastion's shell")]
     public async Task Key_ByRunCommand_IsNeverMadeButIsChangedAndEnded()
     {
         string[] shipper = ["Shipper", "--shipper-name", "quiet"];
-        using var logins = await Logins.OfAsync(_deployment);
+        using var logins = await Logins.OfAsync(Lab);
         await RefusedAsync(logins.RunAsync([.. shipper, "--shipper-indices", "first", "--login-key", "true", .. ByCommands]));
         Assert.Null(await logins.PasswordAsync("quiet"));
 
@@ -76,9 +77,9 @@ public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<Deploye
         Assert.Null(await logins.PasswordAsync("declared"));
 
         var byHand = new CurlRequest(HttpMethod.Post, "/_security/api_key", """{"name":"by-hand"}"""u8.ToArray());
-        await RefusedAsync(_deployment.OnClusterAsync(
+        await RefusedAsync(Lab.OnClusterAsync(
             async (_, found) => await new CurlClient(found).ReadAsync(byHand, await found.LoginAsync(ClusterUse.Admin, default), default),
-            _deployment.By(ByCommands)));
+            Lab.By(ByCommands)));
 
         await logins.RunAsync([.. shipper, "--shipper-indices", "second", .. ByCommands]);
         Assert.Equal(201, await logins.StatusAsync(key, "POST /second/_doc", new { }));
@@ -93,7 +94,7 @@ public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<Deploye
     public async Task Retire_AfterARotationThatDiedBeforeItPublishedItsKey_KeepsTheKeyThatClientsHave()
     {
         string[] application = ["Application", "--application-name", "wiki"];
-        using var logins = await Logins.OfAsync(_deployment);
+        using var logins = await Logins.OfAsync(Lab);
         await logins.RunAsync([.. application, "--login-key", "true"]);
         var former = (await logins.KeyAsync("wiki"))!;
         var formerPair = (await logins.Store.ReadAsync(logins.Names.ApiKeyPair("wiki"), default))!;
@@ -115,17 +116,17 @@ public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<Deploye
     [Fact]
     public async Task Key_ThatExpiresOrWasInvalidated_IsWarnedOfAndDeployReplacesIt()
     {
-        using var logins = await Logins.OfAsync(_deployment);
+        using var logins = await Logins.OfAsync(Lab);
         await logins.RunAsync("Application", "--application-name", "news", "--login-key", "90d");
-        Assert.DoesNotContain("news", Logins.Warnings((await _deployment.SmokeAsync()).Outcome));
+        Assert.DoesNotContain("news", Logins.Warnings((await Lab.SmokeAsync()).Outcome));
 
-        var later = DateTimeOffset.UtcNow.AddDays(70);
-        var smoke = await _deployment.OnClusterAsync(async (_, found) =>
+        var later = Lab.Clock.Now.AddDays(70);
+        var smoke = await Lab.OnClusterAsync(async (_, found) =>
             await KeyExpiry.WarningsAsync(await found.ClientAsync(ClusterUse.Smoke, default), later, default));
         Assert.Matches("the API key of news expires on .*Application --application-name news --login-action rotate", Assert.Single(smoke));
 
         await logins.StatusAsync(await logins.SuperuserAsync(), "DELETE /_security/api_key", new { name = "news-a" });
-        Assert.Contains("news has no API key that works", Logins.Warnings((await _deployment.SmokeAsync()).Outcome));
+        Assert.Contains("news has no API key that works", Logins.Warnings((await Lab.SmokeAsync()).Outcome));
 
         Assert.Contains("the API key of news was invalidated", Logins.Warnings(await logins.DeployAsync()));
         Assert.Equal(200, await logins.StatusAsync(await logins.KeyAsync("news")));
@@ -135,7 +136,7 @@ public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<Deploye
     [Fact]
     public async Task Key_OfALoginWhoseRolesAreGone_HasNoRights()
     {
-        using var logins = await Logins.OfAsync(_deployment);
+        using var logins = await Logins.OfAsync(Lab);
         await logins.RunAsync("Application", "--application-name", "blog", "--login-key", "true");
         await logins.StatusAsync(await logins.SuperuserAsync(), "DELETE /_security/role/quorum_application_blog");
 
@@ -148,7 +149,7 @@ public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<Deploye
     public async Task Restore_InterruptedAndTakenUpAgain_BringsNoEndedKeyOrLoginBack()
     {
         string[] restore = ["--restore-features", "security"];
-        using var logins = await Logins.OfAsync(_deployment);
+        using var logins = await Logins.OfAsync(Lab);
         var superuser = await logins.SuperuserAsync();
         var lasting = await logins.MakeKeyAsync(superuser, "lasting");
         var leaked = await logins.MakeKeyAsync(superuser, "leaked");
@@ -161,8 +162,8 @@ public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<Deploye
         await logins.StatusAsync(superuser, "DELETE /_security/api_key", new { name = "leaked" });
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => _deployment.RestoreAsync(restore, progress: Recovery.EndsAt("features")));
-        var outcome = await _deployment.RestoreAsync(restore);
+            () => Lab.RestoreAsync(restore, progress: Recovery.EndsAt("features")));
+        var outcome = await Lab.RestoreAsync(restore);
 
         Assert.Equal(200, await logins.StatusAsync(lasting));
         foreach (var credential in ended) Assert.Equal(401, await logins.StatusAsync(credential));
@@ -173,16 +174,16 @@ public sealed class ApiKeyTests(DeployedCluster cluster) : IClassFixture<Deploye
     [Fact]
     public async Task Restore_FromAnotherCluster_GivesItsLoginsNewSecretsAndNamesThem()
     {
-        using var logins = await Logins.OfAsync(_deployment);
+        using var logins = await Logins.OfAsync(Lab);
         await logins.RunAsync("Shipper", "--shipper-name", "moved", "--shipper-indices", "theirs", "--login-key", "true");
         string?[] theirs = [await logins.PasswordAsync("moved"), await logins.KeyAsync("moved")];
         await logins.SnapshotAsync();
-        var snapshots = _deployment.Settings.LocalSnapshotFolder;
+        var snapshots = Lab.Settings.LocalSnapshotFolder;
         var copy = Directory.CreateDirectory(Path.Combine(snapshots, "other"));
         foreach (var file in Directory.GetFiles(snapshots)) File.Copy(file, Path.Combine(copy.FullName, Path.GetFileName(file)));
         await logins.RunAsync("Shipper", "--shipper-name", "moved", "--login-action", "remove");
 
-        var outcome = await _deployment.RestoreAsync(["--restore-features", "security", "--restore-from", "other/"]);
+        var outcome = await Lab.RestoreAsync(["--restore-features", "security", "--restore-from", "other/"]);
 
         Assert.Matches("moved came from another cluster.*Shipper --shipper-name moved", Logins.Warnings(outcome));
         foreach (var credential in theirs) Assert.Equal(401, await logins.StatusAsync(credential));

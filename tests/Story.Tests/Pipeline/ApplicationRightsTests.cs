@@ -7,16 +7,15 @@ using Quorum.Commands.Operate;
 using Quorum.Features.Declarations;
 using Quorum.Foundation;
 using Quorum.Secrets;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>A new application is narrow. One of an earlier release keeps its rights until somebody chooses others.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class ApplicationRightsTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
+public sealed class ApplicationRightsTests : Story
 {
     private const string Shop = "./build.sh Application --application-name shop", Rollover = "indices:admin/rollover";
 
-    private readonly Deployment _deployment = cluster.Deployment;
     private readonly Page _page = new("docs/access.md");
 
     [Fact]
@@ -42,7 +41,7 @@ public sealed class ApplicationRightsTests(DeployedCluster cluster) : IClassFixt
         await PutReleasedRoleAsync("wiki");
 
         Assert.Equal(StageResult.Unchanged, (await RunAsync(command)).Result);
-        await _deployment.DeployAsync();
+        await Lab.DeployAsync();
         Assert.Contains("manage", await PrivilegesAsync("wiki"));
 
         var verified = await VerifyAsync();
@@ -80,13 +79,13 @@ public sealed class ApplicationRightsTests(DeployedCluster cluster) : IClassFixt
     {
         string[] privileges = ["manage", "read", "write"];
         var role = new ClusterRole($"quorum_application_{name}", Account.Greeting, [new(name, privileges), new($"{name}-*", privileges)]);
-        using var admin = await _deployment.HttpAsync();
+        using var admin = await Lab.HttpAsync();
         (await admin.PutAsJsonAsync($"_security/role/{role.Name}", role.ToJson())).EnsureSuccessStatusCode();
     }
 
     private async Task<string[]> PrivilegesAsync(string name)
     {
-        using var admin = await _deployment.HttpAsync();
+        using var admin = await Lab.HttpAsync();
         var role = $"quorum_application_{name}";
         var answer = await admin.GetFromJsonAsync<JsonObject>($"_security/role/{role}");
         return [.. answer![role]!["indices"]!.AsArray().SelectMany(entry => JsonTree.Texts(entry!["privileges"])).Distinct()];
@@ -95,20 +94,20 @@ public sealed class ApplicationRightsTests(DeployedCluster cluster) : IClassFixt
     private Task<StageOutcome> RunAsync(string[] command)
     {
         var request = AccountRequest.Read(AccountKind.Application, command[2], null, null, Page.Given(command, "ApplicationRights"));
-        return _deployment.OnClusterAsync((context, found) => LoginCommand.For(request).RunOnAsync(context, found));
+        return Lab.OnClusterAsync((context, found) => LoginCommand.For(request).RunOnAsync(context, found));
     }
 
     private Task<StageOutcome> DeclareAsync(string users)
     {
-        _deployment.Copy.Write("cluster/users.yml", users);
+        Lab.Copy.Write("cluster/users.yml", users);
         var rolled = StageOutcome.Unchanged("RollService", "rolled");
-        return _deployment.OnClusterAsync(
-            (context, found) => new ClusterDeclarations(context).ApplyAsync(found, rolled, Deployment.Quiet, default));
+        return Lab.OnClusterAsync(
+            (context, found) => new ClusterDeclarations(context).ApplyAsync(found, rolled, Lab.Quiet, default));
     }
 
     private async Task<StageOutcome> VerifyAsync()
     {
-        var run = await _deployment.OnClusterAsync(
+        var run = await Lab.OnClusterAsync(
             (context, found) => new VerifyCommand().RunOnAsync(context, found));
         return run.Outcome;
     }

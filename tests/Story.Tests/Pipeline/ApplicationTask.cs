@@ -12,10 +12,10 @@ namespace Quorum.Pipeline.Tests;
 /// An application that knows only the files that Application wrote. The simulated ECS starts its task, but runs no programs: the samples
 /// run beside it, with the variables that the task got.
 /// </summary>
-internal sealed class ApplicationTask(Deployment deployment, string name)
+internal sealed class ApplicationTask(Lab lab, string name)
 {
     private readonly Dictionary<string, string?> _variables = [];
-    private readonly string _folder = deployment.Copy.At($"artifacts/applications/{name}");
+    private readonly string _folder = lab.At($"artifacts/applications/{name}");
 
     public string Password => _variables["ELASTICSEARCH_LOGIN"]!.Split(':')[1];
 
@@ -24,7 +24,7 @@ internal sealed class ApplicationTask(Deployment deployment, string name)
     /// <param name="policyOf">The application whose policy the execution role has.</param>
     public async Task<InstanceTask> StartAsync(string? policyOf = null)
     {
-        using var aws = new AwsClients(deployment.Settings);
+        using var aws = new AwsClients(lab.Settings);
         var container = JsonNode.Parse(await File.ReadAllTextAsync($"{_folder}/container.json"))!;
         var secrets = container["secrets"]!.AsArray().ToDictionary(each => $"{each!["name"]}", each => $"{each!["valueFrom"]}");
         var registered = await aws.Ecs.RegisterTaskDefinitionAsync(new()
@@ -41,9 +41,9 @@ internal sealed class ApplicationTask(Deployment deployment, string name)
                 },
             ],
         });
-        var cluster = deployment.Settings.EcsClusterName;
+        var cluster = lab.Settings.EcsClusterName;
         var instance = (await new EcsClusterReader(aws.Ecs, cluster).InstancesAsync(default))[0].ContainerInstanceArn;
-        var tasks = await new InstanceTasks(aws.Ecs, cluster, SystemClock.Instance)
+        var tasks = await new InstanceTasks(aws.Ecs, cluster, lab.Clock)
             .RunAsync(registered.TaskDefinition.TaskDefinitionArn, [instance], TimeSpan.FromMinutes(5), default);
 
         foreach (var each in container["environment"]!.AsArray()) _variables[$"{each!["name"]}"] = $"{each["value"]}";
@@ -72,7 +72,7 @@ internal sealed class ApplicationTask(Deployment deployment, string name)
         const string trust = """
             {"Statement":[{"Effect":"Allow","Action":["sts:AssumeRole"],"Principal":{"Service":"ecs-tasks.amazonaws.com"}}]}
             """;
-        var settings = deployment.Settings;
+        var settings = lab.Settings;
         var graph = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(settings.LocalFolder, "applied-graph.json")))!;
         Add("aws:iam/role:Role", new { name, assumeRolePolicy = trust });
         Add("aws:iam/rolePolicy:RolePolicy", new { role = name, policy });

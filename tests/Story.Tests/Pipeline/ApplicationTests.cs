@@ -8,28 +8,28 @@ using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Secrets;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>From a green cluster to applications and people that use it, by the commands of the documentation.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
+public sealed class ApplicationTests : Story
 {
     private const string Shop = "./build.sh Application --application-name shop";
 
-    private readonly Deployment _deployment = cluster.Deployment;
     private readonly Page _page = new("docs/access.md");
 
     [Fact]
+    [NeedsProcess("the sample programs")]
     public async Task Application_StartedWithItsSecretsArn_UsesItsOwnIndicesAndNoOthers()
     {
-        var run = await _deployment.Copy.RunWithAsync(null, _page.Take(Shop));
+        var run = await Lab.Copy.RunWithAsync(null, _page.Take(Shop));
         Assert.True(run.ExitCode == 0, run.All);
         Assert.Matches(@"Login +arn:aws:ssm:\S+/logins/shop\s+CA +arn:\S+\s+Security group +sg-", run.Output);
         Assert.Equal(StageResult.Unchanged, (await RunAsync(_page.Take(Shop))).Result);
         using var other = (await StartAsync("shopping")).Client();
         (await other.PutAsJsonAsync("shopping/_doc/1?refresh", new { text = "private" })).EnsureSuccessStatusCode();
-        Assert.Contains("AccessDenied", (await new ApplicationTask(_deployment, "shop").StartAsync(policyOf: "shopping")).Reason);
+        Assert.Contains("AccessDenied", (await new ApplicationTask(Lab, "shop").StartAsync(policyOf: "shopping")).Reason);
         var task = await StartAsync("shop");
 
         Assert.Contains("hello from Python", await task.RunAsync("python3", "hello.py"));
@@ -52,10 +52,11 @@ public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<De
             "{\"index\":{}}\n{}\n{\"index\":{\"_index\":\"shopping\"}}\n{}\n", Encoding.UTF8, "application/x-ndjson");
         Assert.Matches("\"status\":201.*\"status\":403", await (await shop.PostAsync("shop/_bulk", lines)).Content.ReadAsStringAsync());
         Assert.DoesNotContain(task.Password, run.All);
-        Assert.Empty(_deployment.FilesWith([task.Password]));
+        Assert.Empty(Lab.FilesWith([task.Password]));
     }
 
     [Fact]
+    [NeedsProcess("the bastion's shell")]
     public async Task Login_RotatedThroughTheBastion_WorksUntilItIsRetired()
     {
         using var former = (await StartAsync("shop")).Client();
@@ -69,7 +70,7 @@ public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<De
         Assert.Equal((HttpStatusCode.Unauthorized, HttpStatusCode.OK), (await StatusAsync(former), await StatusAsync(present)));
 
         // A user that the cluster has lost comes back with the password that running tasks hold.
-        using var admin = await _deployment.HttpAsync();
+        using var admin = await Lab.HttpAsync();
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(admin, "DELETE _security/user/shop-b"));
         await RunAsync(_page.Take(Shop));
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(present));
@@ -83,6 +84,7 @@ public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<De
     [Theory]
     [InlineData("direct")]
     [InlineData("ssm")]
+    [NeedsProcess("the port of Connect")]
     public async Task Reader_ThroughConnect_ReadsWhatTheApplicationWroteAndWritesNothing(string access)
     {
         await RunAsync(_page.Take(Shop));
@@ -99,7 +101,7 @@ public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<De
     [Fact]
     public async Task Name_OfSomebodyElse_IsNotTakenOver()
     {
-        using var admin = await _deployment.HttpAsync();
+        using var admin = await Lab.HttpAsync();
         await admin.PutAsJsonAsync("_security/user/wiki-b", new { password = Passwords.Make(), roles = Array.Empty<string>() });
         await RunAsync(_page.Take(Shop));
 
@@ -111,35 +113,36 @@ public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<De
     }
 
     [Fact]
+    [NeedsProcess("TLS")]
     public async Task OwnCertificate_Deployed_IsServedOnceTheApplicationsKnowItsCa()
     {
         var (ca, task) = (new TeamCa(), await StartAsync("shop"));
-        var infra = await _deployment.OnClusterAsync((_, provisioned) => Task.FromResult(provisioned.Infra));
+        var infra = await Lab.OnClusterAsync((_, provisioned) => Task.FromResult(provisioned.Infra));
         var pem = ca.Issue([$"*.{infra.DiscoveryZone}", .. infra.Slots.Select(slot => slot.Address!)]);
-        using var aws = new AwsClients(_deployment.Settings);
+        using var aws = new AwsClients(Lab.Settings);
         await new SecretStore(aws.Ssm, new()).WriteSecretAsync("/team/https", string.Join('\n', pem), overwrite: false, default);
-        _deployment.Copy.Configure(("InfraOptions", "httpsCertificate=/team/https"));
+        Lab.Copy.Configure(("InfraOptions", "httpsCertificate=/team/https"));
 
-        var (waiting, _) = await _deployment.DeployAsync();
+        var (waiting, _) = await Lab.DeployAsync();
         Assert.Equal(StageResult.Unchanged, waiting["RollService"].Result);
         Assert.Contains("restart the applications, then ./build.sh Deploy --clients-restarted", waiting["ProvisionInfra"].Next);
         await task.StartAsync();
-        await _deployment.DeployAsync(_deployment.Settings with { ClientsRestarted = true });
+        await Lab.DeployAsync(Lab.Settings with { ClientsRestarted = true });
 
         using var onlyTheTeams = task.Client(ca.Root);
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(onlyTheTeams));
         Assert.Contains("hello from", await task.RunAsync("python3", "hello.py"));
         Assert.Contains("hello from", await task.RunAsync("node", "hello.mjs"));
-        var ssm = _deployment.Settings with { Access = "ssm" };
+        var ssm = Lab.Settings with { Access = "ssm" };
         Assert.Contains(
-            "https.crt", await _deployment.OnClusterAsync((_, each) => CommandCalls.CurlAsync(each, "_ssl/certificates"), ssm));
-        Assert.Empty(_deployment.FilesWith(["PRIVATE KEY"]));
+            "https.crt", await Lab.OnClusterAsync((_, each) => CommandCalls.CurlAsync(each, "_ssl/certificates"), ssm));
+        Assert.Empty(Lab.FilesWith(["PRIVATE KEY"]));
     }
 
     private async Task<ApplicationTask> StartAsync(string name)
     {
         await RunAsync("Application", "--application-name", name);
-        var task = new ApplicationTask(_deployment, name);
+        var task = new ApplicationTask(Lab, name);
         var started = await task.StartAsync();
         Assert.True(started.End == InstanceTaskEnd.Done, started.Reason);
         return task;
@@ -149,8 +152,8 @@ public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<De
     {
         var request = AccountRequest.Read(
             Enum.Parse<AccountKind>(command[0]), command[2], Page.Given(command, "LoginAction"), Page.Given(command, "ReaderIndices"));
-        return _deployment.OnClusterAsync(
-            (context, provisioned) => LoginCommand.For(request).RunOnAsync(context, provisioned), _deployment.By(command));
+        return Lab.OnClusterAsync(
+            (context, provisioned) => LoginCommand.For(request).RunOnAsync(context, provisioned), Lab.By(command));
     }
 
     /// <summary>One request by the line that Connect prints.</summary>
@@ -158,12 +161,12 @@ public sealed class ApplicationTests(DeployedCluster cluster) : IClassFixture<De
     {
         using var end = new CancellationTokenSource();
         var printed = new TaskCompletionSource<string[]>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var connect = _deployment.OnClusterAsync(
+        var connect = Lab.OnClusterAsync(
             (context, found) => new ConnectCommand($"{RepositoryCopy.FreePort()}", command[2]).RunOnAsync(
                 context, found, say: Say, cancellation: end.Token),
-            _deployment.By(command));
+            Lab.By(command));
         await await Task.WhenAny(connect, printed.Task);
-        var curl = await ProcessRun.RunAsync(ProcessRun.Start("curl", _deployment.Copy.Root, [.. await printed.Task, .. more], null));
+        var curl = await ProcessRun.RunAsync(ProcessRun.Start("curl", Lab.Root, [.. await printed.Task, .. more], null));
         await end.CancelAsync();
         await connect;
         return curl.Output;

@@ -4,12 +4,12 @@ using Quorum.Commands.Operate;
 using Quorum.Commands.Repository;
 using Quorum.Features.Declarations;
 using Quorum.Foundation;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>Files as people write and publish them, each with its right result.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
+public sealed class ClusterFilesTests : Story
 {
     private const string OwnSamples = "tests/cases/cluster-files", PublicSamples = "../shared/cluster-files";
     private const string SettingsSet = "public/settings";
@@ -87,8 +87,6 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
         ("has no value", "d3af10f d640a89 d640e4f d7456ef d863253 db638e1 db7a9f6 de317a8 df4dc12"),
     ];
 
-    private readonly Deployment _deployment = cluster.Deployment;
-
     public static TheoryData<string> Names => [.. Cases.Keys];
 
     [Theory]
@@ -110,7 +108,7 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
         await ApplyAsync();
         Assert.Equal(StageResult.Unchanged, (await ApplyAsync()).Result);
         if (right.Stored is not var (path, stored)) return;
-        using var http = await _deployment.HttpAsync();
+        using var http = await Lab.HttpAsync();
         Assert.Matches(stored, await http.GetStringAsync(path));
     }
 
@@ -151,11 +149,11 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
         Put(null);
         await ApplyAsync();
         var request = Applications.AccountRequest.Read(Applications.AccountKind.Reader, "ann", "remove");
-        await _deployment.OnClusterAsync((context, found) => LoginCommand.For(request).RunOnAsync(context, found));
+        await Lab.OnClusterAsync((context, found) => LoginCommand.For(request).RunOnAsync(context, found));
         Assert.Null(await LoginAsync());
 
         Task<string?> LoginAsync() =>
-            _deployment.OnClusterAsync((_, found) => found.Secrets.Store.ReadAsync(found.Secrets.Names.Login("ann"), default));
+            Lab.OnClusterAsync((_, found) => found.Secrets.Store.ReadAsync(found.Secrets.Names.Login("ann"), default));
     }
 
     [Fact]
@@ -181,12 +179,12 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
         await ApplyAsync();
         Put(null);
         Assert.Contains("disabled user eve", (await ApplyAsync()).Summary);
-        using var http = await _deployment.HttpAsync();
+        using var http = await Lab.HttpAsync();
         var byHand = new Stack<Id>();
         foreach (var set in (string[])["ecs", "elk", "integrations", "logstash", "pfelk", "rally/ingest"])
         {
             Put($"public/{set}");
-            foreach (var each in ClusterDeclarations.Read(_deployment.Settings))
+            foreach (var each in ClusterDeclarations.Read(Lab.Settings))
             {
                 using var body = new StringContent(each.Body.ToJsonString(), null, "application/json");
                 (await http.PutAsync(each.Id.Path, body)).EnsureSuccessStatusCode();
@@ -197,7 +195,7 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
 
         Assert.DoesNotContain((await ExportAsync()).Facts, fact => fact.Value.Contains("user eve", StringComparison.Ordinal));
 
-        Assert.Empty(Directory.GetFiles(_deployment.Copy.At(ClusterFolder.Name), "users.*"));
+        Assert.Empty(Directory.GetFiles(Lab.At(ClusterFolder.Name), "users.*"));
         var plan = (await PlanAsync([])).TrimEnd().Split('\n');
         var again = await ExportAsync();
         foreach (var id in byHand) (await http.DeleteAsync(id.Path)).EnsureSuccessStatusCode();
@@ -206,7 +204,7 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
         Assert.Equal((byHand.Count - 7, StageResult.Unchanged), (plan.Length, again.Result));
 
         Task<StageOutcome> ExportAsync() =>
-            _deployment.OnClusterAsync((context, _) => new SingleRun(context).RunAsync(new ExportCommand(), default));
+            Lab.OnClusterAsync((context, _) => new SingleRun(context).RunAsync(new ExportCommand(), default));
     }
 
     [Fact]
@@ -222,7 +220,7 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
     [Fact]
     public void Plan_SinceAnEarlierOne_ShowsValuesButNoSecret()
     {
-        using var context = new StageContext(_deployment.Settings, SystemClock.Instance);
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
         var (before, after) = (Declare("30d", "hunter1"), Declare("3d", "hunter2"));
 
         Assert.Contains("min_age: 30d → 3d", after.Since(before.Hashes, before.Values));
@@ -241,7 +239,7 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
     [Fact]
     public async Task Document_ForABuiltInTemplate_MakesADataStream()
     {
-        using var http = await _deployment.HttpAsync();
+        using var http = await Lab.HttpAsync();
         using var body = new StringContent("{}", null, "application/json");
 
         (await http.PostAsync("/logs-shop-eu/_doc?refresh=true", body)).EnsureSuccessStatusCode();
@@ -270,27 +268,27 @@ public sealed class ClusterFilesTests(DeployedCluster cluster) : IClassFixture<D
     /// <summary>Makes <c>cluster/</c> hold a case and nothing else. Each file of public/settings is a settings.json.</summary>
     private void Put(string? name, params (string Path, string Text)[] beside)
     {
-        Directory.Delete(Directory.CreateDirectory(_deployment.Copy.At(ClusterFolder.Name)).FullName, recursive: true);
+        Directory.Delete(Directory.CreateDirectory(Lab.At(ClusterFolder.Name)).FullName, recursive: true);
         if (name is not null) Assert.NotEmpty(FilesOf(name));
         foreach (var file in name is null ? [] : FilesOf(name))
         {
             var path = file.StartsWith("public/settings/", StringComparison.Ordinal) ? "settings.json" : file.Split('/', 3)[2];
-            _deployment.Copy.Write($"cluster/{path}", File.ReadAllText(Path.Combine(FolderOf(file), file)));
+            Lab.Copy.Write($"cluster/{path}", File.ReadAllText(Path.Combine(FolderOf(file), file)));
         }
-        foreach (var (path, text) in beside) _deployment.Copy.Write($"cluster/{path}", text);
+        foreach (var (path, text) in beside) Lab.Copy.Write($"cluster/{path}", text);
     }
 
-    private async Task<string> PlanAsync(string[] options) => (await _deployment.OnClusterAsync(
-        (context, found) => new ClusterDeclarations(context).PlanAsync(found, default), _deployment.By(options))).Text;
+    private async Task<string> PlanAsync(string[] options) => (await Lab.OnClusterAsync(
+        (context, found) => new ClusterDeclarations(context).PlanAsync(found, default), Lab.By(options))).Text;
 
-    private Task<StageOutcome> ApplyAsync() => _deployment.OnClusterAsync((context, found) =>
-        new ClusterDeclarations(context).ApplyAsync(found, StageOutcome.Unchanged("RollService", "rolled"), Deployment.Quiet, default));
+    private Task<StageOutcome> ApplyAsync() => Lab.OnClusterAsync((context, found) =>
+        new ClusterDeclarations(context).ApplyAsync(found, StageOutcome.Unchanged("RollService", "rolled"), Lab.Quiet, default));
 
     private async Task<bool> WorksAsync(string? login)
     {
         var (user, password) = (login!.Split(':')[0], login.Split(':')[1]);
-        var admin = await _deployment.LoginAsync(Secrets.ClusterUse.Admin);
-        using var any = await _deployment.HttpAsync();
+        var admin = await Lab.LoginAsync(Secrets.ClusterUse.Admin);
+        using var any = await Lab.HttpAsync();
         using var http = new HttpClient(Access.DirectAccess.Create(admin!.CaPem, new(user, password), new Redaction()));
         using var answer = await http.GetAsync(any.BaseAddress);
         return answer.IsSuccessStatusCode;

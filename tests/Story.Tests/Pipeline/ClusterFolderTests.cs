@@ -6,16 +6,16 @@ using Quorum.Commands;
 using Quorum.Commands.Deploy;
 using Quorum.Foundation;
 using Quorum.Secrets;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>The life of a folder <c>cluster/</c>, beginning with the files of its page.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class ClusterFolderTests : IAsyncDisposable
+[FromNothing]
+public sealed class ClusterFolderTests : Story
 {
     private const string Events = "cluster/index-templates/events.json", Password = "ChosenByTheTeam2026";
 
-    private readonly Deployment _deployment = new(slotsPerZone: 1);
     private readonly Page _page = new("docs/cluster-folder.md");
 
     [Fact]
@@ -31,12 +31,10 @@ public sealed class ClusterFolderTests : IAsyncDisposable
         await DeletedFolderRemovesOnlyOursAsync();
     }
 
-    public ValueTask DisposeAsync() => _deployment.DisposeAsync();
-
     private async Task WrongFileStopsTheFirstStageAsync()
     {
         Write(Events, "{}");
-        using var context = new StageContext(_deployment.Settings, SystemClock.Instance);
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
         var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().RunOnAsync(context));
         Assert.StartsWith($"{Events} line 1: index template events has no index_patterns", refused.Message);
 
@@ -62,7 +60,7 @@ public sealed class ClusterFolderTests : IAsyncDisposable
 
     private async Task NodesRefuseWhatRealOnesDoAsync()
     {
-        using var http = await _deployment.HttpAsync();
+        using var http = await Lab.HttpAsync();
         Assert.Equal(HttpStatusCode.BadRequest, (await http.DeleteAsync("/_ilm/policy/month")).StatusCode);
         foreach (var (path, body, reason) in new[]
         {
@@ -100,11 +98,11 @@ public sealed class ClusterFolderTests : IAsyncDisposable
     private async Task ChangedTemplateRemovedPolicyAndHandMadeRoleAsync()
     {
         Write(Events, _page.Files[Events].Replace(": 2", ": 3"));
-        File.Delete(_deployment.Copy.At("cluster/slm/noon.yml"));
-        File.Delete(_deployment.Copy.At("cluster/ilm/month.json"));
+        File.Delete(Lab.At("cluster/slm/noon.yml"));
+        File.Delete(Lab.At("cluster/ilm/month.json"));
         await PutAsync("/_security/role/intern", """{"cluster":["monitor"]}""");
 
-        var said = (await _deployment.RunAsync(_page.Take("./build.sh Plan"))).All.ReplaceLineEndings("\n");
+        var said = (await Lab.MustAsync(_page.Take("./build.sh Plan"))).Output.ReplaceLineEndings("\n");
         Assert.Contains(_page.Text.Split("```text")[1].Split("```")[0], said);
         Assert.Contains("Deploy would change something", said);
 
@@ -122,16 +120,16 @@ public sealed class ClusterFolderTests : IAsyncDisposable
         Write("cluster/roles/intern.yml", "cluster: [monitor]");
         Write("cluster/users.yml", _page.Files["cluster/users.yml"] + "bob: {roles: [watcher], initial_password: 'ssm:secrets/bob'}");
         Assert.Contains("update role watcher: it was changed in the cluster\n    cluster: all → monitor\n", (await PlanAsync()).Declared);
-        var compared = await _deployment.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync("artifacts/plan.json", default));
+        var compared = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync("artifacts/plan.json", default));
         Assert.Equal(("create role intern\ncreate user bob\n", true), (compared.Declared, compared.Changes));
         Assert.Contains("secrets/bob is missing", (await Assert.ThrowsAsync<StageException>(DeployAsync)).Message);
 
-        using var aws = new AwsClients(_deployment.Settings);
+        using var aws = new AwsClients(Lab.Settings);
         var store = new SecretStore(aws.Ssm, new Redaction());
         await store.WriteSecretAsync("/quorum/quorum-test/secrets/bob", Password, overwrite: false, default);
         await DeployAsync();
         Assert.Equal($"bob-a:{Password}", await store.ReadAsync("/quorum/quorum-test/logins/bob", default));
-        Assert.Empty(_deployment.FilesWith([Password]));
+        Assert.Empty(Lab.FilesWith([Password]));
         Assert.Contains("[\"monitor\"]", await GetAsync("/_security/role/watcher"));
     }
 
@@ -143,15 +141,15 @@ public sealed class ClusterFolderTests : IAsyncDisposable
         Assert.DoesNotContain("warning", plan.Image);
 
         Write("artifacts/plan.json", JsonSerializer.Serialize(plan.Kept, PlanJson.Default.KeptPlan));
-        var compared = await _deployment.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync("artifacts/plan.json", default));
+        var compared = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync("artifacts/plan.json", default));
         Assert.StartsWith("warning: ", compared.Declared);
         Assert.False(compared.Changes);
     }
 
     private async Task DeletedFolderRemovesOnlyOursAsync()
     {
-        Directory.Delete(_deployment.Copy.At("cluster"), recursive: true);
-        using (var http = await _deployment.HttpAsync()) (await http.DeleteAsync("/shop-events-1")).EnsureSuccessStatusCode();
+        Directory.Delete(Lab.At("cluster"), recursive: true);
+        using (var http = await Lab.HttpAsync()) (await http.DeleteAsync("/shop-events-1")).EnsureSuccessStatusCode();
         await DeployAsync();
 
         foreach (var path in (string[])["/_ilm/policy/month", "/_ingest/pipeline/tidy", "/_security/role/watcher"])
@@ -162,21 +160,21 @@ public sealed class ClusterFolderTests : IAsyncDisposable
         Assert.Empty((await PlanAsync()).Declared);
     }
 
-    private void Write(string path, string text) => _deployment.Copy.Write(path, text);
+    private void Write(string path, string text) => Lab.Copy.Write(path, text);
 
-    private async Task<StageOutcome> DeployAsync() => (await _deployment.DeployAsync()).Outcomes["RollService"];
+    private async Task<StageOutcome> DeployAsync() => (await Lab.DeployAsync()).Outcomes["RollService"];
 
-    private Task<DeploymentPlan> PlanAsync() => _deployment.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync(null, default));
+    private Task<DeploymentPlan> PlanAsync() => Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync(null, default));
 
     private async Task PutAsync(string path, string body)
     {
-        using var http = await _deployment.HttpAsync();
+        using var http = await Lab.HttpAsync();
         (await http.PutAsync(path, new StringContent(body, null, "application/json"))).EnsureSuccessStatusCode();
     }
 
     private async Task<string?> GetAsync(string path)
     {
-        using var http = await _deployment.HttpAsync();
+        using var http = await Lab.HttpAsync();
         using var answer = await http.GetAsync(path);
         return answer.StatusCode == HttpStatusCode.NotFound ? null : await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
     }

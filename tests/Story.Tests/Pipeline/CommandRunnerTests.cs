@@ -9,11 +9,12 @@ using Quorum.Foundation;
 using Quorum.Reporting;
 using Quorum.Rollout;
 using Quorum.Settings;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>What holds for every command. The commands are found by reflection, so a new one is covered as soon as it exists.</summary>
-public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : IClassFixture<CommandRunnerTests.Library>
+public sealed class CommandRunnerTests : Story
 {
     private static readonly string[] ReadingVerbs =
         ["Get", "Describe", "List", "BatchGet", "BatchCheck", "Filter", "AssumeRole", "Decrypt"];
@@ -25,7 +26,8 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
             .Where(type => type.IsSubclassOf(typeof(Command)) && type is { IsAbstract: false, IsNested: false }),
     ];
 
-    private readonly Deployment _deployment = library.Deployment;
+    /// <summary>A cluster with Kibana, and with the index and the snapshot that the examples name.</summary>
+    internal override Shape Shape => Shape.Empty.Then("library", FillLibraryAsync);
 
     [Fact]
     public void Commands_AndTheProductsTargets_AreTheSame()
@@ -87,6 +89,7 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
 
     /// <summary>A command cannot get past the lock by saying that it only reads.</summary>
     [Fact]
+    [NeedsProcess("the port of Kibana")]
     public async Task Command_ThatOnlyReadsBesideAHeldLock_RunsAndWritesNothing()
     {
         var reading = Examples().Where(command => command.Effect == Effect.Reads).ToList();
@@ -101,11 +104,12 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
     }
 
     [Fact]
+    [NeedsProcess("a registry's port")]
     public async Task DryRun_OfEveryCommand_WritesNothing()
     {
         await using var registry = new BaseRegistry();
-        var settings = _deployment.Settings with { BaseImage = registry.Arguments[^1] };
-        var (files, refused) = (DryRunTests.Files(_deployment.Copy), new List<string>());
+        var settings = Lab.Settings with { BaseImage = registry.Arguments[^1] };
+        var (files, refused) = (Lab.Copy.Inputs(), new List<string>());
 
         var writes = await WritesAsync(async () =>
         {
@@ -116,7 +120,7 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
         });
 
         Assert.Empty(writes);
-        Assert.Equal(files, DryRunTests.Files(_deployment.Copy));
+        Assert.Equal(files, Lab.Copy.Inputs());
         // These have no dry run, no snapshots to move, no roll to take back, no packages to update from, and no slot that is out.
         Assert.Equal(["Connect", "MoveIn", "Rollback", "Update", "WipeSlot"], refused.Order());
     }
@@ -135,14 +139,14 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
     [Fact]
     public async Task Settings_OfEveryCommandThatChangesTheCluster_HaveTheRuntimeOfTheEmbeddedAws()
     {
-        var given = _deployment.Settings with { LocalRuntime = "auto" };
+        var given = Lab.Settings with { LocalRuntime = "auto" };
         var console = Terminal.Create(TextWriter.Null, redirected: true, _ => null);
         var runtimes = new Dictionary<string, string>();
 
         foreach (var command in Examples().Where(ActsOnTheCluster))
         {
             var display = new ConsoleDisplay(console, console);
-            await using var runner = new CommandRunner(given, SystemClock.Instance, [command], display) { DryRun = true };
+            await using var runner = new CommandRunner(given, Lab.Clock, [command], display) { DryRun = true };
             // Some refuse their example, which does not matter here.
             _ = await Record.ExceptionAsync(() => runner.RunAsync(command, default));
             runtimes[command.Name] = runner.Context.Settings.LocalRuntime;
@@ -157,9 +161,11 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
     }
 
     [Fact]
+    [FromNothing]
+    [NeedsProcess("an exit code", Tier.Test)]
     public async Task Options_WrongForSeveralCommandsAndSettings_AreToldAtOnceBeforeTheFirstTarget()
     {
-        var run = await _deployment.Copy.RunAsync(
+        var run = await Lab.Copy.RunAsync(
             "Snapshot", "Drill", "Connect", "--drill-kind", "meteor", "--connect-port", "many", "--zone-count", "2");
 
         Assert.NotEqual(0, run.ExitCode);
@@ -170,12 +176,12 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
     [Fact]
     public async Task Lock_TakenByAnotherRunMeanwhile_StopsTheCommand()
     {
-        using var context = new StageContext(_deployment.Settings, SystemClock.Instance);
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
         var colleague = new LockOwner("a colleague", "colleague");
         try
         {
             var failed = await Assert.ThrowsAsync<StageException>(() => RunAsync(new Stalled(async () =>
-                await context.Store.AcquireAsync(colleague, DateTimeOffset.UtcNow, expiry: TimeSpan.MinValue, default))));
+                await context.Store.AcquireAsync(colleague, Lab.Clock.Now, expiry: TimeSpan.MinValue, default))));
 
             Assert.Equal("superseded: another run took the cluster's lock: a colleague", failed.Message);
         }
@@ -190,7 +196,7 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
     [
         .. from type in Types
            let bare = CommandOf(type, Given.Read(""))
-           let input = Given.Read($"{bare.Name} {bare.Example}".TrimEnd()) with { Root = _deployment.Copy.Root }
+           let input = Given.Read($"{bare.Name} {bare.Example}".TrimEnd()) with { Root = Lab.Root }
            select input.Problems.Count == 0 ? CommandOf(type, input) : throw new InputException(input.Problems),
     ];
 
@@ -202,13 +208,13 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
         command.Check();
         var console = Terminal.Create(TextWriter.Null, redirected: true, _ => null);
         var display = new ConsoleDisplay(console, console);
-        await using var runner = new CommandRunner(settings ?? _deployment.Settings, SystemClock.Instance, [command], display) { DryRun = dryRun };
+        await using var runner = new CommandRunner(settings ?? Lab.Settings, Lab.Clock, [command], display) { DryRun = dryRun };
         using var interrupt = new CancellationTokenSource();
         var run = runner.RunAsync(command, interrupt.Token);
         // Kibana runs until Ctrl+C. It writes this file when its port is open.
-        var login = _deployment.Copy.At(".nuke/temp/quorum-test-kibana-elastic.txt");
+        var login = Lab.At(".nuke/temp/quorum-test-kibana-elastic.txt");
         while (command is KibanaCommand && !run.IsCompleted && new FileInfo(login) is not { Exists: true, Length: > 0 })
-            await Task.Delay(50);
+            await Lab.PauseAsync();
         if (command is KibanaCommand) await interrupt.CancelAsync();
         await run;
     }
@@ -216,23 +222,23 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
     /// <returns>The writes, without the heartbeats of the lock's holder.</returns>
     private async Task<IEnumerable<string>> BesideAHeldLockAsync(Func<Task> work)
     {
-        using var holder = new StageContext(_deployment.Settings, SystemClock.Instance);
+        using var holder = new StageContext(Lab.Settings, Lab.Clock);
         await using var hold = await holder.Lock.HoldAsync(default);
         var writes = await WritesAsync(work);
-        Assert.True((await holder.Store.HeartbeatAsync(holder.Lock.Lent, DateTimeOffset.UtcNow, default)).Held);
+        Assert.True((await holder.Store.HeartbeatAsync(holder.Lock.Lent, Lab.Clock.Now, default)).Held);
         return writes.Where(write => !write.EndsWith("/roll/lock", StringComparison.Ordinal));
     }
 
     /// <summary>What the embedded AWS and the nodes were asked to change during the work.</summary>
     private async Task<List<string>> WritesAsync(Func<Task> work)
     {
-        using var http = new LocalAccessKey(_deployment.Settings.LocalKeyFile).Client();
-        http.BaseAddress = new($"{_deployment.Settings.LocalEndpoint}/_quorum/");
+        using var http = new LocalAccessKey(Lab.Settings.LocalKeyFile).Client();
+        http.BaseAddress = new($"{Lab.Settings.LocalEndpoint}/_quorum/");
         (await http.DeleteAsync("calls")).EnsureSuccessStatusCode();
-        var (tasks, before) = (await _deployment.TasksAsync(), await ReadAsync("node-writes"));
+        var (tasks, before) = (await Lab.TasksAsync(), await ReadAsync("node-writes"));
         await work();
         var calls = (await ReadAsync("calls"))["calls"]!.AsArray().Select(call => $"{call!["action"]} {call["resource"]}");
-        Assert.Equal(tasks, await _deployment.TasksAsync());
+        Assert.Equal(tasks, await Lab.TasksAsync());
         return
         [
             .. calls.Where(call => !ReadingVerbs.Any(verb => call.Split(':')[1].StartsWith(verb, StringComparison.Ordinal))),
@@ -242,22 +248,11 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
         async Task<JsonObject> ReadAsync(string path) => JsonNode.Parse(await http.GetStringAsync(path))!.AsObject();
     }
 
-    /// <summary>A cluster with Kibana, and with the index and the snapshot that the examples name.</summary>
-    public sealed class Library : IAsyncLifetime
+    private static async Task FillLibraryAsync(Lab lab)
     {
-        internal Deployment Deployment { get; } = new(slotsPerZone: 1);
-
-        public async ValueTask InitializeAsync()
-        {
-            await Deployment.DeployAsync(Deployment.Settings with { Kibana = true });
-            await Deployment.CreateIndexAsync("books");
-            using var http = await Deployment.HttpAsync();
-            await http.GetStringAsync("_cluster/health/books?wait_for_status=green&timeout=90s");
-            await Deployment.OnClusterAsync(
-                (context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
-        }
-
-        public ValueTask DisposeAsync() => Deployment.DisposeAsync();
+        await lab.MustAsync("Deploy --kibana");
+        await lab.FillAsync(Lab.Books, documents: 1, replicas: 1);
+        await lab.MustAsync("Snapshot");
     }
 
     /// <summary>It goes on until it is stopped.</summary>
@@ -272,7 +267,7 @@ public sealed class CommandRunnerTests(CommandRunnerTests.Library library) : ICl
         public override async Task<StageOutcome> RunAsync(CommandRun run)
         {
             await Meanwhile();
-            await Task.Delay(TimeSpan.FromMinutes(5), run.Cancellation);
+            await run.Context.Clock.Delay(TimeSpan.FromMinutes(5), run.Cancellation);
             return StageOutcome.Changed(Name, "nobody stopped it");
         }
     }

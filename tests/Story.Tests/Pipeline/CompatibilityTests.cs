@@ -9,13 +9,14 @@ using Quorum.Reporting;
 using Quorum.Rollout;
 using Quorum.Settings;
 using Quorum.Snapshots;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>The released classes of the folder Compatibility still do what a program expects of them.</summary>
-public sealed class CompatibilityTests
+public sealed class CompatibilityTests : Story
 {
-    private static readonly SynchronousProgress<StageProgress> Quiet = Deployment.Quiet;
+    private static readonly SynchronousProgress<StageProgress> Quiet = Lab.Quiet;
 
     private static readonly string[] Released =
     [
@@ -46,16 +47,15 @@ public sealed class CompatibilityTests
     }
 
     [Fact]
-    [Trait("Kind", "Scenario")]
+    [FromNothing]
     public async Task ReleasedClasses_FromTheFirstDeploymentToDestroy_DoTheirCommandsWork()
     {
-        await using var deployment = new Deployment(slotsPerZone: 1);
-        var settings = await DeployAsync(deployment);
-        using var context = new StageContext(settings, SystemClock.Instance);
+        var settings = await DeployAsync(Lab);
+        using var context = new StageContext(settings, Lab.Clock);
         var cluster = await RunStagesAsync(context);
 
         await InspectAsync(context, cluster);
-        await KeepAndRestoreAsync(deployment, context, cluster);
+        await KeepAndRestoreAsync(Lab, context, cluster);
         await PreviewAsync(context, cluster);
         await RefuseBesideTheLockAsync(context, cluster);
 
@@ -63,21 +63,21 @@ public sealed class CompatibilityTests
         Assert.StartsWith("Nothing was deleted", refused.Message);
         Assert.Equal(StageResult.Changed, (await new Destroy(context, []).RunAsync(_ => true, Quiet, default)).Result);
 
-        var down = new LocalDown(settings, SystemClock.Instance, forget: true);
+        var down = new LocalDown(settings, Lab.Clock, forget: true);
         Assert.Equal(StageResult.Planned, (await down.PreviewAsync(default)).Result);
         Assert.StartsWith("ended", (await down.RunAsync(default)).Summary);
     }
 
-    private static async Task<QuorumSettings> DeployAsync(Deployment deployment)
+    private static async Task<QuorumSettings> DeployAsync(Lab lab)
     {
         var stages = new List<string>();
-        var pipeline = new Pipeline.Deployment(deployment.Settings, SystemClock.Instance, outcome => stages.Add(outcome.Stage));
+        var pipeline = new Deployment(lab.Settings, lab.Clock, outcome => stages.Add(outcome.Stage));
 
         var rolled = await pipeline.RunAsync(Quiet, default);
 
-        Assert.Equal(CommandCalls.StagesOfDeploy(deployment.Settings).Select(stage => stage.Name), stages);
+        Assert.Equal(CommandCalls.StagesOfDeploy(lab.Settings).Select(stage => stage.Name), stages);
         Assert.Equal(3, rolled.After!.Infra.Slots.Count);
-        return (await new LocalUp(deployment.Settings, SystemClock.Instance).RunAsync(Quiet, default)).Value;
+        return (await new LocalUp(lab.Settings, lab.Clock).RunAsync(Quiet, default)).Value;
     }
 
     /// <summary>Runs the five stages one by one, inside a lock that the program holds itself.</summary>
@@ -123,14 +123,14 @@ public sealed class CompatibilityTests
         Assert.StartsWith("the cluster is reached directly", connected.Summary);
     }
 
-    private static async Task KeepAndRestoreAsync(Deployment deployment, StageContext context, ProvisionedCluster cluster)
+    private static async Task KeepAndRestoreAsync(Lab lab, StageContext context, ProvisionedCluster cluster)
     {
         var said = new List<string>();
         var shop = AccountRequest.Read(AccountKind.Application, "shop", null, null);
         Assert.Equal("Application", (await new Application(context, cluster, shop, said.Add).RunAsync(default)).Stage);
         Assert.Contains(said, line => line.StartsWith("Address", StringComparison.Ordinal));
 
-        using var http = await deployment.HttpAsync();
+        using var http = await lab.HttpAsync();
         (await http.PutAsJsonAsync("books/_doc/1?refresh", new { title = "Book 1" })).EnsureSuccessStatusCode();
         await http.GetStringAsync("_cluster/health/books?wait_for_status=green&timeout=90s");
         Assert.Contains("SUCCESS", (await new Snapshot(context, cluster).RunAsync(Quiet, default)).Summary);
@@ -155,7 +155,7 @@ public sealed class CompatibilityTests
 
     private static async Task RefuseBesideTheLockAsync(StageContext context, ProvisionedCluster cluster)
     {
-        using var other = new StageContext(context.Settings, SystemClock.Instance);
+        using var other = new StageContext(context.Settings, context.Clock);
         await using var hold = await other.Lock.HoldAsync(default);
 
         Func<Task>[] changes =

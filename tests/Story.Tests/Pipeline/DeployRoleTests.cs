@@ -9,6 +9,7 @@ using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.LocalCloud.Iam;
 using Quorum.Settings;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -17,7 +18,8 @@ namespace Quorum.Pipeline.Tests;
 /// AWS saw them, against the policies of the deploy role as infra/ makes them: every call is allowed with its resource and conditions, and
 /// no statement is there for nothing.
 /// </summary>
-[Trait("Kind", "Scenario")]
+[Trait("Fixture", nameof(DeployRoleTests))]
+[NeedsProcess("the bastion's shell")]
 public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<DeployRoleTests.Run>
 {
     [Fact]
@@ -33,7 +35,7 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
 
     [Fact]
     public void Requests_OfAWholeRun_FitTheApiModels() =>
-        ApiModelTests.AssertNone(run.Requests.SelectMany(sent => ApiModel.Of(sent.Service).Problems(sent.Operation, sent.Request)));
+        Assert.Empty(run.Requests.SelectMany(sent => ApiModel.Of(sent.Service).Problems(sent.Operation, sent.Request)));
 
     /// <summary>A new call must be made in the run, so that it is checked too.</summary>
     [Fact]
@@ -203,69 +205,69 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
         public async ValueTask InitializeAsync()
         {
             Policies = await Policies.MakeAsync(Policies.Config);
-            await using var deployment = new Deployment(slotsPerZone: 1);
-            using var requests = new SentRequests(deployment.Settings.LocalEndpoint);
-            var ssm = deployment.Settings with { Access = "ssm" };
-            var (first, _) = await deployment.DeployAsync(ssm);
-            await deployment.ConfigureAsync("60mb");
-            var (second, rolled) = await deployment.DeployAsync(ssm);
-            await deployment.RollbackAsync();
-            await deployment.SmokeAsync(ssm);
-            await deployment.OnClusterAsync(
+            await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+            using var requests = new SentRequests(lab.Settings.LocalEndpoint);
+            var ssm = lab.Settings with { Access = "ssm" };
+            var (first, _) = await lab.DeployAsync(ssm);
+            lab.ConfigureRecovery("60mb");
+            var (second, rolled) = await lab.DeployAsync(ssm);
+            await lab.RollbackAsync();
+            await lab.SmokeAsync(ssm);
+            await lab.OnClusterAsync(
                 (context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
-            await deployment.OnClusterAsync(
+            await lab.OnClusterAsync(
                 (context, cluster) => new VerifyCommand().RunOnAsync(context, cluster));
-            await deployment.OnClusterAsync((context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster));
-            await RefreshAsync(deployment);
-            Calls = await RecordedAsync(deployment);
-            using (var aws = new AwsClients(deployment.Settings))
+            await lab.OnClusterAsync((context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster));
+            await RefreshAsync(lab);
+            Calls = await RecordedAsync(lab);
+            using (var aws = new AwsClients(lab.Settings))
             {
                 var sent = await aws.Ssm.ListCommandInvocationsAsync(new ListCommandInvocationsRequest());
                 string[] comments = [.. sent.CommandInvocations.Select(command => command.Comment)];
                 ThroughTheBastion = (first["RollService"], second["RollService"], rolled, comments);
             }
 
-            using (var http = new LocalAccessKey(deployment.Settings.LocalKeyFile).Client())
-                await http.DeleteAsync(new Uri($"{deployment.Settings.LocalEndpoint}/_quorum/calls"));
-            await deployment.SmokeAsync(ssm with { WriteProbe = false });
-            SmokeCalls = await RecordedAsync(deployment);
+            using (var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client())
+                await http.DeleteAsync(new Uri($"{lab.Settings.LocalEndpoint}/_quorum/calls"));
+            await lab.SmokeAsync(ssm with { WriteProbe = false });
+            SmokeCalls = await RecordedAsync(lab);
 
-            await RareCallsAsync(deployment);
+            await RareCallsAsync(lab);
             Requests = [.. requests.All];
-            CreatedTooSoon = deployment.FilesWith(["created again too soon"]);
+            CreatedTooSoon = lab.FilesWith(["created again too soon"]);
         }
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
         /// <summary>A repository that somebody changed, a slot that cannot start, its log, and the cluster's end.</summary>
-        private static async Task RareCallsAsync(Deployment deployment)
+        private static async Task RareCallsAsync(Lab lab)
         {
-            using var context = new StageContext(deployment.Settings, SystemClock.Instance);
-            var (ecr, name) = (context.Aws.Ecr, deployment.Settings.RepositoryName);
+            using var context = new StageContext(lab.Settings, lab.Clock);
+            var (ecr, name) = (context.Aws.Ecr, lab.Settings.RepositoryName);
             await ecr.PutImageTagMutabilityAsync(new() { RepositoryName = name, ImageTagMutability = "MUTABLE" });
             await ecr.PutImageScanningConfigurationAsync(
                 new() { RepositoryName = name, ImageScanningConfiguration = new() { ScanOnPush = false } });
-            await deployment.BreakAsync();
-            await Assert.ThrowsAsync<Roll.RollEndedException>(() => deployment.DeployAsync());
-            await deployment.OnClusterAsync((_, cluster) => cluster.LogsAsync("es-a1", default));
+            lab.BreakConfiguration();
+            await Assert.ThrowsAsync<Roll.RollEndedException>(() => lab.DeployAsync());
+            await lab.OnClusterAsync((_, cluster) => cluster.LogsAsync("es-a1", default));
             await new EcsClusterReader(context.Aws.Ecs, "quorum-test").NewestRevisionsAsync("quorum-test-es-a1", 2, default);
-            await deployment.SilenceAgentAsync("es-b1");
+            await lab.SilenceAgentAsync("es-b1");
             await new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context);
         }
 
-        private static async Task RefreshAsync(Deployment deployment)
+        private static async Task RefreshAsync(Lab lab)
         {
-            var settings = deployment.Settings.WithInfraOptions("amiId=ami-0fedcba9876543210");
-            using var context = new StageContext(settings, SystemClock.Instance);
+            var settings = lab.Settings.WithInfraOptions("amiId=ami-0fedcba9876543210");
+            using var context = new StageContext(settings, lab.Clock);
             var infra = await new ProvisionInfraCommand().RunOnAsync(context);
             await new RefreshInstancesCommand().RollOnAsync(context, infra.Value.Cluster);
         }
 
         // What roles called is their own affair: the execution role's in the preflight.
-        internal static async Task<IReadOnlyList<Call>> RecordedAsync(Deployment deployment)
+        internal static async Task<IReadOnlyList<Call>> RecordedAsync(Lab lab)
         {
-            using var http = new LocalAccessKey(deployment.Settings.LocalKeyFile).Client();
-            var record = JsonNode.Parse(await http.GetStringAsync(new Uri($"{deployment.Settings.LocalEndpoint}/_quorum/calls")))!;
+            using var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client();
+            var record = JsonNode.Parse(await http.GetStringAsync(new Uri($"{lab.Settings.LocalEndpoint}/_quorum/calls")))!;
             Assert.Equal(0, (int)record["leftOut"]!);
             return [.. record["calls"]!.AsArray().Where(call => (string?)call!["role"] == "").Select(
                 call => new Call((string)call!["action"]!, (string)call["resource"]!, call["context"]!.AsObject()

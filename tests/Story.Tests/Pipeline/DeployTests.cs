@@ -6,44 +6,44 @@ using Quorum.Foundation;
 using Quorum.Local;
 using Quorum.Roll;
 using Quorum.Rollout;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>The main job from end to end: the stages against the process of the embedded AWS, over the wire.</summary>
-public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
+public sealed class DeployTests : Story
 {
     private const string Conditions = "Conditions";
-    private readonly Deployment _deployment = cluster.Deployment;
 
     [Fact]
+    [FromNothing(slotsPerZone: 2)]
     public async Task Deploy_FromNothingThenAgainThenChanged_RollsZoneByZoneAndLosesNothing()
     {
-        await using var deployment = new Deployment(slotsPerZone: 2);
-        var (first, _) = await deployment.DeployAsync();
+        var (first, _) = await Lab.DeployAsync();
         Assert.All(
             ["LocalUp", "BuildImage", "PushToEcr", "ProvisionInfra", "RollService"],
             stage => Assert.Equal(StageResult.Changed, first[stage].Result));
         Assert.Contains(first["SmokeTestCluster"].Next, line => line == "./build.sh Curl /_cat/nodes");
-        var tasks = await deployment.TasksAsync();
+        var tasks = await Lab.TasksAsync();
         Assert.Equal(6, tasks.Count);
 
-        using var sent = new SentRequests(deployment.Settings.LocalEndpoint);
-        var (again, _) = await deployment.DeployAsync();
+        using var sent = new SentRequests(Lab.Settings.LocalEndpoint);
+        var (again, _) = await Lab.DeployAsync();
         // Once for all stages, and once more to see that it is still active.
         Assert.Equal(2 * tasks.Count, sent.All.Count(call => call.Operation == "DescribeTaskDefinition"));
         Assert.All(again.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
         Assert.Equal(
             "hold: execution-role, image, secrets, log-stream; not checked: kms-key, bastion", Fact(again["RollService"], Conditions));
-        Assert.Equal(tasks, await deployment.TasksAsync());
+        Assert.Equal(tasks, await Lab.TasksAsync());
 
-        await deployment.CreateIndexAsync("kept", shards: 3);
-        await deployment.ConfigureAsync("80mb");
-        var (changed, rolled) = await deployment.DeployAsync();
+        await Lab.CreateIndexAsync("kept", shards: 3);
+        Lab.ConfigureRecovery("80mb");
+        var (changed, rolled) = await Lab.DeployAsync();
         Assert.Equal(StageResult.Changed, changed["RollService"].Result);
         Assert.NotEqual(Fact(first["PushToEcr"], "digest"), Fact(changed["PushToEcr"], "digest"));
         Assert.All(rolled.Report!.Sets, set => Assert.Single(set.Select(slot => slot[3]).Distinct()));
-        Assert.Empty(tasks.Intersect(await deployment.TasksAsync()));
-        var ended = (await deployment.EndedAsync()).ToLookup(task => task.Group == "family:quorum-test-pull");
+        Assert.Empty(tasks.Intersect(await Lab.TasksAsync()));
+        var ended = (await Lab.EndedAsync()).ToLookup(task => task.Group == "family:quorum-test-pull");
         Assert.Equal(6, ended[true].Select(task => task.ContainerInstanceArn).Distinct().Count());
         Assert.True(ended[true].Max(pull => pull.StoppedAt) <= ended[false].Min(slot => slot.StoppingAt), "a slot stopped before them");
         var proof = rolled.Proof;
@@ -57,23 +57,23 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
     public async Task Deploy_ConfigurationThatCannotStart_RollsBackOnlyTheTouchedSlotAndTheNextOneGoesOn()
     {
         var page = new Page("docs/runbooks/slot-will-not-start.md");
-        var settings = _deployment.By(page.Take("./build.sh Deploy --profile prod"));
-        var before = await _deployment.TasksAsync();
-        var good = await _deployment.BreakAsync();
+        var settings = Lab.By(page.Take("./build.sh Deploy --profile prod"));
+        var before = await Lab.TasksAsync();
+        var good = Lab.BreakConfiguration();
 
-        var ended = await Assert.ThrowsAsync<RollEndedException>(() => _deployment.DeployAsync(settings));
+        var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.DeployAsync(settings));
 
         Assert.Equal("rolled back", ended.Report.Outcome);
         Assert.Contains("no.such.setting", ended.Message);
-        Assert.All(await _deployment.EndedAsync(), task => Assert.DoesNotContain("no.such.setting", $"{task.Containers[0].Reason}"));
-        var after = await _deployment.TasksAsync();
+        Assert.All(await Lab.EndedAsync(), task => Assert.DoesNotContain("no.such.setting", $"{task.Containers[0].Reason}"));
+        var after = await Lab.TasksAsync();
         var touched = Assert.Single(ended.Report.Touched);
         Assert.Equal(before.Where(task => !task.Contains($":{touched} ")), after.Where(task => !task.Contains($":{touched} ")));
-        Assert.Equal(Deployment.Revisions(before), Deployment.Revisions(after));
+        Assert.Equal(Lab.Revisions(before), Lab.Revisions(after));
 
-        await File.WriteAllTextAsync(_deployment.ConfigFile, good);
-        await _deployment.ConfigureAsync("51mb");
-        var (_, rolled) = await _deployment.DeployAsync(settings);
+        await File.WriteAllTextAsync(Lab.ConfigPath, good);
+        Lab.ConfigureRecovery("51mb");
+        var (_, rolled) = await Lab.DeployAsync(settings);
         Assert.Equal(3, rolled.Report!.Touched.Count);
         Assert.Empty(page.NotRun);
     }
@@ -83,67 +83,70 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
     {
         var page = new Page("docs/runbooks/wrong-deploy.md");
         page.Take("./build.sh Status --profile prod");
-        var good = await File.ReadAllTextAsync(_deployment.ConfigFile);
+        var good = await File.ReadAllTextAsync(Lab.ConfigPath);
         var before = await DigestAsync();
-        await _deployment.ConfigureAsync("52mb");
-        await _deployment.DeployAsync();
+        Lab.ConfigureRecovery("52mb");
+        await Lab.DeployAsync();
         Assert.NotEqual(before, await DigestAsync());
 
-        await _deployment.RollbackAsync(_deployment.By(page.Take("./build.sh Rollback --profile prod")));
+        await Lab.RollbackAsync(Lab.By(page.Take("./build.sh Rollback --profile prod")));
 
         Assert.Equal(before, await DigestAsync());
-        await File.WriteAllTextAsync(_deployment.ConfigFile, good);
+        await File.WriteAllTextAsync(Lab.ConfigPath, good);
         Assert.Empty(page.NotRun);
 
         async Task<string> DigestAsync() =>
-            Assert.Single((await _deployment.StatusAsync()).Zones.SelectMany(zone => zone.Slots).Select(slot => slot.Digest).Distinct());
+            Assert.Single((await Lab.StatusAsync()).Zones.SelectMany(zone => zone.Slots).Select(slot => slot.Digest).Distinct());
     }
 
     [Fact]
+    [NeedsProcess("SIGKILL")]
     public async Task Deploy_AfterTheEmbeddedAwsWasKilled_FindsEverythingAgain()
     {
-        await _deployment.CreateIndexAsync("kept");
-        var before = await _deployment.TasksAsync();
-        var health = await new LocalCloudProcess(_deployment.Settings, SystemClock.Instance).FindAsync(default);
+        await Lab.CreateIndexAsync("kept");
+        var before = await Lab.TasksAsync();
+        var health = await new LocalCloudProcess(Lab.Settings, Lab.Clock).FindAsync(default);
         await ProcessRun.KillAsync(health!.Pid);
 
-        var (again, _) = await _deployment.DeployAsync();
+        var (again, _) = await Lab.DeployAsync();
 
         Assert.Equal(StageResult.Changed, again["LocalUp"].Result);
         Assert.All(
             again.Values.Where(outcome => outcome.Stage != "LocalUp"), outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
-        Assert.Equal(before, await _deployment.TasksAsync());
-        Assert.Equal(2, await _deployment.StartedCopiesAsync("kept"));
+        Assert.Equal(before, await Lab.TasksAsync());
+        Assert.Equal(2, await Lab.StartedCopiesAsync("kept"));
     }
 
     [Fact]
     public async Task Deploy_OlderVersion_IsRefusedBeforeAnythingIsBuiltOrStopped()
     {
-        var before = await _deployment.TasksAsync();
-        var older = UpgradeTests.To(_deployment, "8.16.4");
+        var before = await Lab.TasksAsync();
+        var older = UpgradeTests.To(Lab, "8.16.4");
 
-        var refused = await Assert.ThrowsAsync<StageException>(() => _deployment.DeployAsync(older));
+        var refused = await Assert.ThrowsAsync<StageException>(() => Lab.DeployAsync(older));
         Assert.Contains("8.17.2 → 8.16.4", refused.Message);
-        Assert.DoesNotContain(_deployment.Said, line => line.StartsWith("tag", StringComparison.Ordinal));
+        Assert.DoesNotContain(Lab.Said, line => line.StartsWith("tag", StringComparison.Ordinal));
 
         // Allowed by name, the image is built and pushed; the roll still gives no data path to an older version.
         var ended = await Assert.ThrowsAsync<RollEndedException>(
-            () => _deployment.DeployAsync(older with { AllowVersions = ["downgrade"] }));
+            () => Lab.DeployAsync(older with { AllowVersions = ["downgrade"] }));
         Assert.Empty(ended.Report.Touched);
         Assert.Contains("8.16.4", ended.Message);
-        Assert.Equal(before, await _deployment.TasksAsync());
+        Assert.Equal(before, await Lab.TasksAsync());
     }
 
     [Fact]
+    [FromNothing]
     public async Task Deploy_AConditionDoesNotHold_IsRefusedBeforeAnythingIsChanged()
     {
-        Assert.Equal("hold: account, not-root", Fact(cluster.First["ProvisionInfra"], Conditions));
-        Assert.Equal("hold: account, not-root", Fact(cluster.First["PushToEcr"], Conditions));
+        var (first, _) = await Lab.DeployAsync();
+        Assert.Equal("hold: account, not-root", Fact(first["ProvisionInfra"], Conditions));
+        Assert.Equal("hold: account, not-root", Fact(first["PushToEcr"], Conditions));
         Assert.Equal(
             "hold: execution-role, image, log-stream; not checked: secrets, kms-key, bastion",
-            Fact(cluster.First["RollService"], Conditions));
+            Fact(first["RollService"], Conditions));
 
-        using (var context = new StageContext(_deployment.Settings with { AccountId = "111111111111" }, SystemClock.Instance))
+        using (var context = new StageContext(Lab.Settings with { AccountId = "111111111111" }, Lab.Clock))
         {
             const string wrong = "Nothing was changed yet: account: the credentials are of 000000000000, DeployAccount is 111111111111";
             var built = await new BuildImageCommand().RunOnAsync(context);
@@ -155,23 +158,23 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
                 Assert.StartsWith(wrong, (await Assert.ThrowsAsync<StageException>(stage)).Message, StringComparison.Ordinal);
         }
 
-        var tasks = await _deployment.TasksAsync();
-        await _deployment.ConfigureAsync("60mb");
-        using (var context = new StageContext(_deployment.Settings, SystemClock.Instance))
+        var tasks = await Lab.TasksAsync();
+        Lab.ConfigureRecovery("60mb");
+        using (var context = new StageContext(Lab.Settings, Lab.Clock))
         {
             var roll = await ReadyToRollAsync(context);
             const string key = "/quorum/quorum-test/tls/1/es-a1/key";
-            using var aws = new AwsClients(_deployment.Settings);
+            using var aws = new AwsClients(Lab.Settings);
             await aws.Ssm.DeleteParameterAsync(new DeleteParameterRequest { Name = key });
             var secret = await Assert.ThrowsAsync<StageException>(() => roll());
             Assert.Contains($"secrets: {key} (QUORUM_TLS_KEY of es-a1) does not exist", secret.Message, StringComparison.Ordinal);
             Assert.Contains("--skip-rules secrets", secret.WayOut, StringComparison.Ordinal);
-            Assert.Equal(tasks, await _deployment.TasksAsync());
+            Assert.Equal(tasks, await Lab.TasksAsync());
         }
 
         // Left out by name it is not asked, and that is recorded; ProvisionInfra has made the key again meanwhile, so that the roll
         // succeeds.
-        using (var context = new StageContext(_deployment.Settings with { SkipRules = ["secrets"] }, SystemClock.Instance))
+        using (var context = new StageContext(Lab.Settings with { SkipRules = ["secrets"] }, Lab.Clock))
         {
             var (outcome, _) = await (await ReadyToRollAsync(context))();
             Assert.Equal(StageResult.Changed, outcome.Result);
@@ -184,37 +187,38 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
     [Fact]
     public async Task Roll_ImageThatNoInstanceCanPull_StopsNoSlot()
     {
-        var before = await _deployment.TasksAsync();
+        var before = await Lab.TasksAsync();
         // The check before the roll would find it out as well; an image can also be gone later, or for the instances alone.
-        var ended = await Assert.ThrowsAsync<RollEndedException>(() => _deployment.OnClusterAsync(
+        var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.OnClusterAsync(
             (context, cluster) => new RollServiceCommand().RunOnAsync(
-                context, cluster, new($"127.0.0.1:{_deployment.Copy.Port}/quorum/elasticsearch", "", $"sha256:{new string('0', 64)}")),
-            _deployment.Settings with { SkipRules = ["image"] }));
+                context, cluster, new($"127.0.0.1:{Lab.Copy.Port}/quorum/elasticsearch", "", $"sha256:{new string('0', 64)}")),
+            Lab.Settings with { SkipRules = ["image"] }));
         Assert.Contains("es-a1, es-b1, es-c1: CannotPullContainerError", ended.Message, StringComparison.Ordinal);
         Assert.Contains("./build.sh Verify", ended.WayOut, StringComparison.Ordinal);
-        Assert.Equal(before, await _deployment.TasksAsync());
+        Assert.Equal(before, await Lab.TasksAsync());
     }
 
     /// <summary>Two who deploy at once, and one that dies: with the build as a process of its own.</summary>
     [Fact]
+    [NeedsProcess("SIGKILL")]
     public async Task Deploy_RunnerAtWork_SecondIsRefusedByName_KilledOneIsTakenOverWhereItStood()
     {
         var page = new Page("docs/runbooks/runner-died.md");
         var deploy = page.Take("./build.sh Deploy --profile prod");
-        var before = await _deployment.TasksAsync();
-        await _deployment.ConfigureAsync("70mb");
-        var client = await _deployment.ClientAsync();
+        var before = await Lab.TasksAsync();
+        Lab.ConfigureRecovery("70mb");
+        var client = await Lab.ClientAsync();
         IReadOnlyList<string> half = [];
 
         try
         {
             // The first slot does not get its copy back: yellow, and the roll waits for as long as the test needs it to.
             await client.CreateIndexAsync("in-the-way", shards: 1, replicas: 2, default);
-            using var http = await _deployment.HttpAsync();
+            using var http = await Lab.HttpAsync();
             await http.GetStringAsync("_cluster/health/in-the-way?wait_for_status=green&timeout=90s");
             var noReplicas = new Dictionary<string, string> { ["index.routing.allocation.enable"] = "primaries" };
             (await http.PutAsJsonAsync("in-the-way/_settings", noReplicas)).EnsureSuccessStatusCode();
-            var died = await _deployment.Copy.RunWithAsync(null, deploy, ("[in-the-way]", RefuseAndKillAsync));
+            var died = await Lab.Copy.RunWithAsync(null, deploy, ("[in-the-way]", RefuseAndKillAsync));
             Assert.NotEqual(0, died.ExitCode);
         }
         finally
@@ -222,24 +226,24 @@ public sealed class DeployTests(DeployedCluster cluster) : IClassFixture<Deploye
             // Or every later roll of this cluster would wait as well.
             await client.DeleteIndexAsync("in-the-way", default);
         }
-        var (_, rolled) = await _deployment.DeployAsync(_deployment.By(deploy));
+        var (_, rolled) = await Lab.DeployAsync(Lab.By(deploy));
 
         Assert.Equal("completed", rolled.Report!.Outcome);
-        var whole = await _deployment.TasksAsync();
+        var whole = await Lab.TasksAsync();
         Assert.Single(half.Intersect(whole));
         Assert.Empty(before.Intersect(whole));
         Assert.Empty(page.NotRun);
 
         async Task RefuseAndKillAsync(int pid)
         {
-            half = await _deployment.TasksAsync();
+            half = await Lab.TasksAsync();
             Assert.Equal(2, half.Intersect(before).Count());
-            var refused = await Assert.ThrowsAsync<RollLockedException>(() => _deployment.DeployAsync());
+            var refused = await Assert.ThrowsAsync<RollLockedException>(() => Lab.DeployAsync());
             Assert.Contains($"process {pid}", refused.Message, StringComparison.Ordinal);
             Assert.Contains("is changing quorum-test", refused.Message, StringComparison.Ordinal);
             // It was refused only after it had applied its infrastructure, which ends with the word about security.
-            Assert.DoesNotContain(_deployment.Said, line => line.StartsWith("security", StringComparison.Ordinal));
-            Assert.Equal(half, await _deployment.TasksAsync());
+            Assert.DoesNotContain(Lab.Said, line => line.StartsWith("security", StringComparison.Ordinal));
+            Assert.Equal(half, await Lab.TasksAsync());
             await ProcessRun.KillAsync(pid);
         }
     }

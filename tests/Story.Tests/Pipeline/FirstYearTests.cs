@@ -3,11 +3,13 @@ using Quorum.Commands.Deploy;
 using Quorum.Commands.Inspect;
 using Quorum.Commands.Operate;
 using Quorum.Foundation;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
-[Trait("Kind", "Scenario")]
-public sealed class FirstYearTests
+[FromNothing]
+[NeedsProcess("the port of Connect")]
+public sealed class FirstYearTests : Story
 {
     private const string Deploy = "./build.sh Deploy --profile prod", Indices = "/_cat/indices?v&s=store.size:desc";
     private const string Shop = "./build.sh Application --profile prod --application-name shop";
@@ -24,7 +26,7 @@ public sealed class FirstYearTests
     [Fact]
     public async Task Page_TaskByTask_EndsWithTheDataInAnotherAccount()
     {
-        await using var old = new Deployment(slotsPerZone: 1);
+        var old = Lab;
         foreach (var (path, text) in _page.Files) old.Copy.Write(path, text);
         await old.DeployAsync(UpgradeTests.To(old, "8.16.4"));
         await LoginAsync(old, _page.Take(Shop));
@@ -43,7 +45,7 @@ public sealed class FirstYearTests
         Assert.Empty(_page.NotRun);
     }
 
-    private async Task GrowAndUpgradeAsync(Deployment old)
+    private async Task GrowAndUpgradeAsync(Lab old)
     {
         await using var registry = new BaseRegistry();
         old.Copy.Configure(("VolumeSize", "200"), ("BaseImage", Page.Given(registry.Arguments, "BaseImage")!));
@@ -56,9 +58,9 @@ public sealed class FirstYearTests
         Assert.Equal((StageResult.Changed, "completed"), (outcomes["ProvisionInfra"].Result, rolled.Report!.Outcome));
     }
 
-    private async Task MoveAsync(Deployment old)
+    private async Task MoveAsync(Lab old)
     {
-        await using var next = new Deployment(slotsPerZone: 1);
+        await using var next = await Lab.OpenAsync(Shape.Empty, Lab.Place);
         await next.DeployAsync(next.By(_page.Take(Deploy)));
         await old.OnClusterAsync(
             (context, cluster) => new SnapshotCommand(SnapshotChecksums: true).RunOnAsync(context, cluster),
@@ -76,30 +78,30 @@ public sealed class FirstYearTests
         await SendAsync(next, "shop", "GET /shop-books/_doc/1");
     }
 
-    private Task<string> CurlAsync(Deployment deployment, string path) => deployment.OnClusterAsync(
+    private Task<string> CurlAsync(Lab lab, string path) => lab.OnClusterAsync(
         (_, cluster) => CommandCalls.CurlAsync(cluster, _page.Take($"./build.sh Curl \"{path}\" --profile prod")[1]));
 
-    private static async Task LoginAsync(Deployment deployment, string[] given)
+    private static async Task LoginAsync(Lab lab, string[] given)
     {
         var request = AccountRequest.Read(
             Enum.Parse<AccountKind>(given[0]), given[2], Page.Given(given, "LoginAction"), Page.Given(given, "ReaderIndices"));
-        var outcome = await deployment.OnClusterAsync(
+        var outcome = await lab.OnClusterAsync(
             (context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
         Assert.Equal(StageResult.Changed, outcome.Result);
     }
 
     /// <summary>Sends method, path and body with the line that Connect prints. It must succeed.</summary>
-    private static async Task SendAsync(Deployment deployment, string account, string request)
+    private static async Task SendAsync(Lab lab, string account, string request)
     {
         using var end = new CancellationTokenSource();
         var (port, words) = (RepositoryCopy.FreePort(), request.Split(' '));
         var token = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var connect = deployment.OnClusterAsync(
+        var connect = lab.OnClusterAsync(
             (context, cluster) => new ConnectCommand($"{port}", account).RunOnAsync(context, cluster, say: Say, cancellation: end.Token));
         await await Task.WhenAny(connect, token.Task);
         string[] body = words is [_, _, var json] ? ["-H", "Content-Type: application/json", "-d", json] : [];
         string[] arguments = ["--fail-with-body", "-K", await token.Task, "-X", words[0], $"http://127.0.0.1:{port}{words[1]}", .. body];
-        var curl = await ProcessRun.RunAsync(ProcessRun.Start("curl", deployment.Copy.Root, arguments, null));
+        var curl = await ProcessRun.RunAsync(ProcessRun.Start("curl", lab.Root, arguments, null));
         await end.CancelAsync();
         await connect;
         Assert.True(curl.ExitCode == 0, $"{request}: {curl.All}");

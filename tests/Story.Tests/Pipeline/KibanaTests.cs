@@ -10,75 +10,73 @@ using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Secrets;
 using Quorum.Settings;
+using Quorum.Stories;
 using EcsTask = Amazon.ECS.Model.Task;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>Kibana's life, on simulated nodes and a simulated Kibana.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class KibanaTests : IAsyncDisposable
+[FromNothing]
+public sealed class KibanaTests : Story
 {
     private const string Folder = "/quorum/quorum-test/kibana", Service = "service:kibana";
 
-    private readonly Deployment _deployment = new(slotsPerZone: 1);
-
-    public ValueTask DisposeAsync() => _deployment.DisposeAsync();
-
     [Fact]
+    [NeedsProcess("the port of Kibana")]
     public async Task Kibana_SwitchedOnForARunningCluster_LetsReadersSeeTheirOwnIndicesAndGoesAgain()
     {
-        _deployment.Copy.Write("cluster/users.yml", "bob:\n  read: [other]\n");
-        await _deployment.DeployAsync();
-        await _deployment.PutAsync("/shop-books/_doc/1?refresh=true", """{"title":"<b>Emma</b>"}""");
-        await _deployment.PutAsync("/other/_doc/1?refresh=true", """{"title":"Ulysses"}""");
+        Lab.Copy.Write("cluster/users.yml", "bob:\n  read: [other]\n");
+        await Lab.DeployAsync();
+        await Lab.PutAsync("/shop-books/_doc/1?refresh=true", """{"title":"<b>Emma</b>"}""");
+        await Lab.PutAsync("/other/_doc/1?refresh=true", """{"title":"Ulysses"}""");
         await LetInAsync(AccountRequest.Read(AccountKind.Reader, "ann", null, "shop-*"));
         await LetInAsync(AccountRequest.Read(AccountKind.Application, "shop", null));
-        var slots = await _deployment.TasksAsync();
+        var slots = await Lab.TasksAsync();
         Assert.Contains("\"Kibana\": true", (await Assert.ThrowsAsync<StageException>(() => LogInAsync("ann"))).WayOut);
 
-        _deployment.Copy.Configure(("Kibana", "true"));
-        Assert.Equal("start 8.17.2 after the roll", (await _deployment.PlanAsync()).Kibana);
-        await _deployment.DeployAsync();
+        Lab.Copy.Configure(("Kibana", "true"));
+        Assert.Equal("start 8.17.2 after the roll", (await Lab.PlanAsync()).Kibana);
+        await Lab.DeployAsync();
 
-        Assert.Equal(slots, (await _deployment.TasksAsync()).Where(task => !task.StartsWith(Service, StringComparison.Ordinal)));
+        Assert.Equal(slots, (await Lab.TasksAsync()).Where(task => !task.StartsWith(Service, StringComparison.Ordinal)));
         var (ann, bob) = (await LogInAsync("ann"), await LogInAsync("bob"));
         Assert.Contains("is simulated", ann);
         Assert.Equal((true, false, false), (ann.Contains("Emma"), ann.Contains("Ulysses"), ann.Contains("<b>")));
         Assert.Equal((false, true), (bob.Contains("Emma"), bob.Contains("Ulysses")));
         Assert.Contains("may not use Discover", await LogInAsync("shop"));
-        Assert.Equal("8.17.2, healthy", (await _deployment.StatusAsync()).Kibana);
-        Assert.All((await _deployment.DeployAsync()).Outcomes.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
-        Assert.False((await _deployment.PlanAsync()).Changes);
+        Assert.Equal("8.17.2, healthy", (await Lab.StatusAsync()).Kibana);
+        Assert.All((await Lab.DeployAsync()).Outcomes.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
+        Assert.False((await Lab.PlanAsync()).Changes);
 
         await ChangeSecretsAsync();
-        await _deployment.UntilAlarmAsync("kibana", "OK");
-        await _deployment.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
-        await _deployment.OnClusterAsync(async (_, cluster) =>
+        await Lab.UntilAlarmAsync("kibana", "OK");
+        await Lab.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
+        await Lab.OnClusterAsync(async (_, cluster) =>
         {
             await cluster.Kibana!.AddTokenAsync(default);
-            await cluster.Kibana.RenewAsync(Deployment.Quiet, default);
+            await cluster.Kibana.RenewAsync(Lab.Quiet, default);
             await cluster.Kibana.Service.StopAsync(default);
             return true;
         });
-        await _deployment.UntilAlarmAsync("kibana", "ALARM");
-        Assert.Contains("kibana: it is stopped", (await Assert.ThrowsAsync<StageException>(() => _deployment.SmokeAsync())).Message);
+        await Lab.UntilAlarmAsync("kibana", "ALARM");
+        Assert.Contains("kibana: it is stopped", (await Assert.ThrowsAsync<StageException>(() => Lab.SmokeAsync())).Message);
 
         // The snapshot has a token that SSM no longer has.
-        await _deployment.RestoreAsync(["--restore-features", "kibana+security"]);
+        await Lab.RestoreAsync(["--restore-features", "kibana+security"]);
         Assert.Contains("Emma", await LogInAsync("ann"));
 
-        _deployment.Copy.Configure(("Kibana", "false"));
-        await _deployment.DeployAsync();
-        Assert.Equal(slots, await _deployment.TasksAsync());
-        Assert.Null((await _deployment.StatusAsync()).Kibana);
+        Lab.Copy.Configure(("Kibana", "false"));
+        await Lab.DeployAsync();
+        Assert.Equal(slots, await Lab.TasksAsync());
+        Assert.Null((await Lab.StatusAsync()).Kibana);
     }
 
     [Fact]
     public async Task Kibana_ThroughAnUpgradeARotationAndAFailure_KeepsElasticsOrderAndItsKeys()
     {
-        using var requests = new SentRequests(_deployment.Settings.LocalEndpoint);
-        _deployment.Copy.Configure(("Kibana", "true"));
-        await _deployment.DeployAsync(Running("8.16.4"));
+        using var requests = new SentRequests(Lab.Settings.LocalEndpoint);
+        Lab.Copy.Configure(("Kibana", "true"));
+        await Lab.DeployAsync(Running("8.16.4"));
         var first = await SecretsAsync();
 
         await UpgradeAsync();
@@ -88,31 +86,32 @@ public sealed class KibanaTests : IAsyncDisposable
         Assert.Equal(4, now.Count);
         Assert.Equal(3, now.Intersect(first).Count());
         Assert.All(now.Except(first), secret => Assert.StartsWith($"{Folder}/tokens/", secret.Key));
-        Assert.Equal([now.Except(first).Single().Key.Split('/')[^1]], await (await _deployment.ClientAsync()).KibanaTokensAsync(default));
+        Assert.Equal([now.Except(first).Single().Key.Split('/')[^1]], await (await Lab.ClientAsync()).KibanaTokensAsync(default));
         string[] values = [.. first.Values, .. now.Values];
-        Assert.Empty(_deployment.FilesWith(values));
+        Assert.Empty(Lab.FilesWith(values));
         Assert.DoesNotContain(requests.All, sent => sent.Service == "ecs" && values.Any(sent.Request.ToJsonString().Contains));
         await RequireDeployRoleMayAsync();
 
         await FailAsync();
-        await _deployment.OnClusterAsync(
+        await Lab.OnClusterAsync(
             (context, _) => new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context));
         Assert.IsType<Amazon.ECS.Model.ClusterNotFoundException>((await Assert.ThrowsAnyAsync<Exception>(TasksAsync)).InnerException);
         Assert.Equal(now.Keys, (await SecretsAsync()).Keys);
-        ApiModelTests.AssertNone(requests.All.SelectMany(sent => ApiModel.Of(sent.Service).Problems(sent.Operation, sent.Request)));
+        Assert.Empty(requests.All.SelectMany(sent => ApiModel.Of(sent.Service).Problems(sent.Operation, sent.Request)));
     }
 
     [Fact]
+    [NeedsProcess("the tunnel")]
     public async Task Kibana_BehindTheBastion_NeedsTheTunnelForItsTokenAndItsPage()
     {
         var plugin = RealPlugin.Require();
-        _deployment.Copy.Configure(("Kibana", "true"), ("ClusterAccess", "ssm"), ("SessionPlugin", plugin));
-        await _deployment.DeployAsync();
+        Lab.Copy.Configure(("Kibana", "true"), ("ClusterAccess", "ssm"), ("SessionPlugin", plugin));
+        await Lab.DeployAsync();
 
         Assert.Contains("<h2>Discover</h2>", await LogInAsync("elastic"));
         await RequireDeployRoleMayAsync();
 
-        _deployment.Copy.Configure(("SessionPlugin", "none"));
+        Lab.Copy.Configure(("SessionPlugin", "none"));
         Assert.StartsWith("Kibana needs a tunnel", (await Assert.ThrowsAsync<StageException>(() => LogInAsync("elastic"))).Message);
         var refused = await Assert.ThrowsAsync<StageException>(RotateSecretsAsync);
         Assert.Contains("RunCommand would keep it in its history", refused.Message);
@@ -121,12 +120,12 @@ public sealed class KibanaTests : IAsyncDisposable
     [Fact]
     public async Task Kibana_AddedByTheDeployRole_WaitsForAnAdministratorAndThenDeploys()
     {
-        var without = _deployment.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
-        await _deployment.DeployAsync(without);
+        var without = Lab.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
+        await Lab.DeployAsync(without);
         var settings = without with { Kibana = true };
-        using var administrator = new StageContext(settings, SystemClock.Instance);
+        using var administrator = new StageContext(settings, Lab.Clock);
         var role = await TunnelScenarioTests.AssumeAsync(administrator);
-        using var workflow = new StageContext(settings, SystemClock.Instance) { Aws = new(settings) { Role = role } };
+        using var workflow = new StageContext(settings, Lab.Clock) { Aws = new(settings) { Role = role } };
 
         var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().RunOnAsync(workflow));
         Assert.Contains("ProvisionInfra", refused.WayOut);
@@ -142,17 +141,17 @@ public sealed class KibanaTests : IAsyncDisposable
     private async Task ChangeSecretsAsync()
     {
         const string teams = "keystore/xpack.encryptedSavedObjects.encryptionKey";
-        using var aws = new AwsClients(_deployment.Settings);
+        using var aws = new AwsClients(Lab.Settings);
         var store = new SecretStore(aws.Ssm, new());
         foreach (var name in (string[])[teams, teams, "reporting-key"])
         {
-            var before = await _deployment.TasksAsync();
+            var before = await Lab.TasksAsync();
             await store.WriteSecretAsync($"{Folder}/{name}", $"{Guid.NewGuid()}", overwrite: true, default);
-            Assert.Contains("the changed secrets", (await _deployment.PlanAsync()).Kibana);
+            Assert.Contains("the changed secrets", (await Lab.PlanAsync()).Kibana);
 
-            await _deployment.DeployAsync();
+            await Lab.DeployAsync();
 
-            Assert.StartsWith(Service, Assert.Single((await _deployment.TasksAsync()).Except(before)));
+            Assert.StartsWith(Service, Assert.Single((await Lab.TasksAsync()).Except(before)));
         }
 
         var running = Of(await TasksAsync())[^1].TaskDefinitionArn;
@@ -161,17 +160,17 @@ public sealed class KibanaTests : IAsyncDisposable
 
         var unusable = $"{Folder}/keystore/elasticsearch.password";
         await store.WriteSecretAsync(unusable, "not-for-a-team", overwrite: true, default);
-        Assert.Contains(unusable, (await Assert.ThrowsAsync<StageException>(() => _deployment.PlanAsync())).Message);
+        Assert.Contains(unusable, (await Assert.ThrowsAsync<StageException>(() => Lab.PlanAsync())).Message);
         await store.DeleteAsync(unusable, default);
     }
 
     private async Task UpgradeAsync()
     {
-        Assert.Equal("after the snapshot and the roll, stop 8.16.4, then start 8.17.2", (await _deployment.PlanAsync()).Kibana);
+        Assert.Equal("after the snapshot and the roll, stop 8.16.4, then start 8.17.2", (await Lab.PlanAsync()).Kibana);
 
-        var (outcomes, _) = await _deployment.DeployAsync();
+        var (outcomes, _) = await Lab.DeployAsync();
 
-        var snapshots = await (await _deployment.ClientAsync()).SnapshotContentsAsync("quorum", null, default);
+        var snapshots = await (await Lab.ClientAsync()).SnapshotContentsAsync("quorum", null, default);
         var snapshot = snapshots.Single(each => each.Snapshot.Contains("before-8.17.2", StringComparison.Ordinal));
         Assert.Contains(snapshot.FeatureStates, feature => feature is { FeatureName: "kibana", Indices: [".kibana_8.16.4_001"] });
         Assert.Contains(outcomes["RollService"].Facts, fact => fact.Value.Contains("with the feature state kibana"));
@@ -202,7 +201,7 @@ public sealed class KibanaTests : IAsyncDisposable
             {
                 using var answer = await http.GetAsync("/api/status");
                 answers.Add(answer.StatusCode);
-                await Task.Delay(100);
+                await Lab.PauseAsync();
             }
             return await rotation;
         });
@@ -215,19 +214,19 @@ public sealed class KibanaTests : IAsyncDisposable
 
     private async Task FailAsync()
     {
-        using var aws = new AwsClients(_deployment.Settings);
+        using var aws = new AwsClients(Lab.Settings);
         await new SecretStore(aws.Ssm, new()).WriteSecretAsync($"{Folder}/session-key", "too-short-a-key", overwrite: true, default);
-        _deployment.Copy.Write("images/kibana/kibana.yml", "telemetry.optIn: false\n");
-        await _deployment.ConfigureAsync("60mb");
-        var before = Deployment.Revisions(await _deployment.TasksAsync()).ToList();
+        Lab.Copy.Write("images/kibana/kibana.yml", "telemetry.optIn: false\n");
+        Lab.ConfigureRecovery("60mb");
+        var before = Lab.Revisions(await Lab.TasksAsync()).ToList();
 
-        var failure = await Assert.ThrowsAnyAsync<StageException>(() => _deployment.DeployAsync());
+        var failure = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync());
 
         Assert.Contains("the former task still serves", failure.Message);
         Assert.Contains("Logs --logs-of kibana", failure.WayOut);
         // Every slot has its new revision, and Kibana its former one.
-        Assert.Contains("kibana", Assert.Single(Deployment.Revisions(await _deployment.TasksAsync()).Intersect(before)));
-        var log = await _deployment.OnClusterAsync((_, cluster) => cluster.LogsAsync("kibana", default));
+        Assert.Contains("kibana", Assert.Single(Lab.Revisions(await Lab.TasksAsync()).Intersect(before)));
+        var log = await Lab.OnClusterAsync((_, cluster) => cluster.LogsAsync("kibana", default));
         Assert.Contains(log, line => line.Text.Contains("QUORUM_SESSION_KEY must have", StringComparison.Ordinal));
     }
 
@@ -236,30 +235,30 @@ public sealed class KibanaTests : IAsyncDisposable
         var policies = await DeployRoleTests.Policies.MakeAsync(
             DeployRoleTests.Policies.Config with { Kibana = true },
             "policy-deploy", "policy-provision-ec2", "policy-provision-named", "policy-provision-state", "policy-deploy-kibana");
-        var calls = await DeployRoleTests.Run.RecordedAsync(_deployment);
+        var calls = await DeployRoleTests.Run.RecordedAsync(Lab);
         Assert.Contains(calls, call => call.Context.ContainsKey("ecs:subnet"));
         Assert.DoesNotContain(calls, call => !policies.Allow(call) && call.Action != "ssm:TerminateSession");
     }
 
     private QuorumSettings Running(string version) =>
-        _deployment.Settings with { ElasticsearchVersion = version, BaseImage = QuorumSettings.OfficialImages + version };
+        Lab.Settings with { ElasticsearchVersion = version, BaseImage = QuorumSettings.OfficialImages + version };
 
     private Task<StageRun<RolledCluster>> RotateSecretsAsync() =>
-        _deployment.OnClusterAsync((context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster));
+        Lab.OnClusterAsync((context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster));
 
     private Task<StageOutcome> LetInAsync(AccountRequest request) =>
-        _deployment.OnClusterAsync((context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
+        Lab.OnClusterAsync((context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
 
     private Task<string> LogInAsync(string account) => OpenAsync(account, async http =>
     {
-        var login = await File.ReadAllLinesAsync(_deployment.Copy.At($".nuke/temp/quorum-test-kibana-{account}.txt"));
+        var login = await File.ReadAllLinesAsync(Lab.At($".nuke/temp/quorum-test-kibana-{account}.txt"));
         using var form = new FormUrlEncodedContent([new("username", login[0].Split(' ')[1]), new("password", login[1].Split(' ')[1])]);
         using var answer = await http.PostAsync("/", form);
         return await answer.Content.ReadAsStringAsync();
     });
 
     /// <summary>Runs the target <c>Kibana</c> while a browser uses its port.</summary>
-    private Task<T> OpenAsync<T>(string? account, Func<HttpClient, Task<T>> use) => _deployment.OnClusterAsync(async (context, cluster) =>
+    private Task<T> OpenAsync<T>(string? account, Func<HttpClient, Task<T>> use) => Lab.OnClusterAsync(async (context, cluster) =>
     {
         using var end = new CancellationTokenSource();
         var (port, open) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
@@ -275,7 +274,7 @@ public sealed class KibanaTests : IAsyncDisposable
         {
             await end.CancelAsync();
             await command;
-            Assert.Empty(Directory.GetFiles(_deployment.Copy.At(".nuke/temp"), "*-kibana-*"));
+            Assert.Empty(Directory.GetFiles(Lab.At(".nuke/temp"), "*-kibana-*"));
         }
     });
 
@@ -283,14 +282,14 @@ public sealed class KibanaTests : IAsyncDisposable
 
     private async Task<List<EcsTask>> TasksAsync()
     {
-        using var aws = new AwsClients(_deployment.Settings);
+        using var aws = new AwsClients(Lab.Settings);
         var tasks = await new EcsClusterReader(aws.Ecs, "quorum-test").TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], default);
         return [.. tasks.OrderBy(task => task.CreatedAt)];
     }
 
     private async Task<SortedDictionary<string, string>> SecretsAsync()
     {
-        using var aws = new AwsClients(_deployment.Settings);
+        using var aws = new AwsClients(Lab.Settings);
         var (store, found) = (new SecretStore(aws.Ssm, new()), new SortedDictionary<string, string>(StringComparer.Ordinal));
         foreach (var name in await store.NamesAsync(Folder, default)) found[name] = (await store.ReadAsync(name, default))!;
         return found;

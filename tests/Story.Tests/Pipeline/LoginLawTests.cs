@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -6,12 +7,10 @@ namespace Quorum.Pipeline.Tests;
 /// The law of logins: after any sequence of commands, exactly the passwords and API keys that were published and have not been ended work,
 /// and they have today's rights. A seed shuffles the commands. After each, every credential that ever existed is tried.
 /// </summary>
-[Trait("Kind", "Scenario")]
-public sealed class LoginLawTests(DeployedCluster cluster, ITestOutputHelper output) : IClassFixture<DeployedCluster>
+public sealed class LoginLawTests(ITestOutputHelper output) : Story
 {
     private static readonly string[] Indices = ["red", "green", "blue"];
 
-    private readonly Deployment _deployment = cluster.Deployment;
     private readonly List<Credential> _credentials = [];
     private readonly List<(string Name, int Step)> _snapshots = [];
     private readonly HashSet<string> _played = [];
@@ -21,13 +20,13 @@ public sealed class LoginLawTests(DeployedCluster cluster, ITestOutputHelper out
 
     private enum Kind { Password, Key, OwnKey }
 
+    public static TheoryData<int> Seeds => [1, 2, 3];
+
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
+    [MemberData(nameof(Seeds))]
     public async Task Logins_AfterAnySequence_WorkExactlyWhilePublishedAndWithTodaysRights(int seed)
     {
-        using var logins = _logins = await Logins.OfAsync(_deployment);
+        using var logins = _logins = await Logins.OfAsync(Lab);
         _random = new(seed);
         Login[] all = [new($"beat{seed}", isDeclared: false), new($"feed{seed}", isDeclared: true)];
         Func<Login, Task<bool>>[] commands =
@@ -148,7 +147,7 @@ public sealed class LoginLawTests(DeployedCluster cluster, ITestOutputHelper out
     }
 
     // All that RotateSecrets does to users. Its two rolls would take most of the time, so ApiKeyTests runs the whole command once.
-    private Task<bool> RotateSecretsAsync(Login _) => _deployment.OnClusterAsync(async (_, cluster) =>
+    private Task<bool> RotateSecretsAsync(Login _) => Lab.OnClusterAsync(async (_, cluster) =>
     {
         var nodes = await cluster.NodesAsync(default);
         var users = cluster.Secrets.Users(login => cluster.Connect(login, nodes));
@@ -166,7 +165,7 @@ public sealed class LoginLawTests(DeployedCluster cluster, ITestOutputHelper out
     private async Task<bool> RestoreAsync(Login _)
     {
         var snapshot = _snapshots[_random.Next(_snapshots.Count)];
-        var outcome = await _deployment.RestoreAsync(["--restore-features", "security", "--restore-snapshot", snapshot.Name]);
+        var outcome = await Lab.RestoreAsync(["--restore-features", "security", "--restore-snapshot", snapshot.Name]);
 
         foreach (var lost in _credentials.Where(each => each.Works && each.Kind != Kind.Password && each.Step > snapshot.Step))
         {

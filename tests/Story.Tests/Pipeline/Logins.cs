@@ -12,21 +12,21 @@ using Quorum.Secrets;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>A cluster's logins, as a team changes them and as applications use them. A credential is its Authorization header.</summary>
-internal sealed class Logins(Deployment deployment, HttpClient http) : IDisposable
+internal sealed class Logins(Lab lab, HttpClient http) : IDisposable
 {
-    private readonly AwsClients _aws = new(deployment.Settings);
+    private readonly AwsClients _aws = new(lab.Settings);
 
     public SecretStore Store => new(_aws.Ssm, new Redaction());
 
-    public SecretNames Names { get; } = new(deployment.Settings.ParameterPath, deployment.Settings.ClusterName);
+    public SecretNames Names { get; } = new(lab.Settings.ParameterPath, lab.Settings.ClusterName);
 
     /// <summary>Trusts the cluster's CAs of this moment.</summary>
-    public static async Task<Logins> OfAsync(Deployment deployment)
+    public static async Task<Logins> OfAsync(Lab lab)
     {
-        using var any = await deployment.HttpAsync();
-        var superuser = await deployment.LoginAsync(ClusterUse.Admin);
+        using var any = await lab.HttpAsync();
+        var superuser = await lab.LoginAsync(ClusterUse.Admin);
         var handler = DirectAccess.Create(superuser!.CaPem, credentials: null, new Redaction());
-        return new(deployment, new HttpClient(handler) { BaseAddress = any.BaseAddress });
+        return new(lab, new HttpClient(handler) { BaseAddress = any.BaseAddress });
     }
 
     /// <param name="command">Application or Shipper, then the option with the name, then the others.</param>
@@ -34,8 +34,8 @@ internal sealed class Logins(Deployment deployment, HttpClient http) : IDisposab
     {
         var kind = Enum.Parse<AccountKind>(command[0]);
         var request = AccountRequest.Read(kind, command[2], Given("LoginAction"), Given($"{kind}Indices"), null, Given("LoginKey"));
-        return deployment.OnClusterAsync(
-            (context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster), deployment.By(command));
+        return lab.OnClusterAsync(
+            (context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster), lab.By(command));
 
         string? Given(string name) => Page.Given(command, name);
     }
@@ -43,22 +43,22 @@ internal sealed class Logins(Deployment deployment, HttpClient http) : IDisposab
     /// <param name="text">Null deletes the file.</param>
     public void Declare(string file, string? text)
     {
-        var path = deployment.Copy.At($"cluster/{file}");
+        var path = lab.At($"cluster/{file}");
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         if (text is null) File.Delete(path);
         else File.WriteAllText(path, text);
     }
 
     /// <summary>What Deploy does after the roll.</summary>
-    public Task<StageOutcome> DeployAsync(params string[] options) => deployment.OnClusterAsync(
+    public Task<StageOutcome> DeployAsync(params string[] options) => lab.OnClusterAsync(
         (context, cluster) => new ClusterDeclarations(context)
-            .ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Deployment.Quiet, default),
-        deployment.By(options));
+            .ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.Quiet, default),
+        lab.By(options));
 
     /// <returns>Its name.</returns>
     public async Task<string> SnapshotAsync()
     {
-        var outcome = await deployment.OnClusterAsync(
+        var outcome = await lab.OnClusterAsync(
             (context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
         return outcome.Facts.Single(fact => fact.Key == "Snapshot").Value;
     }

@@ -7,33 +7,29 @@ using Quorum.Features.Kibana;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Settings;
+using Quorum.Stories;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>What a first deployment meets: instances that do not come, names that are not there yet, and no way in.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class NewAccountTests : IAsyncDisposable
+[FromNothing]
+public sealed class NewAccountTests : Story
 {
     private const string NoCapacity = "do not have sufficient m6i.large capacity";
 
-    private readonly Deployment _deployment = new(slotsPerZone: 1);
-
-    public NewAccountTests() => Assert.SkipWhen(System.OperatingSystem.IsWindows(), "the embedded bastion needs a POSIX shell");
-
-    private QuorumSettings ThroughSsm => _deployment.Settings with { Access = "ssm" };
-
-    public ValueTask DisposeAsync() => _deployment.DisposeAsync();
+    private QuorumSettings ThroughSsm => Lab.Settings with { Access = "ssm" };
 
     [Fact]
+    [NeedsProcess("the bastion's shell")]
     public async Task Deploy_WhenTheUsersCannotBeMade_FailsAfterTheRoll()
     {
-        await _deployment.DeployAsync();
-        await _deployment.OpenAsync(false, "abc");
-        await _deployment.TerminateAsync([(await _deployment.BastionAsync())!]);
+        await Lab.DeployAsync();
+        await Lab.OpenZonesAsync(false, "abc");
+        await Lab.TerminateAsync([(await Lab.BastionAsync())!]);
 
         // A slot stands in for the bastion, and may not read the superuser's password.
-        var failure = await Assert.ThrowsAsync<AfterRollException>(() => _deployment.DeployAsync(ThroughSsm));
+        var failure = await Assert.ThrowsAsync<AfterRollException>(() => Lab.DeployAsync(ThroughSsm));
 
         Assert.StartsWith("The roll is done, but Quorum's users and roles are not checked.", failure.Message);
         Assert.Contains("cannot read a parameter", failure.Message);
@@ -42,23 +38,23 @@ public sealed class NewAccountTests : IAsyncDisposable
     [Fact]
     public async Task Deploy_KibanaWithoutATunnel_IsRefusedBeforeTheRoll()
     {
-        var refused = await Assert.ThrowsAnyAsync<StageException>(() => _deployment.DeployAsync(ThroughSsm with { Kibana = true }));
+        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync(ThroughSsm with { Kibana = true }));
 
         Assert.StartsWith("No slot was touched, because Kibana needs a tunnel", refused.Message);
         Assert.Contains("1.2.764.0", refused.WayOut);
-        Assert.Empty(await _deployment.TasksAsync());
+        Assert.Empty(await Lab.TasksAsync());
     }
 
     [Fact]
     public async Task Kibana_ThatFailsAfterTheRoll_IsNotBlamedOnTheClusterFolder()
     {
-        var settings = await ProvisionAsync(_deployment.Settings with { Kibana = true });
-        using var context = new StageContext(settings, SystemClock.Instance);
+        var settings = await ProvisionAsync(Lab.Settings with { Kibana = true });
+        using var context = new StageContext(settings, Lab.Clock);
         var cluster = await context.ReadClusterAsync(default);
         var task = KibanaTask.Of("kibana", settings);
 
         // No node runs, so Kibana gets no token.
-        var failure = await Assert.ThrowsAnyAsync<StageException>(() => cluster.Kibana!.DeployAsync(task, Deployment.Quiet, default));
+        var failure = await Assert.ThrowsAnyAsync<StageException>(() => cluster.Kibana!.DeployAsync(task, Lab.Quiet, default));
 
         Assert.StartsWith("The roll is done, but Kibana is not deployed.", new AfterRollException(failure).Message);
     }
@@ -66,18 +62,17 @@ public sealed class NewAccountTests : IAsyncDisposable
     [Fact]
     public async Task Deploy_WhenEc2RefusesTheInstances_GivesAwssReason()
     {
-        var settings = await ProvisionAsync(_deployment.Settings);
-        await _deployment.OpenAsync(false, "abc");
-        await _deployment.TerminateAsync(await _deployment.InstancesAsync("running"));
-        using var context = new StageContext(settings, SystemClock.Instance);
+        var settings = await ProvisionAsync(Lab.Settings);
+        await Lab.OpenZonesAsync(false, "abc");
+        await Lab.TerminateAsync(await Lab.InstancesAsync("running"));
+        using var context = new StageContext(settings, Lab.Clock);
         var built = await new BuildImageCommand().RunOnAsync(context);
         var pushed = await new PushToEcrCommand().RunOnAsync(context, built.Value);
         var provisioned = await new ProvisionInfraCommand().RunOnAsync(context);
-        using var hurried = new StageContext(settings, new HurriedClock());
-        var cluster = new ProvisionedCluster(hurried, provisioned.Value.Cluster.Infra);
+        var cluster = provisioned.Value.Cluster;
         var roll = new RollServiceCommand();
 
-        var halted = await Assert.ThrowsAsync<RollEndedException>(() => roll.RunOnAsync(hurried, cluster, pushed.Value));
+        var halted = await Assert.ThrowsAsync<RollEndedException>(() => roll.RunOnAsync(context, cluster, pushed.Value));
 
         Assert.Matches($"es-b1 has no instance.*{NoCapacity}", halted.Message);
         Assert.Contains(provisioned.Outcome.Facts, fact => fact.Key == StageOutcome.Warning && fact.Value.Contains(NoCapacity));
@@ -86,25 +81,26 @@ public sealed class NewAccountTests : IAsyncDisposable
     [Fact]
     public async Task Status_OfASlotWithoutAnInstance_GivesAwssReason()
     {
-        await _deployment.DeployAsync();
-        var instances = await _deployment.InstancesAsync("running");
-        await _deployment.OpenAsync(false, "c");
-        await _deployment.TerminateAsync(instances.Where(instance => instance.Placement.AvailabilityZone.EndsWith('c')));
+        await Lab.DeployAsync();
+        var instances = await Lab.InstancesAsync("running");
+        await Lab.OpenZonesAsync(false, "c");
+        await Lab.TerminateAsync(instances.Where(instance => instance.Placement.AvailabilityZone.EndsWith('c')));
 
-        var status = await _deployment.UntilAsync(seen => seen.Problem?.Name == "no-instance");
+        var status = await Lab.UntilAsync(seen => seen.Problem?.Name == "no-instance");
 
         Assert.Contains(NoCapacity, status.Problem!.Why);
     }
 
     /// <summary>A slot writes its name into the private zone before its agent registers with ECS.</summary>
     [Fact]
+    [NeedsProcess("the tunnel")]
     public async Task Name_OfASlotThatHasNotRegistered_IsNotLookedUp()
     {
         var settings = await ProvisionAsync(ThroughSsm with { SessionPlugin = PluginThatOpens() });
         using var requests = new SentRequests(settings.LocalEndpoint);
-        using var context = new StageContext(settings, SystemClock.Instance);
+        using var context = new StageContext(settings, Lab.Clock);
         await DeregisterAsync(context, "es-a1");
-        await context.Bastion.AwaitAsync(first: true, Deployment.Quiet, default);
+        await context.Bastion.AwaitAsync(first: true, Lab.Quiet, default);
         var cluster = await context.ReadClusterAsync(default);
 
         var nodes = await cluster.NodesAsync(default);
@@ -128,35 +124,19 @@ public sealed class NewAccountTests : IAsyncDisposable
         await context.Aws.Ecs.DeregisterContainerInstanceAsync(request);
     }
 
-    private static async Task<QuorumSettings> ProvisionAsync(QuorumSettings given)
+    private async Task<QuorumSettings> ProvisionAsync(QuorumSettings given)
     {
-        var up = await new LocalUpCommand().RunOnAsync(given);
-        using var context = new StageContext(up.Value, SystemClock.Instance);
+        var up = await new LocalUpCommand().RunOnAsync(given, Lab.Clock);
+        using var context = new StageContext(up.Value, Lab.Clock);
         await new ProvisionInfraCommand().RunOnAsync(context);
         return up.Value;
     }
 
     private string PluginThatOpens()
     {
-        var file = _deployment.Copy.At("plugin");
+        var file = Lab.At("plugin");
         File.WriteAllText(file, "#!/bin/sh\n[ \"$1\" != --version ] || exec echo 1.2.764.0\necho 'Port 9201 opened'\nexec sleep 600\n");
         if (!System.OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         return file;
-    }
-
-    /// <summary>The roll's short pauses count as long ones, so that it gives up after a few looks.</summary>
-    private sealed class HurriedClock : IClock
-    {
-        private static readonly TimeSpan ShortPause = TimeSpan.FromSeconds(3), CountsAs = TimeSpan.FromSeconds(15);
-
-        private long _skippedTicks;
-
-        public DateTimeOffset Now => DateTimeOffset.UtcNow.AddTicks(Interlocked.Read(ref _skippedTicks));
-
-        public async Task Delay(TimeSpan time, CancellationToken cancellation)
-        {
-            await Task.Delay(time, cancellation);
-            if (time < ShortPause) Interlocked.Add(ref _skippedTicks, CountsAs.Ticks);
-        }
     }
 }

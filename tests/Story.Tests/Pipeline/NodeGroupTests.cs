@@ -1,34 +1,35 @@
 using System.Text.Json.Nodes;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
-public sealed class NodeGroupTests
+public sealed class NodeGroupTests : Story
 {
     private const int Looks = 600;
 
     [Fact]
+    [FromNothing]
     public async Task Groups_DeployedThenGivenASlotAndLargerVolumes_RestartNobody()
     {
-        await using var deployment = new Deployment(slotsPerZone: 1);
         await DeployAsync(hot: 2, size: 500);
-        var before = await deployment.TasksAsync();
+        var before = await Lab.TasksAsync();
 
         await DeployAsync(hot: 3, size: 600);
 
-        Assert.StartsWith("service:es-hot-c1 ", Assert.Single((await deployment.TasksAsync()).Except(before)));
-        var nodes = (await (await deployment.ClientAsync()).NodesAsync(default)).ToDictionary(node => node.Name);
+        Assert.StartsWith("service:es-hot-c1 ", Assert.Single((await Lab.TasksAsync()).Except(before)));
+        var nodes = (await (await Lab.ClientAsync()).NodesAsync(default)).ToDictionary(node => node.Name);
         Assert.Empty(nodes["es-a-name-of-20-letters-a1"].Roles);
         Assert.Equal(["data_content", "data_hot", "ingest"], nodes["es-hot-c1"].Roles.Order());
         Assert.Equal("fast", nodes["es-hot-c1"].Settings["node.attr.storage"]);
-        await deployment.UntilAlarmAsync("es-hot-a1/down", "OK");
-        using var http = await deployment.HttpAsync();
+        await Lab.UntilAlarmAsync("es-hot-a1/down", "OK");
+        using var http = await Lab.HttpAsync();
         for (var look = 1; await DiskBytesAsync(http, nodes["es-hot-a1"].Id) != 600L << 30; look++)
         {
             Assert.True(look < Looks, "the file system did not grow");
-            await Task.Delay(200);
+            await Lab.PauseAsync();
         }
 
-        Task DeployAsync(int hot, int size) => deployment.DeployAsync(deployment.Settings with
+        Task DeployAsync(int hot, int size) => Lab.DeployAsync(Lab.Settings with
         {
             NodeGroups = $$"""
                 {

@@ -7,17 +7,15 @@ using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Snapshots;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>The node that is asked first runs on another cluster's state. The other two are the cluster.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class OutsiderTests : IAsyncDisposable
+[FromNothing]
+public sealed class OutsiderTests : Story
 {
     private const string Outsider = "es-a1", Index = "books";
-    private readonly Deployment _deployment = new(slotsPerZone: 1);
-
-    public ValueTask DisposeAsync() => _deployment.DisposeAsync();
 
     [Theory]
     [InlineData("off", false, "its data belongs to cluster another")]
@@ -25,29 +23,29 @@ public sealed class OutsiderTests : IAsyncDisposable
     [InlineData("on", false, "it answers 401")]
     public async Task Outsider_AskedFirst_IsTheOnlySlotThatIsOutAndCanBeWiped(string security, bool electsItself, string cause)
     {
-        _deployment.Copy.Configure(("ClusterSecurity", security));
-        await File.AppendAllTextAsync(_deployment.ConfigFile, "\ndiscovery.initial_state_timeout: 2s\n");
-        await _deployment.DeployAsync();
-        var uuid = (await _deployment.StatusAsync()).ClusterUuid;
+        Lab.Copy.Configure(("ClusterSecurity", security));
+        await File.AppendAllTextAsync(Lab.ConfigPath, "\ndiscovery.initial_state_timeout: 2s\n");
+        await Lab.DeployAsync();
+        var uuid = (await Lab.StatusAsync()).ClusterUuid;
         await FillAsync();
         await GiveAnotherStateAsync(electsItself);
-        await _deployment.OnClusterAsync(UntilItAnswersAsync);
+        await Lab.OnClusterAsync(UntilItAnswersAsync);
 
-        var status = await _deployment.UntilAsync(seen => seen.Health == HealthStatus.Green);
+        var status = await Lab.UntilAsync(seen => seen.Health == HealthStatus.Green);
 
         var members = status.Zones.SelectMany(zone => zone.Slots).Where(slot => slot.InCluster);
         Assert.Equal(["es-b1", "es-c1"], members.Select(slot => slot.Name));
         Assert.Equal(uuid, status.ClusterUuid);
         Assert.Matches($"^{Outsider} runs, but has not joined.*{cause}", Assert.Single(status.Remarks));
-        await _deployment.OnClusterAsync(ReadAsync);
+        await Lab.OnClusterAsync(ReadAsync);
         var refused = await Assert.ThrowsAsync<StageException>(() =>
-            _deployment.OnClusterAsync((context, cluster) => new WipeSlotCommand(status.Master).PreviewOnAsync(context, cluster)));
+            Lab.OnClusterAsync((context, cluster) => new WipeSlotCommand(status.Master).PreviewOnAsync(context, cluster)));
         Assert.Contains("it is a working member", refused.Message, StringComparison.Ordinal);
 
-        await _deployment.WipeAsync(Outsider);
+        await Lab.WipeAsync(Outsider);
 
-        await _deployment.SmokeAsync();
-        Assert.Equal(1, await _deployment.OnClusterAsync(async (_, cluster) =>
+        await Lab.SmokeAsync();
+        Assert.Equal(1, await Lab.OnClusterAsync(async (_, cluster) =>
             await (await cluster.ClientAsync(ClusterUse.Admin, default)).CountAsync(Index, default)));
     }
 
@@ -67,16 +65,15 @@ public sealed class OutsiderTests : IAsyncDisposable
     }
 
     /// <summary>A node without a master opens its port when discovery.initial_state_timeout is over.</summary>
-    private static async Task<bool> UntilItAnswersAsync(StageContext context, ProvisionedCluster cluster)
+    private async Task<bool> UntilItAnswersAsync(StageContext context, ProvisionedCluster cluster)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         var outsider = (await cluster.ClientAsync(ClusterUse.Smoke, default)).Only((await cluster.NodesAsync(default))[0]);
         while (await Record.ExceptionAsync(() => outsider.RootAsync(default)) is ElasticsearchException { Status: null })
-            await Task.Delay(200, limit.Token);
+            await Lab.PauseAsync();
         return true;
     }
 
-    private Task<bool> FillAsync() => _deployment.OnClusterAsync(async (_, cluster) =>
+    private Task<bool> FillAsync() => Lab.OnClusterAsync(async (_, cluster) =>
     {
         var client = await cluster.ClientAsync(ClusterUse.Admin, default);
         await client.CreateIndexAsync(Index, shards: 1, replicas: 1, default);
@@ -88,9 +85,9 @@ public sealed class OutsiderTests : IAsyncDisposable
 
     private async Task GiveAnotherStateAsync(bool electsItself)
     {
-        var id = await _deployment.OnClusterAsync(async (_, cluster) => (await cluster.ObserveAsync(default)).Cluster.Nodes[0]!.Id);
-        await new LocalDownCommand(Forget: false).RunOnAsync(_deployment.Settings);
-        var volumes = Path.Combine(_deployment.Settings.LocalFolder, "volumes");
+        var id = await Lab.OnClusterAsync(async (_, cluster) => (await cluster.ObserveAsync(default)).Cluster.Nodes[0]!.Id);
+        await new LocalDownCommand(Forget: false).RunOnAsync(Lab.Settings, Lab.Clock);
+        var volumes = Path.Combine(Lab.Settings.LocalFolder, "volumes");
         var (file, node) = Directory.GetFiles(volumes, "node.json", SearchOption.AllDirectories)
             .Select(path => (Path: path, Node: JsonNode.Parse(File.ReadAllText(path))!))
             .Single(volume => $"{volume.Node["NodeId"]}" == id);
@@ -98,6 +95,6 @@ public sealed class OutsiderTests : IAsyncDisposable
         node["Voters"] = new JsonArray(electsItself ? id : "somebody");
         await File.WriteAllTextAsync(file, node.ToJsonString());
         File.Delete(Path.Combine(Path.GetDirectoryName(file)!, "cluster.json"));
-        await new LocalUpCommand().RunOnAsync(_deployment.Settings);
+        await new LocalUpCommand().RunOnAsync(Lab.Settings, Lab.Clock);
     }
 }

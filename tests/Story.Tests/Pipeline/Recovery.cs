@@ -16,33 +16,33 @@ internal static class Recovery
     });
 
     public static Task<StageOutcome> RestoreAsync(
-        this Deployment deployment, string[] arguments, QuorumSettings? settings = null, IProgress<StageProgress>? progress = null)
+        this Lab lab, string[] arguments, QuorumSettings? settings = null, IProgress<StageProgress>? progress = null)
     {
         var request = RestoreRequest.Read(Given("Snapshot"), Given("Indices"), Given("Features"), Given("Prefix"), Given("From"));
         var command = RestoreDataCommand.For(request) with { Confirm = Page.Given(arguments, "Confirm") };
-        return deployment.OnClusterAsync((context, cluster) => command.RunOnAsync(context, cluster, progress), settings);
+        return lab.OnClusterAsync((context, cluster) => command.RunOnAsync(context, cluster, progress), settings);
 
         string? Given(string name) => Page.Given(arguments, $"Restore{name}");
     }
 
     public static Task<StageRun<RolledCluster>> WipeAsync(
-        this Deployment deployment, string slot, IProgress<StageProgress>? progress = null) =>
-        deployment.OnClusterAsync(
+        this Lab lab, string slot, IProgress<StageProgress>? progress = null) =>
+        lab.OnClusterAsync(
             (context, cluster) => new WipeSlotCommand(slot).RollOnAsync(context, cluster, progress));
 
     /// <summary>Makes an index of 12 documents.</summary>
-    public static async Task<IndexDigest> FillAsync(this Deployment deployment, string index)
+    public static async Task<IndexDigest> FillAsync(this Lab lab, string index)
     {
-        await deployment.CreateIndexAsync(index, shards: 2);
+        await lab.CreateIndexAsync(index, shards: 2);
         var documents = Enumerable.Range(1, 12).Select(n => KeyValuePair.Create($"{n}", $$"""{"text":"{{index}} volume {{n}}"}"""));
-        await (await deployment.ClientAsync()).BulkCreateAsync(index, documents, default);
-        var digest = await deployment.DigestAsync(index);
+        await (await lab.ClientAsync()).BulkCreateAsync(index, documents, default);
+        var digest = await lab.DigestAsync(index);
         Assert.Equal(12, digest.Count);
         return digest;
     }
 
-    public static Task<IndexDigest> DigestAsync(this Deployment deployment, string index, QuorumSettings? settings = null) =>
-        deployment.OnClusterAsync(
+    public static Task<IndexDigest> DigestAsync(this Lab lab, string index, QuorumSettings? settings = null) =>
+        lab.OnClusterAsync(
             async (_, cluster) =>
                 await IndexDigest.ReadUpToAsync(await cluster.ClientAsync(ClusterUse.Admin, default), index, 100, default),
             settings);

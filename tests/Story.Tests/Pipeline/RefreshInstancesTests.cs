@@ -4,41 +4,39 @@ using Quorum.Commands.Local;
 using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Settings;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>
 /// A new AMI and a larger instance type: provisioned, told of by a deployment, brought out slot by slot under the write proof.
 /// </summary>
-[Trait("Kind", "Scenario")]
-public sealed class RefreshInstancesTests : IAsyncDisposable
+[FromNothing(slotsPerZone: 2)]
+public sealed class RefreshInstancesTests : Story
 {
     private const string Ami = "ami-0fedcba9876543210";
-    private readonly Deployment _deployment = new(slotsPerZone: 2);
 
-    private QuorumSettings NewAmi => (_deployment.Settings with { InstanceType = "m6i.xlarge" }).WithInfraOptions($"amiId={Ami}");
-
-    public ValueTask DisposeAsync() => _deployment.DisposeAsync();
+    private QuorumSettings NewAmi => (Lab.Settings with { InstanceType = "m6i.xlarge" }).WithInfraOptions($"amiId={Ami}");
 
     [Fact]
     public async Task Refresh_AfterAChangedAmi_ReplacesEveryInstanceOnceAndLosesNothing()
     {
         await RefuseBeforeTheFirstDeploymentAsync();
-        await _deployment.DeployAsync();
-        await _deployment.CreateIndexAsync("kept", shards: 3);
-        var (before, tasks) = (await InstancesAsync(), await _deployment.TasksAsync());
+        await Lab.DeployAsync();
+        await Lab.CreateIndexAsync("kept", shards: 3);
+        var (before, tasks) = (await InstancesAsync(), await Lab.TasksAsync());
         Assert.All(before.Values, instance => Assert.Equal("1", Version(instance)));
 
         // An ordinary deployment provisions the new AMI, and leaves what runs as it is.
-        var (deployed, _) = await _deployment.DeployAsync(NewAmi);
+        var (deployed, _) = await Lab.DeployAsync(NewAmi);
         Assert.Equal(StageResult.Changed, deployed["ProvisionInfra"].Result);
         Assert.Equal(StageResult.Unchanged, deployed["RollService"].Result);
         var told = Assert.Single(deployed["RollService"].Next);
         Assert.StartsWith("6 slots on an instance from before", told, StringComparison.Ordinal);
         Assert.Contains("./build.sh RefreshInstances", told, StringComparison.Ordinal);
-        Assert.Equal(tasks, await _deployment.TasksAsync());
+        Assert.Equal(tasks, await Lab.TasksAsync());
 
-        var dry = await _deployment.OnClusterAsync(
+        var dry = await Lab.OnClusterAsync(
             (context, cluster) => new RefreshInstancesCommand().PreviewOnAsync(context, cluster), NewAmi);
         Assert.Equal(StageResult.Planned, dry.Result);
         Assert.All(["es-c2: i-", "version 2 is current", "1. canary es-a2"], line => Assert.Contains(line, dry.Summary));
@@ -50,12 +48,12 @@ public sealed class RefreshInstancesTests : IAsyncDisposable
         var after = await InstancesAsync();
         Assert.All(after.Values, instance => Assert.Equal(("2", Ami), (Version(instance), instance.ImageId)));
         // Each once: what was ended is listed still, and there is one of it for each slot.
-        Assert.Equal(Ids(before.Values), Ids(await _deployment.InstancesAsync("terminated")));
+        Assert.Equal(Ids(before.Values), Ids(await Lab.InstancesAsync("terminated")));
         var sets = refreshed.Report!.Sets;
         Assert.Equal(["es-a2"], sets[0]);
         Assert.All(sets, set => Assert.Single(set.Select(slot => slot[3]).Distinct()));
         Assert.Equal([1, 1, 2, 2], sets.Select(set => set.Count).Order());
-        Assert.Equal(Deployment.Revisions(tasks), Deployment.Revisions(await _deployment.TasksAsync()));
+        Assert.Equal(Lab.Revisions(tasks), Lab.Revisions(await Lab.TasksAsync()));
         Assert.True(refreshed.Proof!.Proved, refreshed.Proof.ToString());
         Assert.Empty(refreshed.Proof.Red);
 
@@ -65,25 +63,25 @@ public sealed class RefreshInstancesTests : IAsyncDisposable
         // The tasks were made for the smaller instances, which they had to fit until now.
         Assert.Contains(
             "./build.sh Deploy gives es-a1, es-a2, es-b1, es-b2, es-c1, es-c2 the memory of the larger instances", outcome.Next);
-        var (larger, _) = await _deployment.DeployAsync(NewAmi);
+        var (larger, _) = await Lab.DeployAsync(NewAmi);
         Assert.Equal((StageResult.Changed, 0), (larger["RollService"].Result, larger["RollService"].Next.Count));
         Assert.Empty((await RefreshAsync(NewAmi)).Outcome.Next);
     }
 
     private async Task RefuseBeforeTheFirstDeploymentAsync()
     {
-        await new LocalUpCommand().RunOnAsync(_deployment.Settings);
-        using (var context = new StageContext(_deployment.Settings, SystemClock.Instance))
+        await new LocalUpCommand().RunOnAsync(Lab.Settings, Lab.Clock);
+        using (var context = new StageContext(Lab.Settings, Lab.Clock))
             await new ProvisionInfraCommand().RunOnAsync(context);
 
-        var refused = await Assert.ThrowsAsync<StageException>(() => RefreshAsync(_deployment.Settings));
+        var refused = await Assert.ThrowsAsync<StageException>(() => RefreshAsync(Lab.Settings));
 
         Assert.Contains("not deployed", refused.Message, StringComparison.Ordinal);
         Assert.Contains("./build.sh Deploy", refused.WayOut, StringComparison.Ordinal);
         Assert.All((await InstancesAsync()).Values, instance => Assert.Equal("1", Version(instance)));
     }
 
-    private Task<StageRun<RolledCluster>> RefreshAsync(QuorumSettings settings) => _deployment.OnClusterAsync(
+    private Task<StageRun<RolledCluster>> RefreshAsync(QuorumSettings settings) => Lab.OnClusterAsync(
         (context, cluster) => new RefreshInstancesCommand().RollOnAsync(context, cluster), settings);
 
     private static string? Version(Instance instance) => instance.Tags.Find(tag => tag.Key == "aws:ec2launchtemplate:version")?.Value;
@@ -92,5 +90,5 @@ public sealed class RefreshInstancesTests : IAsyncDisposable
         instances.Select(instance => instance.InstanceId).Order(StringComparer.Ordinal);
 
     private async Task<Dictionary<string, Instance>> InstancesAsync() =>
-        (await _deployment.InstancesAsync("running")).ToDictionary(instance => instance.Tags.Find(tag => tag.Key == "quorum:slot")!.Value);
+        (await Lab.InstancesAsync("running")).ToDictionary(instance => instance.Tags.Find(tag => tag.Key == "quorum:slot")!.Value);
 }

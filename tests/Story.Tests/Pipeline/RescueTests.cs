@@ -8,53 +8,51 @@ using Quorum.Foundation;
 using Quorum.Reporting;
 using Quorum.Rollout;
 using Quorum.Secrets;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
-[Trait("Kind", "Scenario")]
-public sealed class RescueTests(DeployedCluster shared) : IClassFixture<DeployedCluster>
+public sealed class RescueTests : Story
 {
     private const string Security = ".security-7";
-
-    private readonly Deployment _deployment = shared.Deployment;
 
     [Fact]
     public async Task Volume_LostWithAShardAndTheSecurityIndex_IsMendedAndNoSurvivingDocumentIsLost()
     {
-        var client = await _deployment.ClientAsync();
+        var client = await Lab.ClientAsync();
         await client.CreateIndexAsync("notes", shards: 3, replicas: 0, default);
-        await _deployment.MakeSecurityIndexAsync();
+        await Lab.MakeSecurityIndexAsync();
         await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", TimeSpan.FromMinutes(1), default);
         await WriteAsync(1);
         await SnapshotAsync();
         await WriteAsync(31);
-        await _deployment.FillAsync("healthy");
+        await Lab.FillAsync("healthy");
         var shards = await client.ShardsAsync(default);
         var slot = shards.Single(copy => copy.Index == Security).NodeName!;
         var lost = shards.Single(copy => copy.Index == "notes" && copy.NodeName == slot).Shard;
         await client.RefreshAsync("notes", default);
         var written = await client.PagesInAsync("notes", [lost], false, default).SingleAsync();
-        string[] command = ["--restore-indices", "notes", "--confirm", _deployment.Settings.ClusterName];
+        string[] command = ["--restore-indices", "notes", "--confirm", Lab.Settings.ClusterName];
 
         await RunAsync(slot, tasks: 0);
         await Assert.ThrowsAsync<ElasticsearchException>(() => client.AuthenticateAsync(default));
-        var early = await Assert.ThrowsAsync<StageException>(() => _deployment.RestoreAsync(command));
+        var early = await Assert.ThrowsAsync<StageException>(() => Lab.RestoreAsync(command));
         Assert.Contains($"it may be on {slot}", early.Message);
-        foreach (var file in Directory.GetFiles(_deployment.Settings.LocalFolder + $"/volumes/{slot}", "*", SearchOption.AllDirectories))
+        foreach (var file in Directory.GetFiles(Lab.Settings.LocalFolder + $"/volumes/{slot}", "*", SearchOption.AllDirectories))
             File.Delete(file);
         await RunAsync(slot, tasks: 1);
         Assert.Contains("all other indices are saved", (await Assert.ThrowsAsync<StageException>(SnapshotAsync)).Message);
-        await _deployment.RestoreAsync(["--restore-features", "security", "--confirm", _deployment.Settings.ClusterName]);
+        await Lab.RestoreAsync(["--restore-features", "security", "--confirm", Lab.Settings.ClusterName]);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
-            _deployment.RestoreAsync(command, progress: Recovery.EndsAt($"quorum-refill-notes[{lost}]")));
-        var mended = await _deployment.RestoreAsync(command);
+            Lab.RestoreAsync(command, progress: Recovery.EndsAt($"quorum-refill-notes[{lost}]")));
+        var mended = await Lab.RestoreAsync(command);
 
         Assert.Contains(mended.Facts, fact => fact.Value.StartsWith($"the snapshot lacks what was written to notes[{lost}] after"));
-        Assert.Equal(60 - written.Count(note => int.Parse(note.Id) > 30), (await _deployment.DigestAsync("notes")).Count);
+        Assert.Equal(60 - written.Count(note => int.Parse(note.Id) > 30), (await Lab.DigestAsync("notes")).Count);
         Assert.DoesNotContain(await client.NamesInUseAsync(default), name => name.StartsWith("quorum-"));
-        await _deployment.UntilAsync(status => status.Health == HealthStatus.Green);
+        await Lab.UntilAsync(status => status.Health == HealthStatus.Green);
         // Only the partial snapshot has it.
-        var healthy = await _deployment.RestoreAsync(["--restore-indices", "healthy", "--restore-prefix", "x"]);
+        var healthy = await Lab.RestoreAsync(["--restore-indices", "healthy", "--restore-prefix", "x"]);
         Assert.Contains("12 documents", healthy.Summary);
 
         Task WriteAsync(int from) =>
@@ -65,7 +63,7 @@ public sealed class RescueTests(DeployedCluster shared) : IClassFixture<Deployed
     public async Task Curl_Write_NeedsConfirmObeysTheDryRunAndIsRecordedWithoutItsBody()
     {
         var write = new CurlCommand("/typed/_doc/1?refresh=true", "put", """{"a":"private"}""", "elastic", Confirm: null);
-        var (client, confirmed) = (await _deployment.ClientAsync(), write with { Confirm = _deployment.Settings.ClusterName });
+        var (client, confirmed) = (await Lab.ClientAsync(), write with { Confirm = Lab.Settings.ClusterName });
 
         Assert.Contains("--confirm quorum-test", (await Assert.ThrowsAsync<StageException>(() => RunAsync(write))).WayOut);
         await RunAsync(confirmed, dryRun: true);
@@ -73,16 +71,16 @@ public sealed class RescueTests(DeployedCluster shared) : IClassFixture<Deployed
         await RunAsync(confirmed);
 
         Assert.Equal(1, await client.CountAsync("typed", default));
-        using var aws = new AwsClients(_deployment.Settings);
-        var recorded = await aws.Ssm.FindAsync($"{_deployment.Settings.ParameterPath}/roll/curl", default);
+        using var aws = new AwsClients(Lab.Settings);
+        var recorded = await aws.Ssm.FindAsync($"{Lab.Settings.ParameterPath}/roll/curl", default);
         Assert.Equal("PUT /typed/_doc/1 with 15 bytes as elastic", recorded?.Value);
-        Assert.DoesNotContain("private", File.ReadAllText(Path.Combine(_deployment.Settings.ArtifactsFolder, "Curl.json")));
+        Assert.DoesNotContain("private", File.ReadAllText(Path.Combine(Lab.Settings.ArtifactsFolder, "Curl.json")));
         await client.DeleteIndexAsync("typed", default);
         Assert.Equal(3, Assert.Throws<InputException>(new CurlCommand("/", "PATCH", "text", "Ann", null).Check).Problems.Count);
     }
 
     [Fact]
-    public Task NextPassword_ThatTheClusterRefusesToo_DoesNotReplaceThePresentOne() => _deployment.OnClusterAsync(async (_, cluster) =>
+    public Task NextPassword_ThatTheClusterRefusesToo_DoesNotReplaceThePresentOne() => Lab.OnClusterAsync(async (_, cluster) =>
     {
         var (store, names, nodes) = (cluster.Secrets.Store, cluster.Secrets.Names, await cluster.NodesAsync(default));
         var present = await store.ReadAsync(names.ElasticPassword, default);
@@ -97,7 +95,7 @@ public sealed class RescueTests(DeployedCluster shared) : IClassFixture<Deployed
     });
 
     [Fact]
-    public Task DeployUser_RestoringUnderItsOwnName_IsRefused() => _deployment.OnClusterAsync(async (_, cluster) =>
+    public Task DeployUser_RestoringUnderItsOwnName_IsRefused() => Lab.OnClusterAsync(async (_, cluster) =>
     {
         var deploy = await cluster.ClientAsync(ClusterUse.Deploy, default);
         var refused = await Assert.ThrowsAsync<ElasticsearchException>(() =>
@@ -107,22 +105,22 @@ public sealed class RescueTests(DeployedCluster shared) : IClassFixture<Deployed
     });
 
     private Task<StageOutcome> SnapshotAsync() =>
-        _deployment.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
+        Lab.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
 
     private async Task RunAsync(string slot, int tasks)
     {
-        using var aws = new AwsClients(_deployment.Settings);
-        await aws.Ecs.UpdateServiceAsync(new() { Cluster = _deployment.Settings.EcsClusterName, Service = slot, DesiredCount = tasks });
-        await _deployment.UntilAsync(status => status.Health == HealthStatus.Red && Deployment.Slot(status, slot).InCluster == tasks > 0);
-        while (tasks == 0 && !(await _deployment.EndedAsync()).Any(task => task.Group.EndsWith(slot) && task.LastStatus == "STOPPED"))
-            await Task.Delay(200);
+        using var aws = new AwsClients(Lab.Settings);
+        await aws.Ecs.UpdateServiceAsync(new() { Cluster = Lab.Settings.EcsClusterName, Service = slot, DesiredCount = tasks });
+        await Lab.UntilAsync(status => status.Health == HealthStatus.Red && Lab.Slot(status, slot).InCluster == tasks > 0);
+        while (tasks == 0 && !(await Lab.EndedAsync()).Any(task => task.Group.EndsWith(slot) && task.LastStatus == "STOPPED"))
+            await Lab.PauseAsync();
     }
 
     private async Task RunAsync(Command command, bool dryRun = false)
     {
         var console = Terminal.Create(TextWriter.Null, redirected: true, _ => null);
         var display = new ConsoleDisplay(console, console);
-        await using var runner = new CommandRunner(_deployment.Settings, SystemClock.Instance, [command], display) { DryRun = dryRun };
+        await using var runner = new CommandRunner(Lab.Settings, Lab.Clock, [command], display) { DryRun = dryRun };
         await runner.RunAsync(command, default);
     }
 }

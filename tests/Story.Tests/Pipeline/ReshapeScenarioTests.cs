@@ -1,36 +1,32 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using Quorum.Stories.Real;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
-/// <summary>A cluster's way through several shapes, by the real build, under the writes of clients that are not the pipeline's.</summary>
-[Trait("Kind", "Scenario")]
-public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : IAsyncDisposable
+/// <summary>A cluster's way through several shapes, under the writes of clients that are not the pipeline's.</summary>
+[FromNothing]
+public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : Story
 {
-    private readonly Deployment _deployment = new(slotsPerZone: 1);
-
-    public ValueTask DisposeAsync() => _deployment.DisposeAsync();
-
     [Fact]
     public async Task ThreeSlots_ToTiersAndBackWithTheRunnerKilledAtEachStep_LoseNothingAndAreNeverRed()
     {
-        await _deployment.DeployAsync();
-        using var http = await _deployment.HttpAsync();
-        var clients = new OutsideClients(http, async () => (await _deployment.ClientAsync()).Nodes);
-        await _deployment.PutAsync("/old", """{"settings":{"index.routing.allocation.include._tier_preference":"data_warm,data_hot"}}""");
+        await Lab.DeployAsync();
+        using var http = await Lab.HttpAsync();
+        var clients = new OutsideClients(Lab, http);
+        await Lab.PutAsync("/old", """{"settings":{"index.routing.allocation.include._tier_preference":"data_warm,data_hot"}}""");
 
         await ReshapeAsync(clients, Tiers(warm: 1), handovers: 1, "es-?0", "es-hot-?1", "es-warm-?1");
-        var copies = await (await _deployment.ClientAsync()).ShardsAsync(default);
+        var copies = await (await Lab.ClientAsync()).ShardsAsync(default);
         Assert.All(copies, copy => Assert.StartsWith(copy.Index == "old" ? "es-warm-" : "es-hot-", copy.NodeName));
         Assert.DoesNotContain(copies, copy => copy.Index.StartsWith(Smoke.WriterProof.IndexPrefix, StringComparison.Ordinal));
 
-        var tasks = await _deployment.TasksAsync();
+        var tasks = await Lab.TasksAsync();
         await ReshapeAsync(clients, Tiers(warm: 2), handovers: 0, "es-?0", "es-hot-?1", "es-warm-?1", "es-warm-?2");
-        Assert.Empty(tasks.Except(await _deployment.TasksAsync()));
+        Assert.Empty(tasks.Except(await Lab.TasksAsync()));
 
         await ReshapeAsync(clients, "", handovers: 1, "es-?1");
-        Assert.Equal(12, (await _deployment.StatusAsync()).KeptVolumes.Count);
+        Assert.Equal(12, (await Lab.StatusAsync()).KeptVolumes.Count);
     }
 
     private static string Tiers(int warm) => $$"""
@@ -42,15 +38,14 @@ public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : IAs
     /// <param name="slots">Afterwards, with ? for each zone's letter.</param>
     private async Task ReshapeAsync(OutsideClients clients, string groups, int handovers, params string[] slots)
     {
-        _deployment.Copy.Configure(("NodeGroups", groups));
-        var plan = await _deployment.PlanAsync();
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(30));
+        Lab.Copy.Configure(("NodeGroups", groups));
+        var plan = await Lab.PlanAsync();
         KilledRunner run = null!;
 
         var seen = await clients.DuringAsync(async () =>
         {
-            run = await KilledRunner.RunAsync(() => Process.Start(_deployment.Copy.StartOf(null, ["Deploy"]))!, limit.Token);
-            Assert.True(run.ExitCode == 0, run.Output);
+            run = await KilledRunner.DeployAsync(Lab);
+            Assert.True(run.Succeeded, run.Output);
         });
 
         output.WriteLine($"{plan.Roll}killed at: {string.Join("; ", run.KilledAt)}\n{seen}");
@@ -59,8 +54,8 @@ public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : IAs
         Assert.StartsWith(run.KilledAt[0], steps[0], StringComparison.Ordinal);
         Assert.All(steps, step => Assert.Contains(step, run.Output, StringComparison.Ordinal));
         var expected = slots.SelectMany(slot => "abc".Select(zone => slot.Replace('?', zone))).Order().ToList();
-        Assert.Equal(expected, (await (await _deployment.ClientAsync()).NodesAsync(default)).Select(node => node.Name).Order());
-        Assert.Equal(expected.Count, (await _deployment.InstancesAsync("running")).Count);
+        Assert.Equal(expected, (await (await Lab.ClientAsync()).NodesAsync(default)).Select(node => node.Name).Order());
+        Assert.Equal(expected.Count, (await Lab.InstancesAsync("running")).Count);
     }
 
     [GeneratedRegex(@"(?<=\d\. )[^:;\n]+")]

@@ -1,27 +1,23 @@
 using Quorum.Commands.Operate;
 using Quorum.Commands.Recover;
-using Quorum.Stories.Real;
 using Quorum.Foundation;
 using Quorum.Settings;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>Other roles and other machines for slots that stay.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class ReshapeTests : IAsyncDisposable
+[FromNothing]
+public sealed class ReshapeTests : Story
 {
-    private readonly Deployment _deployment = new(slotsPerZone: 1);
-
-    private QuorumSettings Dedicated => _deployment.Settings.WithInfraOptions("dedicatedMasters=true");
-
-    public ValueTask DisposeAsync() => _deployment.DisposeAsync();
+    private QuorumSettings Dedicated => Lab.Settings.WithInfraOptions("dedicatedMasters=true");
 
     [Fact]
     public async Task Slots_WithDedicatedMastersOnAndOffThenLargerMachines_LoseNothingAndAreNeverRed()
     {
-        await _deployment.DeployAsync();
-        using var http = await _deployment.HttpAsync();
-        var clients = new OutsideClients(http, async () => (await _deployment.ClientAsync()).Nodes);
+        await Lab.DeployAsync();
+        using var http = await Lab.HttpAsync();
+        var clients = new OutsideClients(Lab, http);
 
         foreach (var change in (Func<Task>[])[MastersComeAsync, MastersGoAsync])
         {
@@ -33,24 +29,24 @@ public sealed class ReshapeTests : IAsyncDisposable
 
     private async Task MastersComeAsync()
     {
-        await Reshaping.InterruptAsync(Dedicated, "with its new roles");
+        await Lab.InterruptAsync(Dedicated, "with its new roles");
         await OtherCommandsWaitAsync(Dedicated, "will get other roles");
 
-        var (_, rolled) = await _deployment.DeployAsync(Dedicated);
+        var (_, rolled) = await Lab.DeployAsync(Dedicated);
 
         Assert.True(rolled.Proof?.Proved);
         Assert.Equal(["es-a0", "es-b0", "es-c0"], await VotersAsync());
         Assert.Equal(["es-a0", "es-b0", "es-c0"], rolled.After!.Infra.Slots.Where(slot => slot.Seed).Select(slot => slot.Name));
-        var refused = await Assert.ThrowsAsync<StageException>(() => _deployment.RollbackAsync(Dedicated));
+        var refused = await Assert.ThrowsAsync<StageException>(() => Lab.RollbackAsync(Dedicated));
         Assert.Contains("The last roll changed the roles of", refused.Message, StringComparison.Ordinal);
     }
 
     private async Task MastersGoAsync()
     {
-        await Reshaping.InterruptAsync(_deployment.Settings, "stop es-");
-        await OtherCommandsWaitAsync(_deployment.Settings, "es-a0, es-b0, es-c0 will leave");
+        await Lab.InterruptAsync(Lab.Settings, "stop es-");
+        await OtherCommandsWaitAsync(Lab.Settings, "es-a0, es-b0, es-c0 will leave");
 
-        var (outcomes, _) = await _deployment.DeployAsync(_deployment.Settings.WithInfraOptions("allow=es-a0-data"));
+        var (outcomes, _) = await Lab.DeployAsync(Lab.Settings.WithInfraOptions("allow=es-a0-data"));
 
         Assert.Equal(["es-a1", "es-b1", "es-c1"], await VotersAsync());
         Assert.StartsWith(
@@ -60,22 +56,22 @@ public sealed class ReshapeTests : IAsyncDisposable
 
     private async Task MachinesGrowAsync()
     {
-        var larger = _deployment.Settings with { NodeGroups = """{"data":{"PerZone":1,"InstanceType":"m6i.2xlarge","VolumeSize":300}}""" };
-        var plan = await _deployment.PlanAsync(larger);
+        var larger = Lab.Settings with { NodeGroups = """{"data":{"PerZone":1,"InstanceType":"m6i.2xlarge","VolumeSize":300}}""" };
+        var plan = await Lab.PlanAsync(larger);
         Assert.Contains("grow the volumes of es-a1, es-b1, es-c1 to 300 GiB", plan.Roll, StringComparison.Ordinal);
         Assert.Contains("move es-a1, es-b1, es-c1 to m6i.2xlarge", plan.Roll, StringComparison.Ordinal);
 
-        await Reshaping.InterruptAsync(larger, "replace the instance", item: "es-");
-        var (_, rolled) = await _deployment.DeployAsync(larger);
+        await Lab.InterruptAsync(larger, "replace the instance", item: "es-");
+        var (_, rolled) = await Lab.DeployAsync(larger);
 
         Assert.True(rolled.Proof is { Proved: true, RedMoments: [] }, $"{rolled.Proof}");
-        Assert.Equal(3, (await _deployment.InstancesAsync("running")).Count(instance => instance.InstanceType == "m6i.2xlarge"));
-        Assert.False((await _deployment.PlanAsync(larger)).Changes);
+        Assert.Equal(3, (await Lab.InstancesAsync("running")).Count(instance => instance.InstanceType == "m6i.2xlarge"));
+        Assert.False((await Lab.PlanAsync(larger)).Changes);
     }
 
     private async Task OtherCommandsWaitAsync(QuorumSettings settings, string unfinished)
     {
-        using var context = new StageContext(settings, SystemClock.Instance);
+        using var context = new StageContext(settings, Lab.Clock);
         var cluster = await context.ReadClusterAsync(default);
         Assert.Contains(unfinished, Assert.Single((await cluster.StatusAsync(default)).Reshaping), StringComparison.Ordinal);
         Func<Task>[] commands =
@@ -95,5 +91,5 @@ public sealed class ReshapeTests : IAsyncDisposable
     }
 
     private async Task<IEnumerable<string>> VotersAsync() =>
-        (await _deployment.StatusAsync()).Zones.SelectMany(zone => zone.Slots).Where(slot => slot.Votes).Select(slot => slot.Name);
+        (await Lab.StatusAsync()).Zones.SelectMany(zone => zone.Slots).Where(slot => slot.Votes).Select(slot => slot.Name);
 }

@@ -8,11 +8,11 @@ namespace Quorum.Pipeline.Tests;
 /// <summary>What the tests that change a cluster's slots share.</summary>
 internal static class Reshaping
 {
-    public static Task<DeploymentPlan> PlanAsync(this Deployment deployment, QuorumSettings? settings = null) =>
-        deployment.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync(null, default), settings);
+    public static Task<DeploymentPlan> PlanAsync(this Lab lab, QuorumSettings? settings = null) =>
+        lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync(null, default), settings);
 
     /// <summary>Deploys until a step with these words is announced, and then does what Ctrl+C does.</summary>
-    public static async Task InterruptAsync(QuorumSettings settings, string words, string item = "reshape")
+    public static async Task InterruptAsync(this Lab lab, QuorumSettings settings, string words, string item = "reshape")
     {
         using var interrupt = new CancellationTokenSource();
         var progress = new SynchronousProgress<StageProgress>(step =>
@@ -21,12 +21,12 @@ internal static class Reshaping
                 interrupt.Cancel();
         });
         await Assert.ThrowsAsync<RollCancelledException>(
-            () => CommandCalls.DeployAsync(settings, SystemClock.Instance, _ => { }, progress, interrupt.Token));
+            () => CommandCalls.DeployAsync(settings, lab.Clock, _ => { }, progress, interrupt.Token));
     }
 
-    public static async Task PutAsync(this Deployment deployment, string path, string json)
+    public static async Task PutAsync(this Lab lab, string path, string json)
     {
-        using var http = await deployment.HttpAsync();
+        using var http = await lab.HttpAsync();
         using var answer = await http.PutAsync(path, new StringContent(json, null, "application/json"));
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }

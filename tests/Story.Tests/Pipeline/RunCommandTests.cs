@@ -5,39 +5,39 @@ using Quorum.Clients.Access;
 using Quorum.Commands.Operate;
 using Quorum.Commands.Recover;
 using Quorum.Foundation;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>Six slots without a tunnel: how many commands it takes, and what Systems Manager keeps of them.</summary>
-[Trait("Kind", "Scenario")]
-public sealed partial class RunCommandTests
+[NeedsProcess("the bastion's shell")]
+public sealed partial class RunCommandTests : Story
 {
     private const string Content = "a customer wrote this";
 
     [Fact]
+    [FromNothing(slotsPerZone: 2)]
     public async Task DeployRollDrillAndRestore_ByRunCommand_TakeFewCommandsAndShowNoDocument()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "the embedded bastion needs a POSIX shell");
-        await using var deployment = new Deployment(slotsPerZone: 2);
-        await deployment.DeployAsync();
-        var ssm = deployment.Settings with { Access = "ssm" };
+        await Lab.DeployAsync();
+        var ssm = Lab.Settings with { Access = "ssm" };
         using var aws = new AwsClients(ssm);
         var seen = new HashSet<string>();
 
-        await CommandCalls.DeployAsync(ssm, new PatientClock(), _ => { }, Deployment.Quiet);
+        await CommandCalls.DeployAsync(ssm, new PatientClock(), _ => { }, Lab.Quiet);
         var unchanged = await NewCommandsAsync("unchanged");
         Assert.True(unchanged.Count is > 0 and <= 20, string.Join('\n', unchanged.Select(command => command.Split('{')[0])));
 
-        await deployment.ConfigureAsync("60mb");
-        var (outcomes, rolled) = await deployment.DeployAsync(ssm with { WriteProbe = false, WriteProof = true });
+        Lab.ConfigureRecovery("60mb");
+        var (outcomes, rolled) = await Lab.DeployAsync(ssm with { WriteProbe = false, WriteProof = true });
         Assert.True(rolled.Proof is { Proved: true, Reads: > 0, Views: > 0, MostZonesDown: <= 1, Health: [_, ..] }, $"{rolled.Proof}");
         // How often a roll looks depends on the machine's speed. Its writes must cost no commands.
         Assert.DoesNotContain(await NewCommandsAsync(outcomes["RollService"].Summary), command => command.Contains("/_create/w"));
 
-        await deployment.CreateIndexAsync("books", shards: 2);
+        await Lab.CreateIndexAsync("books", shards: 2);
         var documents = Enumerable.Range(1, 5000).Select(n => KeyValuePair.Create($"{n}", $$"""{"text":"{{Content}} {{n}}"}"""));
-        await (await deployment.ClientAsync()).BulkCreateAsync("books", documents, default);
-        await deployment.OnClusterAsync(
+        await (await Lab.ClientAsync()).BulkCreateAsync("books", documents, default);
+        await Lab.OnClusterAsync(
             (context, cluster) => new SnapshotCommand(SnapshotChecksums: true).RunOnAsync(context, cluster));
         using (var context = new StageContext(ssm, new PatientClock()))
         {
@@ -48,7 +48,7 @@ public sealed partial class RunCommandTests
         // Only the first look at the restored shards does not depend on speed.
         Assert.InRange(kept.Count(command => !command.Contains("GET /_cat/")), 1, 17);
 
-        var restored = await deployment.RestoreAsync(["--restore-indices", "books", "--restore-prefix", "x-"], ssm);
+        var restored = await Lab.RestoreAsync(["--restore-indices", "books", "--restore-prefix", "x-"], ssm);
         Assert.EndsWith("5000 documents; indices: 1 with the original's checksum", restored.Summary);
         kept.AddRange(await NewCommandsAsync("restore"));
         Assert.Contains(kept, command => command.Contains("\"count\":5000,\"sha256\""));

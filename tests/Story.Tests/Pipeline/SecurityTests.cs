@@ -8,24 +8,25 @@ using Quorum.Aws;
 using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Secrets;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>TLS, users and their rotation, over the wire.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class SecurityTests(DeployedCluster cluster) : IClassFixture<DeployedCluster>
+public sealed class SecurityTests : Story
 {
-    private readonly Deployment _deployment = cluster.Deployment;
-
     [Fact]
+    [NeedsProcess("TLS")]
+    [FromNothing]
     public async Task Node_AskedByTheWrongOnes_RefusesInElasticsearchsWords()
     {
-        Assert.Contains(cluster.First["ProvisionInfra"].Facts, fact => fact is { Key: "security", Value: "TLS and users" });
+        var (first, _) = await Lab.DeployAsync();
+        Assert.Contains(first["ProvisionInfra"].Facts, fact => fact is { Key: "security", Value: "TLS and users" });
         // Roll and smoke test had every right they asked for: what is refused would only be noted there as not read.
-        var log = Path.Combine(_deployment.Settings.LocalFolder, "log.txt");
+        var log = Path.Combine(Lab.Settings.LocalFolder, "log.txt");
         Assert.DoesNotContain("is unauthorized for user", await File.ReadAllTextAsync(log), StringComparison.Ordinal);
-        await _deployment.CreateIndexAsync("books");
-        var node = (await _deployment.ClientAsync()).Nodes[0];
+        await Lab.CreateIndexAsync("books");
+        var node = (await Lab.ClientAsync()).Nodes[0];
         var (smoke, deploy) = (await LoginAsync(ClusterUse.Smoke), await LoginAsync(ClusterUse.Deploy));
 
         var nobody = await AskAsync(smoke, null, HttpMethod.Get, node, "_cluster/health");
@@ -57,32 +58,32 @@ public sealed class SecurityTests(DeployedCluster cluster) : IClassFixture<Deplo
         Assert.Equal(HttpStatusCode.OK, certificates.Status);
 
         // Whoever trusts another CA does not talk to it, and plain HTTP gets no answer.
-        using var other = CertificateAuthority.Create("other", DateTimeOffset.UtcNow);
+        using var other = CertificateAuthority.Create("other", Lab.Clock.Now);
         await DistrustsAsync(smoke with { CaPem = other.CertificatePem }, node);
         using var plain = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         await Assert.ThrowsAsync<HttpRequestException>(() => plain.GetStringAsync($"http://{node.Authority}/"));
 
         Assert.Contains($"is unauthorized for user [{smoke.User}]", await File.ReadAllTextAsync(log), StringComparison.Ordinal);
         var admin = await LoginAsync(ClusterUse.Admin);
-        Assert.Empty(_deployment.FilesWith([smoke.Password, deploy.Password, admin.Password, "PRIVATE KEY"]));
+        Assert.Empty(Lab.FilesWith([smoke.Password, deploy.Password, admin.Password, "PRIVATE KEY"]));
         // That it would have found something: names of users are no secret.
-        Assert.NotEmpty(_deployment.FilesWith([smoke.User]));
+        Assert.NotEmpty(Lab.FilesWith([smoke.User]));
     }
 
     [Fact]
     public async Task SecureSetting_PutIntoSsm_ReachesEveryNodeByARollAndNoFile()
     {
-        using var aws = new AwsClients(_deployment.Settings);
-        var names = new SecretNames(_deployment.Settings.ParameterPath, _deployment.Settings.ClusterName);
+        using var aws = new AwsClients(Lab.Settings);
+        var names = new SecretNames(Lab.Settings.ParameterPath, Lab.Settings.ClusterName);
         var secret = Passwords.Make();
         var store = new SecretStore(aws.Ssm, new Redaction());
         await store.WriteSecretAsync($"{names.Keystore}/s3.client.other.secret_key", secret, overwrite: false, default);
 
-        var (outcomes, rolled) = await _deployment.DeployAsync();
+        var (outcomes, rolled) = await Lab.DeployAsync();
 
         Assert.Equal((StageResult.Unchanged, StageResult.Changed), (outcomes["PushToEcr"].Result, outcomes["RollService"].Result));
         Assert.Equal(3, rolled.Report!.Touched.Count);
-        foreach (var revision in (await _deployment.TasksAsync()).Select(task => task.Split(' ')[^1]))
+        foreach (var revision in (await Lab.TasksAsync()).Select(task => task.Split(' ')[^1]))
         {
             var definition = (await aws.Ecs.DescribeTaskDefinitionAsync(new() { TaskDefinition = revision })).TaskDefinition;
             var secrets = definition.ContainerDefinitions[0].Secrets;
@@ -90,17 +91,18 @@ public sealed class SecurityTests(DeployedCluster cluster) : IClassFixture<Deplo
             // 8.x does not start with what 9.5 needs.
             Assert.DoesNotContain(secrets, each => each.Name.Contains("encryption", StringComparison.Ordinal));
         }
-        Assert.Empty(_deployment.FilesWith([secret]));
+        Assert.Empty(Lab.FilesWith([secret]));
     }
 
     [Fact]
+    [NeedsProcess("the bastion's shell")]
     public async Task RotateSecrets_EndedAgainAndAgain_GoesOnAndNobodyIsEverLockedOut()
     {
         var page = new Page("docs/runbooks/expired-certificate.md");
-        var direct = _deployment.By(page.Take("./build.sh RotateSecrets --profile prod"));
+        var direct = Lab.By(page.Take("./build.sh RotateSecrets --profile prod"));
         var ssm = direct with { Access = "ssm" };
         var before = (Smoke: await LoginAsync(ClusterUse.Smoke), Admin: await LoginAsync(ClusterUse.Admin));
-        var nodes = (await _deployment.ClientAsync()).Nodes;
+        var nodes = (await Lab.ClientAsync()).Nodes;
         using var end = new CancellationTokenSource();
         var lockedOut = new List<string>();
         var asked = 0;
@@ -138,24 +140,24 @@ public sealed class SecurityTests(DeployedCluster cluster) : IClassFixture<Deplo
             foreach (var now in new[] { after.Smoke, after.Admin, await LoginAsync(ClusterUse.Deploy), await LoginAsync(ClusterUse.Drill) })
                 Assert.Equal(HttpStatusCode.OK, (await AskAsync(now, now.Credentials, HttpMethod.Get, node, "")).Status);
         }
-        Assert.Empty(_deployment.FilesWith([after.Smoke.Password, after.Admin.Password, before.Smoke.Password, before.Admin.Password]));
+        Assert.Empty(Lab.FilesWith([after.Smoke.Password, after.Admin.Password, before.Smoke.Password, before.Admin.Password]));
 
         // What ran before has certificates that do not exist any more: said before a slot is touched, and not by a node that does not
         // start.
-        var tasks = await _deployment.TasksAsync();
-        var back = await Assert.ThrowsAsync<StageException>(() => _deployment.RollbackAsync());
+        var tasks = await Lab.TasksAsync();
+        var back = await Assert.ThrowsAsync<StageException>(() => Lab.RollbackAsync());
         Assert.Contains("ran with certificates that have been rotated since (/tls/1/es-", back.Message, StringComparison.Ordinal);
         Assert.Contains("deploy the version or configuration that you want back", back.WayOut, StringComparison.Ordinal);
-        Assert.Equal(tasks, await _deployment.TasksAsync());
+        Assert.Equal(tasks, await Lab.TasksAsync());
 
-        await _deployment.SmokeAsync(_deployment.By(page.Take("./build.sh Smoke --profile prod")));
-        var (again, _) = await _deployment.DeployAsync();
+        await Lab.SmokeAsync(Lab.By(page.Take("./build.sh Smoke --profile prod")));
+        var (again, _) = await Lab.DeployAsync();
         Assert.All(again.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
         Assert.Empty(page.NotRun);
 
         async Task<StageOutcome> RotateAsync(
             Settings.QuorumSettings settings, CancellationToken cancellation, Action<StageProgress> watch) =>
-            (await _deployment.OnClusterAsync(
+            (await Lab.OnClusterAsync(
                 (context, cluster) => new RotateSecretsCommand().RollOnAsync(
                     context, cluster, new SynchronousProgress<StageProgress>(watch), cancellation: cancellation),
                 settings)).Outcome;
@@ -185,20 +187,20 @@ public sealed class SecurityTests(DeployedCluster cluster) : IClassFixture<Deplo
                     }
                 }
 
-                await Task.Delay(100);
+                await Lab.PauseAsync();
             }
         }
     }
 
     [Fact]
+    [FromNothing]
     public async Task Deploy_WithSecurityOff_SaysSoAndRunsPlain()
     {
-        await using var deployment = new Deployment(slotsPerZone: 1);
-        var (outcomes, _) = await deployment.DeployAsync(deployment.Settings with { Security = "off" });
+        var (outcomes, _) = await Lab.DeployAsync(Lab.Settings with { Security = "off" });
         Assert.StartsWith("none: switched off", Security(outcomes));
-        Assert.Null(await deployment.LoginAsync(ClusterUse.Smoke));
+        Assert.Null(await Lab.LoginAsync(ClusterUse.Smoke));
         // The cluster that has formed without stays without, and it is said.
-        var (again, _) = await deployment.DeployAsync();
+        var (again, _) = await Lab.DeployAsync();
         Assert.Contains("formed without TLS", Security(again));
         Assert.Equal(StageResult.Unchanged, again["RollService"].Result);
 
@@ -206,7 +208,7 @@ public sealed class SecurityTests(DeployedCluster cluster) : IClassFixture<Deplo
             outcomes["ProvisionInfra"].Facts.Single(fact => fact.Key == "security").Value;
     }
 
-    private async Task<ClusterLogin> LoginAsync(ClusterUse use) => (await _deployment.LoginAsync(use))!;
+    private async Task<ClusterLogin> LoginAsync(ClusterUse use) => (await Lab.LoginAsync(use))!;
 
     private static async Task DistrustsAsync(ClusterLogin login, Uri node)
     {

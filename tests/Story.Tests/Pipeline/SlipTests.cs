@@ -4,34 +4,32 @@ using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Settings;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>Slips that could cost a cluster, on six slots that hold documents.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class SlipTests : IAsyncDisposable
+[FromNothing(slotsPerZone: 2)]
+public sealed class SlipTests : Story
 {
     private const int Documents = 20;
     private const string Index = "books", Allowed = "es-a2-data+es-b2-data+es-c2-data";
     private static readonly string[] Fewer = ["Deploy", "--slots-per-zone", "1"];
-    private readonly Deployment _deployment = new(slotsPerZone: 2);
-
-    public ValueTask DisposeAsync() => _deployment.DisposeAsync();
 
     [Fact]
     public async Task Slips_OneAfterTheOther_StopNoNodeAndTheWayOutLosesNoDocument()
     {
-        await _deployment.DeployAsync();
-        var client = await _deployment.ClientAsync();
+        await Lab.DeployAsync();
+        var client = await Lab.ClientAsync();
         await FillSecondSlotsAsync(client);
-        var (tasks, election) = (await _deployment.TasksAsync(), await ElectionAsync());
+        var (tasks, election) = (await Lab.TasksAsync(), await ElectionAsync());
 
         await PlansAsync();
         await DryRunsAndRolesAsync();
         await MastersStayAsync();
         await ImpossibleShapeAsync();
         await TakenBackHalfWayAsync(client);
-        Assert.Equal(tasks, await _deployment.TasksAsync());
+        Assert.Equal(tasks, await Lab.TasksAsync());
 
         await client.DeleteIndexAsync("wide", default);
         await ExcludeAsync(client, "es-*1");
@@ -40,30 +38,30 @@ public sealed class SlipTests : IAsyncDisposable
         Assert.Matches("not to es-.1: [^;]*filters", await client.WhyStuckAsync(Index, 0, primary: true, primary.NodeName!, default));
         // As people emptied slots before Deploy did it.
         await ExcludeAsync(client, "es-c2");
-        var shrunk = await _deployment.RunAsync(Fewer);
-        Assert.Equal(Allowed.Split('+'), (await _deployment.StatusAsync()).KeptVolumes);
-        await _deployment.RunAsync(Advice.Commands(shrunk.All).First(command => command.Contains(Allowed)));
+        var shrunk = await Lab.MustAsync(Fewer);
+        Assert.Equal(Allowed.Split('+'), (await Lab.StatusAsync()).KeptVolumes);
+        await Lab.MustAsync(PrintedAdvice.AllCommands(shrunk.Output).First(command => command.Contains(Allowed)));
 
-        Assert.Equal(3, Directory.GetDirectories(Path.Combine(_deployment.Settings.LocalFolder, "volumes")).Length);
-        Assert.Equal(3, (await _deployment.InstancesAsync("running")).Count);
-        using var aws = new AwsClients(_deployment.Settings);
-        var services = await new EcsClusterReader(aws.Ecs, _deployment.Settings.EcsClusterName).ServicesAsync(default);
+        Assert.Equal(3, Directory.GetDirectories(Path.Combine(Lab.Settings.LocalFolder, "volumes")).Length);
+        Assert.Equal(3, (await Lab.InstancesAsync("running")).Count);
+        using var aws = new AwsClients(Lab.Settings);
+        var services = await new EcsClusterReader(aws.Ecs, Lab.Settings.EcsClusterName).ServicesAsync(default);
         Assert.Equal(["es-a1", "es-b1", "es-c1"], services.Where(each => each.Status == "ACTIVE").Select(each => each.ServiceName).Order());
         Assert.Equal(Rollout.HealthStatus.Green, (await client.HealthAsync(default)).Status);
         await client.RefreshAsync(Index, default);
         Assert.Equal(Documents, await client.CountAsync(Index, default));
         Assert.Equal(election, await ElectionAsync());
-        var next = await _deployment.RunAsync("Deploy", "--dry-run", "--node-groups", """{"other":{"Roles":"master data","PerZone":1}}""");
+        var next = await Lab.MustAsync("Deploy", "--dry-run", "--node-groups", """{"other":{"Roles":"master data","PerZone":1}}""");
         Assert.Matches(@"(?s)drain es-a1, es-b1, es-c1: 2 copies.*last\s+time", next.Output);
     }
 
     private async Task PlansAsync()
     {
-        var good = await File.ReadAllTextAsync(_deployment.ConfigFile);
-        await _deployment.ConfigureAsync("80mb");
-        var fewer = await _deployment.PlanAsync(_deployment.By(Fewer));
-        var smaller = await _deployment.PlanAsync(_deployment.By(["--volume-size", "50", "--slots-per-zone", "3"]));
-        await File.WriteAllTextAsync(_deployment.ConfigFile, good);
+        var good = await File.ReadAllTextAsync(Lab.ConfigPath);
+        Lab.ConfigureRecovery("80mb");
+        var fewer = await Lab.PlanAsync(Lab.By(Fewer));
+        var smaller = await Lab.PlanAsync(Lab.By(["--volume-size", "50", "--slots-per-zone", "3"]));
+        await File.WriteAllTextAsync(Lab.ConfigPath, good);
 
         Assert.Multiple(
             () => Assert.DoesNotContain("\n  - ", fewer.Infra),
@@ -79,39 +77,39 @@ public sealed class SlipTests : IAsyncDisposable
 
     private async Task ImpossibleShapeAsync()
     {
-        await _deployment.PutAsync("/wide", """{"settings":{"number_of_replicas":3}}""");
+        await Lab.PutAsync("/wide", """{"settings":{"number_of_replicas":3}}""");
         const string words = "each shard of wide has 4 copies";
-        var fewer = _deployment.By(Fewer).WithInfraOptions($"allow={Allowed}");
-        Assert.Contains(words, (await _deployment.PlanAsync(fewer)).Refusal?.Message);
+        var fewer = Lab.By(Fewer).WithInfraOptions($"allow={Allowed}");
+        Assert.Contains(words, (await Lab.PlanAsync(fewer)).Refusal?.Message);
         var refused = await RefusedAsync(words, fewer);
-        Assert.Empty((await _deployment.StatusAsync()).Reshaping);
-        await _deployment.SendAsync(refused);
+        Assert.Empty((await Lab.StatusAsync()).Reshaping);
+        await Lab.SendAsync(refused);
     }
 
     private async Task TakenBackHalfWayAsync(ElasticsearchClient client)
     {
-        await Reshaping.InterruptAsync(_deployment.By(Fewer).WithInfraOptions($"allow={Allowed}"), "drain es-a2");
+        await Lab.InterruptAsync(Lab.By(Fewer).WithInfraOptions($"allow={Allowed}"), "drain es-a2");
         Assert.Equal(3, (await client.ShutdownsAsync(default))!.Count);
-        var (outcomes, _) = await _deployment.DeployAsync();
+        var (outcomes, _) = await Lab.DeployAsync();
         Assert.Equal("cleared what an interrupted reshaping had left", outcomes["RollService"].Summary);
     }
 
     private async Task DryRunsAndRolesAsync()
     {
-        await _deployment.RunAsync("Destroy", "--dry-run", "1", "--confirm", _deployment.Settings.ClusterName);
-        var good = await File.ReadAllTextAsync(_deployment.ConfigFile);
-        await _deployment.ConfigureAsync("80mb");
-        var dry = await _deployment.Copy.RunWithAsync(new Dictionary<string, string?> { ["DRY_RUN"] = "1" }, ["Deploy"]);
-        Assert.Contains("would build", dry.All, StringComparison.Ordinal);
-        await File.WriteAllTextAsync(_deployment.ConfigFile, $"{good}\nnode.roles: [ data_hot, data_content ]\n");
-        await RefusedAsync("node.roles", _deployment.Settings);
-        await File.WriteAllTextAsync(_deployment.ConfigFile, good);
+        await Lab.MustAsync("Destroy", "--dry-run", "1", "--confirm", Lab.Settings.ClusterName);
+        var good = await File.ReadAllTextAsync(Lab.ConfigPath);
+        Lab.ConfigureRecovery("80mb");
+        var dry = await Lab.RunAsync(["Deploy"], new() { Variables = { ["DRY_RUN"] = "1" } });
+        Assert.Contains("would build", dry.Output, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(Lab.ConfigPath, $"{good}\nnode.roles: [ data_hot, data_content ]\n");
+        await RefusedAsync("node.roles", Lab.Settings);
+        await File.WriteAllTextAsync(Lab.ConfigPath, good);
     }
 
     private async Task MastersStayAsync()
     {
-        await RefusedAsync("1 of 3 votes", _deployment.Settings.WithInfraOptions("zoneLetters=a,d,e"));
-        using var context = new StageContext(_deployment.Settings, SystemClock.Instance);
+        await RefusedAsync("1 of 3 votes", Lab.Settings.WithInfraOptions("zoneLetters=a,d,e"));
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
         var replaced = await Assert.ThrowsAsync<StageException>(
             () => new SlotGuard(context).RequireAsync([Replace("es-a1"), Replace("es-b1")], default));
         Assert.Contains("es-a1, es-b1 would no longer vote", replaced.Message, StringComparison.Ordinal);
@@ -122,7 +120,7 @@ public sealed class SlipTests : IAsyncDisposable
 
     private async Task<StageException> RefusedAsync(string words, QuorumSettings settings)
     {
-        var refused = await Assert.ThrowsAnyAsync<StageException>(() => _deployment.DeployAsync(settings));
+        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync(settings));
         Assert.Contains(words, refused.Message, StringComparison.Ordinal);
         return refused;
     }
@@ -131,7 +129,7 @@ public sealed class SlipTests : IAsyncDisposable
     private async Task FillSecondSlotsAsync(ElasticsearchClient client)
     {
         await ExcludeAsync(client, "es-*1");
-        await _deployment.CreateIndexAsync(Index);
+        await Lab.CreateIndexAsync(Index);
         await UntilOnlyOnAsync(client, '2');
         // No node has two copies more than another, so none of them moves back.
         await ExcludeAsync(client, null);
@@ -141,17 +139,16 @@ public sealed class SlipTests : IAsyncDisposable
     private static Task ExcludeAsync(ElasticsearchClient client, string? names) =>
         client.PutSettingsAsync(new Dictionary<string, string?> { [ElasticsearchClient.ExcludedNames] = names }, default);
 
-    private static async Task UntilOnlyOnAsync(ElasticsearchClient client, char number)
+    private async Task UntilOnlyOnAsync(ElasticsearchClient client, char number)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5));
-        while (!(await client.ShardsAsync(limit.Token)).All(copy => copy.State == ShardState.Started && copy.NodeName!.EndsWith(number)))
-            await Task.Delay(100, limit.Token);
+        while (!(await client.ShardsAsync(default)).All(copy => copy.State == ShardState.Started && copy.NodeName!.EndsWith(number)))
+            await Lab.PauseAsync();
     }
 
     /// <summary>Master and term. Each election begins a new term, so the same one means that there was a master throughout.</summary>
     private async Task<string> ElectionAsync()
     {
-        using var http = await _deployment.HttpAsync();
+        using var http = await Lab.HttpAsync();
         var state = await http.GetStringAsync("/_cluster/state?filter_path=master_node,metadata.cluster_coordination.term");
         Assert.Matches("master_node.*term", state);
         return state;

@@ -11,46 +11,50 @@ using Quorum.Local;
 using Quorum.Provisioning;
 using Quorum.Rollout;
 using Quorum.Settings;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>The embedded AWS after an update of Quorum, and in a checkout that was copied, moved or deleted.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class TakeOverTests
+[NeedsProcess("the process of the embedded AWS")]
+public sealed class TakeOverTests : Story
 {
     private const string Index = "books";
 
     [Theory]
     [InlineData("tests/cases/released/4be3468/settled.tgz")]
     [InlineData("../shared/released/4be3468/mid-roll.tgz")]
+    [FromNothing(slotsPerZone: 2)]
     public async Task ReleasedState_InAnotherFolder_EndsGreenWithItsDocuments(string name)
     {
         var file = Path.Combine(ProcessRun.Repository, name);
         Assert.SkipWhen(name.StartsWith("../", StringComparison.Ordinal) && !File.Exists(file), $"{name} is kept outside the repository");
-        await using var deployment = new Deployment(slotsPerZone: 2);
-        deployment.Copy.Configure(("ClusterName", "quorum-local"), ("DeployRegion", "us-east-1"));
+        Lab.Copy.Configure(("ClusterName", "quorum-local"), ("DeployRegion", "us-east-1"));
         await using (var archive = new GZipStream(File.OpenRead(file), CompressionMode.Decompress))
-            await TarFile.ExtractToDirectoryAsync(archive, Directory.CreateDirectory(deployment.Copy.At(".nuke/temp")).FullName, false);
+            await TarFile.ExtractToDirectoryAsync(archive, Directory.CreateDirectory(Lab.At(".nuke/temp")).FullName, false);
         // The process id in it is of another machine, and the clean-up must not kill whoever has it here.
-        File.Delete(Path.Combine(deployment.Copy.LocalFolder, "pid"));
+        File.Delete(Path.Combine(Lab.Copy.LocalFolder, "pid"));
 
-        var settings = UpgradeTests.To(deployment, "8.19.26");
-        var released = Applied(deployment);
+        var settings = UpgradeTests.To(Lab, "8.19.26");
+        var released = Applied(Lab);
 
-        await deployment.DeployAsync(settings);
+        await Lab.DeployAsync(settings);
 
-        await AssertOnlyNeededChangesAsync(released, Applied(deployment), settings);
-        Assert.Equal(HealthStatus.Green, (await deployment.StatusAsync()).Health);
-        Assert.Equal(20, await CountAsync(deployment));
-        Assert.Contains("Book 7", (await (await deployment.ClientAsync()).GetDocumentAsync(Index, "7", default)).Text);
-        await deployment.OnClusterAsync(
+        await AssertOnlyNeededChangesAsync(released, Applied(Lab), settings);
+        Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
+        Assert.Equal(20, await CountAsync(Lab));
+        Assert.Contains("Book 7", (await (await Lab.ClientAsync()).GetDocumentAsync(Index, "7", default)).Text);
+        await Lab.OnClusterAsync(
             (context, cluster) => new RestoreDrillCommand(Index).RunOnAsync(context, cluster));
     }
 
     [Fact]
+    [FromNothing]
     public async Task Checkout_CopiedThenMovedThenUpdated_GoesOnWithItsDataAndLeavesTheOriginalAlone()
     {
-        await using Deployment original = new(slotsPerZone: 1), copy = new(slotsPerZone: 1), moved = new(slotsPerZone: 1);
+        var original = Lab;
+        await using var copy = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        await using var moved = await Lab.OpenAsync(Shape.Empty, Place.Process);
         await original.DeployAsync();
         await original.CreateIndexAsync(Index);
         await WriteAsync(original, "1");
@@ -77,64 +81,64 @@ public sealed class TakeOverTests
     }
 
     [Fact]
+    [FromNothing]
     public async Task Checkout_Deleted_ItsEmbeddedAwsEndsByItself()
     {
-        await using var deployment = new Deployment(slotsPerZone: 1);
-        await UpAsync(deployment);
-        using var process = Process.GetProcessById(deployment.Copy.CloudPid!.Value);
+        await UpAsync(Lab);
+        using var process = Process.GetProcessById(Lab.Copy.CloudPid!.Value);
 
-        Directory.Delete(deployment.Copy.LocalFolder, recursive: true);
+        Directory.Delete(Lab.Copy.LocalFolder, recursive: true);
 
         await process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(5));
-        Assert.False(Directory.Exists(deployment.Copy.LocalFolder));
+        Assert.False(Directory.Exists(Lab.Copy.LocalFolder));
     }
 
     /// <summary>An earlier version does not end by itself. A script with its command line stands for it.</summary>
     [Fact]
+    [FromNothing]
     public async Task Checkout_DeletedAndClonedAgain_EndsTheProcessOfTheDeletedOneAndNoOther()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "it is found through /proc");
-        await using var deployment = new Deployment(slotsPerZone: 1);
-        deployment.Copy.Write("Quorum.LocalCloud.dll", "echo listening; read line");
-        using Process orphan = Serve(deployment.Copy.LocalFolder), other = Serve(deployment.Copy.LocalFolder + "-other");
-        Directory.Delete(deployment.Copy.At(".nuke/temp"), recursive: true);
+        Lab.Copy.Write("Quorum.LocalCloud.dll", "echo listening; read line");
+        using Process orphan = Serve(Lab.Copy.LocalFolder), other = Serve(Lab.Copy.LocalFolder + "-other");
+        Directory.Delete(Lab.At(".nuke/temp"), recursive: true);
 
-        await UpAsync(deployment);
+        await UpAsync(Lab);
 
         Assert.Equal((true, false), (orphan.HasExited, other.HasExited));
         other.Kill();
 
         Process Serve(string folder)
         {
-            string[] arguments = [deployment.Copy.At("Quorum.LocalCloud.dll"), "serve", "--folder", folder];
+            string[] arguments = [Lab.At("Quorum.LocalCloud.dll"), "serve", "--folder", folder];
             var process = Process.Start(ProcessRun.Start("/bin/sh", Directory.CreateDirectory(folder).FullName, arguments, null))!;
             process.StandardOutput.ReadLine();
             return process;
         }
     }
 
-    private static async Task GoesOnAsync(Deployment deployment)
+    private static async Task GoesOnAsync(Lab lab)
     {
-        var (outcomes, _) = await deployment.DeployAsync();
+        var (outcomes, _) = await lab.DeployAsync();
         // PushToEcr attaches another SBOM, which names the registry's port.
         Assert.All(["BuildImage", "ProvisionInfra", "RollService"], stage => Assert.Equal(StageResult.Unchanged, outcomes[stage].Result));
         Assert.Empty(outcomes["RollService"].Next);
     }
 
     /// <summary>Starts a program with the same version number and other content.</summary>
-    private static async Task<LocalCloudHealth> RunAnotherVersionAsync(Deployment deployment, ProgramModule module)
+    private static async Task<LocalCloudHealth> RunAnotherVersionAsync(Lab lab, ProgramModule module)
     {
-        var folder = deployment.Copy.At("another-version");
+        var folder = lab.At("another-version");
         CopyFiles(Path.Combine(AppContext.BaseDirectory, "localcloud"), folder);
         var bytes = File.ReadAllBytes(Path.Combine(folder, module.Name));
         bytes[bytes.AsSpan().IndexOf(module.Id.ToByteArray())]++;
         File.WriteAllBytes(Path.Combine(folder, module.Name), bytes);
-        var process = new LocalCloudProcess(deployment.Settings, SystemClock.Instance);
+        var process = new LocalCloudProcess(lab.Settings, lab.Clock);
         return (await process.EnsureStartedAsync(Path.Combine(folder, "Quorum.LocalCloud.dll"), default)).Health;
     }
 
-    private static ResourceGraph Applied(Deployment deployment) =>
-        ResourceGraph.Parse(File.ReadAllText(Path.Combine(deployment.Copy.LocalFolder, "applied-graph.json")));
+    private static ResourceGraph Applied(Lab lab) =>
+        ResourceGraph.Parse(File.ReadAllText(Path.Combine(lab.Copy.LocalFolder, "applied-graph.json")));
 
     private static async Task AssertOnlyNeededChangesAsync(ResourceGraph released, ResourceGraph now, QuorumSettings settings)
     {
@@ -165,21 +169,21 @@ public sealed class TakeOverTests
         copy.WaitForExit();
     }
 
-    private static async Task<StageOutcome> UpAsync(Deployment deployment) =>
-        (await new LocalUpCommand().RunOnAsync(deployment.Settings)).Outcome;
+    private static async Task<StageOutcome> UpAsync(Lab lab) =>
+        (await new LocalUpCommand().RunOnAsync(lab.Settings, lab.Clock)).Outcome;
 
-    private static async Task<LocalCloudHealth> HealthAsync(Deployment deployment) =>
-        (await new LocalCloudProcess(deployment.Settings, SystemClock.Instance).FindAsync(default))!;
+    private static async Task<LocalCloudHealth> HealthAsync(Lab lab) =>
+        (await new LocalCloudProcess(lab.Settings, lab.Clock).FindAsync(default))!;
 
-    private static async Task WriteAsync(Deployment deployment, string id)
+    private static async Task WriteAsync(Lab lab, string id)
     {
-        await deployment.UntilAsync(status => status.Health == HealthStatus.Green);
-        await (await deployment.ClientAsync()).CreateDocumentAsync(Index, id, """{ "title": "a book" }""", default);
+        await lab.UntilAsync(status => status.Health == HealthStatus.Green);
+        await (await lab.ClientAsync()).CreateDocumentAsync(Index, id, """{ "title": "a book" }""", default);
     }
 
-    private static async Task<int> CountAsync(Deployment deployment)
+    private static async Task<int> CountAsync(Lab lab)
     {
-        var client = await deployment.ClientAsync();
+        var client = await lab.ClientAsync();
         await client.RefreshAsync(Index, default);
         return (int)await client.CountAsync(Index, default);
     }

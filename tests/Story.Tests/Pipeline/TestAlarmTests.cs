@@ -10,17 +10,15 @@ using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Rollout;
 using Quorum.Settings;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>The law: <c>TestAlarm</c> succeeds exactly when every address has got the alarm.</summary>
-public sealed class TestAlarmTests : IAsyncDisposable
+[FromNothing]
+public sealed class TestAlarmTests : Story
 {
     private const string Ann = "ann+search@example.org", Bob = "bob@example.org";
-
-    private readonly Deployment _deployment = new(slotsPerZone: 1);
-
-    public ValueTask DisposeAsync() => _deployment.DisposeAsync();
 
     [Fact]
     public async Task Alarm_SentByTheDeployRole_ReachesThoseWhoConfirmed()
@@ -30,7 +28,7 @@ public sealed class TestAlarmTests : IAsyncDisposable
         await new ProvisionInfraCommand().RunOnAsync(administrator);
         var settings = administrator.Settings;
         var role = await TunnelScenarioTests.AssumeAsync(administrator);
-        using var workflow = new StageContext(settings, SystemClock.Instance) { Aws = new(settings) { Role = role } };
+        using var workflow = new StageContext(settings, Lab.Clock) { Aws = new(settings) { Role = role } };
 
         await ConfirmAsync(Ann);
         Assert.Contains($"alarm-mails: {Bob} has not confirmed", await FailureAsync(new VerifyCommand().RunOnAsync(workflow)));
@@ -41,7 +39,7 @@ public sealed class TestAlarmTests : IAsyncDisposable
         await new ProvisionInfraCommand().RunOnAsync(administrator);
         Assert.EndsWith($"went to {Ann}, {Bob}", (await new TestAlarmCommand().RunOnAsync(workflow)).Summary);
         Assert.Equal((2, 1), (AlarmsOf(Ann), AlarmsOf(Bob)));
-        await _deployment.UntilAlarmAsync("test", "OK");
+        await Lab.UntilAlarmAsync("test", "OK");
 
         var silenced = new JsonObject { ["AlarmName"] = "quorum-test/red", ["StateValue"] = "OK", ["StateReason"] = "none" };
         await Assert.ThrowsAsync<RefusedPortException>(() => CloudWatchCall.SendAsync(workflow.Aws, "SetAlarmState", silenced, default));
@@ -66,7 +64,7 @@ public sealed class TestAlarmTests : IAsyncDisposable
             (opened, Encrypted("alias/quorum-test"), "encryption key"),
             (graph, graph.Replace(topicName, "\"name\":\"another\""), "Topic does not exist"),
         ];
-        var alarm = new TestAlarm(context.Aws, "quorum-test/test", SystemClock.Instance, default);
+        var alarm = new TestAlarm(context.Aws, "quorum-test/test", Lab.Clock, default);
         await ApplyAsync(graph);
         await ConfirmAsync(Ann);
 
@@ -98,21 +96,21 @@ public sealed class TestAlarmTests : IAsyncDisposable
 
     private async Task<StageContext> StartAsync(string options)
     {
-        var started = await new LocalUpCommand().RunOnAsync(_deployment.Settings.WithInfraOptions(options));
-        return new(started.Value, SystemClock.Instance);
+        var started = await new LocalUpCommand().RunOnAsync(Lab.Settings.WithInfraOptions(options), Lab.Clock);
+        return new(started.Value, Lab.Clock);
     }
 
     private async Task ApplyAsync(string graph)
     {
-        using var http = new LocalAccessKey(_deployment.Settings.LocalKeyFile).Client();
-        using var answer = await http.PostAsync($"{_deployment.Settings.LocalEndpoint}/_quorum/apply", new StringContent(graph));
+        using var http = new LocalAccessKey(Lab.Settings.LocalKeyFile).Client();
+        using var answer = await http.PostAsync($"{Lab.Settings.LocalEndpoint}/_quorum/apply", new StringContent(graph));
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
 
     private async Task ConfirmAsync(string address)
     {
         var link = Assert.Single(MailOf(address), line => line.StartsWith("http", StringComparison.Ordinal));
-        using var browser = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var browser = new HttpClient(Wire.Through(new SocketsHttpHandler { UseProxy = false }));
         await Assert.ThrowsAsync<HttpRequestException>(() => browser.GetStringAsync($"{link}0"));
         await browser.GetStringAsync(link);
     }
@@ -120,5 +118,5 @@ public sealed class TestAlarmTests : IAsyncDisposable
     private int AlarmsOf(string address) => MailOf(address).Count(line => line.Contains("ALARM: \"quorum-test/test\""));
 
     private string[] MailOf(string address) =>
-        RepositoryCopy.Read(Path.Combine(_deployment.Settings.LocalFolder, "mail", $"{address}.txt")).Split('\n');
+        RepositoryCopy.Read(Path.Combine(Lab.Settings.LocalFolder, "mail", $"{address}.txt")).Split('\n');
 }

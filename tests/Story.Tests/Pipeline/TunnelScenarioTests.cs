@@ -10,29 +10,30 @@ using Quorum.Foundation;
 using Quorum.GitHub;
 using Quorum.Settings;
 using Quorum.Snapshots;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>A cluster's life through AWS's own plugin, as the deploy role. An administrator pushes and provisions.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class TunnelScenarioTests
+[NeedsProcess("the tunnel")]
+public sealed class TunnelScenarioTests : Story
 {
     private readonly HashSet<int> _plugins = [];
     private AWSCredentials? _role;
 
     [Fact]
+    [FromNothing]
     public async Task DeployRollReshapingAndRestore_WithTheTunnelKilled_LoseNoWriteAndSendNoCommand()
     {
         var plugin = RealPlugin.Require();
-        await using var deployment = new Deployment(slotsPerZone: 1);
-        var given = deployment.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
+        var given = Lab.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
         given = given with { Access = "ssm", SessionPlugin = plugin };
         var settings = (await new LocalUpCommand().RunOnAsync(given)).Value;
 
         await DeployAsync(settings);
-        var books = await deployment.FillAsync("books");
+        var books = await Lab.FillAsync("books");
 
-        await deployment.ConfigureAsync("60mb");
+        Lab.ConfigureRecovery("60mb");
         var rolled = await DeployAsync(settings);
         Assert.Equal(3, rolled.Report!.Touched.Count);
         Assert.True(rolled.Proof is { Proved: true, Acknowledged: > 0 }, $"{rolled.Proof}");
@@ -51,7 +52,7 @@ public sealed class TunnelScenarioTests
         });
         Assert.EndsWith("1 with the original's checksum", restored.Summary);
 
-        Assert.Equal(books, await deployment.DigestAsync("books"));
+        Assert.Equal(books, await Lab.DigestAsync("books"));
         using var aws = new AwsClients(settings);
         Assert.Empty((await aws.Ssm.ListCommandInvocationsAsync(new())).CommandInvocations ?? []);
         Assert.All(_plugins, id => Assert.Null(RealPlugin.Find(id)));
@@ -106,7 +107,7 @@ public sealed class TunnelScenarioTests
 
     private async Task<RolledCluster> DeployAsync(QuorumSettings settings)
     {
-        using var administrator = new StageContext(settings, SystemClock.Instance);
+        using var administrator = new StageContext(settings, Lab.Clock);
         var built = (await new BuildImageCommand().RunOnAsync(administrator)).Value;
         var pushed = (await new PushToEcrCommand().RunOnAsync(administrator, built)).Value;
         var infra = (await new ProvisionInfraCommand().RunOnAsync(administrator)).Value.Cluster.Infra;
@@ -122,7 +123,7 @@ public sealed class TunnelScenarioTests
     /// <summary>Kills all plugins of the run at its first step, and at its first stop of a node, while the proof writes.</summary>
     private async Task<T> KilledMeanwhileAsync<T>(QuorumSettings settings, Func<StageContext, IProgress<StageProgress>, Task<T>> run)
     {
-        using var context = new StageContext(settings, SystemClock.Instance) { Aws = new(settings) { Role = _role }, Say = Assert.Fail };
+        using var context = new StageContext(settings, Lab.Clock) { Aws = new(settings) { Role = _role }, Say = Assert.Fail };
         var killedAt = new HashSet<string>();
         var result = await run(context, new SynchronousProgress<StageProgress>(step =>
         {

@@ -7,24 +7,22 @@ using Quorum.Commands.Inspect;
 using Quorum.Foundation;
 using Quorum.Settings;
 using Quorum.Smoke;
+using Quorum.Stories;
 using Quorum.Verification;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>The preflight with the execution role's rights.</summary>
-[Collection<MortalCluster>]
-[Trait("Kind", "Scenario")]
-public sealed class VerifyTests(DeployedCluster cluster)
+[NeedsProcess("the bastion's shell")]
+public sealed class VerifyTests : Story
 {
-    private readonly Deployment _deployment = cluster.Deployment;
-
     [Fact]
     public async Task Verify_OneFaultAfterTheOther_FailsExactlyItsCheck()
     {
         // Another test may have taken the bastion with the whole cluster.
-        await _deployment.DeployAsync();
-        using var aws = new AwsClients(_deployment.Settings);
+        await Lab.DeployAsync();
+        using var aws = new AwsClients(Lab.Settings);
         var whole = await VerifyAsync();
         Assert.Empty(Failed(whole));
         var skipped = whole.Checks.Where(check => check.Verdict == Verdict.Skip).Select(check => $"{check.Name}: {check.Evidence}");
@@ -41,25 +39,25 @@ public sealed class VerifyTests(DeployedCluster cluster)
         await aws.Ssm.PutParameterAsync(
             new PutParameterRequest { Name = name, Value = kept.Value, Type = kept.Type, Tier = ParameterTier.IntelligentTiering });
 
-        Assert.Equal(["account"], Failed(await VerifyAsync(_deployment.Settings with { AccountId = "111111111111" })));
-        Assert.Equal(["version-step"], Failed(await VerifyAsync(_deployment.Settings with { ElasticsearchVersion = "8.16.6" })));
+        Assert.Equal(["account"], Failed(await VerifyAsync(Lab.Settings with { AccountId = "111111111111" })));
+        Assert.Equal(["version-step"], Failed(await VerifyAsync(Lab.Settings with { ElasticsearchVersion = "8.16.6" })));
 
-        await _deployment.OpenAsync(false, "abc");
-        await _deployment.TerminateAsync([(await _deployment.BastionAsync())!]);
+        await Lab.OpenZonesAsync(false, "abc");
+        await Lab.TerminateAsync([(await Lab.BastionAsync())!]);
         Assert.Equal(Verdict.Skip, (await VerifyAsync()).Checks.Single(check => check.Name == "bastion").Verdict);
-        var ssm = _deployment.Settings with { Access = "ssm" };
+        var ssm = Lab.Settings with { Access = "ssm" };
         Assert.Contains("in the bastion's place", (await VerifyAsync(ssm)).Checks.Single(check => check.Name == "bastion").Evidence);
-        await _deployment.TerminateAsync(await _deployment.InstancesAsync("running"));
+        await Lab.TerminateAsync(await Lab.InstancesAsync("running"));
         Assert.Contains("bastion", Failed(await VerifyAsync(ssm)));
         await SilentClusterKeepsItsSlotsAsync();
-        await _deployment.OpenAsync(true, "abc");
-        await _deployment.BringBackAsync();
+        await Lab.OpenZonesAsync(true, "abc");
+        await Lab.BringBackAsync();
     }
 
     private async Task SilentClusterKeepsItsSlotsAsync()
     {
         using var context = new StageContext(
-            _deployment.Settings.WithInfraOptions("zoneLetters=a,b,d;allow=es-c1-data"), SystemClock.Instance);
+            Lab.Settings.WithInfraOptions("zoneLetters=a,b,d;allow=es-c1-data"), Lab.Clock);
         var refused = await Assert.ThrowsAsync<StageException>(() => new ProvisionInfraCommand().RunOnAsync(context));
         Assert.Contains("volumes of es-c1, and the cluster cannot say whether that is safe", refused.Message, StringComparison.Ordinal);
     }
@@ -70,7 +68,7 @@ public sealed class VerifyTests(DeployedCluster cluster)
     {
         try
         {
-            var verified = await _deployment.OnClusterAsync(
+            var verified = await Lab.OnClusterAsync(
                 (context, cluster) => new VerifyCommand().RunOnAsync(context, cluster), settings);
             return verified.Value;
         }

@@ -25,12 +25,3 @@ internal sealed record Sight(string Saw, ProofResult? Proof = null, double? Seco
 
 /// <summary>What a test needs does not exist here.</summary>
 internal sealed class NotRunException(string message) : Exception(message);
-
-/// <summary>A promise that did not hold.</summary>
-internal sealed class PromiseBrokenException(string message) : Exception(message)
-{
-    public static void Require(bool holds, string otherwise)
-    {
-        if (!holds) throw new PromiseBrokenException(otherwise);
-    }
-}

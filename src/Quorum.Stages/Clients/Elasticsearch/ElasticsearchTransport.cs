@@ -25,6 +25,8 @@ internal sealed class ElasticsearchTransport(
 
     internal CommandWay Way { get; private init; } = new();
 
+    internal IClock Clock => clock;
+
     internal ElasticsearchTransport Only(Uri node) => new(http, [node], options, clock) { Way = Way };
 
     /// <returns>The first answer with a status that is below 400 or in <paramref name="call"/>'s accepted ones.</returns>

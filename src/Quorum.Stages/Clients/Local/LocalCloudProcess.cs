@@ -90,6 +90,8 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
                 $"{Advice.To("--help")} builds everything");
 
         if (running is not null) await ShutDownAsync(running, forget: false, cancellation);
+        if (await LocalMachine.Current.HostAsync(settings.LocalFolder, Port)) return ((await FindAsync(cancellation))!, true);
+
         // A cluster does not move between runtimes, whatever "auto" would choose today.
         using var process = Start(programFile, running?.Runtime ?? settings.LocalRuntime);
         await foreach (var _ in new Wait("the embedded AWS to start", StartLimit, Pauses, clock).LooksAsync(cancellation))
@@ -174,7 +176,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     private async Task UntilEndedAsync(int pid, CancellationToken cancellation)
     {
         var wait = new Wait("the embedded AWS to end", StopLimit, Pauses, clock);
-        if (!await wait.UntilAsync(() => Task.FromResult(!Processes.IsAlive(pid)), cancellation))
+        if (!await wait.UntilAsync(() => Task.FromResult(LocalMachine.Current.HasEnded(pid)), cancellation))
             throw new StageException($"The embedded AWS (pid {pid}) did not end within {StopLimit.TotalSeconds:0} s.", $"kill {pid}");
     }
 

@@ -25,7 +25,7 @@ internal sealed class LocalPorts(QuorumSettings settings)
         var range = Enumerable.Range(settings.LocalPort, last - settings.LocalPort + 1);
         foreach (var port in range.Prepend(Remembered))
         {
-            if (IsFree(port)) return port;
+            if (LocalMachine.Current.IsFree(port)) return port;
         }
 
         var suggested = last < Limits.MaxPort ? last + 1 : settings.LocalPort - PortsTried;

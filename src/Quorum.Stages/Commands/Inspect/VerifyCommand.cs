@@ -1,3 +1,4 @@
+using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
@@ -33,7 +34,7 @@ internal sealed record VerifyCommand : Command
 
         var running = await context.DeployedImages.VersionsAsync(run.Cancellation);
         var client = running.Count == 0 ? null : await ConnectAsync(cluster, run.Cancellation);
-        using var downloads = new HttpClient(new SocketsHttpHandler());
+        using var downloads = new HttpClient(Wire.Through(new SocketsHttpHandler()));
         var reader = new VerifyReader(context.Aws, context.Settings, cluster.Infra, downloads, context.Clock);
         var facts = await reader.ReadAsync(running, client, writes, run.Cancellation);
 

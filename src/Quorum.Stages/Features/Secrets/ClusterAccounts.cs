@@ -22,7 +22,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     // A user that somebody had disabled by hand stays so when its account comes back.
     internal const string ByQuorum = "by quorum", ByHand = "by hand";
 
-    internal AccountKeys Keys { get; init; } = new(store, names, client, SystemClock.Instance);
+    internal AccountKeys Keys { get; } = new(store, names, client, client.Clock);
 
     /// <summary>Returns the accounts in the cluster, with their roles by name only. It reads no secret.</summary>
     public async Task<IReadOnlyList<Account>> ListAsync(CancellationToken cancellation) =>

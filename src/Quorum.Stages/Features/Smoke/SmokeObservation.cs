@@ -1,5 +1,6 @@
 using System.Net;
 using Quorum.Elasticsearch;
+using Quorum.Foundation;
 using ClusterAnswers = Quorum.Rollout.Observing.ClusterAnswers;
 
 namespace Quorum.Smoke;
@@ -71,8 +72,8 @@ public sealed record SmokeObservation
     internal static async Task<SmokeObservation> WithoutMasterAsync(
         ElasticsearchClient client, string why, DateTimeOffset now, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(client.ShortTime);
+        using var timeout = new CancellationTokenSource(client.ShortTime, client.Clock.Timers());
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         var roots = await Task.WhenAll(client.Nodes.Select(async node => KeyValuePair.Create(node.Authority, await RootAsync(node))));
         var unread = new Failed(why);
         return new()

@@ -18,6 +18,7 @@ internal static class GuardDays
         },
         new("runner-suspended", "a runner wakes beside a second one", SuspendedRunner.WakeBesideAnotherAsync)
         {
+            NeedsProcess = "a thread that stands still",
             OnRealNodes = true,
         },
         new("password-and-flag-lost", "elastic-password and bootstrapped are deleted", async lab =>

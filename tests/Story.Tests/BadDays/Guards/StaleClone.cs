@@ -11,18 +11,18 @@ internal static class StaleClone
     public static async Task SetUpAsync(Lab lab)
     {
         await File.WriteAllTextAsync(lab.At(".gitignore"), ".nuke/temp/\nartifacts/\n");
-        await GitAsync(lab, "init");
-        await CommitAsync(lab, "Begin");
+        Git(lab, "init");
+        Commit(lab, "Begin");
 
         lab.Set("SlotsPerZone", "2");
         lab.Set("Kibana", "true");
         Directory.CreateDirectory(lab.At("cluster/ingest"));
         await File.WriteAllTextAsync(lab.At("cluster/ingest/tidy.json"), """{"processors":[]}""");
         await File.WriteAllTextAsync(lab.At("cluster/users.yml"), "shop:\n  roles: [viewer]\n");
-        await CommitAsync(lab, "Grow");
+        Commit(lab, "Grow");
         await lab.MustAsync("Deploy");
 
-        await GitAsync(lab, "reset", "--hard", "HEAD~1");
+        Git(lab, "reset", "--hard", "HEAD~1");
         foreach (var command in (string[])["Deploy", "Deploy --dry-run", "RollService", "Deploy --confirm other"])
             RequireRefusal(await lab.RunAsync(command), [.. Removed, .. Definitions]);
         RequireRefusal(await lab.RunAsync("ProvisionInfra"), Removed);
@@ -67,18 +67,15 @@ internal static class StaleClone
             Require(run.Output.Contains(words, StringComparison.Ordinal), $"{run.Command} does not say: {words}");
     }
 
-    private static async Task CommitAsync(Lab lab, string subject)
+    private static void Commit(Lab lab, string subject)
     {
-        await GitAsync(lab, "add", "--all");
-        await GitAsync(lab, "commit", "--no-gpg-sign", "--no-verify", "--message", subject);
+        Git(lab, "add", "--all");
+        Git(lab, "commit", "--no-gpg-sign", "--no-verify", "--message", subject);
     }
 
-    private static async Task GitAsync(Lab lab, params string[] arguments)
+    private static void Git(Lab lab, params string[] arguments)
     {
         string[] author = ["-c", "user.name=Day", "-c", "user.email=day@example.com"];
-        using var git = Programs.Start("git", ["-C", lab.Root, .. author, .. arguments]);
-        var errors = await git.StandardError.ReadToEndAsync(lab.Cancellation);
-        await git.WaitForExitAsync(lab.Cancellation);
-        Require(git.ExitCode == 0, $"git {arguments[0]} failed: {errors}");
+        ProcessRun.Must("git", ["-C", lab.Root, .. author, .. arguments]);
     }
 }

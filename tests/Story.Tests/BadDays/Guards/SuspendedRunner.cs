@@ -24,13 +24,14 @@ internal sealed class SuspendedRunner : IClock
     {
         lab.Configure("indices.recovery.max_bytes_per_sec: 73mb");
         var sleeper = new SuspendedRunner();
-        var first = Task.Run(() => lab.DeployWatchedAsync(sleeper, context => OnUpdate(context, sleeper.FallAsleep)));
+        var sleepy = new RunWatch { Clock = sleeper, BeforeRoll = context => OnUpdate(context, sleeper.FallAsleep) };
+        var first = Task.Run(() => lab.RunAsync(["Deploy"], sleepy));
         await Task.WhenAny(first, sleeper._asleepBefore.Task);
         Require(!first.IsCompleted, "the first run stopped no slot");
 
         var slot = await sleeper._asleepBefore.Task;
         int? tasksWanted = null;
-        var second = await lab.DeployWatchedAsync(SystemClock.Instance, context => OnUpdate(context, Wake));
+        var second = await lab.RunAsync(["Deploy"], new() { BeforeRoll = context => OnUpdate(context, Wake) });
         sleeper._awake.TrySetResult();
 
         var woken = await first;

@@ -2,17 +2,16 @@ using System.Text.Json.Nodes;
 using Quorum.Commands;
 using Quorum.Commands.Deploy;
 using Quorum.Foundation;
+using Quorum.Stories;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>What somebody changes in the cluster is named by Plan and by the smoke test.</summary>
-[Trait("Kind", "Scenario")]
-public sealed class ChangedByHandTests(DeployedCluster fixture) : IClassFixture<DeployedCluster>
+public sealed class ChangedByHandTests : Story
 {
     private const string Till = "/_security/user/till-a";
 
-    private readonly Deployment _deployment = fixture.Deployment;
-    private readonly DeclaredCluster _cluster = new(fixture.Deployment);
+    private DeclaredCluster Cluster => field ??= new(Lab);
 
     [Theory]
     [InlineData(Till + "/_password", """{"password":"by hand"}""", "the password of till-a is not the one in SSM")]
@@ -22,16 +21,16 @@ public sealed class ChangedByHandTests(DeployedCluster fixture) : IClassFixture<
     public async Task User_ChangedByHand_IsNamedAndMended(string path, string? body, string why)
     {
         await DeployAsync("user-by-hand");
-        var before = await _cluster.GetAsync(Till);
-        await _cluster.SendAsync(path, body);
+        var before = await Cluster.GetAsync(Till);
+        await Cluster.SendAsync(path, body);
 
-        Assert.StartsWith(body is null ? "create user till" : $"update user till: {why}", await _cluster.PlanAsync());
-        Assert.StartsWith($"user till: {why}", (await _cluster.DriftAsync()).ForTheIssue);
-        await _cluster.RequireAsync();
-        await _cluster.ApplyAsync();
+        Assert.StartsWith(body is null ? "create user till" : $"update user till: {why}", await Cluster.PlanAsync());
+        Assert.StartsWith($"user till: {why}", (await Cluster.DriftAsync()).ForTheIssue);
+        await Cluster.RequireAsync();
+        await Cluster.ApplyAsync();
 
-        Assert.True(await _cluster.CanLogInAsync("till"));
-        Assert.Equal(before, await _cluster.GetAsync(Till));
+        Assert.True(await Cluster.CanLogInAsync("till"));
+        Assert.Equal(before, await Cluster.GetAsync(Till));
         await AssertNoDriftAsync();
     }
 
@@ -39,17 +38,17 @@ public sealed class ChangedByHandTests(DeployedCluster fixture) : IClassFixture<
     public async Task User_DisabledByHand_IsNamedAndStaysSoUntilItIsEnabled()
     {
         await DeployAsync("user-by-hand");
-        var user = JsonNode.Parse((await _cluster.GetAsync(Till))!)!["till-a"]!;
-        await _cluster.SendAsync(Till,
+        var user = JsonNode.Parse((await Cluster.GetAsync(Till))!)!["till-a"]!;
+        await Cluster.SendAsync(Till,
             $$"""{"roles":{{user["roles"]}},"metadata":{{user["metadata"]}},"enabled":false}""");
 
         Assert.Matches(
-            $"leave user till: till-a was disabled by hand.* Curl {Till}/_enable", await _cluster.PlanAsync());
-        Assert.StartsWith("user till: till-a was disabled by hand", (await _cluster.DriftAsync()).ForTheIssue);
-        Assert.Contains((await _cluster.ApplyAsync()).Facts, IsWarningOf("till-a was disabled"));
-        Assert.False(await _cluster.CanLogInAsync("till"));
+            $"leave user till: till-a was disabled by hand.* Curl {Till}/_enable", await Cluster.PlanAsync());
+        Assert.StartsWith("user till: till-a was disabled by hand", (await Cluster.DriftAsync()).ForTheIssue);
+        Assert.Contains((await Cluster.ApplyAsync()).Facts, IsWarningOf("till-a was disabled"));
+        Assert.False(await Cluster.CanLogInAsync("till"));
 
-        await _cluster.SendAsync($"{Till}/_enable", "");
+        await Cluster.SendAsync($"{Till}/_enable", "");
         await AssertNoDriftAsync();
     }
 
@@ -57,11 +56,11 @@ public sealed class ChangedByHandTests(DeployedCluster fixture) : IClassFixture<
     public async Task User_MadeByHandUnderTheSecondName_IsNotTakenOver()
     {
         await DeployAsync("user-by-hand");
-        await _cluster.SendAsync("/_security/user/till-b", """{"password":"made by hand","roles":[]}""");
+        await Cluster.SendAsync("/_security/user/till-b", """{"password":"made by hand","roles":[]}""");
 
-        var refused = await Assert.ThrowsAsync<StageException>(_cluster.RequireAsync);
+        var refused = await Assert.ThrowsAsync<StageException>(Cluster.RequireAsync);
 
-        await _cluster.SendAsync("/_security/user/till-b", null);
+        await Cluster.SendAsync("/_security/user/till-b", null);
         Assert.Contains("till-b, which somebody made by hand", refused.Message);
     }
 
@@ -70,28 +69,28 @@ public sealed class ChangedByHandTests(DeployedCluster fixture) : IClassFixture<
     {
         const string hidden = "the transient value 5 was set by hand, and is in force instead";
         await DeployAsync("transient-hides");
-        await _cluster.SendAsync("/_cluster/settings", """{"transient":{"search.max_buckets":5}}""");
+        await Cluster.SendAsync("/_cluster/settings", """{"transient":{"search.max_buckets":5}}""");
 
-        Assert.Contains($"leave setting search.max_buckets: {hidden}", await _cluster.PlanAsync());
-        Assert.Contains((await _cluster.ApplyAsync()).Facts, IsWarningOf(hidden));
-        var smoke = await _deployment.OnClusterAsync((context, _) =>
+        Assert.Contains($"leave setting search.max_buckets: {hidden}", await Cluster.PlanAsync());
+        Assert.Contains((await Cluster.ApplyAsync()).Facts, IsWarningOf(hidden));
+        var smoke = await Lab.OnClusterAsync((context, _) =>
             new SingleRun(context).RunAsync(new SmokeCommand(context.Settings.Root, null, WriteProbe: false), default));
         Assert.Contains(smoke.Facts, IsWarningOf(hidden));
 
-        await _cluster.SendAsync("/_cluster/settings", """{"transient":{"search.max_buckets":null}}""");
+        await Cluster.SendAsync("/_cluster/settings", """{"transient":{"search.max_buckets":null}}""");
         await AssertNoDriftAsync();
     }
 
     [Fact]
     public async Task Drift_OfACheckoutThatIsAhead_IsOnlyWhatWasChangedInTheCluster()
     {
-        _cluster.Put(("roles/one.yml", "cluster: [monitor]"), ("roles/two.yml", "cluster: [monitor]"));
-        await _cluster.ApplyAsync();
-        _cluster.Add("roles/one.yml", "cluster: [manage]");
-        _cluster.Add("roles/three.yml", "cluster: [manage]");
-        await _cluster.SendAsync("/_security/role/two", """{"cluster":["all"]}""");
+        Cluster.Put(("roles/one.yml", "cluster: [monitor]"), ("roles/two.yml", "cluster: [monitor]"));
+        await Cluster.ApplyAsync();
+        Cluster.Add("roles/one.yml", "cluster: [manage]");
+        Cluster.Add("roles/three.yml", "cluster: [manage]");
+        await Cluster.SendAsync("/_security/role/two", """{"cluster":["all"]}""");
 
-        Assert.StartsWith("role two: it was changed by hand", Assert.Single((await _cluster.DriftAsync()).Changes));
+        Assert.StartsWith("role two: it was changed by hand", Assert.Single((await Cluster.DriftAsync()).Changes));
     }
 
     private static Predicate<KeyValuePair<string, string>> IsWarningOf(string words) =>
@@ -99,14 +98,14 @@ public sealed class ChangedByHandTests(DeployedCluster fixture) : IClassFixture<
 
     private async Task DeployAsync(string name)
     {
-        _cluster.PutCase(name);
-        await _cluster.ApplyAsync();
+        Cluster.PutCase(name);
+        await Cluster.ApplyAsync();
         await AssertNoDriftAsync();
     }
 
     private async Task AssertNoDriftAsync()
     {
-        Assert.Equal("nothing to change\n", await _cluster.PlanAsync());
-        Assert.Equal("none", (await _cluster.DriftAsync()).ForTheIssue);
+        Assert.Equal("nothing to change\n", await Cluster.PlanAsync());
+        Assert.Equal("none", (await Cluster.DriftAsync()).ForTheIssue);
     }
 }

@@ -40,6 +40,8 @@ public sealed partial class ElasticsearchClient
     /// <summary>An answer that takes longer is not what a healthy cluster gives, whichever way leads to it.</summary>
     public TimeSpan ShortTime => _transport.ShortTime;
 
+    internal IClock Clock => _transport.Clock;
+
     /// <summary>The same client, but it asks only this node.</summary>
     public ElasticsearchClient Only(Uri node) => new(_transport.Only(node));
 

@@ -102,7 +102,7 @@ internal sealed class RestoredLogins(
     /// <returns>Warnings.</returns>
     public async Task<IReadOnlyList<string>> PutBackAsync(bool isOfThisCluster, CancellationToken cancellation)
     {
-        var accounts = new ClusterAccounts(store, names, _admin) { Keys = new(store, names, _admin, clock) };
+        var accounts = new ClusterAccounts(store, names, _admin);
         var published = await store.NamesAsync(names.Logins, cancellation);
         var restored = await accounts.ListAsync(cancellation);
         var strangers = restored.Where(account => !published.Contains(names.Login(account.Name))).ToList();

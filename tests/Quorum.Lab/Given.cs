@@ -1,7 +1,7 @@
 using System.Reflection;
 using Quorum.Settings;
 
-namespace Build.Tests.BadInput;
+namespace Quorum.Testing;
 
 /// <summary>Reads input as the built program does, with its targets and parameters and this repository's files, but in process.</summary>
 internal static class Given

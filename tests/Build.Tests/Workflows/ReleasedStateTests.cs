@@ -1,12 +1,14 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json.Nodes;
+using Build.Tests.Documents;
+using Quorum.Pipeline;
 using Quorum.Rollout;
 
-namespace Quorum.Pipeline.Tests;
+namespace Build.Tests.Workflows;
 
 /// <summary>A team that updates Quorum: its own code and files, and the cluster that a release has stored.</summary>
-[Trait("Kind", "Scenario")]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class ReleasedStateTests
 {
     private const string Index = "shop-books";
@@ -24,13 +26,13 @@ public sealed class ReleasedStateTests
     [MemberData(nameof(Releases))]
     public async Task Deploy_OnTheStateOfARelease_EndsGreenWithEveryDocument(string release)
     {
-        await using var deployment = new Deployment(slotsPerZone: 2);
-        var build = await OpenAsync(deployment, release, "settled.tgz");
+        await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), Place.Process);
+        var build = await OpenAsync(lab, release, "settled.tgz");
 
         await build.RunAsync("Deploy");
 
-        Assert.Equal(HealthStatus.Green, (await deployment.StatusAsync()).Health);
-        using var http = await deployment.HttpAsync();
+        Assert.Equal(HealthStatus.Green, (await lab.StatusAsync()).Health);
+        using var http = await lab.HttpAsync();
         Assert.Equal(Books, (int?)JsonNode.Parse(await http.GetStringAsync($"/{Index}/_count"))!["count"]);
         foreach (var id in Enumerable.Range(1, Books))
         {
@@ -43,29 +45,29 @@ public sealed class ReleasedStateTests
     [Fact]
     public async Task Rotation_ThatAReleaseLeftInItsFirstRoll_EndsWithOnlyTheNewCaOnEveryNode()
     {
-        await using var deployment = new Deployment(slotsPerZone: 2);
-        var build = await OpenAsync(deployment, "5d55f744", "mid-rotation.tgz");
+        await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), Place.Process);
+        var build = await OpenAsync(lab, "5d55f744", "mid-rotation.tgz");
         await build.RunAsync("Deploy");
-        Assert.Equal("rotating", (await deployment.StatusAsync()).Problem?.Name);
+        Assert.Equal("rotating", (await lab.StatusAsync()).Problem?.Name);
 
         await build.RunAsync("RotateSecrets", "--clients-restarted");
 
-        Assert.Null((await deployment.StatusAsync()).Problem);
-        var client = await deployment.ClientAsync();
+        Assert.Null((await lab.StatusAsync()).Problem);
+        var client = await lab.ClientAsync();
         var loaded = await Task.WhenAll(client.Nodes.Select(node => client.Only(node).CertificatesAsync(default)));
         Assert.Single(loaded.SelectMany(all => all!).Where(each => !each.HasPrivateKey).Select(each => each.SubjectDn).Distinct());
         Assert.Equal(Books, await client.CountAsync(Index, default));
     }
 
     /// <returns>The team's build, in a checkout that has the state.</returns>
-    private static async Task<CompiledBuild> OpenAsync(Deployment deployment, string release, string state)
+    private static async Task<CompiledBuild> OpenAsync(Lab lab, string release, string state)
     {
         using var team = new TemporaryFolder();
         await UnpackAsync(release, "repository.tgz", team.Path);
-        await UnpackAsync(release, state, deployment.Copy.At(".nuke/temp"));
-        TakeFiles(team, deployment.Copy);
+        await UnpackAsync(release, state, lab.At(".nuke/temp"));
+        TakeFiles(team, lab.Copy);
 
-        var build = new CompiledBuild(deployment.Copy);
+        var build = new CompiledBuild(lab.Copy);
         build.CompileInfra(File.ReadAllText(team.At("infra/Program.cs")));
         build.CompileBuild(File.ReadAllText(team.At("build/Build.cs")));
         return build;

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Reflection;
 using Quorum.Foundation;
 
-namespace Quorum.Testing;
+namespace Quorum.Stories.Real;
 
 /// <summary>Programs that a test runs as a person would.</summary>
 internal static class Programs

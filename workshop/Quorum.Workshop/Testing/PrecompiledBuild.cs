@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Quorum.Foundation;
 
-namespace Quorum.Workshop;
+namespace Quorum.Workshop.Testing;
 
 /// <summary>
 /// Gives the build machine code (ReadyToRun) until it is disposed of. That pays after some 30 runs, and the tests make 150. Afterwards,

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 
-namespace Quorum.Stories.Real;
+namespace Quorum.Testing;
 
 /// <param name="Lost">Acknowledged documents that some copy lacks.</param>
 /// <param name="WithoutMaster">Each time in which no node knew a master. An elected master that gives up its role causes one.</param>
@@ -20,8 +20,7 @@ internal sealed record OutsideView(int Acknowledged, int Lost, int Looks, int Re
 }
 
 /// <summary>A writer and a watcher that share no code with the pipeline, and outlive its runners.</summary>
-/// <param name="findNodes">Asked again when a node fails: slots come and go.</param>
-internal sealed class OutsideClients(HttpClient http, Func<Task<IReadOnlyList<Uri>>> findNodes)
+internal sealed class OutsideClients(Lab lab, HttpClient http)
 {
     private const int Indices = 4, Copies = 2;
     private const string Settled = "/_cluster/health?wait_for_status=green&wait_for_no_relocating_shards=true&timeout=90s";
@@ -50,7 +49,7 @@ internal sealed class OutsideClients(HttpClient http, Func<Task<IReadOnlyList<Ur
 
     private async Task WriteAsync(Task change)
     {
-        for (; !change.IsCompleted; await Task.Delay(Pause))
+        for (; !change.IsCompleted; await lab.Clock.Delay(Pause, lab.Cancellation))
         {
             var id = ++_written;
             if (await AskAsync(HttpMethod.Put, $"/{Index(id)}/_doc/{id}", new { id }) is not null) _acknowledged.Add(id);
@@ -59,21 +58,28 @@ internal sealed class OutsideClients(HttpClient http, Func<Task<IReadOnlyList<Ur
 
     private async Task<OutsideView> WatchAsync(Task change)
     {
-        var (looks, red, voters, gaps, gap) = (0, 0, int.MaxValue, new List<TimeSpan>(), new Stopwatch());
-        for (; !change.IsCompleted; await Task.Delay(Pause))
+        var (looks, red, voters, gaps) = (0, 0, int.MaxValue, new List<TimeSpan>());
+        DateTimeOffset? masterLost = null;
+        for (; !change.IsCompleted; await lab.Clock.Delay(Pause, lab.Cancellation))
         {
             if (await AskAsync(HttpMethod.Get, State, needs: "master_node") is not { } state)
             {
-                gap.Start();
+                masterLost ??= lab.Clock.Now;
                 continue;
             }
-            if (gap.IsRunning) gaps.Add(gap.Elapsed);
-            gap.Reset();
+            EndGap();
             voters = Math.Min(voters, state["metadata"]!["cluster_coordination"]!["last_committed_config"]!.AsArray().Count);
             if ((string?)(await RequireAsync(HttpMethod.Get, "/_cluster/health"))["status"] == "red") red++;
             looks++;
         }
-        return new(0, 0, looks, red, gap.IsRunning ? [.. gaps, gap.Elapsed] : gaps, voters);
+        EndGap();
+        return new(0, 0, looks, red, gaps, voters);
+
+        void EndGap()
+        {
+            if (masterLost is { } since) gaps.Add(lab.Clock.Now - since);
+            masterLost = null;
+        }
     }
 
     private async Task<int> CountLostAsync()
@@ -97,7 +103,9 @@ internal sealed class OutsideClients(HttpClient http, Func<Task<IReadOnlyList<Ur
     private async Task<JsonNode?> AskAsync(HttpMethod method, string path, object? body = null, string? needs = null)
     {
         if (_lastGood is { } known && await TryAsync(known) is { } answer) return answer;
-        foreach (var node in await findNodes())
+
+        // The nodes are looked up again, because slots come and go.
+        foreach (var node in (await lab.ClientAsync()).Nodes)
         {
             if (await TryAsync(node) is not { } good) continue;
             _lastGood = node;

@@ -1,0 +1,74 @@
+using System.Diagnostics;
+using System.Text;
+using System.Text.RegularExpressions;
+using Quorum.Testing.Machine;
+
+namespace Quorum.Testing;
+
+/// <summary>A deployment whose runner is killed at each new step of a reshaping, and is started again until it ends by itself.</summary>
+/// <param name="KilledAt">The steps, as the runner announced them.</param>
+/// <param name="Output">Of all runs.</param>
+internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool Succeeded, string Output)
+{
+    public static async Task<KilledRunner> DeployAsync(Lab lab)
+    {
+        List<string> steps = [];
+        var output = new StringBuilder();
+        while (true)
+        {
+            // A process is read on a thread of its own, because a busy thread pool would let the runner get ahead.
+            var succeeded = lab.Place == Place.Memory
+                ? await InMemoryAsync(lab, IsNewStep)
+                : await Task.Factory.StartNew(() => AsAProcess(lab, IsNewStep), TaskCreationOptions.LongRunning);
+            if (succeeded is not null) return new(steps, succeeded.Value, $"{output}");
+        }
+
+        bool IsNewStep(string printed)
+        {
+            output.Append(printed);
+            var step = Step.Match(printed);
+            if (!step.Success || steps.Contains(step.Value)) return false;
+
+            steps.Add(step.Value);
+            return true;
+        }
+    }
+
+    /// <returns>Whether the run succeeded; null when it was killed.</returns>
+    private static async Task<bool?> InMemoryAsync(Lab lab, Func<string, bool> isDeadly)
+    {
+        var runner = new Runner();
+        LabRun? run = null;
+        await runner.RunAsync(async () => run = await lab.RunAsync(["Deploy"], new() { Printed = Read }));
+        return run?.Succeeded;
+
+        void Read(string printed)
+        {
+            if (!runner.IsDead && isDeadly(printed)) runner.Kill();
+        }
+    }
+
+    /// <inheritdoc cref="InMemoryAsync"/>
+    private static bool? AsAProcess(Lab lab, Func<string, bool> isDeadly)
+    {
+        var engine = new Dictionary<string, string?> { ["DOCKER_HOST"] = Environment.GetEnvironmentVariable("DOCKER_HOST") };
+        using var runner = Process.Start(lab.Copy.StartOf(engine, ["Deploy"]))!;
+        using var ending = lab.Cancellation.Register(runner.Kill);
+        var errors = runner.StandardError.ReadToEndAsync(CancellationToken.None);
+        while (runner.StandardOutput.ReadLine() is { } line)
+        {
+            if (!isDeadly($"{line}\n")) continue;
+
+            runner.Kill();
+            runner.WaitForExit();
+            return null;
+        }
+        runner.WaitForExit();
+        _ = isDeadly(errors.Result);
+        return runner.ExitCode == 0;
+    }
+
+    // "left on" is said while copies move.
+    [GeneratedRegex(@"(?<= reshape: )(drain|take|restart|stop|remove|move|update) .*|create the services|(?<=B\) )left on")]
+    private static partial Regex Step { get; }
+}

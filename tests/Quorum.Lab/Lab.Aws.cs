@@ -1,0 +1,114 @@
+using Amazon.EC2.Model;
+using Amazon.ECS;
+using Quorum.Access;
+using Quorum.Aws;
+using Quorum.Commands.Recover;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Quorum.Smoke;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Testing;
+
+// What a story asks of AWS and does to it, past Quorum's commands.
+internal sealed partial class Lab
+{
+    /// <summary>Until an alarm of the cluster has a state.</summary>
+    /// <param name="name">Without the cluster's, e.g. <c>es-a1/disk</c>.</param>
+    public async Task UntilAlarmAsync(string name, string state)
+    {
+        using var http = new LocalAccessKey(Settings.LocalKeyFile).Client(Settings.Region);
+        while (true)
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, $"{Settings.LocalEndpoint}/")
+            {
+                Content = new StringContent($$"""{"AlarmNamePrefix":"{{Settings.ClusterName}}/{{name}}","StateValue":"{{state}}"}"""),
+            };
+            request.Headers.Add("X-Amz-Target", "GraniteServiceVersion20100801.DescribeAlarms");
+            using var answer = await http.SendAsync(request);
+            var text = await answer.Content.ReadAsStringAsync();
+            if (text.Contains(name, StringComparison.Ordinal)) return;
+            Assert.True(answer.IsSuccessStatusCode, $"{name} is not {state}: {text}");
+            await PauseAsync();
+        }
+    }
+
+    /// <summary>Simulated nodes keep users and roles in an index from now on, which has no replica.</summary>
+    public Task MakeSecurityIndexAsync() => AskCloudAsync(HttpMethod.Put, "security-index");
+
+    /// <summary>The slot's ECS agent loses its connection.</summary>
+    public Task SilenceAgentAsync(string slot) => AskCloudAsync(HttpMethod.Delete, $"agents/{slot}");
+
+    /// <summary>Whether AWS can start instances in these zones; their letters.</summary>
+    public async Task OpenZonesAsync(bool open, string zones)
+    {
+        foreach (var letter in zones) await AskCloudAsync(open ? HttpMethod.Put : HttpMethod.Delete, $"zones/{Settings.Region}{letter}");
+    }
+
+    public async Task TerminateAsync(IEnumerable<Instance> instances)
+    {
+        using var aws = new AwsClients(Settings);
+        await aws.Ec2.TerminateInstancesAsync(new() { InstanceIds = [.. instances.Select(instance => instance.InstanceId)] });
+    }
+
+    /// <summary>Null while none runs.</summary>
+    public async Task<Instance?> BastionAsync() => (await InstancesAsync("running", "quorum:role")).SingleOrDefault();
+
+    /// <summary>The instance that the last command was sent to.</summary>
+    public async Task<Instance> LastAskedAsync()
+    {
+        using var aws = new AwsClients(Settings);
+        var last = (await aws.Ssm.ListCommandInvocationsAsync(new())).CommandInvocations.MaxBy(command => command.RequestedDateTime)!;
+        var found = await aws.Ec2.DescribeInstancesAsync(new DescribeInstancesRequest { InstanceIds = [last.InstanceId] });
+        return found.Reservations.Single().Instances.Single();
+    }
+
+    /// <summary>ARN of every running task with its revision: what a deployment that changes nothing must leave as it is.</summary>
+    public async Task<IReadOnlyList<string>> TasksAsync()
+    {
+        using var aws = new AwsClients(Settings);
+        var tasks = await new EcsClusterReader(aws.Ecs, Settings.EcsClusterName).TasksAsync([DesiredStatus.RUNNING], default);
+        return
+        [
+            .. tasks.Where(task => task.LastStatus == "RUNNING")
+                .Select(task => $"{task.Group} {task.TaskArn} {task.TaskDefinitionArn}").Order(StringComparer.Ordinal),
+        ];
+    }
+
+    /// <summary>After all instances were lost: waits for the groups to start others, and deploys.</summary>
+    public async Task BringBackAsync()
+    {
+        await UntilAsync(async () => (await InstancesAsync("running")).Count >= Settings.ZoneCount * Settings.SlotsPerZone);
+        await DeployAsync();
+    }
+
+    /// <summary>Tasks that ended within the hour.</summary>
+    public async Task<IReadOnlyList<Amazon.ECS.Model.Task>> EndedAsync()
+    {
+        using var aws = new AwsClients(Settings);
+        return await new EcsClusterReader(aws.Ecs, Settings.EcsClusterName).TasksAsync([DesiredStatus.STOPPED], default);
+    }
+
+    public static IEnumerable<string> Revisions(IEnumerable<string> tasks) =>
+        tasks.Select(task => task[(task.LastIndexOf('/') + 1)..]).Order(StringComparer.Ordinal);
+
+    /// <summary>Instances in a state: those of slots, or those with another tag.</summary>
+    public async Task<IReadOnlyList<Instance>> InstancesAsync(string state, string tag = "quorum:slot")
+    {
+        using var aws = new AwsClients(Settings);
+        var found = await aws.Ec2.DescribeInstancesAsync(new DescribeInstancesRequest
+        {
+            Filters = [new Filter("tag-key", [tag]), new Filter("instance-state-name", [state])],
+        });
+        return [.. (found.Reservations ?? []).SelectMany(reservation => reservation.Instances)];
+    }
+
+    public async Task<ClusterLogin?> LoginAsync(ClusterUse use)
+    {
+        using var aws = new AwsClients(Settings);
+        var names = new SecretNames(Settings.ParameterPath, Settings.ClusterName);
+        return await new LoginReader(new SecretStore(aws.Ssm, new Redaction()), names).ReadAsync(use, default);
+    }
+}

@@ -1,0 +1,156 @@
+using System.Text;
+using Quorum.Build;
+using Quorum.Build.Engine;
+using Quorum.Build.Targets;
+using Quorum.Commands;
+using Quorum.Foundation;
+using Quorum.Input.Settings;
+using Quorum.Local;
+using Quorum.Pipeline;
+using Quorum.Reporting;
+using Quorum.Settings;
+
+namespace Quorum.Testing;
+
+/// <param name="Command">As it was typed, without <c>./build.sh</c>.</param>
+internal sealed record LabRun(string Command, bool Succeeded, string Output);
+
+/// <summary>What surrounds a command while it runs.</summary>
+internal sealed record RunWatch
+{
+    public Dictionary<string, string> Variables { get; } = [];
+
+    public CancellationToken CtrlC { get; init; }
+
+    /// <summary>Is told each text as soon as it is printed.</summary>
+    public Action<string>? Printed { get; init; }
+
+    /// <summary>Gets the run's clients before <c>RollService</c> begins.</summary>
+    public Action<StageContext>? BeforeRoll { get; init; }
+
+    /// <summary>Null for the lab's.</summary>
+    public IClock? Clock { get; init; }
+}
+
+// The lab runs command lines as the build does, but in this process.
+internal sealed partial class Lab
+{
+    private static readonly BuildShape Build = BuildMembers.ShapeOf(typeof(QuorumBuild));
+
+    /// <summary>Targets that bring others along.</summary>
+    private static readonly Dictionary<string, string> Plans = new()
+    {
+        ["Deploy"] = "LocalUp BuildImage PushToEcr ProvisionInfra RollService SmokeTestCluster",
+        ["RollService"] = "LocalUp BuildImage PushToEcr ProvisionInfra RollService",
+        ["PushToEcr"] = "LocalUp BuildImage PushToEcr",
+        ["ProvisionInfra"] = "LocalUp ProvisionInfra",
+        ["Plan"] = "LocalUp Plan",
+        ["Rollback"] = "Rollback Smoke",
+    };
+
+    private readonly StringBuilder _printed = new();
+    private LabRun? _last;
+
+    /// <summary>Of the last command that named one.</summary>
+    public string Profile { get; private set; } = DefaultProfile;
+
+    public QuorumSettings Settings => SettingsOf(Read(["--profile", Profile]));
+
+    /// <summary>Every command, with its output.</summary>
+    public string Printed => _printed.ToString();
+
+    public void ForgetPrinted()
+    {
+        _printed.Clear();
+        _last = null;
+    }
+
+    /// <summary>Runs a command that must succeed.</summary>
+    public Task<LabRun> MustAsync(string command) => MustAsync(PrintedAdvice.Words(command));
+
+    /// <inheritdoc cref="MustAsync(string)"/>
+    public async Task<LabRun> MustAsync(params string[] words)
+    {
+        var run = await RunAsync(words);
+        PromiseBrokenException.Require(run.Succeeded, $"{run.Command} failed: {run.Output}");
+        return run;
+    }
+
+    /// <param name="command">What follows <c>./build.sh</c>.</param>
+    /// <param name="interruptAt">Ctrl+C comes as soon as these words are printed.</param>
+    public async Task<LabRun> RunAsync(string command, string? interruptAt = null, CancellationToken ctrlC = default)
+    {
+        using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(ctrlC);
+        var run = await RunAsync(PrintedAdvice.Words(command), new() { CtrlC = interrupt.Token, Printed = Interrupt });
+        return run with { Command = command };
+
+        void Interrupt(string text)
+        {
+            if (interruptAt is not null && text.Contains(interruptAt, StringComparison.Ordinal)) _ = interrupt.CancelAsync();
+        }
+    }
+
+    public async Task<LabRun> RunAsync(string[] words, RunWatch? watch = null)
+    {
+        Cancellation.ThrowIfCancellationRequested();
+        if (Page.Given(words, "profile") is { } named) Profile = named;
+        else if (Profile != DefaultProfile) words = [.. words, "--profile", Profile];
+
+        Invocation.Current = Setting.Run(Profile, words);
+        using var screen = new Screen(watch?.Printed);
+        var succeeded = await RunAsync(Read(words, watch?.Variables), screen, watch ?? new());
+        var run = new LabRun(string.Join(' ', words), succeeded, screen.ToString());
+        lock (_printed)
+        {
+            if (run != _last) _printed.Append($"$ ./build.sh {run.Command}\n{run.Output}\n");
+            return _last = run;
+        }
+    }
+
+    private static QuorumSettings SettingsOf(BuildInput input) =>
+        input.Problems.Count > 0 ? throw new InputException(input.Problems) : LocalCloudProcess.Locate(GivenSettings.Read(input));
+
+    private async Task<bool> RunAsync(BuildInput input, TextWriter screen, RunWatch watch)
+    {
+        var targets = input.Targets.SelectMany(target => Plans.GetValueOrDefault(target, target).Split(' ')).Distinct();
+        var plan = new TargetCommands(input).Of(targets);
+        if (CommandRunner.Problems(plan).ToList() is [_, ..] problems) throw new InputException(problems);
+
+        var console = Terminal.Create(screen, redirected: true, _ => null);
+        var display = new ConsoleDisplay(console, console) { ShowsEverything = true };
+        using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(Cancellation, watch.CtrlC);
+        await using var runner = new CommandRunner(SettingsOf(input), watch.Clock ?? Clock, plan, display)
+        {
+            DryRun = input.IsOn("DryRun"),
+        };
+        try
+        {
+            foreach (var command in plan)
+            {
+                if (command.Name == "RollService") watch.BeforeRoll?.Invoke(runner.Context);
+                await runner.RunAsync(command, interrupt.Token);
+            }
+            return true;
+        }
+        catch (StageException)
+        {
+            return false;
+        }
+        finally
+        {
+            RunSummary.WriteEnd(console, [.. display.Outcomes, .. display.FailedViews], hasReport: false);
+        }
+    }
+
+    private BuildInput Read(IReadOnlyList<string> words, Dictionary<string, string>? variables = null) => InputReader.Read(
+        Build, InputSources.OfThisProcess() with { Arguments = words, Variables = variables ?? [], WorkingFolder = Root });
+
+    private sealed class Screen(Action<string>? printed) : StringWriter
+    {
+        public override void Write(string? value)
+        {
+            base.Write(value);
+            if (value is not null) printed?.Invoke(value);
+        }
+    }
+}

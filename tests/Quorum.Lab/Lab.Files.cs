@@ -1,0 +1,64 @@
+using System.Text.Json.Nodes;
+
+namespace Quorum.Testing;
+
+// What a story does to the files of its checkout.
+internal sealed partial class Lab
+{
+    public const string ParameterFile = ".nuke/parameters.json", ConfigFile = "images/elasticsearch/config/elasticsearch.yml";
+
+    public string Root => Copy.Root;
+
+    public string ConfigPath => At(ConfigFile);
+
+    public static void CopyFolder(string from, string to)
+    {
+        foreach (var file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))
+        {
+            var copy = Path.Combine(to, Path.GetRelativePath(from, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy, overwrite: true);
+        }
+    }
+
+    public string At(string relative) => Copy.At(relative);
+
+    /// <summary>Sets a parameter in a file.</summary>
+    public void Set(string name, string value, string file = ParameterFile)
+    {
+        var parameters = JsonNode.Parse(File.ReadAllText(At(file)))!;
+        parameters[name] = value;
+        File.WriteAllText(At(file), parameters.ToJsonString());
+    }
+
+    /// <summary>Sets one line of <c>elasticsearch.yml</c>, in the place of an earlier one for the same setting.</summary>
+    public void Configure(string line)
+    {
+        Unconfigure(line.Split(':')[0]);
+        File.AppendAllLines(ConfigPath, [line]);
+    }
+
+    public void Unconfigure(string setting) => File.WriteAllLines(
+        ConfigPath, [.. File.ReadAllLines(ConfigPath).Where(line => !line.StartsWith($"{setting}:", StringComparison.Ordinal))]);
+
+    /// <summary>Makes a harmless change, for which the next deployment restarts every node.</summary>
+    public void ConfigureRecovery(string speed) => Configure($"indices.recovery.max_bytes_per_sec: {speed}");
+
+    /// <returns>The configuration as it was; the present one keeps a node from starting.</returns>
+    public string BreakConfiguration()
+    {
+        var good = File.ReadAllText(ConfigPath);
+        Configure("no.such.setting: true");
+        return good;
+    }
+
+    /// <summary>Files that this checkout's runs and its embedded AWS wrote and that hold any of the texts.</summary>
+    public IReadOnlyList<string> FilesWith(IReadOnlyList<string> texts) =>
+    [
+        .. new[] { Settings.ArtifactsFolder, At(".nuke") }.Where(Directory.Exists)
+            .SelectMany(folder => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
+            // Held by the embedded AWS and empty: nobody else may open it.
+            .Where(file => Path.GetFileName(file) != "lock")
+            .Where(file => RepositoryCopy.Read(file) is var content && texts.Any(content.Contains)),
+    ];
+}

@@ -1,0 +1,48 @@
+using Quorum.Commands.Recover;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Settings;
+using Quorum.Smoke;
+
+namespace Quorum.Testing;
+
+// For stories that look at what a command returns or throws, and not at what it prints.
+internal sealed partial class Lab
+{
+    public static SynchronousProgress<StageProgress> Quiet { get; } = new(_ => { });
+
+    /// <summary>The progress of the last <see cref="DeployAsync"/>.</summary>
+    public List<string> Said { get; } = [];
+
+    /// <summary>The settings of a page's command: its parameters, and below them the profile's file.</summary>
+    public QuorumSettings By(string[] arguments) =>
+        SettingsReader.Read(Root, DefaultProfile, name => Page.Given(arguments, name) ?? Copy.Parameter(name));
+
+    /// <summary>What Deploy does.</summary>
+    public async Task<(IReadOnlyDictionary<string, StageOutcome> Outcomes, RolledCluster Rolled)> DeployAsync(
+        QuorumSettings? settings = null)
+    {
+        Said.Clear();
+        var progress = new SynchronousProgress<StageProgress>(step =>
+        {
+            lock (Said) Said.Add($"{step.Item}: {step.State}");
+        });
+        var outcomes = new Dictionary<string, StageOutcome>();
+        var rolled = await CommandCalls.DeployAsync(
+            settings ?? Settings, Clock, outcome => outcomes.Add(outcome.Stage, outcome), progress, Cancellation);
+        return (outcomes, rolled);
+    }
+
+    /// <summary>Runs a stage on the cluster as it is, as a run of the build does that begins with it.</summary>
+    public async Task<T> OnClusterAsync<T>(Func<StageContext, ProvisionedCluster, Task<T>> stage, QuorumSettings? settings = null)
+    {
+        using var context = new StageContext(settings ?? Settings, Clock);
+        return await stage(context, await context.ReadClusterAsync(Cancellation));
+    }
+
+    public Task<StageRun<RolledCluster>> RollbackAsync(QuorumSettings? settings = null) =>
+        OnClusterAsync((context, cluster) => new RollbackCommand(EcsAlone: false).RollOnAsync(context, cluster), settings);
+
+    public Task<StageRun<SmokeResult>> SmokeAsync(QuorumSettings? settings = null) =>
+        OnClusterAsync((context, cluster) => CommandCalls.SmokeAsync(context, cluster), settings);
+}

@@ -1,0 +1,158 @@
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using Amazon;
+using Amazon.Runtime;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Quorum.Clients.Aws;
+using Quorum.LocalCloud.Foundation;
+using Quorum.Smoke;
+
+namespace Quorum.Testing.Machine;
+
+/// <summary>
+/// Carries every call of this process to the embedded AWS and its nodes, in memory. It is here that a runner dies.
+/// </summary>
+internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
+{
+    /// <summary>Slows the write proof's clients, whose calls would take most of the processor's time.</summary>
+    private static readonly TimeSpan ProofLatency = TimeSpan.FromMilliseconds(400);
+
+    private readonly Dictionary<string, Node> _nodes = [];
+    private readonly Dictionary<(string Cas, string Certificate, string Host), bool> _trusted = [];
+    private readonly Dictionary<string, Func<string>> _balancers = [];
+    private readonly Dictionary<int, MemoryServer> _clouds = [];
+
+    public TimeProvider Time => clock;
+
+    public void TakeOver()
+    {
+        Wire.Rehearsed = cas => Client(cas, resolve: null);
+        AWSConfigs.HttpClientFactory = new SdkClients(new(Client(cas: null, resolve: null)));
+    }
+
+    public void GiveBack()
+    {
+        Wire.Rehearsed = null;
+        AWSConfigs.HttpClientFactory = null;
+    }
+
+    public void AddServer(IServiceCollection services, int port)
+    {
+        var server = _clouds[port] = new(port);
+        services.AddSingleton<IServer>(server).AddSingleton<IHostLifetime>(server);
+    }
+
+    public IDisposable OpenNode(string address, X509Certificate2? certificate, RequestDelegate serve)
+    {
+        _nodes[address] = new(certificate, serve);
+        return new Route(() => _nodes.Remove(address));
+    }
+
+    public IDisposable OpenBalancer(string address, Func<string> chooseNode)
+    {
+        _balancers[address] = chooseNode;
+        return new Route(() => _balancers.Remove(address));
+    }
+
+    public HttpMessageHandler Client(string? cas, Func<string, string>? resolve) => new Handler(this, cas, resolve);
+
+    private static Task Forever() => new TaskCompletionSource().Task;
+
+    private static bool IsOfAProofClient(HttpRequestMessage request) =>
+        request.RequestUri!.AbsolutePath.Split('/') is [_, var index, "_create" or "_doc", _]
+        && index.StartsWith(WriterProof.IndexPrefix, StringComparison.Ordinal);
+
+    private async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, string host, string? cas, CancellationToken cancellation)
+    {
+        var runner = Runner.Current;
+        var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellation);
+        if (IsOfAProofClient(request)) await clock.Delay(ProofLatency, cancellation);
+        if (runner is { IsDead: true }) await Forever();
+
+        cancellation.ThrowIfCancellationRequested();
+        var serve = Connect(request.RequestUri!, host, cas);
+        var write = runner is null ? null : Write.Of(request, body);
+        if (write is not null && !runner!.Sends(write)) await Forever();
+
+        try
+        {
+            return await Exchange.RunAsync(request, body, serve, cancellation);
+        }
+        finally
+        {
+            if (runner is { IsDead: true }) await Forever();
+        }
+    }
+
+    private Func<IFeatureCollection, Task> Connect(Uri to, string host, string? cas)
+    {
+        if (_clouds.TryGetValue(to.Port, out var cloud)) return cloud.Serve ?? throw Refused();
+        if (_balancers.TryGetValue(host, out var chooseNode)) host = chooseNode();
+
+        var node = _nodes.GetValueOrDefault(host) ?? throw Refused();
+        var isAccepted = to.Scheme == Uri.UriSchemeHttps ? Trusts(cas, node.Certificate, to) : node.Certificate is null;
+        if (!isAccepted) throw new HttpRequestException(HttpRequestError.SecureConnectionError, "TLS has failed");
+
+        return features => node.Serve(new DefaultHttpContext(features));
+
+        static HttpRequestException Refused() => new(
+            HttpRequestError.ConnectionError,
+            "Connection refused",
+            new SocketException((int)SocketError.ConnectionRefused));
+    }
+
+    /// <summary>Nothing is encrypted here, but a client still talks only to nodes that its CAs have signed.</summary>
+    private bool Trusts(string? cas, X509Certificate2? certificate, Uri node)
+    {
+        if (cas is null || certificate is null) return false;
+        if (_trusted.TryGetValue((cas, certificate.Thumbprint, node.Host), out var known)) return known;
+
+        using var chain = new X509Chain();
+        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        chain.ChainPolicy.CustomTrustStore.ImportFromPem(cas);
+        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+        chain.ChainPolicy.VerificationTime = clock.Now.LocalDateTime;
+        var isTrusted = chain.Build(certificate) && certificate.MatchesHostname(node.Host);
+        _trusted[(cas, certificate.Thumbprint, node.Host)] = isTrusted;
+        return isTrusted;
+    }
+
+    private sealed record Node(X509Certificate2? Certificate, RequestDelegate Serve);
+
+    private sealed record Route(Action Close) : IDisposable
+    {
+        public void Dispose() => Close();
+    }
+
+    private sealed class Handler(MemoryNetwork network, string? cas, Func<string, string>? resolve) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var host = request.RequestUri!.Host;
+            return network.SendAsync(request, resolve?.Invoke(host) ?? host, cas, cancellationToken);
+        }
+    }
+
+    private sealed class SdkClients : HttpClientFactory
+    {
+        private readonly HttpClient _shared;
+
+        public SdkClients(HttpClient shared)
+        {
+            _shared = shared;
+            _shared.Timeout = Timeout.InfiniteTimeSpan;
+        }
+
+        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => _shared;
+
+        public override bool UseSDKHttpClientCaching(IClientConfig clientConfig) => false;
+
+        public override bool DisposeHttpClientsAfterUse(IClientConfig clientConfig) => false;
+    }
+}

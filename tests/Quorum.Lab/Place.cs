@@ -1,0 +1,14 @@
+namespace Quorum.Testing;
+
+/// <summary>Where the embedded AWS and the nodes of a lab run.</summary>
+internal enum Place
+{
+    /// <summary>In the test's process, on a virtual clock and without sockets.</summary>
+    Memory,
+
+    /// <summary>In a process of their own, with simulated nodes, TLS and the real clock.</summary>
+    Process,
+
+    /// <summary>As a process, with real Elasticsearch in containers.</summary>
+    Real,
+}

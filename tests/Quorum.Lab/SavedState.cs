@@ -1,0 +1,38 @@
+namespace Quorum.Testing;
+
+/// <summary>The files of a checkout whose embedded AWS was stopped.</summary>
+/// <param name="Time">When the embedded AWS starts again, if its clock is virtual.</param>
+internal sealed record SavedState(IReadOnlyList<string> Folders, IReadOnlyList<SavedState.SavedFile> Files, DateTimeOffset Time)
+{
+    /// <summary>Every checkout has the same links in this folder, and they stay.</summary>
+    private const string Linked = "infra";
+
+    private static readonly EnumerationOptions WithoutLinks =
+        new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+
+    public static SavedState Read(string root, DateTimeOffset time)
+    {
+        var folders = Directory.EnumerateDirectories(root, "*", WithoutLinks).Select(folder => Path.GetRelativePath(root, folder));
+        var files = new DirectoryInfo(root).EnumerateFiles("*", WithoutLinks).Select(file =>
+            new SavedFile(Path.GetRelativePath(root, file.FullName), File.ReadAllBytes(file.FullName), file.UnixFileMode));
+        return new([.. folders], [.. files], time);
+    }
+
+    /// <summary>Gives a checkout these files, and no others.</summary>
+    public void WriteTo(string root)
+    {
+        foreach (var folder in Directory.GetDirectories(root).Where(folder => Path.GetFileName(folder) != Linked))
+            Directory.Delete(folder, recursive: true);
+        foreach (var file in Directory.GetFiles(root, "*", WithoutLinks)) File.Delete(file);
+
+        foreach (var folder in Folders) Directory.CreateDirectory(Path.Combine(root, folder));
+        foreach (var file in Files)
+        {
+            var path = Path.Combine(root, file.Name);
+            File.WriteAllBytes(path, file.Content);
+            if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, file.Mode);
+        }
+    }
+
+    internal sealed record SavedFile(string Name, byte[] Content, UnixFileMode Mode);
+}

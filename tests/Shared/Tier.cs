@@ -1,0 +1,15 @@
+namespace Quorum.Testing;
+
+/// <summary>The trait that says which job plays a test. A test without it belongs to <c>./build.sh Test</c>.</summary>
+internal static class Tier
+{
+    public const string Name = "Tier";
+
+    public const string Test = "Test";
+
+    /// <summary><c>.ci/run</c> plays it for every commit.</summary>
+    public const string Ci = "Ci";
+
+    /// <summary>The scheduled workflow plays it.</summary>
+    public const string Scheduled = "Scheduled";
+}

@@ -1,0 +1,59 @@
+using System.Text.Json.Nodes;
+
+namespace Quorum.Workshop.Testing;
+
+/// <summary>Reads the lines that xunit prints with <c>-automated</c>.</summary>
+internal sealed class ResultReader(IEnumerable<TestCase> chosen)
+{
+    private readonly Dictionary<string, TestCase> _cases = chosen.ToDictionary(test => test.ID);
+    private readonly Dictionary<string, string> _names = [];
+    private readonly HashSet<string> _ended = [];
+
+    /// <summary>A failure for each chosen test that has no result.</summary>
+    public IEnumerable<TestResult> Missing =>
+        from test in _cases.Values
+        where !_ended.Contains(test.ID)
+        let reason = _names.ContainsKey(test.ID) ? "it began, but did not end" : "it was chosen, but did not run"
+        select new TestResult(Short(test, test.DisplayName), TestEnd.Failed, reason) { Case = test };
+
+    public static bool IsMessage(string line) => line.StartsWith("{\"$type\"", StringComparison.Ordinal) && line.EndsWith('}');
+
+    /// <returns>Null for a line that ends no test.</returns>
+    public TestResult? Read(string line)
+    {
+        if (!IsMessage(line)) return null;
+
+        var message = JsonNode.Parse(line)!;
+        var type = $"{message["$type"]}";
+        if (type == "test-starting") _names[$"{message["TestCaseUniqueID"]}"] = $"{message["TestDisplayName"]}";
+        if (type == "error" || type.EndsWith("cleanup-failure", StringComparison.Ordinal))
+            return new(type, TestEnd.Failed, Failure(message));
+
+        return type switch
+        {
+            "test-passed" => Ended(message, TestEnd.Passed, ""),
+            "test-failed" => Ended(message, TestEnd.Failed, Failure(message)),
+            "test-skipped" => Ended(message, TestEnd.Skipped, $"{message["Reason"]}"),
+            "test-not-run" => Ended(message, TestEnd.Skipped, "it runs only when it is asked for by name"),
+            _ => null,
+        };
+    }
+
+    private static string Short(TestCase test, string name) =>
+        name.StartsWith(test.Class, StringComparison.Ordinal) ? name[(test.Class.LastIndexOf('.') + 1)..] : name;
+
+    private static string Failure(JsonNode message) =>
+        string.Join('\n', message["Messages"]!.AsArray().Concat(message["StackTraces"]!.AsArray()));
+
+    private TestResult Ended(JsonNode message, TestEnd end, string reason)
+    {
+        var test = _cases[$"{message["TestCaseUniqueID"]}"];
+        _ended.Add(test.ID);
+        return new(Short(test, _names.GetValueOrDefault(test.ID, test.DisplayName)), end, reason)
+        {
+            Case = test,
+            Seconds = (double?)message["ExecutionTime"] ?? 0,
+            Output = $"{message["Output"]}",
+        };
+    }
+}

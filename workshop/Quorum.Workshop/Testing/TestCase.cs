@@ -1,0 +1,28 @@
+using Tiers = Quorum.Testing.Tier;
+
+namespace Quorum.Workshop.Testing;
+
+/// <summary>A test, or one row of a theory, as its program lists it.</summary>
+internal sealed record TestCase(string ID, string DisplayName, string Class, Dictionary<string, string[]>? Traits = null)
+{
+    private static readonly string[] Known = [Tiers.Test, Tiers.Ci, Tiers.Scheduled];
+
+    public string Tier => Values(Tiers.Name).FirstOrDefault(Tiers.Test);
+
+    /// <summary>Its name for <c>--trials</c>. It is null unless the test needs a Docker engine.</summary>
+    public string? Trial => Values("Trial").FirstOrDefault();
+
+    /// <summary>It plays the whole law of interruptions for one situation.</summary>
+    public bool IsOfTheLaw => Values("Law").Contains("Interruptions");
+
+    /// <summary>Why no job, or more than one, would play it; null when all is well.</summary>
+    public string? TierProblem => Values(Tiers.Name) switch
+    {
+        [_, _, ..] several => $"it is in the tiers {string.Join(" and ", several)}",
+        [var unknown] when !Known.Contains(unknown) => $"there is no tier {unknown}",
+        _ when Trial is not null && Tier == Tiers.Test => "it needs a Docker engine, which Test does not have",
+        _ => null,
+    };
+
+    public string[] Values(string trait) => Traits?.GetValueOrDefault(trait) ?? [];
+}

@@ -1,0 +1,88 @@
+using System.Diagnostics;
+using System.Text.Json;
+using Quorum.Foundation;
+
+namespace Quorum.Workshop.Testing;
+
+/// <summary>The compiled program of a test project. It lists its tests, and runs those that are chosen.</summary>
+internal sealed class TestProgram(string root, string project, IReadOnlyDictionary<string, string> variables)
+{
+    private const int LastLines = 20;
+
+    /// <summary>No test takes this long, so a program that says nothing for this time hangs.</summary>
+    private static readonly TimeSpan Silence = TimeSpan.FromMinutes(35);
+
+    public string Project => project;
+
+    private string Program => Path.Combine(root, "tests", project, "bin", "Debug", "net10.0", $"{project}.dll");
+
+    /// <exception cref="StageException">The program lists no test.</exception>
+    public async Task<List<TestCase>> ListAsync(CancellationToken cancellation)
+    {
+        var lines = new List<string>();
+        await ExecuteAsync(["-noColor", "-preEnumerateTheories", "-list", "full/json"], lines.Add, yields: false, cancellation);
+        var listing = lines.Find(line => line.StartsWith("[{", StringComparison.Ordinal))
+            ?? throw new StageException($"{project} lists no test: {string.Join('\n', lines)}", $"dotnet {Program} -list tests");
+        return [.. JsonSerializer.Deserialize<List<TestCase>>(listing)!.DistinctBy(test => test.ID)];
+    }
+
+    /// <param name="part">Names the files in <c>artifacts/tests</c>.</param>
+    /// <param name="ended">Is told each result at once. Each chosen test gets one, even if the program dies.</param>
+    public async Task RunAsync(string part, IReadOnlyList<TestCase> chosen, Action<TestResult> ended, CancellationToken cancellation)
+    {
+        var files = Path.Combine(Directory.CreateDirectory(Path.Combine(root, "artifacts", "tests")).FullName, part);
+        string[] options = ["-automated", "-preEnumerateTheories", "-result-xml", $"{files}.xml"];
+        File.Delete($"{files}.xml");
+        File.WriteAllLines($"{files}.rsp", [.. options, .. chosen.SelectMany(test => (string[])["-id", test.ID])]);
+
+        var reader = new ResultReader(chosen);
+        var log = new List<string>();
+        var hasFailed = false;
+        // The law has no real deadline, so it takes the processor time that the other tests leave.
+        var exit = await ExecuteAsync(["@@", $"{files}.rsp"], Read, yields: chosen.All(test => test.IsOfTheLaw), cancellation);
+
+        var missing = reader.Missing.ToList();
+        if (exit != 0 && (!hasFailed || missing.Count > 0))
+            Tell(new(part, TestEnd.Failed, $"it ended with exit code {exit}:\n{string.Join('\n', log.TakeLast(LastLines))}"));
+        missing.ForEach(Tell);
+        File.WriteAllLines($"{files}.log", log);
+
+        void Read(string line)
+        {
+            if (!ResultReader.IsMessage(line)) log.Add(line);
+            else if (reader.Read(line) is { } result) Tell(result);
+        }
+
+        void Tell(TestResult result)
+        {
+            hasFailed |= result.End == TestEnd.Failed;
+            log.Add($"{result.End} in {result.Seconds:0.0} s: {result.Name}\n{result.Reason}\n{result.Output}".TrimEnd());
+            ended(result);
+        }
+    }
+
+    private async Task<int> ExecuteAsync(string[] arguments, Action<string> read, bool yields, CancellationToken cancellation)
+    {
+        var start = yields && !OperatingSystem.IsWindows()
+            ? DotNet.StartOf("nice", root, ["-n", "19", "dotnet", Program, .. arguments])
+            : DotNet.StartOf("dotnet", root, [Program, .. arguments]);
+        foreach (var (name, value) in variables) start.Environment[name] = value;
+
+        using var process = Process.Start(start)!;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var ending = limit.Token.Register(() => process.Kill(entireProcessTree: true));
+        process.StandardInput.Close();
+        var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
+        limit.CancelAfter(Silence);
+        while (await process.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)
+        {
+            limit.CancelAfter(Silence);
+            read(line);
+        }
+
+        await process.WaitForExitAsync(CancellationToken.None);
+        cancellation.ThrowIfCancellationRequested();
+        read(await errors);
+        return process.ExitCode;
+    }
+}

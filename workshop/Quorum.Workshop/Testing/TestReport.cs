@@ -1,0 +1,54 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+
+namespace Quorum.Workshop.Testing;
+
+/// <summary>What a run of tests says at its end.</summary>
+internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
+{
+    private const int SlowestShown = 10, NameColumns = 130;
+
+    public string Counts => $"{Count(TestEnd.Passed)} passed, {Count(TestEnd.Failed)} failed, {Count(TestEnd.Skipped)} skipped";
+
+    public IEnumerable<string> Lines => [.. Slowest(), .. Skipped(), .. Played(), Counts];
+
+    /// <exception cref="StageException">A test failed, or none ran.</exception>
+    public void RequireSuccess()
+    {
+        if (Count(TestEnd.Failed) is > 0 and var failed)
+            throw new StageException($"{Durations.Count(failed, "test")} failed.", "their output is in artifacts/tests");
+        if (Count(TestEnd.Passed) == 0) throw new StageException("No test ran.", "./build.sh Test runs the quick tests");
+    }
+
+    /// <summary>Each reason once, with the classes that it concerns. The reason that cost the most tests comes first.</summary>
+    public IEnumerable<string> Skipped()
+    {
+        var reasons = Results.Where(test => test.End == TestEnd.Skipped).GroupBy(test => test.Reason)
+            .OrderByDescending(tests => tests.Count())
+            .ThenBy(tests => tests.Key, StringComparer.Ordinal);
+
+        foreach (var tests in reasons)
+        {
+            var classes = tests.Select(test => test.Name.Split('.')[0]).Distinct().Order(StringComparer.Ordinal);
+            yield return $"Skipped {Durations.Count(tests.Count(), "test")}: {tests.Key}";
+            yield return $"  in {string.Join(", ", classes)}";
+        }
+    }
+
+    /// <summary>A law writes how many cases it has played, as <c>[COUNT] 12 points</c>. This adds them up.</summary>
+    public IEnumerable<string> Played() =>
+        from result in Results
+        from line in Counted.Matches(result.Output)
+        group int.Parse(line.Groups["count"].Value, CultureInfo.InvariantCulture) by line.Groups["what"].Value into counts
+        select $"Played {counts.Sum()} {counts.Key}";
+
+    private int Count(TestEnd end) => Results.Count(result => result.End == end);
+
+    private IEnumerable<string> Slowest() => Results.OrderByDescending(test => test.Seconds).Take(SlowestShown)
+        .Select(test => $"{test.Seconds,6:0.0} s  {test.Name[..Math.Min(test.Name.Length, NameColumns)]}")
+        .Prepend("The slowest tests:");
+
+    [GeneratedRegex(@"(?m)^\[COUNT\] (?<count>\d+) (?<what>[^\r\n]+)")]
+    private static partial Regex Counted { get; }
+}

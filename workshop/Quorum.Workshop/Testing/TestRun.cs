@@ -1,0 +1,126 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Quorum.Foundation;
+using Quorum.Testing;
+
+namespace Quorum.Workshop.Testing;
+
+/// <summary>Compiles the tests, and runs the chosen ones of each program. It says how long each part took, and what failed.</summary>
+/// <param name="label">Follows a project's name in the names of its parts, so that two targets keep their files apart.</param>
+internal sealed class TestRun(string root, string label, Action<string> say)
+{
+    /// <summary>Its program runs one test at a time, so it is started once for each core.</summary>
+    public const string Stories = "Story.Tests";
+
+    private const int FailureLines = 60;
+
+    /// <summary>These begin first: one that begins last would run alone at the end.</summary>
+    private static readonly string[] Longest = [Stories, "Build.Tests", "Team.Tests", "Quorum.LocalCloud.Tests", "Quorum.Tests"];
+
+    private readonly ConcurrentQueue<TestResult> _results = new();
+
+    /// <summary>Null for all.</summary>
+    public string? Project { get; init; }
+
+    /// <summary>Tests also wait, so there is one program more than there are cores. With 1, no program is split.</summary>
+    public int AtOnce { get; init; } = Environment.ProcessorCount + 1;
+
+    /// <summary>The tests start the build so often that machine code for it pays.</summary>
+    public bool Precompiles { get; init; }
+
+    public Dictionary<string, string> Variables { get; } = new() { [CommitSeed.Variable] = $"{CommitSeed.Value}" };
+
+    /// <summary>Is told each result at once.</summary>
+    public Action<TestResult>? Ended { get; init; }
+
+    /// <summary>Compiles the tests, and lists them.</summary>
+    /// <exception cref="StageException">They do not compile, or a test is not in exactly one tier.</exception>
+    public async Task<List<(TestProgram Program, TestCase Test)>> ListAsync(CancellationToken cancellation)
+    {
+        var programs = Programs();
+        await TimeAsync("compile", () => CompileAsync(Project is null ? "Quorum.slnx" : $"tests/{programs[0].Project}"));
+        var lists = await Task.WhenAll(programs.Select(program => program.ListAsync(cancellation)));
+
+        var problems = lists.SelectMany(list => list).Where(test => test.TierProblem is not null)
+            .Select(test => $"{test.DisplayName}: {test.TierProblem}").ToList();
+        if (problems.Count > 0) throw new StageException(string.Join('\n', problems), "give each one tier: ./build.sh Docs testing");
+
+        return [.. programs.Zip(lists).SelectMany(each => each.Second.Select(test => (each.First, test)))];
+    }
+
+    public async Task<TestReport> RunAsync(IEnumerable<(TestProgram Program, TestCase Test)> chosen, CancellationToken cancellation)
+    {
+        using var build = new PrecompiledBuild(root);
+        if (Precompiles) await TimeAsync("precompile", () => build.TryCompileAsync(say));
+
+        var parts = chosen.GroupBy(each => (each.Program, each.Test.IsOfTheLaw), each => each.Test)
+            .SelectMany(tests => Split(tests.Key.Program, [.. tests]))
+            .ToLookup(part => part.Tests[0].IsOfTheLaw);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellation };
+        await Task.WhenAll(parts.Select(queue => Parallel.ForEachAsync(queue, options, RunPartAsync)));
+        return new([.. _results]);
+    }
+
+    private List<TestProgram> Programs()
+    {
+        // BadDay.Tests is the released name of the stories.
+        var wanted = Project?.Replace("BadDay.Tests", Stories, StringComparison.OrdinalIgnoreCase);
+        var all = Directory.GetDirectories(Path.Combine(root, "tests"), "*.Tests")
+            .SelectMany(folder => Directory.GetFiles(folder, "*.csproj"))
+            .Select(file => Path.GetFileNameWithoutExtension(file))
+            .OrderBy(name => Longest.TakeWhile(longer => longer != name).Count()).ThenBy(name => name, StringComparer.Ordinal)
+            .ToList();
+        var names = all.FindAll(name => name.Equals(wanted ?? name, StringComparison.OrdinalIgnoreCase));
+        if (names.Count == 0) throw new StageException($"No test project {Project} below tests.", $"choose among {Words.List(all)}");
+
+        return names.ConvertAll(name => new TestProgram(root, name, Variables));
+    }
+
+    private async Task CompileAsync(string project)
+    {
+        // .ci/run sets this after Test, so that its later parts can run side by side.
+        if (Environment.GetEnvironmentVariable("QUORUM_COMPILED") == "1") return;
+
+        say($"compiling {project}");
+        var (exit, output) = await DotNet.RunAsync(root, "build", project, "-nologo", "-v", "q", "-clp:NoSummary;ErrorsOnly");
+        if (exit != 0) throw new StageException($"The tests do not compile:{Environment.NewLine}{output}", "fix the compiler errors above");
+    }
+
+    private IEnumerable<Part> Split(TestProgram program, List<TestCase> tests)
+    {
+        var name = tests[0].IsOfTheLaw ? "Interruptions" : $"{program.Project}{label}";
+        if (program.Project != Stories || AtOnce == 1) return [new(name, program, tests)];
+
+        // Tests that share a fixture stay together, or each part would make it again.
+        return tests.GroupBy(test => test.Values("Fixture").FirstOrDefault(test.ID)).Index()
+            .GroupBy(each => each.Index % Environment.ProcessorCount, each => each.Item)
+            .Select(share => new Part($"{name}.{share.Key + 1}", program, [.. share.SelectMany(together => together)]));
+    }
+
+    private async ValueTask RunPartAsync(Part part, CancellationToken cancellation)
+    {
+        var watch = Stopwatch.StartNew();
+        var own = new List<TestResult>();
+        await part.Program.RunAsync(part.Name, part.Tests, Take, cancellation);
+        say($"{part.Name}: {new TestReport(own).Counts} in {watch.Elapsed.TotalSeconds:0} s");
+
+        void Take(TestResult result)
+        {
+            own.Add(result);
+            _results.Enqueue(result);
+            Ended?.Invoke(result);
+            if (result.End != TestEnd.Failed) return;
+
+            say($"{result.Name} [FAIL]\n{string.Join('\n', result.Reason.Split('\n').Take(FailureLines))}");
+        }
+    }
+
+    private async Task TimeAsync(string step, Func<Task> work)
+    {
+        var watch = Stopwatch.StartNew();
+        await work();
+        say($"{step}: {watch.Elapsed.TotalSeconds:0} s");
+    }
+
+    private sealed record Part(string Name, TestProgram Program, List<TestCase> Tests);
+}
