@@ -42,7 +42,7 @@ internal abstract record Command
     public virtual string? DeploysAs => null;
 
     /// <summary>Says what this command does about work that an earlier run has left unfinished.</summary>
-    public virtual Meeting Meet(WorkRecord earlier) => earlier.Is(Finish) ? Meeting.Resumes : Meeting.Leaves;
+    public Meeting Meet(WorkRecord earlier) => AllWorks.Meet(Finish, earlier);
 
     /// <summary>
     /// Says whether there is still something to finish after this failure. The runner asks only when the cluster may

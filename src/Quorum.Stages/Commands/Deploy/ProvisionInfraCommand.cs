@@ -2,9 +2,7 @@ using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Cluster.Losses;
 using Quorum.Commands.Deploy.Consent;
-using Quorum.Commands.Operate;
 using Quorum.Features.Secrets.Certificates;
-using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
@@ -19,10 +17,6 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
     public override Effect Effect => Effect.ChangesStack;
 
     public override string DeploysAs => Name;
-
-    /// <summary>New volumes beside the flag of a cluster that has formed would never form one.</summary>
-    public override Meeting Meet(WorkRecord earlier) =>
-        DestroyCommand.IsDeletingTheData(earlier) ? Meeting.Waits : base.Meet(earlier);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {

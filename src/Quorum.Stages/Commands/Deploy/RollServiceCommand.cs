@@ -5,7 +5,6 @@ using Quorum.Commands.Deploy.Consent;
 using Quorum.Commands.Local;
 using Quorum.Elasticsearch;
 using Quorum.Features.Kibana;
-using Quorum.Features.UnderWay;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -27,16 +26,6 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     public override Effect Effect => Effect.ChangesCluster;
 
     public override string DeploysAs => Name;
-
-    /// <summary>
-    /// A deployment goes where its checkout says, so it also takes the place of work that went elsewhere.
-    /// </summary>
-    public override Meeting Meet(WorkRecord earlier) => earlier.Command switch
-    {
-        "Deploy" or "PushToEcr" or "ProvisionInfra" or "RollService" => Meeting.Resumes,
-        "Rollback" or "Destroy" => Meeting.Drops,
-        _ => Meeting.Leaves,
-    };
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {

@@ -1,6 +1,5 @@
 using Quorum.Elasticsearch;
 using Quorum.Features.Moving;
-using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Secrets;
 using Quorum.Snapshots;
@@ -19,20 +18,6 @@ internal sealed record MoveInCommand(
     private MoveRequest Request => MoveRequest.Read(MoveFrom, MoveIndices, MoveExcept, MoveSnapshot, MoveOldCluster, MoveLast);
 
     public override void Check() => _ = Request;
-
-    /// <summary>A later round of the same indices does all that an earlier one has left. Only a last round finishes a last round.</summary>
-    public override Meeting Meet(WorkRecord earlier)
-    {
-        var isSameMove = earlier.Command == Name
-            && earlier.ValueOf("--move-from") == MoveFrom
-            && earlier.ValueOf("--move-indices") == MoveIndices
-            && earlier.ValueOf("--move-except") == MoveExcept;
-        if (!isSameMove) return base.Meet(earlier);
-
-        var wasLast = earlier.Options!.Any(option => option.Name == "--move-last");
-        if (MoveLast || !wasLast) return Meeting.Resumes;
-        return string.IsNullOrEmpty(earlier.Goal) ? Meeting.Drops : Meeting.Waits;
-    }
 
     /// <summary>An interrupted round stays named while only the old cluster's login keeps it from being finished.</summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>

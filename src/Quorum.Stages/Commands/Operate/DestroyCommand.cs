@@ -17,21 +17,9 @@ namespace Quorum.Commands.Operate;
 /// <param name="Confirm">The cluster's name, where nobody can be asked for it.</param>
 internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 {
-    private const string DeletingTheData = "deleting the data";
-
     public override Effect Effect => Effect.ChangesStack;
 
     private string[] Named => DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? [];
-
-    /// <summary>Says whether the work is a Destroy that may have deleted the cluster's volumes already.</summary>
-    public static bool IsDeletingTheData(WorkRecord work) => work is { Command: "Destroy", Goal: DeletingTheData };
-
-    public override Meeting Meet(WorkRecord earlier)
-    {
-        if (earlier.Command != Name) return Meeting.Drops;
-
-        return IsDeletingTheData(earlier) && !earlier.Is(Finish) ? Meeting.Waits : Meeting.Resumes;
-    }
 
     /// <exception cref="StageException">If it was not confirmed, nothing was deleted.</exception>
     public override async Task<StageOutcome> RunAsync(CommandRun run)
@@ -54,7 +42,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             await run.Work.BeforeAsync(Change.Lasts);
             await new ClusterShutdown(context).RunAsync(run.Progress, run.Cancellation);
 
-            if (plan.EndsTheCluster) await run.Work.AimAsync(DeletingTheData);
+            if (plan.EndsTheCluster) await run.Work.AimAsync(Overlaps.DeletingTheData);
             var stage = new DestroyStage(context.Clock);
             var outcome = await stage.RunAsync(settings, Named, run.Progress, run.Cancellation);
 

@@ -1,6 +1,5 @@
 using Quorum.Drills;
 using Quorum.Features.Drills;
-using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Secrets;
@@ -17,14 +16,6 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     public override string Example => "--drill-kind node";
 
     public override void Check() => ReadKind();
-
-    /// <summary>A drill breaks only a cluster in which nothing else is half done.</summary>
-    public override Meeting Meet(WorkRecord earlier) => earlier.Command switch
-    {
-        _ when earlier.Is(Finish) => Meeting.Resumes,
-        "Application" or "Reader" or "Shipper" or "Snapshot" or "Smoke" or "RestoreDrill" => Meeting.Leaves,
-        _ => Meeting.Waits,
-    };
 
     /// <summary>
     /// A drill that fails has mended its damage. The damage of an interrupted one is mended here, in case this run

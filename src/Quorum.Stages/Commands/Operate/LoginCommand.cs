@@ -1,7 +1,6 @@
 using Quorum.Applications;
 using Quorum.Clients.Access;
 using Quorum.Features.Secrets;
-using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
@@ -52,10 +51,24 @@ internal abstract record LoginCommand : Command
 
     public override void Check() => _ = Request;
 
-    public override Meeting Meet(WorkRecord earlier) => LoginMeeting.Of(Request, earlier);
+    /// <summary>
+    /// A call that was refused leaves a login half made. The command's own refusals do not, but what an interrupted run
+    /// has left stays recorded for as long as the login still takes that change.
+    /// </summary>
+    public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
+    {
+        if (failure is not StageException { InnerException: null }) return true;
+        if (run.Work.Resumed is null || Request.Action == LoginAction.Retire) return false;
 
-    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
-        LoginMeeting.LeavesWorkAsync(Request, run, failure);
+        var cluster = await run.ClusterAsync();
+        var superuser = await cluster.ClientAsync(ClusterUse.Admin, run.Cancellation);
+        var accounts = new ClusterAccounts(cluster.Secrets.Store, cluster.Secrets.Names, superuser);
+        var all = await accounts.ListAsync(run.Cancellation);
+
+        var present = all.FirstOrDefault(account => account.Name == Request.Name);
+        if (present is null || present.IsDisabled || present.Target != $"{Request.Kind}") return false;
+        return !present.Declared || Request.Action == LoginAction.Rotate;
+    }
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {

@@ -1,6 +1,5 @@
 using Quorum.Cluster;
 using Quorum.Cluster.Losses;
-using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Roll;
@@ -16,9 +15,6 @@ namespace Quorum.Commands.Operate;
 internal sealed record RefreshInstancesCommand : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
-
-    public override Meeting Meet(WorkRecord earlier) =>
-        earlier.Command is "Rollback" or "Destroy" ? Meeting.Waits : base.Meet(earlier);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {

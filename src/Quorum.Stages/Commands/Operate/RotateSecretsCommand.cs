@@ -1,6 +1,5 @@
 using Quorum.Cluster;
 using Quorum.Cluster.Losses;
-using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Registry;
@@ -16,9 +15,6 @@ namespace Quorum.Commands.Operate;
 internal sealed record RotateSecretsCommand : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
-
-    public override Meeting Meet(WorkRecord earlier) =>
-        earlier.Command is "Rollback" or "Destroy" ? Meeting.Waits : base.Meet(earlier);
 
     /// <summary>A roll that went back by itself has taken back neither the passwords nor the new CA.</summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(true);

@@ -1,4 +1,3 @@
-using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Secrets;
@@ -11,11 +10,6 @@ namespace Quorum.Commands.Operate;
 internal sealed record SnapshotCommand(bool SnapshotChecksums) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
-
-    /// <summary>
-    /// Every run takes a new snapshot, because whoever asks for one relies on its having today's data.
-    /// </summary>
-    public override Meeting Meet(WorkRecord earlier) => earlier.Command == Name ? Meeting.Resumes : Meeting.Leaves;
 
     /// <summary>A snapshot that failed has left the cluster as it was.</summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);

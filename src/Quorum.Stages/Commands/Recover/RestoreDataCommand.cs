@@ -3,7 +3,6 @@ using Quorum.Cluster.Declarations;
 using Quorum.Commands.Deploy.Consent;
 using Quorum.Elasticsearch;
 using Quorum.Features.Snapshots.Restore;
-using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Rollout;
@@ -51,18 +50,6 @@ internal sealed record RestoreDataCommand(
         new(null, null, null, null, null) { Request = request };
 
     public override void Check() => _ = Request;
-
-    /// <summary>An earlier restore of these indices under the same names has nothing left to do afterwards.</summary>
-    public override Meeting Meet(WorkRecord earlier)
-    {
-        var meeting = base.Meet(earlier);
-        if (meeting != Meeting.Leaves || earlier.Command != Name) return meeting;
-
-        var indices = earlier.ValueOf("--restore-indices")?.Split('+');
-        var hasSameNames = (earlier.ValueOf("--restore-prefix") ?? "") == Request.Prefix;
-        var isOnlyData = indices is not null && earlier.ValueOf("--restore-features") is null;
-        return isOnlyData && hasSameNames && indices!.All(Request.Indices.Contains) ? Meeting.Drops : meeting;
-    }
 
     /// <summary>
     /// A failure names a next step for each index, and the same command would only fail again. Only a state that is

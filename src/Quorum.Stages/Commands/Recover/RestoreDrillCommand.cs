@@ -1,6 +1,5 @@
 using System.Globalization;
 using Quorum.Features.Snapshots.Restore;
-using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Secrets;
 using Quorum.Settings;
@@ -13,9 +12,6 @@ namespace Quorum.Commands.Recover;
 internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
-
-    /// <summary>Every drill first removes what an earlier one has left, whichever index that one restored.</summary>
-    public override Meeting Meet(WorkRecord earlier) => earlier.Command == Name ? Meeting.Resumes : Meeting.Leaves;
 
     /// <summary>A drill that fails removes its index too.</summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);

@@ -1,6 +1,5 @@
 using Quorum.Cluster;
 using Quorum.Cluster.Losses;
-using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Roll;
@@ -17,14 +16,6 @@ namespace Quorum.Commands.Recover;
 internal sealed record RollbackCommand(bool EcsAlone) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
-
-    public override Meeting Meet(WorkRecord earlier) => earlier.Command switch
-    {
-        "Rollback" => Meeting.Resumes,
-        "Deploy" or "RollService" => Meeting.Drops,
-        "Destroy" => Meeting.Waits,
-        _ => Meeting.Leaves,
-    };
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {

@@ -1,5 +1,4 @@
 using Quorum.Features.UnderWay;
-using Quorum.Foundation;
 
 namespace Quorum.Features.Smoke.Diagnosis;
 
@@ -15,10 +14,6 @@ internal static class ProblemList
     private static readonly string[] Passing =
         ["starting", "no-instance", "recovering", "partial-answer", "disk-growing"];
 
-    /// <summary>These commands start the slots that are stopped, and end what an interrupted roll has set.</summary>
-    private static readonly string[] Rolling =
-        ["Deploy", "RollService", "Rollback", "RefreshInstances", "RotateSecrets", "WipeSlot"];
-
     /// <summary>These are true whichever slots are out of the cluster.</summary>
     private static readonly string[] Independent = ["stopped", "disk-full", "unfinished", "rotating", "certificate"];
 
@@ -33,8 +28,7 @@ internal static class ProblemList
         if (seen.IsBeingChanged) return WhileLocked(problems, works);
 
         // The record says better than these symptoms which command was interrupted.
-        var roll = works.FirstOrDefault(work => Rolling.Contains(work.Command));
-        if (roll is not null) problems.RemoveAll(problem => problem.Name == "unfinished");
+        if (works.Any(IsRolling)) problems.RemoveAll(problem => problem.Name == "unfinished");
         if (works.Any(IsRotation)) problems.RemoveAll(problem => problem.Name is "rotating" or "former-ca");
 
         var first = works.FirstOrDefault(work => problems is [] || Cures(work, problems[0], seen));
@@ -44,7 +38,9 @@ internal static class ProblemList
         return [Of(first), .. cured, .. works.Where(work => work != first).Select(Of)];
     }
 
-    public static bool IsRolling(WorkRecord work) => Rolling.Contains(work.Command);
+    /// <summary>Says whether the work starts the slots that are stopped, and ends what an interrupted roll has set.</summary>
+    public static bool IsRolling(WorkRecord work) => AllWorks.CureOf(work)
+        is Cure.StoppedSlots or Cure.StoppedOrNewSlots or Cure.AnySlots or Cure.RotatedSlots or Cure.WipedSlot;
 
     public static DiagnosedProblem Of(WorkRecord work)
     {
@@ -74,7 +70,7 @@ internal static class ProblemList
         };
     }
 
-    private static bool IsRotation(WorkRecord work) => work.Command == Advice.RotateSecrets.Target;
+    private static bool IsRotation(WorkRecord work) => AllWorks.CureOf(work) == Cure.RotatedSlots;
 
     /// <summary>
     /// What a run at work does to the cluster is no problem, so only the lock is told, with the command.
@@ -93,25 +89,26 @@ internal static class ProblemList
     private static bool Cures(WorkRecord work, DiagnosedProblem problem, Symptoms seen)
     {
         var name = problem.Name;
-        if (work.Command == "Destroy") return true;
+        var cure = AllWorks.CureOf(work);
+        if (cure == Cure.Everything) return true;
         if (name is "rotating" or "former-ca" or "certificate" or "unfinished") return false;
-        if (work.Command == "Drill") return name == "disk-full" || (!problem.IsLasting && name != "stopped");
-        if (work.Command == "RestoreData") return IsAboutLostData(name) && !IsOfOtherIndices(work, name, seen);
-        if (work.Command == "WipeSlot" && name is "other-cluster" or "not-starting" or "not-joined")
+        if (cure == Cure.DrillDamage) return name == "disk-full" || (!problem.IsLasting && name != "stopped");
+        if (cure == Cure.LostData) return IsAboutLostData(name) && !IsOfOtherIndices(work, name, seen);
+        if (cure == Cure.WipedSlot && name is "other-cluster" or "not-starting" or "not-joined")
             return problem.What.StartsWith($"{work.ValueOf("--slot-to-wipe")} ", StringComparison.Ordinal);
 
-        if (!Rolling.Contains(work.Command) || problem.IsLasting || Passing.Contains(name)) return false;
+        if (!IsRolling(work) || problem.IsLasting || Passing.Contains(name)) return false;
 
         // An interrupted roll holds copies back. Without one, they have no node for a reason that no roll cures.
         if (name == "unassigned") return seen.Unfinished.Count > 0;
 
-        return work.Command switch
+        return cure switch
         {
-            "Rollback" => true,
-            "RefreshInstances" => name == "stopped",
+            Cure.AnySlots => true,
+            Cure.StoppedSlots => name == "stopped",
 
             // These two ask the cluster before they start a slot.
-            "RotateSecrets" or "WipeSlot" => name == "stopped" && seen.Uuid is not null,
+            Cure.RotatedSlots or Cure.WipedSlot => name == "stopped" && seen.Uuid is not null,
             _ => name == "stopped" || (seen.FormedAs is null && name != "not-starting"),
         };
     }

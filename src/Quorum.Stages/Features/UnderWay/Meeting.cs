@@ -1,4 +1,4 @@
-namespace Quorum.Commands;
+namespace Quorum.Features.UnderWay;
 
 /// <summary>
 /// What a command does about work that an earlier run has left unfinished. Where the stages of a deployment differ, the
