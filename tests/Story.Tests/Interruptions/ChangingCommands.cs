@@ -1,6 +1,5 @@
 using System.Reflection;
 using Quorum.Commands;
-using Quorum.Stories.BadDays;
 
 namespace Quorum.Stories.Interruptions;
 

@@ -8,16 +8,13 @@ namespace Quorum.Stories.Interruptions;
 /// </summary>
 internal sealed class Choice(string text)
 {
-    private const string All = "all", Sample = "sample";
-    private const ulong Seed = 56;
+    public const string All = "all", Sample = "sample";
 
     private readonly string[][] _names = [.. text.Split('+').Select(name => name.Split(':', 2))];
 
-    public IEnumerable<string> Unknown => text is All or Sample
-        ? []
-        : _names.Select(name => name[0]).Except(Situations.All.Select(situation => situation.Name));
-
-    public bool Has(Situation situation) => text is All or Sample || _names.Any(name => name[0] == situation.Name);
+    public IEnumerable<string> Names => text is All or Sample
+        ? Situations.All.Select(situation => situation.Name)
+        : _names.Select(name => name[0]).Distinct();
 
     public List<Point> Among(List<Point> points, Situation situation)
     {
@@ -33,7 +30,7 @@ internal sealed class Choice(string text)
     /// <summary>Takes one point, and none at the lock, where a command has not begun or is done.</summary>
     private static List<Point> Sampled(List<Point> points, Situation situation)
     {
-        var chance = new SeededRandom(Seed).Fork(situation.Name);
+        var chance = new SeededRandom(CommitSeed.Value).Fork(situation.Name);
         return [.. points.Where(point => !point.Write.IsOfTheLock).OrderBy(_ => chance.NextUInt64()).Take(1)];
     }
 }

@@ -1,48 +1,59 @@
-using System.Diagnostics;
+using Quorum.Models.Kernel;
 
 namespace Quorum.Stories.Interruptions;
 
-/// <summary>
-/// Plays a seeded sample of what <c>Rehearse --interruptions all</c> plays. The law needs a process of its own.
-/// </summary>
+/// <summary>Wherever a runner dies, somebody who follows Status ends with the cluster of a run that was not interrupted.</summary>
 public sealed class InterruptionTests
 {
+    private const int SampledSituations = 3;
+
+    private static readonly Choice Chosen =
+        new(Environment.GetEnvironmentVariable("QUORUM_INTERRUPTIONS") is { Length: > 0 } text ? text : Choice.All);
+
+    public InterruptionTests() => Assert.SkipWhen(OperatingSystem.IsWindows(), "the law changes volumes as a POSIX machine has them");
+
+    public static TheoryData<string> ChosenSituations => [.. Chosen.Names];
+
+    public static TheoryData<string> Bugs => [.. PlantedBug.All.Keys];
+
+    [Theory]
+    [MemberData(nameof(ChosenSituations))]
+    [Trait(Tier.Name, Tier.Ci)]
+    [Trait("Law", "Interruptions")]
+    public Task Situation_InterruptedAtEachPoint_EndsAsWithoutTheInterruption(string situation) =>
+        Law.RequireAsync(Situations.Named(situation), Chosen);
+
     [Fact]
-    public async Task EachChangingCommand_InterruptedAndFollowedAsPrinted_EndsAsWithoutTheInterruption()
+    public async Task Sample_OfThisCommit_EndsAsWithoutTheInterruption()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "the law changes volumes as a POSIX machine has them");
+        var chance = new SeededRandom(CommitSeed.Value);
+        foreach (var situation in Situations.All.OrderBy(_ => chance.NextUInt64()).Take(SampledSituations))
+            await Law.RequireAsync(situation, new(Choice.Sample));
+    }
 
-        var (exit, output) = await PlayAsync("sample");
+    [Theory]
+    [MemberData(nameof(Bugs))]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Law_WithAPlantedBug_Fails(string name)
+    {
+        var bug = PlantedBug.All[name];
+        var situation = Situations.Named(bug.Situation);
+        await using var lab = await Lab.OpenAsync(situation.Shape);
+        var trial = await Trial.BeginAsync(lab, situation);
 
-        Assert.True(exit == 0, output);
-        Assert.Matches(@"(?m)^[1-9]\d+ points played, 0 failed", output);
+        var first = await trial.FailuresAsync(trial.Points.Where(point => point.Other is null), bug).FirstOrDefaultAsync();
+
+        Assert.Matches($"{bug.Spoils}.*; without the interruption: ", first.Details ?? "the law holds at every point");
     }
 
     [Fact]
-    public async Task Choice_UnknownSituation_IsRefusedWithTheKnownOnes()
+    public void Command_ThatChangesACluster_HasASituation() => Assert.Empty(ChangingCommands.NotIn(Situations.All));
+
+    [Fact]
+    public void Choice_UnknownSituation_IsRefusedWithTheKnownOnes()
     {
-        var (exit, output) = await PlayAsync("rolback:7-after");
+        var refusal = Assert.Throws<ArgumentException>(() => Situations.Named(new Choice("rolback:7-after").Names.Single()));
 
-        Assert.Equal(2, exit);
-        Assert.Matches("There is no situation rolback.* rollback, ", output);
-    }
-
-    private static async Task<(int Exit, string Output)> PlayAsync(string choice)
-    {
-        var own = new DirectoryInfo(AppContext.BaseDirectory);
-        var project = own.Parent!.Parent!.Parent!;
-        var repository = project.Parent!.Parent!.FullName;
-        var built = Path.GetRelativePath(project.FullName, own.FullName);
-        var program = Path.Combine(repository, "workshop", "Quorum.Interruptions", built, "Quorum.Interruptions.dll");
-
-        var start = new ProcessStartInfo("dotnet", [program, repository, choice])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var law = Process.Start(start)!;
-        var printed = await Task.WhenAll(law.StandardOutput.ReadToEndAsync(), law.StandardError.ReadToEndAsync());
-        await law.WaitForExitAsync();
-        return (law.ExitCode, string.Concat(printed));
+        Assert.Matches("There is no situation rolback.* rollback, ", refusal.Message);
     }
 }

@@ -1,100 +1,35 @@
-using Quorum.Stories.Real;
-using Quorum.Stories.BadDays;
-using Quorum.Foundation;
-
 namespace Quorum.Stories.Interruptions;
 
-/// <summary>Plays the chosen points of each situation, and says where the law does not hold.</summary>
-internal sealed class Law(Checkout checkout, string repository, Choice choice)
+/// <summary>Plays points of a situation, and says where the law does not hold.</summary>
+internal static class Law
 {
     private const int ShownLines = 4, ShownColumns = 240;
 
-    private SavedState? _empty;
-    private SavedState? _settled;
-    private int _played;
-    private int _failed;
-
-    /// <returns>True when it holds at every point.</returns>
-    public async Task<bool> PlayAsync()
+    public static async Task RequireAsync(Situation situation, Choice choice)
     {
-        foreach (var situation in Situations.All.Where(choice.Has))
-        {
-            try
-            {
-                await PlayAsync(situation);
-            }
-            catch (Exception broken) when (broken is PromiseBrokenException or StageException)
-            {
-                Fail(situation.Name, $"{situation.Command} cannot be played", broken.Message);
-            }
-        }
-
-        Console.WriteLine($"{_played} points played, {_failed} failed");
-        return _failed == 0;
-    }
-
-    private async Task PlayAsync(Situation situation)
-    {
-        var trial = new Trial(checkout, situation, await SetUpAsync(situation));
-        await trial.CountAsync();
+        await using var lab = await Lab.OpenAsync(situation.Shape);
+        var trial = await Trial.BeginAsync(lab, situation);
         var points = choice.Among(trial.Points, situation);
-        PromiseBrokenException.Require(points.Count > 0, $"it has no such point among its {trial.Points.Count}");
+        Assert.True(points.Count > 0, $"{situation.Name} has no such point among its {trial.Points.Count}.");
 
-        var began = Environment.CpuUsage.TotalTime;
-        foreach (var point in points) await PlayAsync(trial, point, $"{situation.Name}:{point.Name}");
+        var failures = new List<string>();
+        await foreach (var (point, details) in trial.FailuresAsync(points)) failures.Add(Report(situation, point, details));
 
-        var played = $"{points.Count} of {trial.Points.Count} points played";
-        var each = (Environment.CpuUsage.TotalTime - began).TotalMilliseconds / points.Count;
-        Console.WriteLine($"{situation.Name}: {trial.Points[^1].Number} writes, {played}, {each:0} CPU-ms each");
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {points.Count} points of the law of interruptions");
+        Assert.True(failures is [], $"{failures.Count} of {points.Count} points failed.\n{string.Concat(failures)}");
     }
 
-    private async Task PlayAsync(Trial trial, Point point, string name)
+    /// <summary>Saves all details in a file, and returns their first lines.</summary>
+    private static string Report(Situation situation, Point point, string details)
     {
-        _played++;
-        try
-        {
-            await trial.PlayAsync(point);
-        }
-        catch (PromiseBrokenException broken)
-        {
-            Fail(name, $"{trial.Command}: {point}", broken.Message);
-        }
-    }
+        var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "interruptions"));
+        var file = Path.Combine(folder.FullName, $"{situation.Name}-{point.Name}.txt");
+        var what = $"{situation.Command}: {point}";
+        File.WriteAllText(file, $"{what}\n{details}");
 
-    private async Task<SavedState> SetUpAsync(Situation situation)
-    {
-        _empty ??= checkout.Clone(repository);
-        if (situation.IsNew) return _empty;
-
-        _settled ??= await ChangeAsync(_empty, SettleAsync);
-        return await ChangeAsync(_settled, situation.SetUp);
-    }
-
-    private static async Task SettleAsync(Lab lab)
-    {
-        await lab.MustAsync("Deploy");
-        await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
-        await lab.SendAsync("POST", "/_aliases", """{"actions":[{"add":{"index":"books","alias":"library"}}]}""");
-        await lab.MustAsync("Snapshot");
-    }
-
-    private async Task<SavedState> ChangeAsync(SavedState state, Func<Lab, Task> change)
-    {
-        await checkout.OpenAsync(state);
-        await change(checkout.Lab);
-        return await checkout.SaveAsync();
-    }
-
-    private void Fail(string name, string what, string details)
-    {
-        _failed++;
-        var file = Path.Combine("artifacts", "interruptions", $"{name.Replace(':', '-')}.txt");
-        Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(repository, file))!);
-        File.WriteAllText(Path.Combine(repository, file), $"{what}\n{details}");
-
-        Console.WriteLine($"FAILED {what}");
-        foreach (var line in details.Split('\n').TakeWhile(line => line.Length > 0).Take(ShownLines))
-            Console.WriteLine($"  {line[..Math.Min(line.Length, ShownColumns)]}");
-        Console.WriteLine($"  {file} has the rest. To play it again: ./build.sh Rehearse --interruptions {name}");
+        var first = details.Split('\n').TakeWhile(line => line.Length > 0).Take(ShownLines);
+        var shown = first.Select(line => $"  {line[..Math.Min(line.Length, ShownColumns)]}\n");
+        var again = $"./build.sh Rehearse --interruptions {situation.Name}:{point.Name}";
+        return $"{what}\n{string.Concat(shown)}  {file} has the rest. To play it again: {again}\n";
     }
 }

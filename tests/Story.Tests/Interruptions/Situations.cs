@@ -1,5 +1,5 @@
 using Quorum.Aws;
-using Quorum.Stories.BadDays;
+using Quorum.Foundation;
 using Quorum.Stories.Moving;
 
 namespace Quorum.Stories.Interruptions;
@@ -14,8 +14,12 @@ internal static class Situations
 
     public static readonly Situation[] All =
     [
-        new("first-deploy", "Deploy") { IsNew = true, Others = ["Snapshot"] },
-        new("deploy", "Deploy") { SetUp = ConfigureAsync },
+        new("first-deploy", "Deploy") { Shape = Shape.Empty, Others = ["Snapshot"] },
+        new("deploy", "Deploy") { SetUp = Edit(Configure) },
+        new("upgrade", "Deploy") { SetUp = Edit(lab => lab.Set("ElasticsearchVersion", "9.5.7")) },
+        new("reshape", "Deploy") { Shape = Shape.Settled.With(("SlotsPerZone", "2")), SetUp = Edit(lab => lab.Set("SlotsPerZone", "1")) },
+        new("cluster-folder", "Deploy") { SetUp = ChangeDeclarationsAsync },
+        new("typed-option", "Deploy --kibana true") { Others = ["Snapshot", Shop] },
         new("rollback", "Rollback") { SetUp = DeployAChangeAsync },
         new("rotate-secrets", "RotateSecrets"),
         new("refresh-instances", "RefreshInstances") { SetUp = ChangeInstancesAsync },
@@ -34,6 +38,7 @@ internal static class Situations
             Others = ["Deploy", Shop],
         },
         new("restore-shard", $"RestoreData --restore-indices {Notes} {Confirmed}") { SetUp = LoseAShardAsync },
+        new("restore-all", $"RestoreData {Confirmed}") { SetUp = LoseEverythingAsync, Others = ["Deploy", Shop] },
         new("move-round", Move) { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("move-last", $"{Move} --move-last true") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("application", $"{Shop} --login-key true"),
@@ -45,15 +50,46 @@ internal static class Situations
         new("destroy", $"Destroy {Confirmed}") { Others = ["Deploy", "Snapshot"] },
     ];
 
-    private static Task ConfigureAsync(Lab lab)
+    public static Situation Named(string name) => Array.Find(All, each => each.Name == name) ?? throw new ArgumentException(
+        $"There is no situation {name}. Choose all, sample, or of {Words.List(All.Select(each => each.Name))}.");
+
+    private static Func<Lab, Task> Edit(Action<Lab> edit) => lab =>
     {
-        lab.Configure("indices.recovery.max_bytes_per_sec: 70mb");
+        edit(lab);
         return Task.CompletedTask;
+    };
+
+    private static void Configure(Lab lab) => lab.Configure("indices.recovery.max_bytes_per_sec: 70mb");
+
+    /// <summary>A setting changes, a template takes another's place, and so does a user.</summary>
+    private static async Task ChangeDeclarationsAsync(Lab lab)
+    {
+        Declare("events", buckets: 20000);
+        await lab.MustAsync("Deploy");
+        Directory.Delete(lab.At("cluster"), recursive: true);
+        Declare("orders", buckets: 30000);
+
+        void Declare(string name, int buckets)
+        {
+            Directory.CreateDirectory(lab.At("cluster/index-templates"));
+            File.WriteAllText(lab.At($"cluster/index-templates/{name}.yml"), $"index_patterns: [{name}-*]");
+            File.WriteAllText(lab.At("cluster/settings.yml"), $"persistent:\n  search.max_buckets: {buckets}");
+            File.WriteAllText(lab.At("cluster/users.yml"), $"{name}:\n  application: true");
+        }
+    }
+
+    /// <summary>The template stands for the global state.</summary>
+    private static async Task LoseEverythingAsync(Lab lab)
+    {
+        await lab.SendAsync("PUT", "/_index_template/events", """{"index_patterns":["events-*"]}""");
+        await lab.MustAsync("Snapshot");
+        await lab.SendAsync("DELETE", "/_index_template/events");
+        await lab.SendAsync("DELETE", "/books");
     }
 
     private static async Task DeployAChangeAsync(Lab lab)
     {
-        await ConfigureAsync(lab);
+        Configure(lab);
         await lab.MustAsync("Deploy");
     }
 

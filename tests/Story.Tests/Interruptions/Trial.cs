@@ -1,9 +1,8 @@
-using Quorum.Stories.Real;
-using Quorum.Stories.BadDays;
 using Quorum.Foundation;
+using Quorum.Roll;
+using Quorum.Stories.BadDays;
 using Quorum.Stories.Interruptions.Ends;
 using Quorum.Testing.Machine;
-using Quorum.Rollout;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Interruptions;
@@ -12,62 +11,115 @@ namespace Quorum.Stories.Interruptions;
 /// The law for one situation: wherever the runner dies, somebody who follows <c>Status</c> ends with the cluster of a
 /// run that was not interrupted.
 /// </summary>
-internal sealed class Trial(Checkout checkout, Situation situation, SavedState start)
+internal sealed class Trial(Lab lab, Situation situation, SavedState start, Origin origin)
 {
-    private const string Status = "Status";
+    private const string Status = "Status", OtherCommand = "the other command";
 
     /// <summary>In virtual time. No situation needs half of it.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<string, Facts> _ends = [];
-    private Origin _origin = null!;
+
+    /// <summary>What the deaths have left from which a recovery has succeeded.</summary>
+    private readonly HashSet<Remains> _recovered = [];
 
     /// <summary>What <c>Status</c> advises after the whole run. After a <c>Destroy</c>, that is to deploy.</summary>
     private string? _lastAdvice;
 
-    public string Command => situation.Command;
-
     public List<Point> Points { get; private set; } = [];
 
-    private Lab Lab => checkout.Lab;
+    private string Command => situation.Command;
 
-    /// <summary>Runs the command without an interruption, and counts its writes.</summary>
-    public async Task CountAsync()
+    /// <summary>Sets the situation up, and finds its points.</summary>
+    public static async Task<Trial> BeginAsync(Lab lab, Situation situation)
     {
-        await checkout.OpenAsync(start);
-        _origin = await Origin.ReadAsync(checkout);
+        if (situation.Shape != Shape.Empty)
+        {
+            await lab.SendAsync("POST", "/_aliases", """{"actions":[{"add":{"index":"books","alias":"library"}}]}""");
+            await lab.MustAsync("Snapshot");
+        }
+        await situation.SetUp(lab);
+        var start = await lab.SaveAsync();
 
-        await checkout.OpenAsync(start);
-        var runner = new Runner();
-        await runner.RunAsync(() => Lab.MustAsync(Command));
-        Points = Point.AllOf(runner.Writes, situation.Others);
-        _lastAdvice = PrintedAdvice.First((await Lab.RunAsync(Status)).Output)?.Line;
-        _ends[Command] = await Facts.ReadAsync(checkout, _origin);
+        await lab.RestoreAsync(start);
+        var trial = new Trial(lab, situation, start, await Origin.ReadAsync(lab));
+        await trial.CountAsync();
+        return trial;
     }
 
-    /// <exception cref="PromiseBrokenException">The law does not hold. It has all that was printed.</exception>
-    public async Task PlayAsync(Point point)
+    /// <summary>Plays the points, and returns those at which the law does not hold, with all that was printed.</summary>
+    public async IAsyncEnumerable<(Point Point, string Details)> FailuresAsync(IEnumerable<Point> points, PlantedBug? bug = null)
     {
-        await checkout.OpenAsync(start);
+        foreach (var point in points)
+        {
+            var failure = await Record.ExceptionAsync(() => PlayAsync(point, bug));
+            if (failure is not null) yield return (point, failure is PromiseBrokenException ? failure.Message : $"{failure}");
+        }
+    }
+
+    /// <summary>Runs the command without an interruption, and counts its writes.</summary>
+    private async Task CountAsync()
+    {
+        await lab.RestoreAsync(start);
+        var runner = new Runner();
+        await runner.RunAsync(() => lab.MustAsync(Command));
+        Points = Point.AllOf(runner.Writes, situation.Others);
+        _lastAdvice = PrintedAdvice.First((await lab.RunAsync(Status)).Output)?.Line;
+        _ends[Command] = await Facts.ReadAsync(lab, origin);
+    }
+
+    private async Task PlayAsync(Point point, PlantedBug? bug)
+    {
+        await lab.RestoreAsync(start);
         var runner = new Runner(point.Place, point.IsWritten);
-        await runner.RunAsync(() => Lab.RunAsync(Command));
+        await runner.RunAsync(() => lab.RunAsync(Command));
         Require(runner.IsDead && runner.Writes[^1] == point.Write, "the command wrote in another order than before");
 
-        await Lab.Clock.Delay(Policy.Default.Lock.Expiry, Lab.Cancellation);
-        await WithinLimitAsync(() => RecoverAsync(point.Other));
+        var arrived = point.IsWritten ? runner.Writes : runner.Writes[..^1];
+        var remains = await AwaitTheLockAsync(arrived.Count, point.Other);
+        if (_recovered.Contains(remains)) return;
 
-        var printed = Lab.Printed;
-        var end = await Facts.ReadAsync(checkout, _origin);
-        var arrived = point.IsWritten ? runner.Writes : runner.Writes.SkipLast(1);
-        List<string>? differences = null;
-        foreach (var commands in FairOrders(point.Other, hasBegun: arrived.Any(write => write.IsAChange)))
+        var hasOtherFailed = false;
+        await WithinLimitAsync(() => bug is null ? Recover() : bug.Around(lab, Recover));
+        await RequireAFairEndAsync(point.Other, hasOtherFailed, hasBegun: arrived.Exists(write => write.IsAChange));
+        _recovered.Add(remains);
+
+        async Task Recover() => hasOtherFailed = await RecoverAsync(point.Other) is { Succeeded: false };
+    }
+
+    /// <summary>Waits until the dead runner's lock has expired. So the time depends on its writes, and not on its death.</summary>
+    private async Task<Remains> AwaitTheLockAsync(int writes, string? other)
+    {
+        LOCK
+        var files = Directory.EnumerateFiles(lab.Root, "*", SearchOption.AllDirectories);
+        return new(writes, lab.Clock.Now, Facts.Digest(files), other);
+    }
+
+    private async Task RequireAFairEndAsync(string? other, bool hasOtherFailed, bool hasBegun)
+    {
+        var printed = lab.Printed;
+        var end = await Facts.ReadAsync(lab, origin);
+        if (hasOtherFailed)
         {
-            var found = end.DifferencesFrom(await EndOfAsync(commands));
+            end.Add(OtherCommand, "failed");
+            Require(await CanSucceedAsync(other!), $"{other} fails before and after the command, so it shows nothing\n\n{printed}");
+        }
+
+        List<string>? differences = null;
+        foreach (var commands in FairOrders(other, hasBegun))
+        {
+            var found = end.DifferencesFrom(await EndOfAsync(commands, other));
             if (found.Count == 0) return;
 
             differences ??= found;
         }
         throw new PromiseBrokenException($"{string.Join('\n', differences!)}\n\n{printed}");
+    }
+
+    private async Task<bool> CanSucceedAsync(string other)
+    {
+        Facts[] ends = [await EndOfAsync([Command, other], other), await EndOfAsync([other, Command], other)];
+        return ends.Any(end => !end.Has(OtherCommand));
     }
 
     /// <summary>Returns the runs without an interruption that the end may be like. The usual one comes first.</summary>
@@ -79,30 +131,35 @@ internal sealed class Trial(Checkout checkout, Situation situation, SavedState s
         if (!hasBegun) yield return others;
     }
 
-    private async Task<Facts> EndOfAsync(string[] commands)
+    private async Task<Facts> EndOfAsync(string[] commands, string? other)
     {
         var key = string.Join('\n', commands);
         if (_ends.TryGetValue(key, out var known)) return known;
 
-        await checkout.OpenAsync(start);
-        foreach (var command in commands) await Lab.RunAsync(command);
-        return _ends[key] = await Facts.ReadAsync(checkout, _origin);
+        await lab.RestoreAsync(start);
+        var runs = new List<LabRun>();
+        foreach (var command in commands) runs.Add(await lab.RunAsync(command));
+
+        var end = await Facts.ReadAsync(lab, origin);
+        if (runs.Exists(run => run.Command == other && !run.Succeeded)) end.Add(OtherCommand, "failed");
+        return _ends[key] = end;
     }
 
-    private async Task RecoverAsync(string? other)
+    /// <returns>The last run of the other command.</returns>
+    private async Task<LabRun?> RecoverAsync(string? other)
     {
-        var between = other is null ? null : await Lab.RunAsync(other);
+        var between = other is null ? null : await lab.RunAsync(other);
         await FollowAsync();
-        if (between is not { Succeeded: false }) return;
+        if (between is not { Succeeded: false }) return between;
 
         // The other command had to wait, and now has its turn.
-        await Lab.RunAsync(between.Command);
+        return await lab.RunAsync(between.Command);
     }
 
     private Task FollowAsync()
     {
         var day = new BadDay(situation.Name, Command, situation.SetUp);
-        return new Follower(Lab, day) { EndsAt = _lastAdvice }.FollowAsync();
+        return new Follower(lab, day) { EndsAt = _lastAdvice }.FollowAsync();
     }
 
     /// <summary>Work that does not end is left behind as a dead runner is.</summary>
@@ -110,7 +167,7 @@ internal sealed class Trial(Checkout checkout, Situation situation, SavedState s
     {
         var person = new Runner();
         var working = person.RunAsync(work);
-        await Task.WhenAny(working, Lab.Clock.Delay(Limit, Lab.Cancellation));
+        await Task.WhenAny(working, lab.Clock.Delay(Limit, lab.Cancellation));
         try
         {
             Require(working.IsCompleted, $"the advice was not through after {Limit.TotalMinutes} minutes");
@@ -118,11 +175,16 @@ internal sealed class Trial(Checkout checkout, Situation situation, SavedState s
         }
         catch (Exception broken) when (broken is PromiseBrokenException or StageException)
         {
-            throw new PromiseBrokenException($"{broken.Message}\n\n{Lab.Printed}");
+            throw new PromiseBrokenException($"{broken.Message}\n\n{lab.Printed}");
         }
         finally
         {
             person.Kill();
         }
     }
+
+    /// <summary>
+    /// What a recovery starts from. To die before a write mostly leaves the same as to die after the one before it.
+    /// </summary>
+    private sealed record Remains(int Writes, DateTimeOffset Time, string FileNames, string? Other);
 }

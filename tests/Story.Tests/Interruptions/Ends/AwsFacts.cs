@@ -8,7 +8,7 @@ using Quorum.LocalCloud.Ssm;
 namespace Quorum.Stories.Interruptions.Ends;
 
 /// <summary>The parameters, resources, services and revisions.</summary>
-internal sealed partial class AwsFacts(Checkout checkout, Origin origin, Facts facts)
+internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
 {
     /// <summary>A record that lists nothing is as good as none.</summary>
     private const string EmptyList = "[]";
@@ -24,7 +24,7 @@ internal sealed partial class AwsFacts(Checkout checkout, Origin origin, Facts f
             else if (value != EmptyList) facts.Add($"parameter {name}", Describe(name, value));
         }
 
-        var inventory = checkout.World.Get<Inventory>();
+        var inventory = lab.World.Get<Inventory>();
         facts.Add("resources", $"{inventory.Applied.Count}, {Facts.Digest(inventory.Applied.Keys)}");
         foreach (var instance in inventory.Instances.Where(instance => instance.Runs))
             facts.Add($"instance of {instance.Group}", $"{instance.Type}, {origin.Age(instance.Id)}");
@@ -40,7 +40,7 @@ internal sealed partial class AwsFacts(Checkout checkout, Origin origin, Facts f
     private string Describe(string name, string value)
     {
         var former = origin.Parameters.GetValueOrDefault(name);
-        var isSecret = checkout.World.Get<ParameterStore>().Find(name)!.IsSecure;
+        var isSecret = lab.World.Get<ParameterStore>().Find(name)!.IsSecure;
         var certificates = Regex.Count(value, "BEGIN CERTIFICATE");
         if (!isSecret && certificates == 0 && !RandomValue.IsMatch(name)) return TimeOrId.Replace(value, "*");
 
@@ -50,7 +50,7 @@ internal sealed partial class AwsFacts(Checkout checkout, Origin origin, Facts f
 
     private async Task AddServicesAsync()
     {
-        var settings = checkout.Lab.Settings;
+        var settings = lab.Settings;
         using var aws = new AwsClients(settings);
         var ecs = new EcsClusterReader(aws.Ecs, settings.EcsClusterName);
 

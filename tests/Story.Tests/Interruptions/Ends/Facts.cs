@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Quorum.Stories.Real;
 
 namespace Quorum.Stories.Interruptions.Ends;
 
@@ -11,13 +10,13 @@ internal sealed class Facts
 
     private readonly Dictionary<string, string> _values = [];
 
-    public static async Task<Facts> ReadAsync(Checkout checkout, Origin origin)
+    public static async Task<Facts> ReadAsync(Lab lab, Origin origin)
     {
         var facts = new Facts();
-        var parameters = Origin.ParametersOf(checkout);
-        using var nodes = new Nodes(checkout, parameters);
+        var parameters = Origin.ParametersOf(lab);
+        using var nodes = new Nodes(lab, parameters);
 
-        await new AwsFacts(checkout, origin, facts).AddAsync(parameters);
+        await new AwsFacts(lab, origin, facts).AddAsync(parameters);
         if (nodes.Addresses.Count == 0) return facts;
 
         try
@@ -27,7 +26,7 @@ internal sealed class Facts
         }
         catch (HttpRequestException unanswered)
         {
-            var printed = checkout.Lab.Printed;
+            var printed = lab.Printed;
             throw new PromiseBrokenException($"the cluster is unreadable: {unanswered.Message}\n\n{printed}");
         }
         return facts;
@@ -41,6 +40,8 @@ internal sealed class Facts
     }
 
     public void Add(string name, string value) => _values[name] = value;
+
+    public bool Has(string name) => _values.ContainsKey(name);
 
     public List<string> DifferencesFrom(Facts whole) =>
     [

@@ -13,12 +13,12 @@ internal sealed class Nodes : IDisposable
     private readonly HttpClient _http;
     private readonly string _elastic;
 
-    public Nodes(Checkout checkout, IReadOnlyDictionary<string, string> parameters)
+    public Nodes(Lab lab, IReadOnlyDictionary<string, string> parameters)
     {
-        var settings = checkout.Lab.Settings;
-        var simulated = checkout.World.Get<SimulatedNodes>();
+        var settings = lab.Settings;
+        var simulated = lab.World.Get<SimulatedNodes>();
         Names = new(settings.ParameterPath, settings.ClusterName);
-        Addresses = checkout.World.Get<Inventory>().Instances
+        Addresses = lab.World.Get<Inventory>().Instances
             .Where(instance => instance.Runs && simulated.Node(instance.Slot) is { HttpOpen: true })
             .OrderBy(instance => instance.Slot, StringComparer.Ordinal)
             .ToDictionary(instance => instance.Slot, instance => instance.Address);

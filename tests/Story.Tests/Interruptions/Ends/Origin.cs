@@ -10,17 +10,17 @@ namespace Quorum.Stories.Interruptions.Ends;
 /// <param name="Ids">Of instances, nodes, certificates and snapshots.</param>
 internal sealed record Origin(IReadOnlyDictionary<string, string> Parameters, IReadOnlySet<string> Ids)
 {
-    public static async Task<Origin> ReadAsync(Checkout checkout)
+    public static async Task<Origin> ReadAsync(Lab lab)
     {
-        var parameters = ParametersOf(checkout);
-        var instances = checkout.World.Get<Inventory>().Instances.Select(instance => instance.Id);
-        using var nodes = new Nodes(checkout, parameters);
+        var parameters = ParametersOf(lab);
+        var instances = lab.World.Get<Inventory>().Instances.Select(instance => instance.Id);
+        using var nodes = new Nodes(lab, parameters);
         return new(parameters, instances.Concat(await ClusterFacts.IdsAsync(nodes)).ToHashSet());
     }
 
-    public static Dictionary<string, string> ParametersOf(Checkout checkout)
+    public static Dictionary<string, string> ParametersOf(Lab lab)
     {
-        var store = checkout.World.Get<ParameterStore>();
+        var store = lab.World.Get<ParameterStore>();
         return store.All.ToDictionary(parameter => parameter.Name, store.Plain);
     }
 

@@ -1,0 +1,49 @@
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Features.UnderWay;
+
+namespace Quorum.Stories.Interruptions;
+
+/// <summary>A fault that shows only after an interruption. It is planted from outside, so the product has no switch for it.</summary>
+/// <param name="Spoils">The fact that the law must name.</param>
+/// <param name="Around">Runs the recovery with the fault.</param>
+internal sealed record PlantedBug(string Situation, string Spoils, Func<Lab, Func<Task>, Task> Around)
+{
+    public static readonly Dictionary<string, PlantedBug> All = new()
+    {
+        ["a command is not recorded"] = new("reader", "ann in /_security/", InTheRecord(_ => [])),
+        ["the record loses the goal"] = new("drill-disk", "disk of ", InTheRecord(work => [work with { Goal = null }])),
+        ["a second run deletes nothing"] = new("application-remove", "shop in /_security/", WithoutDeletionsAsync),
+    };
+
+    private static Func<Lab, Func<Task>, Task> InTheRecord(Func<WorkRecord, WorkRecord[]> spoil) => async (lab, recover) =>
+    {
+        using var aws = new AwsClients(lab.Settings);
+        var store = new WorkStore(aws.Ssm, lab.Settings.ParameterPath);
+        var works = await store.ReadAsync(lab.Cancellation);
+        await store.WriteAsync([.. works!.SelectMany(spoil)]);
+        await recover();
+    };
+
+    private static async Task WithoutDeletionsAsync(Lab lab, Func<Task> recover)
+    {
+        var wire = Wire.Rehearsed!;
+        Wire.Rehearsed = cas => new SkippedDeletions { InnerHandler = wire(cas) };
+        try
+        {
+            await recover();
+        }
+        finally
+        {
+            Wire.Rehearsed = wire;
+        }
+    }
+
+    private sealed class SkippedDeletions : DelegatingHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            request.Method == HttpMethod.Delete
+                ? new() { Content = new StringContent("""{"found":true}""") }
+                : await base.SendAsync(request, cancellationToken);
+    }
+}
