@@ -50,7 +50,7 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
 
     internal ArtifactStore Artifacts => new(Settings.ArtifactsFolder, Redaction.Shared);
 
-    internal SsmRollStore Store => new(Aws.Ssm, Settings.ParameterPath);
+    internal SsmRollStore Store => new(Aws.Ssm, Settings.ParameterPath) { Lock = RollPolicies.For(Settings).Lock };
 
     internal WorkStore UnderWay => new(Aws.Ssm, Settings.ParameterPath);
 

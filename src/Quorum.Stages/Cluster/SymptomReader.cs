@@ -111,7 +111,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             IsMasterEligible = slot.MasterEligible,
             VolumeSize = slot.VolumeSize,
         };
-        if (service.Desired == 0) return known with { State = SlotState.Stopped };
+        if (service.Desired == 0) return known with { State = SlotState.Stopped, LacksService = !service.Exists };
 
         var member = seen.Nodes.Value?.FirstOrDefault(node => node.Name == slot.Name);
         if (member is not null) return AsMember(known, slot, member, seen);

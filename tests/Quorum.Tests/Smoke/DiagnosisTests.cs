@@ -21,6 +21,7 @@ public sealed class DiagnosisTests
         ["healthy"] = (With(), "^$"),
         ["locked"] = (With(Stopped) with { IsBeingChanged = true }, "^being-changed .*Status$"),
         ["stopped"] = (With(Stopped), @"^stopped \| a stopped: .*StartSlots"),
+        ["never started"] = (With(Stopped with { LacksService = true }), @"^no-service \| no ECS service for a: .*Deploy"),
         ["voters down"] = (Away(Stopped, Stopped, Empty), @"^stopped \| a, b stopped, and there is no master"),
         ["two masters empty"] = (Away(Empty, Empty, Starting), @"^quorum-lost! .*2 of 3 .*\(a, b\).*ClusterName to q-2.*--restore-from q$"),
         ["one empty, one foreign"] = (Away(Empty, Stranger, Starting), "^quorum-lost!"),

@@ -4,7 +4,13 @@ namespace Quorum.Stories.Interruptions;
 /// <param name="Command">What follows <c>./build.sh</c>.</param>
 internal sealed record Situation(string Name, string Command)
 {
-    public Shape Shape { get; init; } = Shape.Settled;
+    private static readonly Shape WithAlias = Shape.Settled.Then("alias", async lab =>
+    {
+        await lab.SendAsync("POST", "/_aliases", """{"actions":[{"add":{"index":"books","alias":"library"}}]}""");
+        await lab.MustAsync("Snapshot");
+    });
+
+    public Shape Shape { get; init; } = WithAlias;
 
     /// <summary>Changes the cluster or the checkout before the command begins.</summary>
     public Func<Lab, Task> SetUp { get; init; } = _ => Task.CompletedTask;

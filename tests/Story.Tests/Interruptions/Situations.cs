@@ -17,7 +17,7 @@ internal static class Situations
         new("first-deploy", "Deploy") { Shape = Shape.Empty, Others = ["Snapshot"] },
         new("deploy", "Deploy") { SetUp = Edit(Configure) },
         new("upgrade", "Deploy") { SetUp = Edit(lab => lab.Set("ElasticsearchVersion", "9.5.7")) },
-        new("reshape", "Deploy") { Shape = Shape.Settled.With(("SlotsPerZone", "2")), SetUp = Edit(lab => lab.Set("SlotsPerZone", "1")) },
+        new("reshape", "Deploy") { SetUp = ExchangeASlotAsync },
         new("cluster-folder", "Deploy") { SetUp = ChangeDeclarationsAsync },
         new("typed-option", "Deploy --kibana true") { Others = ["Snapshot", Shop] },
         new("rollback", "Rollback") { SetUp = DeployAChangeAsync },
@@ -60,6 +60,14 @@ internal static class Situations
     };
 
     private static void Configure(Lab lab) => lab.Configure("indices.recovery.max_bytes_per_sec: 70mb");
+
+    /// <summary>One slot joins, and one is drained and leaves.</summary>
+    private static async Task ExchangeASlotAsync(Lab lab)
+    {
+        lab.Set("NodeGroups", """{"data":{},"old":{"Roles":"data","Count":1}}""");
+        await lab.MustAsync("Deploy");
+        lab.Set("NodeGroups", """{"data":{},"next":{"Roles":"data","Count":1}}""");
+    }
 
     /// <summary>A setting changes, a template takes another's place, and so does a user.</summary>
     private static async Task ChangeDeclarationsAsync(Lab lab)

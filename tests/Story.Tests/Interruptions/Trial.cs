@@ -1,4 +1,6 @@
+using System.Text.Json.Nodes;
 using Quorum.Foundation;
+using Quorum.LocalCloud.Ssm;
 using Quorum.Roll;
 using Quorum.Stories.BadDays;
 using Quorum.Stories.Interruptions.Ends;
@@ -33,11 +35,6 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
     /// <summary>Sets the situation up, and finds its points.</summary>
     public static async Task<Trial> BeginAsync(Lab lab, Situation situation)
     {
-        if (situation.Shape != Shape.Empty)
-        {
-            await lab.SendAsync("POST", "/_aliases", """{"actions":[{"add":{"index":"books","alias":"library"}}]}""");
-            await lab.MustAsync("Snapshot");
-        }
         await situation.SetUp(lab);
         var start = await lab.SaveAsync();
 
@@ -90,7 +87,14 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
     /// <summary>Waits until the dead runner's lock has expired. So the time depends on its writes, and not on its death.</summary>
     private async Task<Remains> AwaitTheLockAsync(int writes, string? other)
     {
-        LOCK
+        var settings = lab.Settings;
+        if (lab.World.Get<ParameterStore>().Find($"{settings.ParameterPath}/roll/lock") is { } held)
+        {
+            var heartbeat = (DateTimeOffset)JsonNode.Parse(held.Value)!["heartbeat"]!;
+            var free = heartbeat + RollPolicies.For(settings).Lock.Expiry + TimeSpan.FromSeconds(1);
+            if (free > lab.Clock.Now) await lab.Clock.Delay(free - lab.Clock.Now, lab.Cancellation);
+        }
+
         var files = Directory.EnumerateFiles(lab.Root, "*", SearchOption.AllDirectories);
         return new(writes, lab.Clock.Now, Facts.Digest(files), other);
     }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Amazon.ECR.Model;
+using Quorum.Clients.Changes;
 using Quorum.Features.Registry;
 using Quorum.Foundation;
 using Quorum.Images;
@@ -24,6 +25,9 @@ internal sealed class ImageUpload(
                 $"{uri}:{built.Tag} was in the registry when BuildImage looked and is gone now.",
                 "Run BuildImage and PushToEcr again: they rebuild it.");
         }
+
+        // Docker uses no client of ours.
+        await run.Context.Aws.Changes.AnnounceAsync(Change.Prepares);
 
         using var engine = built.Packed is null ? await new EngineFinder().DockerAsync(run.Cancellation) : null;
         foreach (var part in built.Parts)

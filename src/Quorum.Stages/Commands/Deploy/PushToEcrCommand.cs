@@ -58,7 +58,7 @@ internal sealed record PushToEcrCommand : Command
         var done = new List<string>(changes);
 
         var login = new RegistryLogin(ecr, run.Context.Clock);
-        using var registry = new OciRegistry(uri, login);
+        using var registry = new OciRegistry(uri, login) { Changes = run.Context.Aws.Changes };
         var existing = await repository.ImageAsync(built.Tag, run.Cancellation);
         var image = existing ?? await new ImageUpload(run, built, uri, repository, registry, login).RunAsync(done);
         var digest = image.ImageDigest;

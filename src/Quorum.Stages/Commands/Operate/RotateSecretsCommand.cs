@@ -14,6 +14,8 @@ namespace Quorum.Commands.Operate;
 /// </summary>
 internal sealed record RotateSecretsCommand : Command
 {
+    private const string EarlierPasswords = "the passwords are from this rotation's first run; if one has leaked since, rotate once more";
+
     public override Effect Effect => Effect.ChangesCluster;
 
     /// <summary>A roll that went back by itself has taken back neither the passwords nor the new CA.</summary>
@@ -34,17 +36,14 @@ internal sealed record RotateSecretsCommand : Command
 
         var state = await StateAsync(cluster, run.Cancellation);
         var inUse = await RotationGoal.UsersInUseAsync(cluster, run.Cancellation);
-        var goal = RotationGoal.Parse(run.Work.Resumed?.Goal) ?? RotationGoal.From(state, inUse);
+        var goal = RotationGoal.Parse(run.Work.Resumed?.Goal) ?? RotationGoal.From(state, inUse, run.Settings.ClientsRestarted);
         await run.Work.AimAsync($"{goal}");
         if (goal.HasCertificates(state)) return await RetireAloneAsync(run, cluster, users) with { Started = started };
 
-        // Kibana's token is added before the first user is replaced.
-        List<string> replaced = [.. inUse.Except(goal.FormerUsers)];
-        if (kibana is not null && replaced is []) await kibana.AddTokenAsync(run.Cancellation);
-
-        run.Progress.Report(new("passwords", "rotating"));
-        var rotated = Words.List(await users.RotateAsync(replaced, run.Cancellation));
-        run.Progress.Report(new("passwords", "rotated", Detail: rotated));
+        var hasPasswords = goal.HasPasswords(state);
+        var rotated = hasPasswords
+            ? Words.List([.. inUse, LoginReader.Superuser])
+            : await RotatePasswordsAsync(run, cluster, users, replaced: [.. inUse.Except(goal.FormerUsers)]);
 
         var (until, lastRoll) = await RotateCertificatesAsync(run, cluster, image, version);
 
@@ -53,6 +52,7 @@ internal sealed record RotateSecretsCommand : Command
 
         var outcome = until is null ? WaitsForClients(rotated) : Finished(rotated, until.Value);
         if (kibana is not null) outcome = outcome.With("Kibana", "a new service token; its encryption keys stay");
+        if (hasPasswords) outcome = outcome.With(StageOutcome.Warning, EarlierPasswords);
 
         run.Results.Rolled = lastRoll;
         return outcome with { Started = started };
@@ -73,7 +73,10 @@ internal sealed record RotateSecretsCommand : Command
             _ => $"resume: finish the {lastRoll}",
         };
         var users = $"{LoginReader.Superuser} and {Words.List(ClusterRoles.All.Select(each => each.Role.Name))}";
-        var summary = $"would give new passwords to {users}; would {certificates}; would drop the former users";
+        var passwords = RotationGoal.GoesOnAfterClients(state, run.Settings.ClientsRestarted)
+            ? "keep the passwords of this rotation"
+            : $"give new passwords to {users}";
+        var summary = $"would {passwords}; would {certificates}; would drop the former users";
         return StageOutcome.Planned(Name, summary);
     }
 
@@ -81,6 +84,19 @@ internal sealed record RotateSecretsCommand : Command
         await cluster.Secrets.Material.StateAsync(cancellation)
         ?? throw new StageException(
             "This cluster has no certificates to rotate.", $"{Advice.Deploy} forms it, with them");
+
+    /// <param name="replaced">The users that an interrupted run has put in use.</param>
+    private static async Task<string> RotatePasswordsAsync(
+        CommandRun run, ProvisionedCluster cluster, ClusterUsers users, List<string> replaced)
+    {
+        // Kibana's token is added before the first user is replaced.
+        if (cluster.Kibana is { } kibana && replaced is []) await kibana.AddTokenAsync(run.Cancellation);
+
+        run.Progress.Report(new("passwords", "rotating"));
+        var rotated = Words.List(await users.RotateAsync(replaced, run.Cancellation));
+        run.Progress.Report(new("passwords", "rotated", Detail: rotated));
+        return rotated;
+    }
 
     private static async Task RetireAsync(CommandRun run, ProvisionedCluster cluster, ClusterUsers users)
     {

@@ -10,16 +10,21 @@ namespace Quorum.Commands.Operate;
 internal sealed record RotationGoal(int Certificates, IReadOnlyList<string> FormerUsers)
 {
     /// <summary>Returns the goal of a rotation that begins now, or that goes on without a record.</summary>
-    public static RotationGoal From(TlsState state, IReadOnlyList<string> users)
+    public static RotationGoal From(TlsState state, IReadOnlyList<string> users, bool clientsRestarted)
     {
+        if (GoesOnAfterClients(state, clientsRestarted)) users = [];
+
         var isIssued = state.Step is RotationStep.Certificates or RotationStep.Distrust;
         return new(isIssued ? state.Certificates : state.Certificates + 1, users);
     }
 
+    /// <summary>A rotation that has stopped for the clients has changed the passwords before, and replaces no more users.</summary>
+    public static bool GoesOnAfterClients(TlsState state, bool clientsRestarted) => clientsRestarted && state.Step is not null;
+
     /// <returns>Null unless <see cref="ToString"/> has written the text.</returns>
     public static RotationGoal? Parse(string? text)
     {
-        if (text?.Split(' ') is not ["certificates", var number, "replacing", .. var users]) return null;
+        if (text?.TrimEnd().Split(' ') is not ["certificates", var number, "replacing", .. var users]) return null;
 
         return int.TryParse(number, CultureInfo.InvariantCulture, out var generation) ? new(generation, users) : null;
     }
@@ -32,6 +37,9 @@ internal sealed record RotationGoal(int Certificates, IReadOnlyList<string> Form
         var users = await Task.WhenAll(parameters.Select(name => secrets.Store.ReadAsync(name, cancellation)));
         return [.. users.OfType<string>()];
     }
+
+    /// <summary>Says whether the passwords are changed already. The first step of the certificates follows them.</summary>
+    public bool HasPasswords(TlsState state) => FormerUsers is [] && state.Step is not null;
 
     /// <summary>Says whether the new certificates are on every node, and the former CA on none.</summary>
     public bool HasCertificates(TlsState state) => state.Step is null && state.Certificates >= Certificates;

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using Polly;
 using Polly.Retry;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Changes;
 using Quorum.Features.Images;
 using Quorum.Foundation;
 using Quorum.Images;
@@ -42,6 +43,8 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
 
     private readonly HttpClient _http =
         new(Wire.Through(new HttpClientHandler())) { BaseAddress = Endpoint(repository), Timeout = CallLimit };
+
+    internal ChangeWatch Changes { get; init; } = new();
 
     /// <summary>For one call.</summary>
     internal TimeSpan Limit { init => _http.Timeout = value; }
@@ -135,6 +138,8 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
         await _pipeline.ExecuteAsync(
             async token =>
             {
+                if (method != HttpMethod.Get && method != HttpMethod.Head) await Changes.AnnounceAsync(Change.Prepares);
+
                 var credentials = await login.GetAsync(token);
                 using var request = new HttpRequestMessage(method, address);
                 foreach (var type in MediaTypes.Manifests) request.Headers.Accept.ParseAdd(type);

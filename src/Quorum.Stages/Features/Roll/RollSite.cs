@@ -36,7 +36,7 @@ internal sealed class RollSite(
 
     public Ec2Instances Instances { get; } = new(aws.Ec2, infra.ClusterName, clock);
 
-    public SsmRollStore Store { get; } = new(aws.Ssm, infra.ParameterPath);
+    public SsmRollStore Store { get; } = new(aws.Ssm, infra.ParameterPath) { Lock = RollPolicies.For(settings).Lock };
 
     /// <param name="shape">Null for a plain roll.</param>
     public ElasticsearchAdapter Elasticsearch(Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, Shape? shape = null) =>

@@ -37,10 +37,10 @@ internal sealed class SsmLock(IAmazonSimpleSystemsManagement ssm, string name)
     public Task BreakAsync(CancellationToken cancellation) =>
         WriteIfAsync(held => held.Token != Free.Token, Free, cancellation);
 
-    public async Task<string?> HolderAsync(DateTimeOffset now, CancellationToken cancellation)
+    public async Task<string?> HolderAsync(DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation)
     {
         var (held, _) = await ReadAsync(cancellation);
-        return IsAlive(held, now, Policy.Default.Lock.Expiry) ? held.Name : null;
+        return IsAlive(held, now, expiry) ? held.Name : null;
     }
 
     private async Task<LockAnswer> WriteIfAsync(

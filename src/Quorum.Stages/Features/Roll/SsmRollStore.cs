@@ -16,6 +16,9 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
 
     private string DrainName => $"{path}/roll/last-drain";
 
+    /// <summary>Says for how long a silent holder counts. That is shorter on the embedded AWS.</summary>
+    internal LockPolicy Lock { get; init; } = Policy.Default.Lock;
+
     /// <summary>The parameter with the commit that was last deployed.</summary>
     internal string CommitName => $"{path}/roll/deployed-commit";
 
@@ -28,7 +31,7 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     public ValueTask ReleaseAsync(LockOwner owner, CancellationToken cancellation) => new(_lock.ReleaseAsync(owner, cancellation));
 
     /// <summary>Who changes the cluster now; null when nobody does.</summary>
-    public Task<string?> HolderAsync(DateTimeOffset now, CancellationToken cancellation) => _lock.HolderAsync(now, cancellation);
+    public Task<string?> HolderAsync(DateTimeOffset now, CancellationToken cancellation) => _lock.HolderAsync(now, Lock.Expiry, cancellation);
 
     public async ValueTask<RollRecord?> ReadRecordAsync(Goal goal, CancellationToken cancellation) =>
         await ReadAsync(RecordName, cancellation) is { } text ? RollRecordText.Read(goal, text) : null;

@@ -14,7 +14,7 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
     private const string EmptyList = "[]";
 
     /// <summary>The next command acts on these fields of the roll's record. The others only tell how it went.</summary>
-    private static readonly string[] RollFields = ["end", "back", "open", "allocation", "previous"];
+    private static readonly string[] RollFields = ["end", "back", "open", "allocation"];
 
     public async Task AddAsync(Dictionary<string, string> parameters)
     {
@@ -35,6 +35,15 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
     private void AddRoll(JsonNode record)
     {
         foreach (var field in RollFields) facts.Add($"'{field}' of the last roll", $"{record[field]?.ToJsonString()}");
+
+        // A rollback takes a slot back that the roll has touched, or that it found on an unproven revision: "1<2".
+        var touched = record["touched"]!.AsArray().SelectMany(set => $"{set}".Split(' ')).ToList();
+        foreach (var (slot, previous) in record["previous"]!.AsObject())
+        {
+            var revisions = $"{previous}".Split('<');
+            var goesBack = touched.Contains(slot) || revisions is [_, _];
+            facts.Add($"the way back of {slot}", $"{(goesBack ? "goes to" : "stays on")} {revisions[0]}");
+        }
     }
 
     private string Describe(string name, string value)

@@ -33,7 +33,7 @@ internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
     {
         if (nodes.Addresses.Count == 0) return [];
 
-        List<string> ids = [.. (await NodeIdsAsync(nodes)).Values, .. await SnapshotsAsync(nodes)];
+        List<string> ids = [.. (await NodeIdsAsync(nodes)).Values, .. (await SnapshotsAsync(nodes)).Keys];
         foreach (var slot in nodes.Addresses.Keys) ids.AddRange(await CertificatesAsync(nodes, slot));
         return ids;
     }
@@ -49,10 +49,7 @@ internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
         await AddNodesAsync();
         await AddKeysAsync();
         await AddIndicesAsync();
-
-        // A second run may take its snapshot again, and that harms nobody. So only their kinds count.
-        foreach (var snapshot in (await SnapshotsAsync(nodes)).Except(origin.Ids))
-            facts.Add($"a new snapshot {string.Join('-', snapshot.Split('-').Take(2))}-*", "there");
+        await AddSnapshotsAsync();
     }
 
     private static async Task<Dictionary<string, string>> NodeIdsAsync(Nodes nodes)
@@ -64,15 +61,31 @@ internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
     private static async Task<IEnumerable<string>> CertificatesAsync(Nodes nodes, string slot) =>
         (await nodes.GetAsync("/_ssl/certificates", slot)).AsArray().Select(each => $"{each!["serial_number"]}");
 
-    private static async Task<List<string>> SnapshotsAsync(Nodes nodes)
+    /// <summary>Returns the time at which each snapshot began, by its name.</summary>
+    private static async Task<Dictionary<string, long>> SnapshotsAsync(Nodes nodes)
     {
-        var names = new List<string>();
+        var starts = new Dictionary<string, long>();
         foreach (var (repository, _) in (await nodes.GetAsync("/_snapshot")).AsObject())
         {
             var snapshots = (await nodes.GetAsync($"/_snapshot/{repository}/_all"))["snapshots"]!.AsArray();
-            names.AddRange(snapshots.Select(snapshot => $"{snapshot!["snapshot"]}"));
+            foreach (var snapshot in snapshots) starts[$"{snapshot!["snapshot"]}"] = (long)snapshot["start_time_in_millis"]!;
         }
-        return names;
+        return starts;
+    }
+
+    /// <summary>A second run may take its snapshot again, and that harms nobody. So only their kinds count.</summary>
+    private async Task AddSnapshotsAsync()
+    {
+        var processes = (await nodes.GetAsync("/_nodes?filter_path=nodes.*.jvm.start_time_in_millis"))["nodes"]!.AsObject();
+        var firstStart = processes.Min(node => (long)node.Value!["jvm"]!["start_time_in_millis"]!);
+        foreach (var (name, start) in (await SnapshotsAsync(nodes)).ExceptBy(origin.Ids, snapshot => snapshot.Key))
+        {
+            // A first snapshot is due only while there is no other, so any other can stand for it.
+            var kind = name.Split('-')[1];
+            facts.Add("a new snapshot", "there");
+            if (kind != "first") facts.Add($"a new snapshot quorum-{kind}-*", "there");
+            if (kind == "before" && start > firstStart) facts.Add("a way back that was taken in the middle of the upgrade", name);
+        }
     }
 
     private async Task AddNodesAsync()

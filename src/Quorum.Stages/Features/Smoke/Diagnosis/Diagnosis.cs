@@ -21,7 +21,7 @@ internal static class Diagnosis
     private static readonly Func<Symptoms, DiagnosedProblem?>[] InOrder =
     [
         BeingChanged, PartlyAnswered, MastersDeleted, QuorumLost,
-        Stopped, WithoutInstance, OtherClustersData, Failing, Starting, NoMaster, NotJoined,
+        Stopped, WithoutService, WithoutInstance, OtherClustersData, Failing, Starting, NoMaster, NotJoined,
         SecurityLost, LostData.UnfinishedMend, LostData.ShardsLost, DiskFull, Cramped, Unfinished, NotGreen,
         Rotating, FormerCa, Expiring,
     ];
@@ -99,13 +99,22 @@ internal static class Diagnosis
 
     private static DiagnosedProblem? Stopped(Symptoms seen)
     {
-        var slots = In(seen, SlotState.Stopped);
+        var slots = In(seen, SlotState.Stopped).FindAll(slot => !slot.LacksService);
         if (slots.Count == 0) return null;
 
         var noMaster = seen.Uuid is null ? ", and there is no master" : "";
         var what = $"{Names(slots)} stopped{noMaster}";
         Remedy remedy = $"{Advice.StartSlots} starts them with what is deployed";
         return new("stopped", what, "ECS is not asked to run a task there", remedy, SlotPage);
+    }
+
+    private static DiagnosedProblem? WithoutService(Symptoms seen)
+    {
+        var slots = seen.Slots.Where(slot => slot.LacksService).ToList();
+        if (slots.Count == 0) return null;
+
+        var why = "the infrastructure is there, but only a deployment creates a slot's service";
+        return new("no-service", $"no ECS service for {Names(slots)}", why, Advice.Deploy, SlotPage);
     }
 
     private static DiagnosedProblem? WithoutInstance(Symptoms seen)

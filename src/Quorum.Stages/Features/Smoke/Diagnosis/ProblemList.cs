@@ -15,7 +15,7 @@ internal static class ProblemList
         ["starting", "no-instance", "recovering", "partial-answer", "disk-growing"];
 
     /// <summary>These are true whichever slots are out of the cluster.</summary>
-    private static readonly string[] Independent = ["stopped", "disk-full", "unfinished", "rotating", "certificate"];
+    private static readonly string[] Independent = ["stopped", "no-service", "disk-full", "unfinished", "rotating", "certificate"];
 
     /// <summary>These are true as long as the list of nodes is whole.</summary>
     private static readonly string[] OfOneSlot = ["no-instance", "not-starting"];
@@ -109,7 +109,7 @@ internal static class ProblemList
 
             // These two ask the cluster before they start a slot.
             Cure.RotatedSlots or Cure.WipedSlot => name == "stopped" && seen.Uuid is not null,
-            _ => name == "stopped" || (seen.FormedAs is null && name != "not-starting"),
+            _ => name is "stopped" or "no-service" || (seen.FormedAs is null && name != "not-starting"),
         };
     }
 

@@ -78,6 +78,9 @@ internal sealed record SlotSymptoms(string Name, SlotState State)
 {
     public bool IsMasterEligible { get; init; }
 
+    /// <summary>It is stopped, and ECS has no service that could be asked to start it.</summary>
+    public bool LacksService { get; init; }
+
     /// <summary>What ECS or the node's log says of a slot that is not in the cluster.</summary>
     public string? Cause { get; init; }
 
