@@ -16,7 +16,7 @@ internal static class Situations
     [
         new("first-deploy", "Deploy") { Shape = Shape.Empty, Others = ["Snapshot"] },
         new("deploy", "Deploy") { SetUp = Edit(Configure) },
-        new("upgrade", "Deploy") { SetUp = Edit(lab => lab.Set("ElasticsearchVersion", "9.5.7")) },
+        new("upgrade", "Deploy") { SetUp = Edit(lab => lab.Set("ElasticsearchVersion", "8.17.3")) },
         new("reshape", "Deploy") { SetUp = ExchangeASlotAsync },
         new("cluster-folder", "Deploy") { SetUp = ChangeDeclarationsAsync },
         new("typed-option", "Deploy --kibana true") { Others = ["Snapshot", Shop] },

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Quorum.Foundation;
-using Quorum.LocalCloud.Ssm;
 using Quorum.Roll;
 using Quorum.Stories.BadDays;
 using Quorum.Stories.Interruptions.Ends;
@@ -88,9 +87,9 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
     private async Task<Remains> AwaitTheLockAsync(int writes, string? other)
     {
         var settings = lab.Settings;
-        if (lab.World.Get<ParameterStore>().Find($"{settings.ParameterPath}/roll/lock") is { } held)
+        if (Origin.ParametersOf(lab).TryGetValue($"{settings.ParameterPath}/roll/lock", out var held))
         {
-            var heartbeat = (DateTimeOffset)JsonNode.Parse(held.Value)!["heartbeat"]!;
+            var heartbeat = (DateTimeOffset)JsonNode.Parse(held)!["heartbeat"]!;
             var free = heartbeat + RollPolicies.For(settings).Lock.Expiry + TimeSpan.FromSeconds(1);
             if (free > lab.Clock.Now) await lab.Clock.Delay(free - lab.Clock.Now, lab.Cancellation);
         }
@@ -141,11 +140,19 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
         if (_ends.TryGetValue(key, out var known)) return known;
 
         await lab.RestoreAsync(start);
-        var runs = new List<LabRun>();
-        foreach (var command in commands) runs.Add(await lab.RunAsync(command));
+        var runs = new List<LabRun?>();
+        if (commands.Contains(Command))
+        {
+            foreach (var command in commands) runs.Add(await lab.RunAsync(command));
+        }
+        else
+        {
+            // Without the command, the situation's own trouble remains, and Status has advice for that too.
+            runs.Add(await RecoverAsync(other));
+        }
 
         var end = await Facts.ReadAsync(lab, origin);
-        if (runs.Exists(run => run.Command == other && !run.Succeeded)) end.Add(OtherCommand, "failed");
+        if (runs.Exists(run => run is { Succeeded: false } && run.Command == other)) end.Add(OtherCommand, "failed");
         return _ends[key] = end;
     }
 

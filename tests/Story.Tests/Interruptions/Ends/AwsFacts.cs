@@ -21,8 +21,9 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
         foreach (var (name, value) in parameters.Where(parameter => !Diary.IsMatch(parameter.Key)))
         {
             if (name.EndsWith("/roll/record", StringComparison.Ordinal)) AddRoll(JsonNode.Parse(value)!);
-            else if (value != EmptyList) facts.Add($"parameter {name}", Describe(name, value));
+            else if (value != EmptyList) facts.Add($"parameter {TimeOrId.Replace(name, "*")}", Describe(name, value));
         }
+        facts.Add("parameters with a time in their name", $"{parameters.Keys.Count(name => TimeOrId.IsMatch(name))}");
 
         var inventory = lab.World.Get<Inventory>();
         facts.Add("resources", $"{inventory.Applied.Count}, {Facts.Digest(inventory.Applied.Keys)}");
@@ -77,7 +78,7 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
     {
         var container = (await ecs.DefinitionAsync(arn, CancellationToken.None))!.ContainerDefinitions[0];
         var variables = (container.Environment ?? []).Select(variable => $"{variable.Name}={variable.Value}");
-        var secrets = (container.Secrets ?? []).Select(secret => $"{secret.Name}={secret.ValueFrom}");
+        var secrets = (container.Secrets ?? []).Select(secret => $"{secret.Name}={TimeOrId.Replace(secret.ValueFrom, "*")}");
         return $"image {container.Image[^8..]} with settings {Facts.Digest(variables.Concat(secrets))}";
     }
 
@@ -88,6 +89,6 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
     [GeneratedRegex("/(bootstrapped$|api-key-ids/)")]
     private static partial Regex RandomValue { get; }
 
-    [GeneratedRegex(@"\d{4}-\d\d-\d\dT[\d:.]+|\b[0-9a-f]{32}\b")]
+    [GeneratedRegex(@"\d{4}-\d\d-\d\dT[\d:.]+|\d{8}-\d{6}-\d{3}|\b[0-9a-f]{32}\b")]
     private static partial Regex TimeOrId { get; }
 }

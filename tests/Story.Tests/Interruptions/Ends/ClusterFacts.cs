@@ -84,7 +84,8 @@ internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
             var kind = name.Split('-')[1];
             facts.Add("a new snapshot", "there");
             if (kind != "first") facts.Add($"a new snapshot quorum-{kind}-*", "there");
-            if (kind == "before" && start > firstStart) facts.Add("a way back that was taken in the middle of the upgrade", name);
+            var isOfAnUpgrade = name.Split('-') is [_, "before", not "restore", ..];
+            if (isOfAnUpgrade && start > firstStart) facts.Add("a way back that was taken in the middle of the upgrade", name);
         }
     }
 
