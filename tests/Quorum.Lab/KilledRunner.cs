@@ -51,8 +51,7 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
     /// <inheritdoc cref="InMemoryAsync"/>
     private static bool? AsAProcess(Lab lab, Func<string, bool> isDeadly)
     {
-        var engine = new Dictionary<string, string?> { ["DOCKER_HOST"] = Environment.GetEnvironmentVariable("DOCKER_HOST") };
-        using var runner = Process.Start(lab.Copy.StartOf(engine, ["Deploy"]))!;
+        using var runner = Process.Start(lab.DeployProcess())!;
         using var ending = lab.Cancellation.Register(runner.Kill);
         var errors = runner.StandardError.ReadToEndAsync(CancellationToken.None);
         while (runner.StandardOutput.ReadLine() is { } line)

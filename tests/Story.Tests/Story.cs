@@ -6,7 +6,7 @@ namespace Quorum.Stories;
 /// <summary>Gives each test of a class a lab of its own: a deployed cluster in memory, unless an attribute says otherwise.</summary>
 public abstract class Story : IAsyncLifetime
 {
-    internal Lab Lab { get; private set; } = null!;
+    internal Lab Lab { get; set; } = null!;
 
     internal virtual Shape Shape => Shape.Deployed;
 

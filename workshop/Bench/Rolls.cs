@@ -1,4 +1,4 @@
-using Quorum.ContainerTests;
+using Quorum.Testing;
 
 namespace Quorum.Bench;
 
@@ -17,7 +17,10 @@ internal static class Rolls
             return;
         }
         var compose = await bench.ComposeAsync();
-        await using var race = new RollRace(bench.Root, $"{image!.Version}");
+        var sixNodes = Shape.Empty.With(
+            ("SlotsPerZone", "2"), ("ElasticsearchVersion", $"{image!.Version}"), ("AllowVersions", "time-series-divergence-9.5"));
+        await using var lab = await Lab.OpenAsync(sixNodes, Place.Real);
+        var race = new RollRace(lab);
         bench.Add(new(Point, "first `Deploy`", "s", [await race.DeployAsync()], Compose.Peer, compose.Values) { Skipped = compose.WhyNot });
         List<Restarts> ours = [], loop = [];
         for (var run = 1; run <= bench.Runs; run++)

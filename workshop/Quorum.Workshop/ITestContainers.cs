@@ -1,53 +1,33 @@
 using Nuke.Common;
 using Quorum.Build;
-using Quorum.ContainerTests;
 using Quorum.Foundation;
 using Quorum.Settings;
+using Quorum.Workshop.Testing;
 
 namespace Quorum.Workshop;
 
-/// <summary>Every promise, proven on real nodes; one table.</summary>
+/// <summary>The tests that need a Docker engine.</summary>
 public interface ITestContainers : IStage
 {
-    [Parameter("TestContainers: 'short', or names of tests joined by +; all when not given")]
+    [Parameter("TestContainers: 'ci', 'scheduled', 'short', or names of tests joined by +; all when not given")]
     [ReadAs(ParameterKind.Names)]
     string? Trials => TryGetValue(() => Trials);
 
     Target TestContainers => _ => _
-        .Description("Rolls, drills and failures on a real Elasticsearch in containers, as one table; --trials short, or names joined by +")
-        .Executes(() => Session.ShowAsync(nameof(TestContainers), async run =>
+        .Description("Rolls, drills and failures on a real Elasticsearch in containers; --trials ci, scheduled, or names joined by +")
+        .Executes(() => Session.ShowAsync(nameof(TestContainers), async command =>
         {
-            var rows = await Session.ProgressAsync(progress => ContainerTestRunner.RunAsync(Options(), Keep, progress, run.Cancellation));
-            Keep(rows);
-            ContainerTestTable.Write(run.Output.Screen, rows);
-            int Count(Verdict verdict) => rows.Count(row => row.Verdict == verdict);
-            Session.SayLast($"containers: {Count(Verdict.Held)} held, {Count(Verdict.Broken)} broken, {Count(Verdict.NotRun)} not run");
-            if (Count(Verdict.Broken) > 0)
-                throw new StageException(
-                    $"{Count(Verdict.Broken)} promises did not hold.",
-                    "each row BROKEN says what was seen; artifacts/containers.json has the whole of it");
-            if (Count(Verdict.Held) == 0)
-                throw new StageException("No test ran.", $"--trials {string.Join('+', ContainerTestRunner.Names)}");
+            var choice = new TrialChoice(Trials, isSimulated: Session.Settings.LocalRuntime == "simulated");
+            var rows = new TrialRows(new ArtifactStore(Session.Settings.ArtifactsFolder, Redaction.Shared), WorkshopCommands.Say);
+            var run = new TestRun(RootDirectory, ".Trials", WorkshopCommands.Say) { AtOnce = 1, Ended = rows.Take };
+            choice.PassOn(run.Variables);
+
+            var trials = (await run.ListAsync(command.Cancellation)).FindAll(each => each.Test.Trial is not null);
+            choice.RequireKnown([.. trials.Select(each => each.Test.Trial!)]);
+            rows.Begin([.. trials.Select(each => each.Test)], choice);
+            var report = await run.RunAsync(trials.Where(each => choice.Has(each.Test)), command.Cancellation);
+
+            foreach (var line in report.Lines.Prepend(rows.Counts)) Session.SayLast(line);
+            report.RequireSuccess();
         }));
-
-    private void Keep(IReadOnlyList<ContainerTestRow> rows)
-    {
-        var artifacts = new ArtifactStore(Session.Settings.ArtifactsFolder, Redaction.Shared);
-        artifacts.WriteText("containers.json", ContainerTestTable.ToJson(rows));
-        artifacts.WriteText("containers.md", ContainerTestTable.Markdown(rows));
-    }
-
-    private ContainerTestOptions Options()
-    {
-        var names = (Trials ?? "").Split('+', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        var small = names is ["short"];
-        var unknown = small
-            ? []
-            : names
-                .Where(name => !ContainerTestRunner.Knows(name))
-                .Select(name => new InputProblem(nameof(Trials), name, $"short, or of: {string.Join(", ", ContainerTestRunner.Names)}"))
-                .ToList();
-        if (unknown.Count > 0) throw new InputException(unknown);
-        return new(RootDirectory, Session.Settings.LocalRuntime == "simulated" ? "simulated" : "containers", small ? [] : names, small);
-    }
 }

@@ -3,7 +3,6 @@ namespace Quorum.LocalCloud.Tests.Elasticsearch;
 /// <summary>
 /// The model against the thing itself: scenarios, their answers line by line. What is written down is what real nodes answered.
 /// </summary>
-[Trait(Tier.Name, Tier.Ci)]
 public sealed class ClusterScenarioTests
 {
     /// <summary>Folder to write real nodes' answers to, instead of comparing them.</summary>
@@ -15,6 +14,7 @@ public sealed class ClusterScenarioTests
     [InlineData(Cluster)]
     [InlineData(Voting)]
     [InlineData(Versions)]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Scenario_OnSimulatedNodes_GivesWhatTheRealServerGave(string file)
     {
         await using var cluster = await new SimulatedCluster(Names(file)) { Version = Version(file) }.StartAllAsync();
@@ -22,12 +22,12 @@ public sealed class ClusterScenarioTests
     }
 
     [Theory]
-    [InlineData(Cluster)]
-    [InlineData(Voting)]
-    [InlineData(Versions)]
+    [InlineData(Cluster, Traits = ["Trial", "recorded-cluster"])]
+    [InlineData(Voting, Traits = ["Trial", "recorded-voting"])]
+    [InlineData(Versions, Traits = ["Trial", "recorded-versions"])]
+    [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Scenario_OnRealNodes_GivesWhatIsWrittenDown(string file)
     {
-        if ((await RealCluster.MissingAsync(Version(file)) ?? await RealCluster.MissingAsync()) is { } why) Assert.Skip(why);
         await using var cluster = await RealCluster.StartAllAsync(Names(file), Version(file));
         var answers = await PlayAsync(file, cluster);
         if (Environment.GetEnvironmentVariable(WriteVariable) is { Length: > 0 } folder)

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Sockets;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 
@@ -28,33 +27,6 @@ public sealed class RealCluster : INodeController
     public IReadOnlyDictionary<string, Uri> Nodes { get; }
 
     private string[] Names { get; }
-
-    /// <returns>Why there are no real nodes here; null when there can be.</returns>
-    public static async Task<string?> MissingAsync(string version = Version)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(5));
-        try
-        {
-            using var engine = new DockerClientBuilder().Build();
-            await engine.Images.InspectImageAsync($"{Repository}:{version}", limit.Token);
-            return null;
-        }
-        catch (DockerImageNotFoundException)
-        {
-            return $"the Docker engine has no {Repository}:{version}";
-        }
-        catch (Exception gone)
-            when (gone
-                    is HttpRequestException
-                        or IOException
-                        or SocketException
-                        or OperationCanceledException
-                        or TimeoutException
-                        or DockerApiException)
-        {
-            return "no Docker engine answers";
-        }
-    }
 
     public static async Task<RealCluster> StartAllAsync(string[]? names = null, string version = Version)
     {

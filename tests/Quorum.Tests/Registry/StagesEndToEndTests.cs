@@ -16,8 +16,7 @@ using Repository = Quorum.Tests.Images.Repository;
 namespace Quorum.Tests.Registry;
 
 /// <summary>
-/// BuildImage and PushToEcr against the real process of the embedded AWS: once with a Docker engine (skipped when there is none), once with
-/// a packed context.
+/// BuildImage and PushToEcr against the real process of the embedded AWS: once with a Docker engine, once with a packed context.
 /// </summary>
 public sealed class StagesEndToEndTests : IAsyncDisposable
 {
@@ -44,18 +43,6 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
 
     private async Task<QuorumSettings> StartAsync(bool docker, string platform = "linux/amd64")
     {
-        if (docker)
-        {
-            try
-            {
-                using var engine = await new EngineFinder().DockerAsync(Cancellation);
-            }
-            catch (StageException error)
-            {
-                Assert.Skip($"no Docker engine: {error.Message}");
-            }
-        }
-
         // No machine has a base image for both platforms, but without commands to run an empty one is enough. COPY comes first, because
         // Docker 20.10 would otherwise use its own platform.
         root.Write(
@@ -100,7 +87,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(true)]
+    [InlineData(true, Traits = ["Trial", "image-changed", Tier.Name, Tier.Scheduled])]
     [InlineData(false)]
     public async Task Run_TwiceAndAfterAChange_BuildsAndPushesOnlyWhatChanged(bool docker)
     {
@@ -133,6 +120,8 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Trial", "image-tag-taken")]
+    [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Push_AnotherRunTakesTheTagMeanwhile_UsesItsImage()
     {
         await StartAsync(docker: true);
@@ -147,6 +136,8 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Trial", "image-wrong-platform")]
+    [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Build_EngineKeptAnImageOfTheWrongPlatform_BuildsAgain()
     {
         await StartAsync(docker: true, "linux/amd64+linux/arm64");
@@ -162,7 +153,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
 
     /// <summary>Also when a run ended between the platforms: what it pushed is used, and does not count as the whole.</summary>
     [Theory]
-    [InlineData(true)]
+    [InlineData(true, Traits = ["Trial", "image-platforms", Tier.Name, Tier.Scheduled])]
     [InlineData(false)]
     public async Task Run_BothPlatforms_OneTagNamesAnIndexOverTwoImages(bool docker)
     {

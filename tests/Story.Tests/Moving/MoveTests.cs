@@ -1,4 +1,5 @@
 using Quorum.Stories.BadDays;
+using Quorum.Stories.Real;
 using Quorum.Stories.Real.Seeds;
 using static Quorum.Testing.PromiseBrokenException;
 
@@ -9,12 +10,12 @@ internal static class MoveTests
 {
     private const int Documents = 1_000_000;
 
-    public static readonly IReadOnlyList<ContainerTest> Into8 = Sequence("7.17.29", TestLab.UsualVersion, "7.17-8.19");
-    public static readonly IReadOnlyList<ContainerTest> Into9 = Sequence("8.17.2", TestLab.NextMajor, "8.17-9.5");
+    public static readonly IReadOnlyList<RealTrial> Into8 = Sequence("7.17.29", "7.17-8.19");
+    public static readonly IReadOnlyList<RealTrial> Into9 = Sequence("8.17.2", "8.17-9.5");
 
-    private static ContainerTest[] Sequence(string from, string to, string pair) =>
+    private static RealTrial[] Sequence(string from, string pair) =>
     [
-        new($"move-deploy-{pair}", "three nodes to move into", (lab, cancellation) => DeployAsync(lab, to, cancellation)),
+        new($"move-deploy-{pair}", "three nodes to move into", DeployAsync),
         Trial($"move-interrupted-{pair}", "Status names an interrupted round, and its command finishes it",
             async lab => new(await new MoveCases(lab, "orders").InterruptedAsync())),
         Trial($"move-written-{pair}", "a round refuses an index that was written to here",
@@ -25,33 +26,29 @@ internal static class MoveTests
             lab => WithOldNodeAsync(lab, from, (old, here) => new TimedMove(lab, old, here).RunAsync(Documents))),
     ];
 
-    private static async Task<Sight> DeployAsync(TestLab lab, string version, CancellationToken cancellation)
+    private static async Task<Sight> DeployAsync(Lab lab)
     {
-        lab.Version = version;
-        lab.SlotsPerZone = 1;
-        var run = await lab.DeployAsync(cancellation);
-        Require(run.Ended is null, $"{run.Ended}");
-        return new($"three nodes of {version}");
+        await lab.MustDeployAsync();
+        return new($"three nodes of {lab.Settings.ElasticsearchVersion}");
     }
 
-    private static ContainerTest Trial(string name, string promise, Func<Lab, Task<Sight>> play) =>
-        new(name, promise, async (cluster, cancellation) =>
+    private static RealTrial Trial(string name, string promise, Func<Lab, Task<Sight>> play) =>
+        new(name, promise, async lab =>
         {
-            await using var lab = Lab.Beside(cluster, cancellation);
             try
             {
                 return await play(lab);
             }
             finally
             {
-                var folder = Directory.CreateDirectory(Path.Combine(cluster.Repository, "artifacts", "move-in"));
+                var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "move-in"));
                 await File.WriteAllTextAsync(Path.Combine(folder.FullName, $"{name}.txt"), lab.Printed, CancellationToken.None);
             }
         });
 
     private static async Task<Sight> WithOldNodeAsync(Lab lab, string version, Func<OldNode, PlainClient, Task<Sight>> play)
     {
-        if (!lab.IsReal) throw new NotRunException("simulated nodes cannot read a real node's snapshots");
+        Assert.SkipUnless(lab.IsReal, "simulated nodes cannot read a real node's snapshots");
 
         await using var old = new OldNode(lab);
         await old.StartAsync(version);

@@ -15,7 +15,7 @@ internal sealed class OldNode : IAsyncDisposable
 
     private readonly DockerClient _engine = new DockerClientBuilder().Build();
     private readonly Lab _lab;
-    private readonly int _port = TestLab.FreePort();
+    private readonly int _port = TestPorts.Free();
     private string? _container;
 
     public OldNode(Lab lab)
@@ -40,7 +40,7 @@ internal sealed class OldNode : IAsyncDisposable
             Image = $"quorum.test/elasticsearch:{version}",
             Env =
             [
-                "discovery.type=single-node", "network.host=127.0.0.1", $"http.port={_port}", $"transport.port={TestLab.FreePort()}",
+                "discovery.type=single-node", "network.host=127.0.0.1", $"http.port={_port}", $"transport.port={TestPorts.Free()}",
                 "path.repo=/backups", $"node.attr.{Attribute}=large", "cluster.routing.allocation.disk.threshold_enabled=false",
                 "ES_JAVA_OPTS=-Xms1g -Xmx1g",
             ],

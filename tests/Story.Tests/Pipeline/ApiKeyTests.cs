@@ -5,12 +5,26 @@ using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Secrets;
 using Quorum.Stories;
+using Quorum.Stories.Real;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>API keys, by the commands of their page. <see cref="LoginLawTests"/> has the sequences.</summary>
 public sealed class ApiKeyTests : Story
 {
+    internal static readonly RealTrial[] Trials =
+    [
+        RealTrial.Of<ApiKeyTests>("ended-keys", "a key that a login made itself ends when the login is retired, disabled or removed",
+            story => story.Key_ThatALoginMadeItself_EndsWithTheLogin()),
+        RealTrial.Of<ApiKeyTests>("key-rights", "a shipper's key can only append, and changed rights reach it at the next Deploy",
+            story => story.Key_OfADeclaredShipper_OnlyAppendsAndFollowsItsEntry()),
+        new("key-rotation", "Elastic's Python client writes with a key while it is rotated, and no request is refused", RotationAsync),
+        RealTrial.Of<ApiKeyTests>("restored-keys", "a restore of security brings no ended key back, and names those that it lost",
+            story => story.Restore_OlderThanSomeKeys_NamesThemAndBringsNoEndedOneBack()),
+        RealTrial.Of<ApiKeyTests>("foreign-logins", "after a restore of another cluster's security, its applications have logins here",
+            story => story.Restore_FromAnotherCluster_GivesItsLoginsNewSecretsAndNamesThem()),
+    ];
+
     private static readonly string[] ByCommands = ["--cluster-access", "ssm"];
 
     private readonly Page _page = new("docs/api-keys.md");
@@ -176,18 +190,127 @@ public sealed class ApiKeyTests : Story
     {
         using var logins = await Logins.OfAsync(Lab);
         await logins.RunAsync("Shipper", "--shipper-name", "moved", "--shipper-indices", "theirs", "--login-key", "true");
-        string?[] theirs = [await logins.PasswordAsync("moved"), await logins.KeyAsync("moved")];
+        await logins.RunAsync("Application", "--application-name", "wiki");
+        string?[] theirs = [await logins.PasswordAsync("moved"), await logins.KeyAsync("moved"), await logins.PasswordAsync("wiki")];
         await logins.SnapshotAsync();
-        var snapshots = Lab.Settings.LocalSnapshotFolder;
-        var copy = Directory.CreateDirectory(Path.Combine(snapshots, "other"));
-        foreach (var file in Directory.GetFiles(snapshots)) File.Copy(file, Path.Combine(copy.FullName, Path.GetFileName(file)));
+        var copy = Lab.CopySnapshots("other");
+        await logins.RunAsync("Application", "--application-name", "wiki", "--login-action", "remove");
         await logins.RunAsync("Shipper", "--shipper-name", "moved", "--login-action", "remove");
 
         var outcome = await Lab.RestoreAsync(["--restore-features", "security", "--restore-from", "other/"]);
+        Directory.Delete(copy, recursive: true);
 
+        Assert.Contains("wiki", Logins.Warnings(outcome));
+        Assert.Equal(200, await logins.StatusAsync(await logins.PasswordAsync("wiki"), "GET /wiki-*/_search"));
         Assert.Matches("moved came from another cluster.*Shipper --shipper-name moved", Logins.Warnings(outcome));
         foreach (var credential in theirs) Assert.Equal(401, await logins.StatusAsync(credential));
         Assert.Equal(201, await logins.StatusAsync(await logins.PasswordAsync("moved"), "POST /theirs/_doc", new { }));
         Assert.Equal(201, await logins.StatusAsync(await logins.KeyAsync("moved"), "POST /theirs/_doc", new { }));
+    }
+
+    [Fact]
+    public async Task Restore_OlderThanSomeKeys_NamesThemAndBringsNoEndedOneBack()
+    {
+        const string application = "Application --application-name news";
+        using var logins = await Logins.OfAsync(Lab);
+        var superuser = await logins.SuperuserAsync();
+        await Lab.MustAsync($"{application} --login-key true");
+        var lasting = await logins.MakeKeyAsync(superuser, "lasting");
+        string?[] ended = [await logins.KeyAsync("news"), await logins.MakeKeyAsync(superuser, "leaked")];
+        await Lab.MustAsync("Snapshot");
+        await Lab.MustAsync($"{application} --login-action rotate");
+        await Lab.MustAsync($"{application} --login-action retire");
+        await Lab.SendAsync("DELETE", "/_security/api_key", """{"name":"leaked"}""");
+        await logins.MakeKeyAsync(superuser, "younger");
+
+        var restore = await Lab.MustAsync("RestoreData --restore-features security");
+
+        foreach (var key in ended) Assert.Equal(401, await logins.StatusAsync(key));
+        Assert.Equal(200, await logins.StatusAsync(lasting));
+        Assert.Equal(200, await logins.StatusAsync(await logins.KeyAsync("news")));
+        Assert.Contains("younger", restore.Output);
+        Assert.Contains("key of news", restore.Output);
+    }
+
+    [Fact]
+    public async Task Key_ThatALoginMadeItself_EndsWithTheLogin()
+    {
+        const string application = "Application --application-name mail", keyMaker = """{"cluster":["manage_own_api_key"]}""";
+        using var logins = await Logins.OfAsync(Lab);
+        await Lab.PutAsync("/_security/role/key_maker", keyMaker);
+        logins.Declare("users.yml", "mail: {application: true, roles: [key_maker]}");
+        await Lab.MustAsync("Deploy");
+        await KeyEndsByAsync($"{application} --login-action rotate", $"{application} --login-action retire");
+
+        logins.Declare("users.yml", null);
+        await KeyEndsByAsync("Deploy");
+
+        await Lab.MustAsync(application);
+        await Lab.PutAsync("/_security/role/quorum_application_mail", keyMaker);
+        await KeyEndsByAsync($"{application} --login-action remove");
+
+        async Task KeyEndsByAsync(params string[] commands)
+        {
+            var key = await logins.MakeKeyAsync((await logins.PasswordAsync("mail"))!, "its-own");
+            Assert.Equal(200, await logins.StatusAsync(key));
+            foreach (var command in commands) await Lab.MustAsync(command);
+            Assert.Equal((commands[^1], 401), (commands[^1], await logins.StatusAsync(key)));
+        }
+    }
+
+    [Fact]
+    public async Task Key_OfADeclaredShipper_OnlyAppendsAndFollowsItsEntry()
+    {
+        using var logins = await Logins.OfAsync(Lab);
+        await DeployAsync("beat: {append: ['lines-*'], api_key: 90d}");
+        var key = await logins.KeyAsync("beat");
+
+        await ExpectAsync(201, "PUT /lines-1/_create/1");
+        await ExpectAsync(403, "PUT /lines-1/_doc/1", "GET /lines-1/_search", "DELETE /lines-1/_doc/1", "DELETE /lines-1");
+        await ExpectAsync(403, "POST /events-1/_doc", "GET /_security/user");
+        Assert.Equal(403, await logins.StatusAsync(key, "POST /_security/api_key", new { name = "more" }));
+
+        await DeployAsync("beat: {append: ['events-*'], api_key: 90d}");
+        await ExpectAsync(201, "POST /events-1/_doc");
+        await ExpectAsync(403, "POST /lines-1/_doc");
+
+        await DeployAsync(users: null);
+        Assert.Equal(401, await logins.StatusAsync(key));
+        await Lab.MustAsync("Shipper --shipper-name beat --login-action remove");
+        await Lab.SendAsync("DELETE", "/lines-1,events-1");
+
+        Task DeployAsync(string? users)
+        {
+            logins.Declare("users.yml", users);
+            return Lab.MustAsync("Deploy");
+        }
+
+        async Task ExpectAsync(int status, params string[] requests)
+        {
+            foreach (var request in requests)
+                Assert.Equal((request, status), (request, await logins.StatusAsync(key, request, request[0] == 'P' ? new { } : null)));
+        }
+    }
+
+    private static async Task<Sight> RotationAsync(Lab lab)
+    {
+        const string application = "Application --application-name feed";
+        using var logins = await Logins.OfAsync(lab);
+        await lab.MustAsync($"{application} --login-key true");
+        var former = await logins.KeyAsync("feed");
+
+        using var writer = await PythonWriter.StartAsync(lab, "feed");
+        await writer.AwaitWritesAsync();
+        await lab.MustAsync($"{application} --login-action rotate");
+        await writer.AwaitWritesAsync();
+        await writer.RestartAsync();
+        await lab.MustAsync($"{application} --login-action retire");
+        await writer.AwaitWritesAsync();
+        var result = await writer.StopAsync();
+
+        Assert.True(result.Refused == 0 && result.Found == result.Written, $"{result}");
+        Assert.Equal(401, await logins.StatusAsync(former));
+        await lab.MustAsync($"{application} --login-action remove");
+        return new($"elasticsearch-py {result.Client} wrote {result.Written} documents with two keys, all are there, and none was refused");
     }
 }

@@ -25,8 +25,7 @@ internal sealed class ApplicationTask(Lab lab, string name)
     public async Task<InstanceTask> StartAsync(string? policyOf = null)
     {
         using var aws = new AwsClients(lab.Settings);
-        var container = JsonNode.Parse(await File.ReadAllTextAsync($"{_folder}/container.json"))!;
-        var secrets = container["secrets"]!.AsArray().ToDictionary(each => $"{each!["name"]}", each => $"{each!["valueFrom"]}");
+        var secrets = Given("secrets", "valueFrom");
         var registered = await aws.Ecs.RegisterTaskDefinitionAsync(new()
         {
             Family = name,
@@ -46,10 +45,18 @@ internal sealed class ApplicationTask(Lab lab, string name)
         var tasks = await new InstanceTasks(aws.Ecs, cluster, lab.Clock)
             .RunAsync(registered.TaskDefinition.TaskDefinitionArn, [instance], TimeSpan.FromMinutes(5), default);
 
-        foreach (var each in container["environment"]!.AsArray()) _variables[$"{each!["name"]}"] = $"{each["value"]}";
-        foreach (var (variable, arn) in secrets)
-            _variables[variable] = (await aws.Ssm.GetParameterAsync(new() { Name = arn, WithDecryption = true })).Parameter.Value;
+        await ReadVariablesAsync();
         return tasks.Single();
+    }
+
+    /// <summary>Takes what ECS would give a task of the application now.</summary>
+    public async Task<IReadOnlyDictionary<string, string?>> ReadVariablesAsync()
+    {
+        using var aws = new AwsClients(lab.Settings);
+        foreach (var (variable, value) in Given("environment", "value")) _variables[variable] = value;
+        foreach (var (variable, arn) in Given("secrets", "valueFrom"))
+            _variables[variable] = (await aws.Ssm.GetParameterAsync(new() { Name = arn, WithDecryption = true })).Parameter.Value;
+        return _variables;
     }
 
     /// <summary>With what the task got at its last start.</summary>
@@ -64,6 +71,12 @@ internal sealed class ApplicationTask(Lab lab, string name)
         var run = await ProcessRun.RunAsync(ProcessRun.Start(program, _folder, arguments, _variables));
         Assert.True(run.ExitCode == 0, run.All);
         return run.Output;
+    }
+
+    private Dictionary<string, string> Given(string list, string field)
+    {
+        var container = JsonNode.Parse(File.ReadAllText($"{_folder}/container.json"))!;
+        return container[list]!.AsArray().ToDictionary(each => $"{each!["name"]}", each => $"{each![field]}");
     }
 
     // As a team would in its own infra/.

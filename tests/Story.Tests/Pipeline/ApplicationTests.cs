@@ -9,6 +9,7 @@ using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Secrets;
 using Quorum.Stories;
+using Quorum.Stories.Real;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -16,6 +17,10 @@ namespace Quorum.Pipeline.Tests;
 public sealed class ApplicationTests : Story
 {
     private const string Shop = "./build.sh Application --application-name shop";
+
+    internal static readonly RealTrial Samples = RealTrial.Of<ApplicationTests>(
+        "samples", "an application indexes a document and finds it with its API key, in C#, Python and JavaScript",
+        story => story.SamplesWithOnlyAKeyAsync());
 
     private readonly Page _page = new("docs/access.md");
 
@@ -32,9 +37,7 @@ public sealed class ApplicationTests : Story
         Assert.Contains("AccessDenied", (await new ApplicationTask(Lab, "shop").StartAsync(policyOf: "shopping")).Reason);
         var task = await StartAsync("shop");
 
-        Assert.Contains("hello from Python", await task.RunAsync("python3", "hello.py"));
-        Assert.Contains("hello from JavaScript", await task.RunAsync("node", "hello.mjs"));
-        Assert.Contains("hello from dotnet", await task.RunAsync("dotnet", "run", "hello.cs", "--disable-build-servers"));
+        await RunSamplesAsync(task);
 
         using var shop = task.Client();
         string[] refused =
@@ -137,6 +140,22 @@ public sealed class ApplicationTests : Story
         Assert.Contains(
             "https.crt", await Lab.OnClusterAsync((_, each) => CommandCalls.CurlAsync(each, "_ssl/certificates"), ssm));
         Assert.Empty(Lab.FilesWith(["PRIVATE KEY"]));
+    }
+
+    private async Task SamplesWithOnlyAKeyAsync()
+    {
+        await Lab.MustAsync("Application --application-name shop --login-key true");
+        var task = new ApplicationTask(Lab, "shop");
+        await task.ReadVariablesAsync();
+        task.ForgetPassword();
+        await RunSamplesAsync(task);
+    }
+
+    private static async Task RunSamplesAsync(ApplicationTask task)
+    {
+        Assert.Contains("hello from Python", await task.RunAsync("python3", "hello.py"));
+        Assert.Contains("hello from JavaScript", await task.RunAsync("node", "hello.mjs"));
+        Assert.Contains("hello from dotnet", await task.RunAsync("dotnet", "run", "hello.cs", "--disable-build-servers"));
     }
 
     private async Task<ApplicationTask> StartAsync(string name)

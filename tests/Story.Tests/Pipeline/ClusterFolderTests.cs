@@ -7,18 +7,56 @@ using Quorum.Commands.Deploy;
 using Quorum.Foundation;
 using Quorum.Secrets;
 using Quorum.Stories;
+using Quorum.Stories.Real;
 
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>The life of a folder <c>cluster/</c>, beginning with the files of its page.</summary>
-[FromNothing]
 public sealed class ClusterFolderTests : Story
 {
     private const string Events = "cluster/index-templates/events.json", Password = "ChosenByTheTeam2026";
 
+    internal static readonly RealTrial Applied = RealTrial.Of<ClusterFolderTests>(
+        "cluster-folder", "Deploy applies a file of each kind in cluster/, and a second Deploy changes nothing",
+        story => story.Folder_WithAFileOfEachKind_IsAppliedOnce());
+
+    /// <summary>A file, its content, and a request whose answer must have these words once the file is applied.</summary>
+    private static readonly (string File, string Content, string Request, string Words)[] Files =
+    [
+        ("settings.json", """{ "persistent": { "search.max_buckets": 20000 } }""", "/_cluster/settings", "20000"),
+        (
+            "ilm/month.json",
+            """{ "policy": { "phases": { "delete": { "min_age": "30d", "actions": { "delete": {} } } } } }""",
+            "/_ilm/policy/month",
+            "30d"),
+        ("ingest/plain.json", """{ "description": "changes nothing", "processors": [] }""", "/_ingest/pipeline/plain", "changes nothing"),
+        (
+            "component-templates/customer.json",
+            """{ "template": { "mappings": { "properties": { "customer": { "type": "keyword" } } } } }""",
+            "/_component_template/customer",
+            "keyword"),
+        (
+            "index-templates/orders.json",
+            """{ "index_patterns": ["orders-*"], "composed_of": ["customer"], "template": { "settings": { "number_of_shards": 2 } } }""",
+            "/_index_template/orders",
+            "orders-*"),
+        (
+            "slm/weekly.json",
+            """{ "schedule": "0 0 3 ? * SUN", "name": "<weekly-{now/d}>", "repository": "quorum" }""",
+            "/_slm/policy/weekly",
+            "SUN"),
+        (
+            "roles/auditor.json",
+            """{ "indices": [{ "names": ["orders-*"], "privileges": ["read"] }] }""",
+            "/_security/role/auditor",
+            "orders-*"),
+        ("users.yml", "orders:\n  application: true\ngrace:\n  roles: [auditor]\n", "/_security/user/grace-a", "auditor"),
+    ];
+
     private readonly Page _page = new("docs/cluster-folder.md");
 
     [Fact]
+    [FromNothing]
     public async Task Folder_FromFirstFileToNone_DeployDoesWhatPlanSays()
     {
         await WrongFileStopsTheFirstStageAsync();
@@ -29,6 +67,22 @@ public sealed class ClusterFolderTests : Story
         await ChangesByHandAreNoticedAsync();
         await WarningsStandUnderTheFolderAndAreNoChangeAsync();
         await DeletedFolderRemovesOnlyOursAsync();
+    }
+
+    [Fact]
+    public async Task Folder_WithAFileOfEachKind_IsAppliedOnce()
+    {
+        WriteFolder(Lab);
+        await DeployAsync();
+        foreach (var each in Files) Assert.Contains(each.Words, await GetAsync(each.Request));
+
+        var (again, _) = await Lab.DeployAsync();
+        Assert.All(again.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
+    }
+
+    internal static void WriteFolder(Lab lab)
+    {
+        foreach (var each in Files) lab.Copy.Write($"cluster/{each.File}", each.Content);
     }
 
     private async Task WrongFileStopsTheFirstStageAsync()

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Quorum.Access;
 using Quorum.Applications;
 using Quorum.Aws;
+using Quorum.Clients.Access;
 using Quorum.Cluster.Declarations;
 using Quorum.Commands.Operate;
 using Quorum.Foundation;
@@ -25,7 +26,8 @@ internal sealed class Logins(Lab lab, HttpClient http) : IDisposable
     {
         using var any = await lab.HttpAsync();
         var superuser = await lab.LoginAsync(ClusterUse.Admin);
-        var handler = DirectAccess.Create(superuser!.CaPem, credentials: null, new Redaction());
+        var network = EmbeddedNetwork.Of(lab.Settings)!;
+        var handler = DirectAccess.Create(network.ConnectAsync, superuser!.CaPem, credentials: null, new Redaction(), connectsAnew: false);
         return new(lab, new HttpClient(handler) { BaseAddress = any.BaseAddress });
     }
 

@@ -30,20 +30,29 @@ internal static class Recovery
         lab.OnClusterAsync(
             (context, cluster) => new WipeSlotCommand(slot).RollOnAsync(context, cluster, progress));
 
-    /// <summary>Makes an index of 12 documents.</summary>
-    public static async Task<IndexDigest> FillAsync(this Lab lab, string index)
+    /// <summary>Copies the snapshots into a folder among them, where they are another cluster's repository.</summary>
+    /// <returns>The folder's path.</returns>
+    public static string CopySnapshots(this Lab lab, string folder)
+    {
+        var copy = Path.Combine(lab.Settings.LocalSnapshotFolder, folder);
+        Lab.CopyFolder(lab.Settings.LocalSnapshotFolder, copy);
+        return copy;
+    }
+
+    /// <summary>Makes an index with documents.</summary>
+    public static async Task<IndexDigest> FillAsync(this Lab lab, string index, int count = 12)
     {
         await lab.CreateIndexAsync(index, shards: 2);
-        var documents = Enumerable.Range(1, 12).Select(n => KeyValuePair.Create($"{n}", $$"""{"text":"{{index}} volume {{n}}"}"""));
+        var documents = Enumerable.Range(1, count).Select(n => KeyValuePair.Create($"{n}", $$"""{"text":"{{index}} volume {{n}}"}"""));
         await (await lab.ClientAsync()).BulkCreateAsync(index, documents, default);
         var digest = await lab.DigestAsync(index);
-        Assert.Equal(12, digest.Count);
+        Assert.Equal(count, digest.Count);
         return digest;
     }
 
     public static Task<IndexDigest> DigestAsync(this Lab lab, string index, QuorumSettings? settings = null) =>
         lab.OnClusterAsync(
             async (_, cluster) =>
-                await IndexDigest.ReadUpToAsync(await cluster.ClientAsync(ClusterUse.Admin, default), index, 100, default),
+                await IndexDigest.ReadUpToAsync(await cluster.ClientAsync(ClusterUse.Admin, default), index, 10_000, default),
             settings);
 }

@@ -3,13 +3,22 @@ using Quorum.Commands.Recover;
 using Quorum.Foundation;
 using Quorum.Settings;
 using Quorum.Stories;
+using Quorum.Stories.Real;
 
 namespace Quorum.Pipeline.Tests;
 
-/// <summary>Other roles and other machines for slots that stay.</summary>
+/// <summary>Fewer slots, and other roles and other machines for slots that stay.</summary>
 [FromNothing]
 public sealed class ReshapeTests : Story
 {
+    private const string Promise = "the runner killed at each step: nothing lost, never red, three voters or more";
+
+    internal static readonly RealTrial
+        Shrink = new("shrink", $"six slots become three, {Promise}", ShrinkAsync),
+        ChangeMasters = new("masters", $"dedicated masters come and go, {Promise}", ChangeMastersAsync);
+
+    private static readonly string[] Three = ["es-a1", "es-b1", "es-c1"], Masters = ["es-a0", "es-b0", "es-c0"];
+
     private QuorumSettings Dedicated => Lab.Settings.WithInfraOptions("dedicatedMasters=true");
 
     [Fact]
@@ -25,6 +34,50 @@ public sealed class ReshapeTests : Story
             Assert.True(seen.IsUnharmed(handovers: 1), $"{seen}");
         }
         await MachinesGrowAsync();
+    }
+
+    [Fact]
+    [FromNothing(slotsPerZone: 2)]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public Task SixSlots_ToThreeWithTheRunnerKilledAtEachStep_LoseNothing() => ShrinkAsync(Lab);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public Task DedicatedMasters_OnAndOffWithTheRunnerKilledAtEachStep_LoseNothing() => ChangeMastersAsync(Lab);
+
+    private static async Task<Sight> ShrinkAsync(Lab lab)
+    {
+        await lab.MustDeployAsync();
+        using var http = await lab.HttpAsync();
+        lab.Set("SlotsPerZone", "1");
+        return new(await KilledAtEachStepAsync(lab, new(lab, http), Three, handovers: 0));
+    }
+
+    private static async Task<Sight> ChangeMastersAsync(Lab lab)
+    {
+        await lab.MustDeployAsync();
+        using var http = await lab.HttpAsync();
+        var clients = new OutsideClients(lab, http);
+        lab.Set("InfraOptions", "dedicatedMasters=true");
+        var on = await KilledAtEachStepAsync(lab, clients, Masters, handovers: 1);
+        lab.Set("InfraOptions", "");
+        var off = await KilledAtEachStepAsync(lab, clients, Three, handovers: 1);
+        return new($"on: {on}. Off: {off}");
+    }
+
+    private static async Task<string> KilledAtEachStepAsync(Lab lab, OutsideClients clients, string[] masters, int handovers)
+    {
+        KilledRunner run = null!;
+        var seen = await clients.DuringAsync(async () =>
+        {
+            run = await KilledRunner.DeployAsync(lab);
+            Assert.True(run is { Succeeded: true, KilledAt.Count: > 0 }, run.Output);
+        });
+        var nodes = await (await lab.ClientAsync()).NodesAsync(lab.Cancellation);
+        Assert.Equal(masters, nodes.Where(node => node.MasterEligible).Select(node => node.Name));
+        Assert.Equal(Three.Union(masters).Count(), nodes.Count);
+        Assert.True(seen.IsUnharmed(handovers), $"{seen}");
+        return $"{run.KilledAt.Count} kills, {seen}";
     }
 
     private async Task MastersComeAsync()

@@ -4,13 +4,24 @@ using Quorum.Commands.Operate;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Secrets;
+using Quorum.Snapshots;
 using Quorum.Stories;
+using Quorum.Stories.Real;
 
 namespace Quorum.Pipeline.Tests;
 
 public sealed class RestoreTests : Story
 {
     private const string Allocation = "cluster.routing.allocation.enable", Buckets = "search.max_buckets";
+    private const int ManyDocuments = 1200;
+
+    internal static readonly RealTrial[] Trials =
+    [
+        RealTrial.Of<RestoreTests>("restore", "renamed, after a failure, resumed, and whole from a read-only repository: the same checksum",
+            story => story.Index_RefusedThenInterruptedThenFromAnotherRepository_ComesBackAsItWas()),
+        RealTrial.Of<RestoreTests>("wipe-slot", "after a halted upgrade the slot joins as a new node: green, no document lost",
+            story => story.WipeAfterAHaltedUpgradeAsync()),
+    ];
 
     private readonly Page _page = new("docs/restore.md");
 
@@ -50,20 +61,33 @@ public sealed class RestoreTests : Story
     }
 
     [Fact]
-    public async Task Index_ThatNoNodeTakes_IsToldWithTheReasonAndLeavesTheClusterGreen()
+    public async Task Index_RefusedThenInterruptedThenFromAnotherRepository_ComesBackAsItWas()
     {
-        await Lab.FillAsync("maps");
-        await SnapshotAsync();
+        var maps = await Lab.FillAsync("maps", ManyDocuments);
+        await SnapshotAsync(checksums: true);
         string[] command = ["--restore-indices", "maps", "--restore-prefix", "x-"];
         await Lab.UntilAsync(status => status.Health == HealthStatus.Green);
         await SetAsync(Allocation, "none");
 
         var refused = await RefusedAsync("x-maps[0] starts on no node", Lab.RestoreAsync(command));
 
-        Assert.Contains("routing.allocation.enable", refused.Message);
+        Assert.Contains(Allocation, refused.Message);
         Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
         await SetAsync(Allocation, null);
+        var failing = new SynchronousProgress<StageProgress>(_ => throw new TimeoutException("interrupted"));
+        var interrupted = await Assert.ThrowsAnyAsync<Exception>(() => Lab.RestoreAsync(command, progress: failing));
+        Assert.Contains("interrupted", interrupted.Message);
         await Lab.RestoreAsync(command);
+        await RefusedAsync("overwrites nothing", Lab.RestoreAsync(arguments: []));
+        await Lab.MustAsync("RestoreDrill --drill-index maps");
+
+        var client = await Lab.ClientAsync();
+        var indices = (await client.IndexSettingsAsync(default)).Select(index => index.Name);
+        foreach (var index in indices.Where(RestoreSelection.IsUserData)) await client.DeleteIndexAsync(index, default);
+        Lab.CopySnapshots("moved");
+        await Lab.RestoreAsync(["--restore-from", "moved/"]);
+        await RequireGreenWithAsync("maps", maps);
+        Assert.Single(await client.RepositoriesAsync(default));
     }
 
     [Fact]
@@ -180,6 +204,26 @@ public sealed class RestoreTests : Story
             await aws.Ecs.UpdateServiceAsync(new() { Cluster = Lab.Settings.EcsClusterName, Service = slot, DesiredCount = tasks });
             await Lab.UntilAsync(status => status.Health == until);
         }
+    }
+
+    private async Task WipeAfterAHaltedUpgradeAsync()
+    {
+        var poems = await Lab.FillAsync("poems", ManyDocuments);
+        var before = await RollTests.NodeIdsAsync(Lab);
+        var halted = await FailureTests.HaltAtABrokenVersionAsync(Lab);
+        var slot = halted.Report.Touched[0];
+
+        await Lab.WipeAsync(slot);
+
+        var after = await RollTests.NodeIdsAsync(Lab);
+        Assert.StartsWith($"{slot} ", Assert.Single(after.Except(before)));
+        await RequireGreenWithAsync("poems", poems);
+    }
+
+    private async Task RequireGreenWithAsync(string index, IndexDigest original)
+    {
+        Assert.Equal(original, await Lab.DigestAsync(index));
+        Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
     }
 
     private Task<StageOutcome> SnapshotAsync(bool checksums = false) =>

@@ -5,6 +5,7 @@ using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Settings;
 using Quorum.Stories;
+using Quorum.Stories.Real;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -16,26 +17,33 @@ public sealed class SlipTests : Story
     private const string Index = "books", Allowed = "es-a2-data+es-b2-data+es-c2-data";
     private static readonly string[] Fewer = ["Deploy", "--slots-per-zone", "1"];
 
+    internal static readonly RealTrial Slips = RealTrial.Of<SlipTests>(
+        "slips", "--dry-run 1, node.roles without master, fewer slots with --allow: no document lost, a master throughout",
+        story => story.Slips_OneAfterTheOther_StopNoNodeAndTheWayOutLosesNoDocument());
+
     [Fact]
     public async Task Slips_OneAfterTheOther_StopNoNodeAndTheWayOutLosesNoDocument()
     {
-        await Lab.DeployAsync();
+        await Lab.MustDeployAsync();
         var client = await Lab.ClientAsync();
         await FillSecondSlotsAsync(client);
         var (tasks, election) = (await Lab.TasksAsync(), await ElectionAsync());
 
-        await PlansAsync();
+        // The plans have the times and sizes of simulated nodes.
+        if (!Lab.IsReal) await PlansAsync();
         await DryRunsAndRolesAsync();
         await MastersStayAsync();
         await ImpossibleShapeAsync();
         await TakenBackHalfWayAsync(client);
-        Assert.Equal(tasks, await Lab.TasksAsync());
 
         await client.DeleteIndexAsync("wide", default);
         await ExcludeAsync(client, "es-*1");
         await UntilOnlyOnAsync(client, '2');
-        var primary = (await client.ShardsAsync(default))[0];
+        var primary = (await client.ShardsAsync(default)).First(copy => copy.Index == Index);
         Assert.Matches("not to es-.1: [^;]*filters", await client.WhyStuckAsync(Index, 0, primary: true, primary.NodeName!, default));
+        await RefusedAsync($"each shard of {Index} has 2 copies", Lab.By(Fewer).WithInfraOptions($"allow={Allowed}"));
+        Assert.Equal(tasks, await Lab.TasksAsync());
+
         // As people emptied slots before Deploy did it.
         await ExcludeAsync(client, "es-c2");
         var shrunk = await Lab.MustAsync(Fewer);
@@ -52,7 +60,9 @@ public sealed class SlipTests : Story
         Assert.Equal(Documents, await client.CountAsync(Index, default));
         Assert.Equal(election, await ElectionAsync());
         var next = await Lab.MustAsync("Deploy", "--dry-run", "--node-groups", """{"other":{"Roles":"master data","PerZone":1}}""");
-        Assert.Matches(@"(?s)drain es-a1, es-b1, es-c1: 2 copies.*last\s+time", next.Output);
+
+        // Real nodes also have the two copies of the security index.
+        Assert.Matches($@"(?s)drain es-a1, es-b1, es-c1: {(Lab.IsReal ? 4 : 2)} copies.*last\s+time", next.Output);
     }
 
     private async Task PlansAsync()

@@ -8,26 +8,25 @@ internal static class BalancerTests
     /// <summary>A load balancer needs some minutes before it checks a new target.</summary>
     private static readonly TimeSpan Registration = TimeSpan.FromMinutes(3);
 
-    public static readonly IReadOnlyList<ContainerTest> All =
+    public static readonly IReadOnlyList<RealTrial> All =
     [
         new("behind-balancer", "six nodes, and a load balancer that passes connections on to them", FirstAsync),
         new("careless-behind-balancer", "restarts by a loop, for comparison: the balancer's clients notice", ScriptedRoll.CarelessAsync),
         new("roll-behind-balancer", "a configuration change is rolled: no request through the load balancer fails", RollAsync),
     ];
 
-    private static async Task<Sight> FirstAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> FirstAsync(Lab lab)
     {
-        lab.InfraOptions = "loadBalancer=true";
-        var run = await RollTests.DeployedAsync(lab, cancellation);
-        await Task.Delay(Registration, cancellation);
-        var master = await (await lab.EndpointClientAsync())!.MasterAsync(cancellation);
+        var run = await lab.MustDeployAsync();
+        await lab.Clock.Delay(Registration, lab.Cancellation);
+        var master = await (await lab.EndpointClientAsync())!.MasterAsync(lab.Cancellation);
         return new($"the elected master is {master}, says a node behind the balancer", Seconds: run.Roll!.Seconds);
     }
 
-    private static async Task<Sight> RollAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> RollAsync(Lab lab)
     {
-        lab.Configure("indices.recovery.max_bytes_per_sec: 90mb");
-        var run = await RollTests.DeployedAsync(lab, cancellation);
+        lab.ConfigureRecovery("90mb");
+        var run = await lab.MustDeployAsync();
         var proof = RollTests.Proved(run);
         Require(proof.AtEndpoint is { Answered: > 0, Failed: 0 }, $"{proof.AtEndpoint}");
         return new($"{RollTests.Sets(run)}; {proof.Seen}", proof, run.Roll!.Seconds);

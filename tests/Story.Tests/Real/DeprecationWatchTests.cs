@@ -10,7 +10,7 @@ public sealed class DeprecationWatchTests
     [Fact]
     public async Task Warning_OnARequestOfOurs_IsSeen()
     {
-        var address = new Uri($"http://127.0.0.1:{TestLab.FreePort()}/");
+        var address = new Uri($"http://127.0.0.1:{TestPorts.Free()}/");
         using var node = new HttpListener { Prefixes = { address.AbsoluteUri } };
         node.Start();
         using var http = new HttpMessageInvoker(new SocketsHttpHandler { UseProxy = false });

@@ -1,19 +1,19 @@
+using Quorum.Commands.Operate;
 using Quorum.Drills;
 
 namespace Quorum.Stories.Real;
 
 internal static class DrillTests
 {
-    public static IEnumerable<ContainerTest> All { get; } = DrillKinds.Names.Select(kind => new ContainerTest(
-        $"drill-{kind}",
-        $"{Words(kind)}: nothing lost, green again by itself",
-        async (lab, cancellation) =>
-        {
-            var result = await lab.DrillAsync(kind, cancellation);
-            var saw = $"{string.Join(", ", result.Slots)}: {result.Noticed}; green after {result.SecondsToGreen:0.0} s";
-            return new Sight(saw, result.Proof, Drill: result);
-        },
-        Short: kind == "node"));
+    public static IEnumerable<RealTrial> All => DrillKinds.Names.Select(Of);
+
+    public static RealTrial Of(string kind) => new($"drill-{kind}", $"{Words(kind)}: nothing lost, green again by itself", async lab =>
+    {
+        var drill = new DrillCommand(kind, null, WriteProbe: true);
+        var (_, result) = await lab.OnClusterAsync((context, cluster) => drill.RunOnAsync(context, cluster, lab.Cancellation));
+        var saw = $"{string.Join(", ", result.Slots)}: {result.Noticed}; green after {result.SecondsToGreen:0.0} s";
+        return new(saw, result.Proof, Drill: result);
+    });
 
     private static string Words(string kind) => kind switch
     {

@@ -1,6 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
+using System.Text;
+using Quorum.Aws;
+using Quorum.Commands.Recover;
+using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Roll;
 using Quorum.Rollout;
@@ -11,8 +15,6 @@ namespace Quorum.Stories.Real;
 /// <summary>Rolls that cannot go well, and blows from outside while one is under way.</summary>
 internal static class FailureTests
 {
-    private const string BrokenLine = "no.such.setting: true";
-
     /// <summary>Step of a roll by the words its progress begins with, in the order they come.</summary>
     private static readonly (string Step, string Words)[] Steps =
     [
@@ -24,10 +26,12 @@ internal static class FailureTests
         ("close", "back, recovered"),
     ];
 
-    public static readonly IReadOnlyList<ContainerTest> All =
+    public static readonly RealTrial ConfigCannotStart = new(
+        "config-cannot-start", "a configuration that cannot start is rolled back by itself, only the touched slot", ConfigCannotStartAsync);
+
+    public static readonly IReadOnlyList<RealTrial> All =
     [
-        new("config-cannot-start", "a configuration that cannot start is rolled back by itself, only the touched slot",
-            ConfigCannotStartAsync, Short: true),
+        ConfigCannotStart,
         new("kill-node-each-step",
             "kill -9 of a node in another zone at each kind of step: the roll waits or halts, nothing is lost, it tells what was down",
             KillNodeEachStepAsync),
@@ -43,18 +47,18 @@ internal static class FailureTests
             VersionCannotStartAsync),
     ];
 
-    private static async Task<Sight> ConfigCannotStartAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> ConfigCannotStartAsync(Lab lab)
     {
-        var before = await lab.TasksAsync();
-        lab.Configure(BrokenLine);
+        var before = await lab.TasksBySlotAsync();
+        lab.BreakConfiguration();
         try
         {
-            var run = await lab.DeployAsync(cancellation);
+            var run = await lab.TryDeployAsync();
             Require(
                 run.Ended is RollEndedException { Report.Outcome: "rolled back" },
                 $"it ended otherwise: {run.Ended?.Message ?? "well"}");
             Require(run.Ended!.Message.Contains("[no.such.setting]", StringComparison.Ordinal), $"no cause is told: {run.Ended.Message}");
-            var after = await lab.TasksAsync();
+            var after = await lab.TasksBySlotAsync();
             var touched = before.Keys.Where(slot => after.GetValueOrDefault(slot) != before[slot]).ToList();
             Require(touched.Count == 1, $"{touched.Count} slots were touched: {string.Join(", ", touched)}");
             Require(Revision(before[touched[0]]) == Revision(after[touched[0]]), "the touched slot does not run its earlier revision");
@@ -62,34 +66,31 @@ internal static class FailureTests
         }
         finally
         {
-            lab.Unconfigure(BrokenLine);
+            lab.Unconfigure("no.such.setting");
         }
     }
 
-    private static async Task<Sight> VersionCannotStartAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> VersionCannotStartAsync(Lab lab)
+    {
+        var end = await HaltAtABrokenVersionAsync(lab);
+        Require(end.WayOut.Length > 0, "it names no way out");
+        var health = await (await lab.ClientAsync()).HealthAsync(lab.Cancellation);
+        var cluster = $"the cluster is {health.Status} with {health.NumberOfNodes} nodes";
+        Require(health is { NumberOfNodes: 5, Status: not HealthStatus.Red }, cluster);
+        return new($"halted at {end.Report.Touched[0]}, {cluster}; way out: {end.WayOut}", Seconds: end.Report.Seconds);
+    }
+
+    internal static async Task<RollEndedException> HaltAtABrokenVersionAsync(Lab lab)
     {
         const string broken = TestImages.BrokenVersion, image = TestImages.Broken;
-        await TestImages.MakeBrokenAsync(TestImages.Usual, image, cancellation);
+        await TestImages.MakeBrokenAsync(TestImages.Usual, image, lab.Cancellation);
         try
         {
-            var run = await lab.DeployAsync(cancellation, change: settings =>
-                settings with
-                {
-                    ElasticsearchVersion = broken,
-                    BaseImage = image,
-                });
+            var run = await lab.TryDeployAsync(lab.Settings with { ElasticsearchVersion = broken, BaseImage = image });
             Require(run.Ended is RollEndedException { Report.Outcome: "halted" }, $"it ended otherwise: {run.Ended?.Message ?? "well"}");
             var end = (RollEndedException)run.Ended!;
             Require(end.Report.Touched.Count == 1, $"it touched {string.Join(", ", end.Report.Touched)}");
-            Require(end.WayOut.Length > 0, "it names no way out");
-            var health = await (await lab.ClientAsync()).HealthAsync(cancellation);
-            Require(
-                health.NumberOfNodes == 5 && health.Status != HealthStatus.Red,
-                $"the cluster is {health.Status} with {health.NumberOfNodes} nodes");
-            return new(
-                $"halted at {end.Report.Touched[0]}, the cluster serves with {health.NumberOfNodes} nodes, {health.Status}; way out: "
-                    + $"{end.WayOut}",
-                Seconds: end.Report.Seconds);
+            return end;
         }
         finally
         {
@@ -98,12 +99,12 @@ internal static class FailureTests
     }
 
     // One roll, one blow for each kind of step, each only after the cluster has got over the last.
-    private static async Task<Sight> KillNodeEachStepAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> KillNodeEachStepAsync(Lab lab)
     {
         var struck = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         var blows = new List<Task>();
         lab.Configure("indices.recovery.max_concurrent_file_chunks: 3");
-        var run = await lab.DeployAsync(cancellation, step =>
+        var run = await lab.TryDeployAsync(watch: step =>
         {
             var kind = Steps.FirstOrDefault(each => step.State.Contains(each.Words, StringComparison.Ordinal)).Step;
             if (
@@ -121,7 +122,7 @@ internal static class FailureTests
         if (run.Ended is not null)
         {
             // Halted is an honest end; run again it must go on.
-            run = await RollTests.DeployedAsync(lab, cancellation);
+            run = await lab.MustDeployAsync();
         }
         Require(
             struck.Count >= Steps.Length - 2,
@@ -140,30 +141,28 @@ internal static class FailureTests
 
         async Task StrikeAsync(string kind, string slot)
         {
-            try
-            {
-                await lab.StrikeAsync(slot, "kill");
-            }
-            catch (HttpRequestException down) when (down.StatusCode == HttpStatusCode.Conflict)
-            {
-                // It is not up again from the last blow: the next step of this kind is struck.
-                struck.TryRemove(kind, out _);
-            }
+            using var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client();
+            using var answer = await http.PostAsync($"{lab.Settings.LocalEndpoint}/_quorum/nodes/{slot}/kill", null);
+
+            // The node is not up again from the last blow, so the next step of this kind is struck.
+            if (answer.StatusCode == HttpStatusCode.Conflict) struck.TryRemove(kind, out _);
+            else answer.EnsureSuccessStatusCode();
         }
     }
 
-    private static async Task<Sight> OtherNodeIdAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> OtherNodeIdAsync(Lab lab)
     {
         // The entry point itself refuses a path that somebody configured, so it is the one that errs.
         const string entryPoint = EntryPointFiles.Script, right = "path.data=$data\"", wrong = "path.data=$data/elsewhere\"";
-        var before = await RollTests.NodeIdsAsync(lab, cancellation);
+        var before = await RollTests.NodeIdsAsync(lab);
         var copy = Path.Combine(lab.Settings.ImageFolder, entryPoint);
-        await File.WriteAllBytesAsync(copy, EntryPointFiles.Read(entryPoint), cancellation);
-        lab.Replace(entryPoint, right, wrong);
+        var script = Encoding.UTF8.GetString(EntryPointFiles.Read(entryPoint));
+        Assert.Contains(right, script);
+        File.WriteAllText(copy, script.Replace(right, wrong));
         DeployRun halted;
         try
         {
-            halted = await lab.DeployAsync(cancellation);
+            halted = await lab.TryDeployAsync();
         }
         finally
         {
@@ -172,76 +171,78 @@ internal static class FailureTests
         Require(
             halted.Ended is RollEndedException { Report: { Outcome: "halted", Touched.Count: 1 } },
             $"it ended otherwise: {halted.Ended?.Message ?? "well"}");
-        var after = await RollTests.NodeIdsAsync(lab, cancellation);
+        var after = await RollTests.NodeIdsAsync(lab);
         Require(before.Except(after).Count() == 1, "not one slot alone has another node id");
-        await RollTests.DeployedAsync(lab, cancellation);
-        Require(before.SetEquals(await RollTests.NodeIdsAsync(lab, cancellation)), "a slot is still beside its data");
+        await lab.MustDeployAsync();
+        Require(before.SetEquals(await RollTests.NodeIdsAsync(lab)), "a slot is still beside its data");
         return new(halted.Ended!.Message.Split('\n')[0], Seconds: halted.Roll!.Seconds);
     }
 
-    private static async Task<Sight> EcsAloneAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> EcsAloneAsync(Lab lab)
     {
-        lab.Configure("indices.recovery.max_bytes_per_sec: 60mb");
-        var before = await lab.TasksAsync();
-        await RollTests.DeployedAsync(lab, cancellation);
+        lab.ConfigureRecovery("60mb");
+        var before = await lab.TasksBySlotAsync();
+        await lab.MustDeployAsync();
         var healed = new ConcurrentDictionary<string, Task>(StringComparer.Ordinal);
         string[] voters = ["es-b1", "es-c1"];
         foreach (var slot in voters) await lab.StrikeAsync(slot, "cut");
         // What is wrong with them ends with their tasks.
-        var report = await lab.RollBackByEcsAloneAsync(
-            step =>
-            {
-                if (!step.State.StartsWith("start ", StringComparison.Ordinal)) return;
-                foreach (var slot in voters.Where(slot => step.State.Contains(slot, StringComparison.Ordinal)))
-                    healed.GetOrAdd(slot, _ => lab.StrikeAsync(slot, "heal"));
-            },
-            cancellation);
+        var healing = new SynchronousProgress<StageProgress>(step =>
+        {
+            if (!step.State.StartsWith("start ", StringComparison.Ordinal)) return;
+            foreach (var slot in voters.Where(slot => step.State.Contains(slot, StringComparison.Ordinal)))
+                healed.GetOrAdd(slot, _ => lab.StrikeAsync(slot, "heal"));
+        });
+        var rollback = await lab.OnClusterAsync(
+            (context, cluster) => new RollbackCommand(EcsAlone: true).RollOnAsync(context, cluster, healing, lab.Cancellation));
+        var report = rollback.Value.Report!;
         await Task.WhenAll(healed.Values);
         Require(healed.Count == voters.Length, "a slot that was cut off was not restarted");
-        var after = await lab.TasksAsync();
+        var after = await lab.TasksBySlotAsync();
         Require(before.All(slot => Revision(after[slot.Key]) == Revision(slot.Value)), "a slot does not run its earlier revision");
         return new(string.Join(" → ", report.Sets.Select(set => string.Join(" ", set))), Seconds: report.Seconds);
     }
 
-    private static async Task<Sight> NoAnswerAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> NoAnswerAsync(Lab lab)
     {
-        var slots = (await lab.TasksAsync()).Keys.Order(StringComparer.Ordinal).ToList();
+        var slots = (await lab.TasksBySlotAsync()).Keys.Order(StringComparer.Ordinal).ToList();
         var said = new List<string>();
         foreach (var (stopped, words) in new[] { (["es-b1", "es-c1"], "there is no elected master"), (slots, "no") })
         {
-            await lab.StopAsync(stopped, cancellation);
-            var run = await RollTests.DeployedAsync(lab, cancellation);
+            await lab.StopAsync([.. stopped]);
+            await lab.MustDeployAsync();
             // Before the roll, or at its first look when the master left only then.
-            said.Add(run.Said.FirstOrDefault(line =>
+            said.Add(lab.Said.FirstOrDefault(line =>
                 line.Contains($"does not answer: {words}", StringComparison.Ordinal)
                 || line.Contains($"cannot be read: {words}", StringComparison.Ordinal))
-                ?? throw new PromiseBrokenException($"it did not say so: {string.Join("; ", run.Said)}"));
+                ?? throw new PromiseBrokenException($"it did not say so: {string.Join("; ", lab.Said)}"));
         }
-        Require((await lab.TasksAsync()).Count == slots.Count, "a slot runs no task");
+        Require((await lab.TasksBySlotAsync()).Count == slots.Count, "a slot runs no task");
         return new(string.Join("; ", said));
     }
 
-    private static async Task<Sight> KillRunnerAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> KillRunnerAsync(Lab lab)
     {
-        lab.Configure("indices.recovery.max_bytes_per_sec: 70mb");
-        var before = await lab.TasksAsync();
-        await Programs.KillDeployAtAsync(lab, "start es-b", cancellation);
-        return await RerunAsync(lab, before, await lab.TasksAsync(), cancellation);
+        lab.ConfigureRecovery("70mb");
+        var before = await lab.TasksBySlotAsync();
+        var killed = await ProcessRun.RunAsync(lab.DeployProcess(), ("start es-b", ProcessRun.KillAsync));
+        Require(killed.Output.Contains("start es-b"), $"the runner ended before it came to zone b: {killed.All}");
+        return await RerunAsync(lab, before, await lab.TasksBySlotAsync());
     }
 
-    private static async Task<Sight> KillCloudAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> KillCloudAsync(Lab lab)
     {
-        lab.Configure("indices.recovery.max_bytes_per_sec: 75mb");
-        var before = await lab.TasksAsync();
-        var pid = await lab.CloudPidAsync();
+        lab.ConfigureRecovery("75mb");
+        var before = await lab.TasksBySlotAsync();
+        var pid = lab.Copy.CloudPid!.Value;
         IReadOnlyDictionary<string, string>? half = null;
-        using var gone = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var gone = new CancellationTokenSource();
         try
         {
-            await lab.DeployAsync(gone.Token, step =>
+            await lab.TryDeployAsync(ctrlC: gone.Token, watch: step =>
             {
                 if (half is not null || !step.State.StartsWith("start es-b", StringComparison.Ordinal)) return;
-                half = lab.TasksAsync().GetAwaiter().GetResult();
+                half = lab.TasksBySlotAsync().GetAwaiter().GetResult();
                 using var process = Process.GetProcessById(pid);
                 process.Kill();
                 process.WaitForExit();
@@ -253,16 +254,16 @@ internal static class FailureTests
             // the run that saw it go
         }
         Require(half is not null, "the roll never came to zone b");
-        return await RerunAsync(lab, before, half!, cancellation);
+        return await RerunAsync(lab, before, half!);
     }
 
     /// <param name="half">What ran when the first run ended.</param>
     private static async Task<Sight> RerunAsync(
-        TestLab lab, IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> half, CancellationToken cancellation)
+        Lab lab, IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> half)
     {
-        var run = await RollTests.DeployedAsync(lab, cancellation);
-        var after = await lab.TasksAsync();
-        Require(after.Count == before.Count && after.Values.Select(Revision).Distinct().Count() >= 1, "a slot runs no task");
+        var run = await lab.MustDeployAsync();
+        var after = await lab.TasksBySlotAsync();
+        Require(after.Count == before.Count, "a slot runs no task");
         Require(before.Keys.All(slot => Revision(after[slot]) != Revision(before[slot])), "a slot runs its old revision");
         Require(half["es-a2"] == after["es-a2"], "es-a2 was good already and was restarted again");
         Require(run.Roll!.Sets.Sum(set => set.Count) == before.Count, $"it does not tell the whole roll: {RollTests.Sets(run)}");

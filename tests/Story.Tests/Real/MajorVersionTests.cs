@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
-using Quorum.Stories.BadDays;
 using Quorum.Elasticsearch;
+using Quorum.Pipeline.Tests;
 using Quorum.Roll;
+using Quorum.Stories.BadDays;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real;
@@ -9,11 +10,10 @@ namespace Quorum.Stories.Real;
 /// <summary>The next major version: a new cluster on it, and the way there.</summary>
 internal static class MajorVersionTests
 {
-    private const string BrokenLine = "no.such.setting: true";
-
     /// <summary>What people run on any day. None may send a request that the new version has deprecated.</summary>
     private static readonly string[] DailyCommands =
     [
+        "Snapshot",
         "Status",
         "Verify",
         "Plan",
@@ -22,60 +22,47 @@ internal static class MajorVersionTests
         $"RestoreData --restore-indices {Lab.Books} --restore-prefix restored-",
     ];
 
-    public static readonly ContainerTest FirstDay =
-        new("first-day-9.5", "a first Deploy of 9.5.3 with cluster/, a snapshot, and the daily commands", FirstDayAsync, Short: true);
+    public static readonly RealTrial FirstDay =
+        new("first-day-9.5", "a first Deploy of 9.5.3 with cluster/, a snapshot, and the daily commands", DayAsync);
 
-    public static readonly IReadOnlyList<ContainerTest> Upgrade =
+    public static readonly IReadOnlyList<RealTrial> Upgrade =
     [
-        new("first-deployment-8.19", "three nodes of 8.19.21 form one cluster", ThreeNodesAsync),
+        new("first-deployment-8.19", "three nodes of 8.19.21 form one cluster", RollTests.FirstAsync),
+        DrillTests.Of("node") with { Name = "small-drill" },
+        FailureTests.ConfigCannotStart with { Name = "small-rollback" },
         new("upgrade-8.19-9.5", "8.19.21 → 9.5.3, taken up again after its canary failed: the write proof holds", UpgradeAsync),
+        new("refuse-9.5-8.19", "9.5.3 → 8.19.21 is refused before anything changes", RollTests.RefusedAsync(Lab.UsualVersion))
+        {
+            Needs = "upgrade-8.19-9.5",
+        },
+        new("upgraded-day", "cluster/, a snapshot, and the daily commands after the upgrade", DayAsync) { Needs = "upgrade-8.19-9.5" },
     ];
 
-    private static async Task<Sight> FirstDayAsync(TestLab model, CancellationToken cancellation)
+    private static async Task<Sight> DayAsync(Lab lab)
     {
-        await using var clusters = new SettledClusters(model.Repository, model.Runtime);
-        await using var lab = await clusters.OpenAsync(
-            [("ElasticsearchVersion", TestLab.NextMajor), ("AllowVersions", model.Parameters["AllowVersions"])], cancellation);
-
-        ClusterFolderTests.WriteFolder(lab.Root);
-        await lab.MustAsync("Deploy");
+        ClusterFolderTests.WriteFolder(lab);
+        await lab.MustDeployAsync();
+        await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
         foreach (var command in DailyCommands) await lab.MustAsync(command);
 
         var targets = DailyCommands.Select(command => command.Split(' ')[0]);
-        return new($"Deploy, Snapshot, {string.Join(", ", targets)}: each succeeded");
+        return new($"Deploy, {string.Join(", ", targets)}: each succeeded");
     }
 
-    private static Task<Sight> ThreeNodesAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> UpgradeAsync(Lab lab)
     {
-        lab.SlotsPerZone = 1;
-        return RollTests.FirstAsync(TestLab.UsualVersion)(lab, cancellation);
-    }
-
-    private static async Task<Sight> UpgradeAsync(TestLab lab, CancellationToken cancellation)
-    {
-        lab.Version = TestLab.NextMajor;
-        lab.Configure(BrokenLine);
-        var halted = await lab.DeployAsync(cancellation);
+        lab.Set("ElasticsearchVersion", Lab.NextMajor);
+        lab.BreakConfiguration();
+        var halted = await lab.TryDeployAsync();
         Require(
             halted.Ended is RollEndedException { Report: { Outcome: "halted", Touched.Count: 1 } },
             $"the first run ended otherwise: {halted.Ended?.Message ?? "well"}");
 
         var canary = halted.Roll!.Touched[0];
-        await FillOtherNodesAsync(await lab.ClientAsync(), canary, cancellation);
+        await UpgradeDays.FillOtherNodesAsync(await lab.ClientAsync(), canary, lab.Cancellation);
 
-        lab.Unconfigure(BrokenLine);
-        var upgraded = await RollTests.UpgradeAsync(TestLab.NextMajor)(lab, cancellation);
+        lab.Unconfigure("no.such.setting");
+        var upgraded = await RollTests.UpgradeAsync(Lab.NextMajor)(lab);
         return upgraded with { Saw = $"halted at {canary}, then {upgraded.Saw}" };
-    }
-
-    /// <summary>Elasticsearch gives a new primary to the emptiest node. This makes the canary that node.</summary>
-    internal static async Task FillOtherNodesAsync(ElasticsearchClient client, string canary, CancellationToken cancellation)
-    {
-        var settings = new JsonObject
-        {
-            ["index.number_of_shards"] = 4,
-            ["index.routing.allocation.exclude._name"] = canary,
-        };
-        await client.DefineAsync("/ballast", new JsonObject { ["settings"] = settings }, cancellation);
     }
 }

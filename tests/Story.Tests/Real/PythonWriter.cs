@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Quorum.Pipeline.Tests;
 
 namespace Quorum.Stories.Real;
 
@@ -8,7 +9,7 @@ namespace Quorum.Stories.Real;
 internal sealed record PythonResult(string Client, int Written, int Refused, int Found, string LastError);
 
 /// <summary>An application that writes without a pause, with Elastic's Python client and the API key that it was handed.</summary>
-internal sealed class PythonWriter : IDisposable
+internal sealed class PythonWriter(Lab lab, string application) : IDisposable
 {
     // It never repeats a request, so that no refusal is hidden. It takes an order a line, and answers each with a line.
     private const string Script = """
@@ -37,50 +38,22 @@ internal sealed class PythonWriter : IDisposable
         print(json.dumps(dict(Client=elasticsearch.__versionstr__, Written=written, Refused=refused, Found=found, LastError=error)))
         """;
 
-    private readonly TestLab _lab;
-    private readonly string _application;
-    private readonly CancellationToken _cancellation;
-    private readonly Process _process;
-
-    private PythonWriter(TestLab lab, string application, CancellationToken cancellation)
-    {
-        _lab = lab;
-        _application = application;
-        _cancellation = cancellation;
-        _process = Process.Start(new ProcessStartInfo(Python, ["-c", Script, $"{application}-lines"])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-    }
+    private readonly Process _process = Process.Start(ProcessRun.Start(Python, lab.Root, ["-c", Script, $"{application}-lines"], null))!;
 
     private static string Python => Environment.GetEnvironmentVariable("QUORUM_PYTHON") is { Length: > 0 } given ? given : "python3";
 
-    /// <exception cref="NotRunException">Python or the client is not installed.</exception>
-    public static async Task RequireClientAsync(CancellationToken cancellation)
+    public static async Task<PythonWriter> StartAsync(Lab lab, string application)
     {
-        var missing = new NotRunException($"{Python} lacks the package elasticsearch; QUORUM_PYTHON names a Python that has it");
-        if (await Programs.WhyNotAsync(Python) is not null) throw missing;
+        var import = await ProcessRun.RunAsync(ProcessRun.Start(Python, lab.Root, ["-c", "import elasticsearch"], null));
+        Assert.True(import.ExitCode == 0, $"{Python} lacks the package elasticsearch; QUORUM_PYTHON names a Python that has it");
 
-        using var import = Programs.Start(Python, ["-c", "import elasticsearch"]);
-        await import.WaitForExitAsync(cancellation);
-        if (import.ExitCode != 0) throw missing;
-    }
-
-    public static async Task<PythonWriter> StartAsync(TestLab lab, string application, CancellationToken cancellation)
-    {
-        var writer = new PythonWriter(lab, application, cancellation);
+        var writer = new PythonWriter(lab, application);
         await writer.RestartAsync();
         return writer;
     }
 
     /// <summary>Goes on with what SSM has now, as a new task of the application would.</summary>
-    public async Task RestartAsync()
-    {
-        var variables = await ApplicationTests.VariablesAsync(_lab, _application, _cancellation);
-        await AskAsync(variables.ToDictionary());
-    }
+    public async Task RestartAsync() => await AskAsync(await new ApplicationTask(lab, application).ReadVariablesAsync());
 
     /// <summary>Returns when it has sent ten more requests.</summary>
     public Task AwaitWritesAsync() => AskAsync("write");
@@ -96,9 +69,9 @@ internal sealed class PythonWriter : IDisposable
     private async Task<string> AskAsync(object order)
     {
         await _process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(order));
-        var answer = await _process.StandardOutput.ReadLineAsync(_cancellation);
+        var answer = await _process.StandardOutput.ReadLineAsync(lab.Cancellation);
 
         return answer ?? throw new PromiseBrokenException(
-            $"the Python client ended: {await _process.StandardError.ReadToEndAsync(_cancellation)}");
+            $"the Python client ended: {await _process.StandardError.ReadToEndAsync(lab.Cancellation)}");
     }
 }

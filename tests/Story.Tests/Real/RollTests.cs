@@ -1,5 +1,6 @@
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Settings;
 using Quorum.Smoke;
 using static Quorum.Testing.PromiseBrokenException;
 
@@ -10,10 +11,9 @@ internal static class RollTests
 {
     private const double ClassAGapSeconds = 5;
 
-    public static readonly IReadOnlyList<ContainerTest> SixNodes =
+    public static readonly IReadOnlyList<RealTrial> SixNodes =
     [
-        new("first-deployment", "six nodes in three zones form one cluster; a second Deploy changes nothing",
-            FirstAsync(TestLab.UsualVersion), Short: true),
+        new("first-deployment", "six nodes in three zones form one cluster; a second Deploy changes nothing", FirstAsync),
         new("config-roll",
             "a configuration change is rolled: nothing lost, never red, one zone at a time, write gap < 5 s; path.data in it moves no node",
             ConfigRollAsync),
@@ -23,61 +23,61 @@ internal static class RollTests
             ScriptedRoll.CarefulAsync),
     ];
 
-    public static readonly IReadOnlyList<ContainerTest> Upgrade8 =
+    public static readonly IReadOnlyList<RealTrial> Upgrade8 =
     [
-        new("first-deployment-8.16", "six nodes of 8.16.6 form one cluster", FirstAsync("8.16.6"), Short: true),
-        new("upgrade-8.16-8.17", "8.16.6 → 8.17.2 is rolled: nothing lost, never red, one zone at a time",
-            UpgradeAsync("8.17.2"), Short: true),
-        new("refuse-downgrade", "8.17.2 → 8.16.6 is refused before anything changes", RefusedAsync("8.16.6"), Short: true),
+        new("first-deployment-8.16", "six nodes of 8.16.6 form one cluster", FirstAsync),
+        new("upgrade-8.16-8.17", "8.16.6 → 8.17.2 is rolled: nothing lost, never red, one zone at a time", UpgradeAsync("8.17.2")),
+        new("refuse-downgrade", "8.17.2 → 8.16.6 is refused before anything changes", RefusedAsync("8.16.6"))
+        {
+            Needs = "upgrade-8.16-8.17",
+        },
     ];
 
-    public static readonly IReadOnlyList<ContainerTest> Upgrade7 =
+    public static readonly IReadOnlyList<RealTrial> Upgrade7 =
     [
-        new("first-deployment-7.17", "six nodes of 7.17.29 form one cluster", FirstAsync("7.17.29")),
+        new("first-deployment-7.17", "six nodes of 7.17.29 form one cluster", FirstAsync),
         new("refuse-7.17-9", "7.17.29 → 9.x is refused before anything changes", RefusedAsync("9.0.0")),
         new("upgrade-7.17-8.17", "7.17.29 → 8.17.2 is rolled by the allocation setting, the elected master last", MajorAsync),
     ];
 
     /// <summary>The quickest way to learn whether an engine can build, push and run the image.</summary>
-    public static readonly ContainerTest Small =
+    public static readonly RealTrial Small =
         new("small-deploy", "a first, an unchanged and a changed Deploy of three nodes", SmallAsync);
 
-    private static async Task<Sight> SmallAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> SmallAsync(Lab lab)
     {
-        lab.SlotsPerZone = 1;
-        var first = await FirstAsync(lab.Version)(lab, cancellation);
-        var before = await lab.TasksAsync();
-        lab.Configure("indices.recovery.max_bytes_per_sec: 80mb");
-        var changed = await DeployedAsync(lab, cancellation);
-        Require(!before.Intersect(await lab.TasksAsync()).Any(), "the changed Deploy left a task as it was");
+        var first = await FirstAsync(lab);
+        var before = await lab.TasksBySlotAsync();
+        lab.ConfigureRecovery("80mb");
+        var changed = await lab.MustDeployAsync();
+        Require(!before.Intersect(await lab.TasksBySlotAsync()).Any(), "the changed Deploy left a task as it was");
         var push = changed.Outcomes.Single(outcome => outcome.Stage == nameof(Pipeline.PushToEcr));
         return new($"{first.Saw}; changed: {push.Summary}; {Sets(changed)}", Proved(changed));
     }
 
-    internal static Func<TestLab, CancellationToken, Task<Sight>> FirstAsync(string version) => async (lab, cancellation) =>
+    internal static async Task<Sight> FirstAsync(Lab lab)
     {
-        lab.Version = version;
-        var first = await DeployedAsync(lab, cancellation);
-        var tasks = await lab.TasksAsync();
-        var again = await DeployedAsync(lab, cancellation);
+        var version = lab.Settings.ElasticsearchVersion;
+        var first = await lab.MustDeployAsync();
+        var tasks = await lab.TasksBySlotAsync();
+        var again = await lab.MustDeployAsync();
         Require(again.Outcomes.All(outcome => outcome.Result == StageResult.Unchanged), "the second Deploy changed something");
-        Require(Same(tasks, await lab.TasksAsync()), "the second Deploy restarted a task");
+        Require(Same(tasks, await lab.TasksBySlotAsync()), "the second Deploy restarted a task");
         var client = await lab.ClientAsync();
-        await client.CreateIndexAsync("kept", shards: 3, replicas: 1, cancellation);
-        await client.WaitAsync("wait_for_status=green", TimeSpan.FromMinutes(2), cancellation);
+        await client.CreateIndexAsync("kept", shards: 3, replicas: 1, lab.Cancellation);
+        await client.WaitAsync("wait_for_status=green", TimeSpan.FromMinutes(2), lab.Cancellation);
         var smoke = again.Outcomes[^1].Summary;
         return new($"{tasks.Count} nodes of {version}; again: nothing changed; {smoke}", Seconds: first.Roll!.Seconds);
-    };
+    }
 
-    private static async Task<Sight> ConfigRollAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> ConfigRollAsync(Lab lab)
     {
-        const string elsewhere = "path.data: /tmp/elsewhere";
-        lab.Configure("indices.recovery.max_bytes_per_sec: 80mb");
-        lab.Configure(elsewhere);
-        var before = await NodeIdsAsync(lab, cancellation);
-        var run = await DeployedAsync(lab, cancellation);
-        lab.Unconfigure(elsewhere);
-        Require(before.SetEquals(await NodeIdsAsync(lab, cancellation)), "a node came back beside its volume");
+        lab.ConfigureRecovery("80mb");
+        lab.Configure("path.data: /tmp/elsewhere");
+        var before = await NodeIdsAsync(lab);
+        var run = await lab.MustDeployAsync();
+        lab.Unconfigure("path.data");
+        Require(before.SetEquals(await NodeIdsAsync(lab)), "a node came back beside its volume");
         var proof = Proved(run);
         Require(proof.LongestWriteGap.TotalSeconds < ClassAGapSeconds, $"the longest write gap was {proof.WorstWrite}");
         // From the first set on: the scripts' write proof, too, has begun when their time does.
@@ -85,42 +85,40 @@ internal static class RollTests
         return new(Sets(run), proof, (run.Roll.Steps[^1].At - begun).TotalSeconds);
     }
 
-    internal static async Task<HashSet<string>> NodeIdsAsync(TestLab lab, CancellationToken cancellation) =>
-        [.. (await (await lab.ClientAsync()).NodesAsync(cancellation)).Select(node => $"{node.Name} {node.Id}")];
+    internal static async Task<HashSet<string>> NodeIdsAsync(Lab lab) =>
+        [.. (await (await lab.ClientAsync()).NodesAsync(lab.Cancellation)).Select(node => $"{node.Name} {node.Id}")];
 
-    internal static Func<TestLab, CancellationToken, Task<Sight>> UpgradeAsync(string version) =>
-        async (lab, cancellation) =>
+    internal static Func<Lab, Task<Sight>> UpgradeAsync(string version) =>
+        async lab =>
         {
-            lab.Version = version;
-            var run = await DeployedAsync(lab, cancellation);
-            var nodes = await (await lab.ClientAsync()).NodesAsync(cancellation);
+            lab.Set("ElasticsearchVersion", version);
+            var run = await lab.MustDeployAsync();
+            var nodes = await (await lab.ClientAsync()).NodesAsync(lab.Cancellation);
             Require(
                 nodes.All(node => node.Version == version),
                 $"nodes run {string.Join(", ", nodes.Select(node => node.Version).Distinct())}");
             return new($"{nodes.Count} nodes of {version}; {Sets(run)}", Proved(run), run.Roll!.Seconds);
         };
 
-    private static async Task<Sight> MajorAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> MajorAsync(Lab lab)
     {
-        var master = (await (await lab.ClientAsync()).MasterAsync(cancellation))!;
-        var sight = await UpgradeAsync("8.17.2")(lab, cancellation);
+        var master = (await (await lab.ClientAsync()).MasterAsync(lab.Cancellation))!;
+        var sight = await UpgradeAsync("8.17.2")(lab);
         Require(sight.Saw.EndsWith(master, StringComparison.Ordinal), $"{master} was the master and not the last: {sight.Saw}");
         return sight;
     }
 
-    private static Func<TestLab, CancellationToken, Task<Sight>> RefusedAsync(string version) =>
-        async (lab, cancellation) =>
+    internal static Func<Lab, Task<Sight>> RefusedAsync(string version) =>
+        async lab =>
         {
-            var before = await lab.TasksAsync();
+            var before = await lab.TasksBySlotAsync();
             // Nobody has an image of the version: the refusal must not be about that.
-            var wanted = lab.Settings with { ElasticsearchVersion = version, BaseImage = TestLab.BaseOf(version) };
-            var lent =
-                lab.Runtime == "containers"
-                && await TestImages.LendAsync(lab.Settings.BaseImages, wanted.BaseImages, cancellation);
+            var wanted = lab.Settings with { ElasticsearchVersion = version, BaseImage = QuorumSettings.OfficialImages + version };
+            var lent = lab.IsReal && await TestImages.LendAsync(lab.Settings.BaseImages, wanted.BaseImages, lab.Cancellation);
             DeployRun run;
             try
             {
-                run = await lab.DeployAsync(cancellation, change: _ => wanted);
+                run = await lab.TryDeployAsync(wanted);
             }
             finally
             {
@@ -129,19 +127,10 @@ internal static class RollTests
             Require(
                 run.Ended?.Message.Contains($"→ {version}", StringComparison.Ordinal) == true,
                 $"it was not refused for its version: {run.Ended?.Message ?? "it was not refused at all"}");
-            Require(Same(before, await lab.TasksAsync()), "a task was restarted");
+            Require(Same(before, await lab.TasksBySlotAsync()), "a task was restarted");
             Require(!run.Outcomes.Any(outcome => outcome.Stage is "BuildImage" or "PushToEcr"), "an image was built");
             return new(run.Ended!.Message.Split('\n')[0]);
         };
-
-    internal static async Task<DeployRun> DeployedAsync(
-        TestLab lab,
-        CancellationToken cancellation,
-        Func<Settings.QuorumSettings, Settings.QuorumSettings>? change = null)
-    {
-        var run = await lab.DeployAsync(cancellation, change: change);
-        return run.Ended is null ? run : throw new PromiseBrokenException(run.Ended.ToString());
-    }
 
     internal static ProofResult Proved(DeployRun run)
     {

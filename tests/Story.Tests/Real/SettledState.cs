@@ -35,7 +35,7 @@ internal sealed class SettledState(Lab lab)
 
     /// <param name="wasBroken">The last day failed, so a command may have left its record.</param>
     /// <returns>Why the cluster cannot be used again; null when it is as it was.</returns>
-    public async Task<string?> PutBackAsync(bool wasBroken, bool keepsStreams, CancellationToken cancellation)
+    public async Task<string?> PutBackAsync(bool wasBroken, bool keepsStreams)
     {
         lab.Begin(Limit);
         try
@@ -54,7 +54,7 @@ internal sealed class SettledState(Lab lab)
             Require(advice is null, $"Status still advised: {advice?.Line.Trim()}");
             return null;
         }
-        catch (Exception failure) when (!cancellation.IsCancellationRequested)
+        catch (Exception failure)
         {
             return failure is OperationCanceledException ? "it did not settle again" : failure.Message.Split('\n')[0];
         }
@@ -63,7 +63,10 @@ internal sealed class SettledState(Lab lab)
     private List<string> Files()
     {
         var temporary = lab.At(".nuke/temp");
-        var files = Directory.EnumerateFiles(lab.Root, "*", SearchOption.AllDirectories);
+
+        // The links of infra/ lead into the repository itself.
+        var own = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        var files = Directory.EnumerateFiles(lab.Root, "*", own);
         return [.. files.Where(file => !file.StartsWith(temporary, StringComparison.Ordinal))];
     }
 

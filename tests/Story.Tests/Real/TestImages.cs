@@ -11,7 +11,7 @@ namespace Quorum.Stories.Real;
 internal static class TestImages
 {
     public const string BrokenVersion = "8.19.22";
-    public const string Usual = QuorumSettings.SecureTestImages + TestLab.UsualVersion;
+    public const string Usual = QuorumSettings.SecureTestImages + Lab.UsualVersion;
     public const string Broken = QuorumSettings.SecureTestImages + BrokenVersion;
 
     /// <summary>Another image under the last of the wanted names: enough for a version that is refused before it is built on.</summary>

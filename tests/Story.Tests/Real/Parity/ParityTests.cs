@@ -14,23 +14,23 @@ internal static class ParityTests
 {
     private const int MostShown = 20;
 
-    public static readonly ContainerTest SameAnswers = new(
+    public static readonly RealTrial SameAnswers = new(
         "parity", "simulated nodes allow and deny what real ones do, and refuse by name what they lack", SameAnswersAsync);
 
-    private static async Task<Sight> SameAnswersAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> SameAnswersAsync(Lab lab)
     {
-        if (lab.Runtime == "simulated") throw new NotRunException("it compares simulated nodes with real ones");
+        Assert.SkipUnless(lab.IsReal, "it compares simulated nodes with real ones");
 
-        await using var beside = new TestLab(lab.Repository, "simulated") { Version = lab.Version, SlotsPerZone = 1 };
-        var deployed = await beside.DeployAsync(cancellation);
-        Require(deployed.Ended is null, $"the simulated cluster was not deployed: {deployed.Ended?.Message}");
+        var sameVersion = Shape.Empty.With(("ElasticsearchVersion", lab.Settings.ElasticsearchVersion));
+        await using var beside = await Lab.OpenAsync(sameVersion, Place.Process);
+        await beside.MustDeployAsync();
 
-        using var real = await WayIn.OpenAsync(lab, cancellation);
-        using var simulated = await WayIn.OpenAsync(beside, cancellation);
+        using var real = await WayIn.OpenAsync(lab);
+        using var simulated = await WayIn.OpenAsync(beside);
         var superuser = new Login("elastic", real.Superuser, simulated.Superuser);
-        var both = new Comparison(new(real.Http, real.Node), new(simulated.Http, simulated.Node), superuser, cancellation);
+        var both = new Comparison(new(real.Http, real.Node), new(simulated.Http, simulated.Node), superuser, lab.Cancellation);
 
-        var lacked = await ParityRun.PlayAsync(both, await RoutesAsync(beside, cancellation));
+        var lacked = await ParityRun.PlayAsync(both, await RoutesAsync(beside));
 
         var counts = ParityRun.Counts(both.Findings);
         var faults = both.Findings.Where(finding => finding.IsFault).OrderBy(finding => finding.Likeness).ToList();
@@ -40,10 +40,10 @@ internal static class ParityTests
         return new($"{counts}. {notCompared}. {RouteSamples.KinderOnTestNodes}");
     }
 
-    private static async Task<SimulatedRoute[]> RoutesAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<SimulatedRoute[]> RoutesAsync(Lab lab)
     {
         using var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client();
-        var routes = await http.GetFromJsonAsync<SimulatedRoute[]>($"{lab.Settings.LocalEndpoint}/_quorum/node-routes", cancellation);
+        var routes = await http.GetFromJsonAsync<SimulatedRoute[]>($"{lab.Settings.LocalEndpoint}/_quorum/node-routes", lab.Cancellation);
         Require(routes is [_, ..], "the embedded AWS lists no route of its simulated nodes");
         return routes!;
     }
@@ -52,12 +52,13 @@ internal static class ParityTests
     /// <param name="Superuser">The header <c>Authorization</c> of <c>elastic</c>.</param>
     private sealed record WayIn(HttpMessageInvoker Http, Uri Node, string Superuser) : IDisposable
     {
-        public static async Task<WayIn> OpenAsync(TestLab lab, CancellationToken cancellation)
+        public static async Task<WayIn> OpenAsync(Lab lab)
         {
-            using var context = new StageContext(lab.Settings, SystemClock.Instance);
-            var cluster = await context.ReadClusterAsync(cancellation);
-            var login = await cluster.LoginAsync(ClusterUse.Admin, cancellation) ?? throw new NotRunException("it needs security");
-            var nodes = await cluster.NodesAsync(cancellation);
+            using var context = new StageContext(lab.Settings, lab.Clock);
+            var cluster = await context.ReadClusterAsync(lab.Cancellation);
+            var login = await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation);
+            Assert.NotNull(login);
+            var nodes = await cluster.NodesAsync(lab.Cancellation);
 
             var network = EmbeddedNetwork.Of(lab.Settings)!;
             var handler = DirectAccess.Create(network.ConnectAsync, login.CaPem, credentials: null, Redaction.Shared, connectsAnew: false);

@@ -11,7 +11,7 @@ internal sealed record NodeAction(string Name, bool IsOfCluster, IReadOnlyList<s
 /// <summary>Lists every action that a cluster's nodes know, by running <c>ListActions.java</c> in their image.</summary>
 internal static class NodeActions
 {
-    public const string Folder = "workshop/Quorum.Stories.Real/Roles";
+    public const string Folder = "tests/Story.Tests/Real/Roles";
 
     /// <summary>8.19 has about 490. Far fewer means that its jars were not found.</summary>
     private const int LeastActions = 400;
@@ -21,12 +21,12 @@ internal static class NodeActions
         exec jdk/bin/java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp 'lib/*:modules/x-pack-core/*' /tmp/ListActions.java
         """;
 
-    public static async Task<IReadOnlyList<NodeAction>> ListAsync(TestLab lab, CancellationToken cancellation)
+    public static async Task<IReadOnlyList<NodeAction>> ListAsync(Lab lab)
     {
         using var engine = new DockerClientBuilder().Build();
-        var image = await ImageAsync(engine, lab, cancellation);
-        var source = await File.ReadAllTextAsync(Path.Combine(lab.Repository, Folder, "ListActions.java"), cancellation);
-        var (output, errors) = await RunAsync(engine, image, source, cancellation);
+        var image = await ImageAsync(engine, lab);
+        var source = await File.ReadAllTextAsync(Path.Combine(ProcessRun.Repository, Folder, "ListActions.java"));
+        var (output, errors) = await RunAsync(engine, image, source, lab.Cancellation);
 
         var actions = output.Split('\n')
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
@@ -37,11 +37,11 @@ internal static class NodeActions
         return actions;
     }
 
-    private static async Task<string> ImageAsync(DockerClient engine, TestLab lab, CancellationToken cancellation)
+    private static async Task<string> ImageAsync(DockerClient engine, Lab lab)
     {
-        var tasks = await lab.TasksAsync();
+        var tasks = await lab.TasksBySlotAsync();
         var task = tasks.Values.First().Split(' ')[0];
-        var containers = await engine.Containers.ListContainersAsync(new ContainersListParameters(), cancellation);
+        var containers = await engine.Containers.ListContainersAsync(new ContainersListParameters(), lab.Cancellation);
         return containers.First(container => container.Labels.Values.Contains(task)).ImageID;
     }
 

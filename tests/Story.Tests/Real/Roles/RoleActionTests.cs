@@ -9,41 +9,40 @@ namespace Quorum.Stories.Real.Roles;
 /// <summary>Holds each of Quorum's roles against every action that a real node knows.</summary>
 internal static class RoleActionTests
 {
-    public static readonly ContainerTest Listed = new(
+    public static readonly RealTrial Listed = new(
         "role-actions", "Deploy narrows the roles of an earlier release; each then has the actions of its list, and no other", RunAsync);
 
     /// <param name="Role">As <c>actions.txt</c> names it.</param>
     /// <param name="OwnIndex">An index that is meant for it.</param>
     private sealed record Holder(string Role, string User, string OwnIndex);
 
-    private static async Task<Sight> RunAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> RunAsync(Lab lab)
     {
-        await using var node = await RoleLab.OpenAsync(lab, cancellation);
-        var actions = await NodeActions.ListAsync(lab, cancellation);
+        await using var node = await UserRequests.OpenAsync(lab);
+        var actions = await NodeActions.ListAsync(lab);
         var holders = await HoldersAsync(node);
 
         foreach (var role in ReleasedRoles.All)
-            await node.ReadAsync(RoleLab.Superuser, $"PUT /_security/role/{role.Name} {role.ToJson().ToJsonString()}");
+            await node.ReadAsync(UserRequests.Superuser, $"PUT /_security/role/{role.Name} {role.ToJson().ToJsonString()}");
         await node.UserAsync(Account.Application("till").WithRights(ApplicationRights.Wide));
         var before = await GrantsAsync(node, holders, actions);
 
-        var deployed = await lab.DeployAsync(cancellation);
-        Require(deployed.Ended is null, $"Deploy failed: {deployed.Ended?.Message}");
+        await lab.MustDeployAsync();
         await node.UserAsync(Account.Application("till").WithRights(ApplicationRights.Narrow));
         var after = await GrantsAsync(node, holders, actions);
 
         // The list is for all versions, so it has actions that these nodes lack.
         var known = actions.Select(action => action.Name).ToHashSet();
-        var lines = await File.ReadAllLinesAsync(Path.Combine(lab.Repository, ActionList.File), cancellation);
+        var lines = await File.ReadAllLinesAsync(Path.Combine(ProcessRun.Repository, ActionList.File), lab.Cancellation);
         var listed = ActionList.Parse(lines).Where(grant => known.Contains(grant.Action)).ToList();
         string[] differences = [.. Describe("may also", after.Except(listed)), .. Describe("may not", listed.Except(after))];
         Require(differences.Length == 0, $"the roles differ from {ActionList.File}:\n{string.Join('\n', differences)}");
 
         var counts = holders.Select(holder => $"{holder.Role} {Count(before, holder)} → {Count(after, holder)}");
-        return new($"of the {actions.Count} actions of {lab.Version}: {string.Join(", ", counts)}");
+        return new($"of the {actions.Count} actions of {lab.Settings.ElasticsearchVersion}: {string.Join(", ", counts)}");
     }
 
-    private static async Task<List<Holder>> HoldersAsync(RoleLab node)
+    private static async Task<List<Holder>> HoldersAsync(UserRequests node)
     {
         var holders = new List<Holder>();
         foreach (var (use, _) in ClusterRoles.All) holders.Add(new(ClusterRoles.Of(use), await node.UserAsync(use), "quorum-1"));
@@ -56,7 +55,7 @@ internal static class RoleActionTests
         return holders;
     }
 
-    private static async Task<List<Grant>> GrantsAsync(RoleLab node, List<Holder> holders, IReadOnlyList<NodeAction> actions)
+    private static async Task<List<Grant>> GrantsAsync(UserRequests node, List<Holder> holders, IReadOnlyList<NodeAction> actions)
     {
         var ofCluster = actions.Where(action => action.IsOfCluster).ToList();
         var ofIndices = actions.Where(action => !action.IsOfCluster).ToList();

@@ -6,7 +6,7 @@ namespace Quorum.Stories.Real.Roles;
 /// <summary>The narrow roles are wide enough: the commands that log in with them meet no refusal.</summary>
 internal static partial class RoleCommandTests
 {
-    public static readonly ContainerTest Unrefused =
+    public static readonly RealTrial Unrefused =
         new("role-commands", "the commands that use Quorum's own users get no 403, with a cluster/ to apply and to remove", RunAsync);
 
     private static readonly Dictionary<string, string> Declared = new()
@@ -18,45 +18,36 @@ internal static partial class RoleCommandTests
         ["index-templates/plays.yml"] = "index_patterns: [plays-*]\ncomposed_of: [part]",
     };
 
-    private static async Task<Sight> RunAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> RunAsync(Lab lab)
     {
-        await using var node = await RoleLab.OpenAsync(lab, cancellation);
+        await using var node = await UserRequests.OpenAsync(lab);
         node.Leftovers.Add("/sonnets");
-        await node.ReadAsync(RoleLab.Superuser, """PUT /sonnets/_doc/18?refresh {"line":1}""");
+        await node.ReadAsync(UserRequests.Superuser, """PUT /sonnets/_doc/18?refresh {"line":1}""");
         var folder = Path.Combine(lab.Root, "cluster");
-        foreach (var (path, text) in Declared)
-        {
-            var file = new FileInfo(Path.Combine(folder, path));
-            file.Directory!.Create();
-            await File.WriteAllTextAsync(file.FullName, text, cancellation);
-        }
+        foreach (var (path, text) in Declared) lab.Copy.Write($"cluster/{path}", text);
 
         string[] commands = ["Plan", "Deploy", "Status", "Verify", "Snapshot --snapshot-checksums", "RestoreDrill --drill-index sonnets"];
         try
         {
-            foreach (var command in commands) await RunAsync(lab, command, cancellation);
-            await node.ReadAsync(RoleLab.Superuser, "GET /_index_template/plays");
+            foreach (var command in commands) await RunAsync(lab, command);
+            await node.ReadAsync(UserRequests.Superuser, "GET /_index_template/plays");
         }
         finally
         {
             Directory.Delete(folder, recursive: true);
         }
 
-        await RunAsync(lab, "Deploy", cancellation);
-        var policy = await node.SendAsync(RoleLab.Superuser, "GET /_slm/policy/noon");
+        await RunAsync(lab, "Deploy");
+        var policy = await node.SendAsync(UserRequests.Superuser, "GET /_slm/policy/noon");
         Require(!policy.IsSuccess, "the snapshot policy noon was not removed");
         return new($"no refusal in {string.Join(", ", commands.Select(command => command.Split(' ')[0]))}");
     }
 
     // A command may go on after a refusal and only mention it, so its exit code is not enough.
-    private static async Task RunAsync(TestLab lab, string command, CancellationToken cancellation)
+    private static async Task RunAsync(Lab lab, string command)
     {
-        using var build = Programs.StartBuild(lab, command.Split(' '), []);
-        var errors = build.StandardError.ReadToEndAsync(cancellation);
-        var said = await build.StandardOutput.ReadToEndAsync(cancellation) + await errors;
-        await build.WaitForExitAsync(cancellation);
-
-        Require(build.ExitCode == 0 && !Refusal().IsMatch(said), $"{command} ended with {build.ExitCode}: {said}");
+        var run = await lab.MustAsync(command);
+        Require(!Refusal().IsMatch(run.Output), $"{command} met a refusal: {run.Output}");
     }
 
     [GeneratedRegex("unauthorized|security_exception")]

@@ -8,7 +8,7 @@ namespace Quorum.Stories.Real.Roles;
 /// <summary>What the manual says of each role, by the requests that would prove it wrong.</summary>
 internal static partial class RoleTests
 {
-    public static readonly IReadOnlyList<ContainerTest> All =
+    public static readonly IReadOnlyList<RealTrial> All =
     [
         RoleActionTests.Listed,
         new("role-smoke", "the smoke and metrics users get what their scripts and the manual ask for, and no document", SmokeAsync),
@@ -18,23 +18,19 @@ internal static partial class RoleTests
     ];
 
     /// <summary>The same on the next major version, which has more actions. The first of them makes the cluster.</summary>
-    public static readonly IReadOnlyList<ContainerTest> OnNextMajor =
+    public static readonly IReadOnlyList<RealTrial> OnNextMajor =
     [
-        new("role-cluster-9", $"three nodes of {TestLab.NextMajor} form one cluster", (lab, cancellation) =>
-        {
-            lab.SlotsPerZone = 1;
-            return RollTests.FirstAsync(TestLab.NextMajor)(lab, cancellation);
-        }),
+        new("role-cluster-9", $"three nodes of {Lab.NextMajor} form one cluster", RollTests.FirstAsync),
         .. All.Select(test => test with { Name = $"{test.Name}-9" }),
     ];
 
     private const string AllValues = """{"query":{"prefix":{"iban.keyword":{"value":"","rewrite":"scoring_boolean"}}}}""";
 
-    private static async Task<Sight> SmokeAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> SmokeAsync(Lab lab)
     {
-        await using var node = await RoleLab.OpenAsync(lab, cancellation);
+        await using var node = await UserRequests.OpenAsync(lab);
         node.Leftovers.Add("/billing-1");
-        await node.ReadAsync(RoleLab.Superuser, """PUT /billing-1/_doc/1?refresh {"iban":"DE02-private"}""");
+        await node.ReadAsync(UserRequests.Superuser, """PUT /billing-1/_doc/1?refresh {"iban":"DE02-private"}""");
         var smoke = await node.UserAsync(ClusterUse.Smoke);
         var metrics = await node.UserAsync(ClusterUse.Metrics);
 
@@ -47,17 +43,17 @@ internal static partial class RoleTests
         ];
         await node.RequireRefusedAsync([smoke, metrics, await node.UserAsync(ClusterUse.Deploy)], refused);
 
-        var ofTheAlarms = Requests(lab, "src/Quorum.Infra/userdata/slot.sh", AskedBySlot());
-        var ofTheManual = Requests(lab, "docs/access.md", AskedByCurl());
+        var ofTheAlarms = Requests("src/Quorum.Infra/userdata/slot.sh", AskedBySlot());
+        var ofTheManual = Requests("docs/access.md", AskedByCurl());
         string[] usual = ["GET /billing-1", "GET /billing-1/_mapping", "GET /_cat/aliases", "GET /_cluster/stats", "GET /_nodes/stats"];
         await node.RequireAllowedAsync(metrics, ofTheAlarms);
         await node.RequireAllowedAsync(smoke, [.. ofTheManual, .. usual, "GET /_nodes/hot_threads?interval=10ms"]);
         return new($"{refused.Length} ways to a document are refused; the {ofTheAlarms.Count} requests of the alarms work");
     }
 
-    private static async Task<Sight> ApplicationAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> ApplicationAsync(Lab lab)
     {
-        await using var node = await RoleLab.OpenAsync(lab, cancellation);
+        await using var node = await UserRequests.OpenAsync(lab);
         node.Leftovers.AddRange(["/store-1", "/store-2", "/store-3", "/billing-3", "/billing-4", "/billing-5", "/billing-6", "/billing-7"]);
         var store = await node.UserAsync(Account.Application("store"));
 
@@ -96,12 +92,12 @@ internal static partial class RoleTests
         return new($"{usual.Length} usual requests work, {refused.Length} are refused, and rollover works on request");
     }
 
-    private static async Task<Sight> DeployAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> DeployAsync(Lab lab)
     {
-        await using var node = await RoleLab.OpenAsync(lab, cancellation);
+        await using var node = await UserRequests.OpenAsync(lab);
         node.Leftovers.AddRange(
             ["/quorum-x-1", "/billing-2", "/billing-3", "/_index_template/x", "/_component_template/x", "/_ingest/pipeline/x"]);
-        await node.ReadAsync(RoleLab.Superuser, """PUT /quorum-x-1 {"aliases":{"quorum-y":{}},"settings":{"index.blocks.write":true}}""");
+        await node.ReadAsync(UserRequests.Superuser, """PUT /quorum-x-1 {"aliases":{"quorum-y":{}},"settings":{"index.blocks.write":true}}""");
 
         string[] refused =
         [
@@ -116,9 +112,9 @@ internal static partial class RoleTests
         return new($"{refused.Length} ways to people's documents are refused");
     }
 
-    private static List<string> Requests(TestLab lab, string file, Regex path)
+    private static List<string> Requests(string file, Regex path)
     {
-        var text = File.ReadAllText(Path.Combine(lab.Repository, file));
+        var text = File.ReadAllText(Path.Combine(ProcessRun.Repository, file));
         foreach (Match variable in ShellVariable().Matches(text))
             text = text.Replace($"${variable.Groups["name"]}", variable.Groups["value"].Value, StringComparison.Ordinal);
 

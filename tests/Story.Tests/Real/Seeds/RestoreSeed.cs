@@ -8,21 +8,24 @@ namespace Quorum.Stories.Real.Seeds;
 /// follows only what is printed, and the laws of getting data back are checked by reading everything.
 /// </summary>
 /// <remarks>The seed fixes all but the places of the shards, which Elasticsearch chooses.</remarks>
-internal sealed class RestoreSeed(int seed, Lab lab, string repository)
+internal sealed class RestoreSeed(int seed, Lab lab)
 {
     public const string Promise =
         "a volume is lost among indices of many kinds: the printed commands make nothing worse";
 
     private const int MostShown = 12;
 
-    private static readonly int[] Fixed = [1, 2];
-
-    /// <summary>It leaves empty data streams behind, so it is the last of its sequence.</summary>
-    public static readonly ContainerTest OnSharedCluster = new("restore-seeds", Promise, PlayFixedAsync);
-
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
-    public async Task<string> PlayAsync(CancellationToken cancellation)
+    /// <summary>It leaves empty data streams behind, so only another seed can follow it on its cluster.</summary>
+    public static RealTrial TrialOf(string name, params int[] seeds) => new(name, Promise, async lab =>
+    {
+        var seen = new List<string>();
+        foreach (var seed in seeds) seen.Add(await new RestoreSeed(seed, lab).PlayAsync());
+        return new(string.Join("; ", seen));
+    });
+
+    private async Task<string> PlayAsync()
     {
         lab.Begin(Limit);
         var slots = await lab.OnClusterAsync(cluster => Task.FromResult(cluster.Infra.Slots));
@@ -32,12 +35,12 @@ internal sealed class RestoreSeed(int seed, Lab lab, string repository)
         try
         {
             await history.LiveAsync();
-            return await GetDataBackAsync(client, history, cancellation);
+            return await GetDataBackAsync(client, history);
         }
-        catch (Exception broken) when (!cancellation.IsCancellationRequested)
+        catch (Exception broken)
         {
             var version = lab.Settings.ElasticsearchVersion;
-            var trials = version == TestLab.NextMajor ? $"restore-seed-{seed}+on-9.5" : $"restore-seed-{seed}";
+            var trials = version == Lab.NextMajor ? $"restore-seed-{seed}+on-9.5" : $"restore-seed-{seed}";
             throw new PromiseBrokenException(
                 $"seed {seed} on {version}; replay it with ./build.sh TestContainers --trials {trials}\n"
                     + $"{(broken is PromiseBrokenException ? broken.Message : broken)}\n"
@@ -51,17 +54,7 @@ internal sealed class RestoreSeed(int seed, Lab lab, string repository)
         }
     }
 
-    private static async Task<Sight> PlayFixedAsync(TestLab shared, CancellationToken cancellation)
-    {
-        await using var lab = Lab.Beside(shared, cancellation);
-        var seen = new List<string>();
-        foreach (var seed in Fixed)
-            seen.Add(await new RestoreSeed(seed, lab, shared.Repository).PlayAsync(cancellation));
-        return new(string.Join("; ", seen));
-    }
-
-    private async Task<string> GetDataBackAsync(
-        PlainClient client, SeededHistory history, CancellationToken cancellation)
+    private async Task<string> GetDataBackAsync(PlainClient client, SeededHistory history)
     {
         var lost = await client.LostShardsAsync();
         var laws = new RestoreLaws(lab, client, history, lost);
@@ -70,7 +63,7 @@ internal sealed class RestoreSeed(int seed, Lab lab, string repository)
         var busy = new BusyClient(lab, client, [.. damaged.Where(name => name[0] != '.')]);
         var loss = Day("loss") with
         {
-            SetUp = _ => Task.Run(busy.Start, cancellation),
+            SetUp = _ => Task.Run(busy.Start),
             IsForgetful = seed % 3 == 2,
             BeforeEach = (_, command) => laws.BeforeAsync(command),
             Afterwards = async _ =>
@@ -81,14 +74,14 @@ internal sealed class RestoreSeed(int seed, Lab lab, string repository)
         };
         try
         {
-            await loss.PlayAsync(lab, repository, cancellation);
+            await loss.PlayAsync(lab);
         }
         finally
         {
             await busy.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        var deleted = await RestoreDeletedAsync(client, history, laws, cancellation);
+        var deleted = await RestoreDeletedAsync(client, history, laws);
         Require(laws.Broken is [], string.Join('\n', laws.Broken.Take(MostShown)));
 
         var fates = laws.Fates.CountBy(fate => fate).Select(fate => $"{fate.Value} {fate.Key}");
@@ -99,8 +92,7 @@ internal sealed class RestoreSeed(int seed, Lab lab, string repository)
 
     /// <summary>Deletes a saved index whose alias has gone on to another, and asks for it back.</summary>
     /// <returns>Null when the seed has no such index.</returns>
-    private async Task<string?> RestoreDeletedAsync(
-        PlainClient client, SeededHistory history, RestoreLaws laws, CancellationToken cancellation)
+    private async Task<string?> RestoreDeletedAsync(PlainClient client, SeededHistory history, RestoreLaws laws)
     {
         var name = history.Indices
             .Find(index => index is { Naming: Naming.MovedAlias or Naming.RolledOver, IsYoung: false })?.First;
@@ -112,7 +104,7 @@ internal sealed class RestoreSeed(int seed, Lab lab, string repository)
             Begins = $"RestoreData --restore-indices {name}",
             Afterwards = _ => laws.JudgeRestoredAsync(name),
         };
-        await deletion.PlayAsync(lab, repository, cancellation);
+        await deletion.PlayAsync(lab);
         return name;
     }
 

@@ -12,7 +12,7 @@ namespace Quorum.Stories.Real.Verdicts;
 /// </summary>
 internal sealed class VerdictRun(ElasticsearchClient client, string repository, int seed)
 {
-    private const string Name = VerdictLab.Name;
+    private const string Name = Judges.Name;
 
     /// <summary>A pair of templates takes ten requests, and the other kinds take two.</summary>
     private const int RoundsPerPair = 5;
@@ -37,7 +37,7 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
     public async Task RunAsync(int rounds, CancellationToken cancellation)
     {
         var root = await client.DefinitionsAsync("/", cancellation);
-        var lab = new VerdictLab(client, ElasticsearchVersion.Parse($"{root!["version"]!["number"]}"), cancellation);
+        var judges = new Judges(client, ElasticsearchVersion.Parse($"{root!["version"]!["number"]}"), cancellation);
         var privileges = await client.DefinitionsAsync("/_security/privilege/_builtin", cancellation);
         var all = await client.DefinitionsAsync(
             "/_cluster/settings?include_defaults=true&flat_settings=true", cancellation);
@@ -48,74 +48,74 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
         var templates = new TemplateSamples(_dice);
         for (var round = 0; round < rounds; round++)
         {
-            await CompareAsync(lab, Kind.Ilm, policies.Lifecycle());
-            await CompareAsync(lab, Kind.Slm, policies.Snapshot(repository));
-            await CompareAsync(lab, Kind.Role, roles.Role());
-            for (var each = 0; each < 3; each++) await CompareSettingsAsync(lab, settings.Settings());
+            await CompareAsync(judges, Kind.Ilm, policies.Lifecycle());
+            await CompareAsync(judges, Kind.Slm, policies.Snapshot(repository));
+            await CompareAsync(judges, Kind.Role, roles.Role());
+            for (var each = 0; each < 3; each++) await CompareSettingsAsync(judges, settings.Settings());
             if (round % RoundsPerPair != 0) continue;
 
-            await CompareAsync(lab, Kind.Pipeline, templates.Pipeline());
-            await CompareReaderAsync(lab, roles.Reader());
-            await CompareTemplatesAsync(lab, templates);
+            await CompareAsync(judges, Kind.Pipeline, templates.Pipeline());
+            await CompareReaderAsync(judges, roles.Reader());
+            await CompareTemplatesAsync(judges, templates);
         }
     }
 
     private static (string, JsonObject) FileOf(Kind kind, JsonObject body) => ($"{kind.Folder}/{Name}.json", body);
 
-    private async Task CompareAsync(VerdictLab lab, Kind kind, JsonObject body)
+    private async Task CompareAsync(Judges judges, Kind kind, JsonObject body)
     {
         // Test nodes ask for no licence for a searchable snapshot. Elastic's do, after they have checked all else.
         var content = new ClusterContent { IsBasic = kind != Kind.Ilm, Repositories = { repository } };
-        var (plan, changes) = await lab.PlanAsync(content, FileOf(kind, body));
-        var node = await lab.NodeAsync((kind, changes?.Changes[0].Wanted!.Body.AsObject() ?? body));
+        var (plan, changes) = await judges.PlanAsync(content, FileOf(kind, body));
+        var node = await judges.NodeAsync((kind, changes?.Changes[0].Wanted!.Body.AsObject() ?? body));
 
         var lacksOnlyLicence = kind == Kind.Ilm && node?.Contains("non-compliant", StringComparison.Ordinal) == true;
         Note(kind.Folder, body, plan, lacksOnlyLicence ? null : node);
     }
 
-    private async Task CompareSettingsAsync(VerdictLab lab, JsonObject settings)
+    private async Task CompareSettingsAsync(Judges judges, JsonObject settings)
     {
-        var (plan, changes) = await lab.PlanAsync(new(), ("settings.json", settings));
+        var (plan, changes) = await judges.PlanAsync(new(), ("settings.json", settings));
         if (OnPurpose.Any(words => plan?.Contains(words, StringComparison.Ordinal) == true)) return;
 
-        var node = await lab.NodeOnSettingsAsync(settings);
-        if (changes is not null && node is not null && settings.All(setting => lab.IsUnlisted(setting.Key)))
+        var node = await judges.NodeOnSettingsAsync(settings);
+        if (changes is not null && node is not null && settings.All(setting => judges.IsUnlisted(setting.Key)))
         {
-            plan = await lab.TryBeforeRollAsync(changes);
+            plan = await judges.TryBeforeRollAsync(changes);
             if (plan is not null) LeftToDeploy.Add(plan);
         }
 
         Note(Kind.Setting.Folder, settings, plan, node);
     }
 
-    private async Task CompareReaderAsync(VerdictLab lab, JsonObject reader)
+    private async Task CompareReaderAsync(Judges judges, JsonObject reader)
     {
-        var (plan, changes) = await lab.PlanAsync(new(), ("users.json", new() { [Name] = reader }));
+        var (plan, changes) = await judges.PlanAsync(new(), ("users.json", new() { [Name] = reader }));
         var account = changes?.Changes[0].Wanted!.Account ?? Account.Reader(Name, JsonTree.Texts(reader["read"]));
-        Note(Kind.User.Folder, reader, plan, await lab.NodeAsync((Kind.Role, account.OwnRole!.ToJson())));
+        Note(Kind.User.Folder, reader, plan, await judges.NodeAsync((Kind.Role, account.OwnRole!.ToJson())));
     }
 
     /// <summary>
     /// The node has an earlier pair, if it takes one. Deploy must then get from there to the new pair.
     /// </summary>
-    private async Task CompareTemplatesAsync(VerdictLab lab, TemplateSamples samples)
+    private async Task CompareTemplatesAsync(Judges judges, TemplateSamples samples)
     {
         var (component, template) = samples.Pair(Name);
-        var node = await lab.NodeAsync((Kind.Component, component), (Kind.Template, template));
+        var node = await judges.NodeAsync((Kind.Component, component), (Kind.Template, template));
 
         var content = new ClusterContent();
         var earlier = samples.Pair(Name);
         foreach (var (kind, body) in new[] { (Kind.Component, earlier.Component), (Kind.Template, earlier.Template) })
         {
             var id = new Id(kind, Name);
-            if (await lab.PutAsync(id.Path, body) is null) content.Stored[id] = new(id, body);
+            if (await judges.PutAsync(id.Path, body) is null) content.Stored[id] = new(id, body);
         }
 
-        var (plan, changes) = await lab.PlanAsync(
+        var (plan, changes) = await judges.PlanAsync(
             content, FileOf(Kind.Component, component), FileOf(Kind.Template, template));
-        if (changes is not null) node ??= await lab.DeployAsync(changes);
+        if (changes is not null) node ??= await judges.DeployAsync(changes);
 
-        await lab.DeleteAsync(Kind.Template, Kind.Component);
+        await judges.DeleteAsync(Kind.Template, Kind.Component);
         Note("templates", new JsonArray(component.DeepClone(), template.DeepClone()), plan, node);
     }
 

@@ -8,10 +8,10 @@ internal static class VerdictTests
 {
     private const int Seed = 1, Rounds = 40;
 
-    public static readonly ContainerTest SameAsTheNode =
+    public static readonly RealTrial SameAsTheNode =
         new("verdicts", "Plan accepts a generated definition just if a node does", CompareAsync);
 
-    private static async Task<Sight> CompareAsync(TestLab lab, CancellationToken cancellation)
+    private static async Task<Sight> CompareAsync(Lab lab)
     {
         using var http = await lab.HttpAsync();
         var run = new VerdictRun(new ElasticsearchClient(http, [http.BaseAddress!]), "quorum", Seed);
@@ -19,7 +19,7 @@ internal static class VerdictTests
         // Some generated definitions are deprecated, as people's are.
         await DeprecationWatch.IgnoringAsync(async () =>
         {
-            await run.RunAsync(Rounds, cancellation);
+            await run.RunAsync(Rounds, lab.Cancellation);
             return run;
         });
 

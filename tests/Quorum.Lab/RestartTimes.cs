@@ -1,10 +1,10 @@
 using Quorum.Rollout;
 
-namespace Quorum.Stories.Real;
+namespace Quorum.Testing;
 
 /// <summary>When one set of slots began each part of its restart. The parts follow each other without a gap.</summary>
 /// <param name="Marks">The start of each of <see cref="Parts"/>, then the end of the last one.</param>
-public sealed record RestartTimes(string Slots, IReadOnlyList<DateTimeOffset> Marks)
+internal sealed record RestartTimes(string Slots, IReadOnlyList<DateTimeOffset> Marks)
 {
     /// <summary>
     /// Until the stop is asked for; until the node is gone; until the last Java process exists; until all nodes are members; until the

@@ -1,17 +1,19 @@
+extern alias stages;
+
 using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
 using Quorum.Features.Declarations;
-using Quorum.Features.Declarations.Known;
 using Quorum.Features.Declarations.Simulation;
-using Quorum.Features.Images.Config;
 using Quorum.Foundation;
 using Quorum.Rollout;
+using stages::Quorum.Features.Declarations.Known;
+using stages::Quorum.Features.Images.Config;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Verdicts;
 
 /// <summary>Asks Plan and a node about the same files. A verdict is null for "accepted", or else the reason.</summary>
-internal sealed class VerdictLab(
+internal sealed class Judges(
     ElasticsearchClient client, ElasticsearchVersion version, CancellationToken cancellation)
 {
     /// <summary>The name of everything that is put on the node.</summary>

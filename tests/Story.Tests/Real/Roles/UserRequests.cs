@@ -16,36 +16,24 @@ internal sealed record Answer(HttpStatusCode Status, string Body)
 }
 
 /// <summary>Sends requests to a real node as any of its users. In the end it deletes what the test has made.</summary>
-internal sealed class RoleLab : IAsyncDisposable
+internal sealed class UserRequests(Lab lab, ProvisionedCluster cluster, HttpClient http) : IAsyncDisposable
 {
     public const string Superuser = LoginReader.Superuser;
 
-    private readonly StageContext _context;
-    private readonly ProvisionedCluster _cluster;
-    private readonly HttpClient _http;
-    private readonly CancellationToken _cancellation;
     private readonly List<string> _accounts = [];
-
-    private RoleLab(StageContext context, ProvisionedCluster cluster, HttpClient http, CancellationToken cancellation)
-    {
-        _context = context;
-        _cluster = cluster;
-        _http = http;
-        _cancellation = cancellation;
-    }
 
     /// <summary>Paths that are deleted at the end, if they exist.</summary>
     public List<string> Leftovers { get; } = [];
 
-    public static async Task<RoleLab> OpenAsync(TestLab lab, CancellationToken cancellation)
+    public static async Task<UserRequests> OpenAsync(Lab lab)
     {
-        if (lab.Runtime != "containers") throw new NotRunException("only a real node can say what a role allows");
+        Assert.SkipUnless(lab.IsReal, "only a real node can say what a role allows");
 
-        var context = new StageContext(lab.Settings, SystemClock.Instance);
-        return new(context, await context.ReadClusterAsync(cancellation), await lab.HttpAsync(), cancellation);
+        var context = new StageContext(lab.Settings, lab.Clock);
+        return new(lab, await context.ReadClusterAsync(lab.Cancellation), await lab.HttpAsync());
     }
 
-    public async Task<string> UserAsync(ClusterUse use) => (await _cluster.LoginAsync(use, _cancellation))!.User;
+    public async Task<string> UserAsync(ClusterUse use) => (await cluster.LoginAsync(use, lab.Cancellation))!.User;
 
     /// <summary>Makes the account as the commands do.</summary>
     /// <returns>Its user.</returns>
@@ -53,7 +41,7 @@ internal sealed class RoleLab : IAsyncDisposable
     {
         var accounts = await AccountsAsync();
         _accounts.Add(account.Name);
-        await accounts.EnsureAsync(account, _cancellation);
+        await accounts.EnsureAsync(account, lab.Cancellation);
         return $"{account.Name}-a";
     }
 
@@ -65,8 +53,8 @@ internal sealed class RoleLab : IAsyncDisposable
         if (parts.Length == 3) message.Content = new StringContent(parts[2], Encoding.UTF8, "application/json");
         if (user != Superuser) message.Headers.Add("es-security-runas-user", user);
 
-        using var response = await _http.SendAsync(message, _cancellation);
-        return new(response.StatusCode, await response.Content.ReadAsStringAsync(_cancellation));
+        using var response = await http.SendAsync(message, lab.Cancellation);
+        return new(response.StatusCode, await response.Content.ReadAsStringAsync(lab.Cancellation));
     }
 
     /// <inheritdoc cref="SendAsync"/>
@@ -106,12 +94,12 @@ internal sealed class RoleLab : IAsyncDisposable
         foreach (var path in Leftovers) await SendAsync(Superuser, $"DELETE {path}");
 
         var accounts = await AccountsAsync();
-        foreach (var account in _accounts.Distinct()) await accounts.RemoveAsync(account, _cancellation);
+        foreach (var account in _accounts.Distinct()) await accounts.RemoveAsync(account, lab.Cancellation);
 
-        _http.Dispose();
-        _context.Dispose();
+        http.Dispose();
+        cluster.Context.Dispose();
     }
 
     private async Task<ClusterAccounts> AccountsAsync() =>
-        new(_cluster.Secrets.Store, _cluster.Secrets.Names, await _cluster.ClientAsync(ClusterUse.Admin, _cancellation));
+        new(cluster.Secrets.Store, cluster.Secrets.Names, await cluster.ClientAsync(ClusterUse.Admin, lab.Cancellation));
 }

@@ -4,7 +4,7 @@ using Quorum.Foundation;
 using Quorum.Smoke;
 using static Quorum.Testing.PromiseBrokenException;
 
-namespace Quorum.Stories.Real;
+namespace Quorum.Testing;
 
 /// <summary>
 /// The same restarts as a team without a tool scripts them, one node after the other in the order of their names: with care, by the steps
@@ -15,57 +15,54 @@ internal static class ScriptedRoll
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5), Pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>https://www.elastic.co/guide/en/elasticsearch/reference/8.17/restart-cluster.html#restart-cluster-rolling</summary>
-    public static Task<Sight> CarefulAsync(TestLab lab, CancellationToken cancellation) => RunAsync(
+    public static Task<Sight> CarefulAsync(Lab lab) => RunAsync(
         lab,
         async (client, service, nodes) =>
         {
             await AllocationAsync(client, "primaries");
-            await client.FlushAsync(cancellation);
-            await AwsAsync(lab, cancellation, "ecs", "update-service", "--service", service, "--force-new-deployment");
-            await AwsAsync(lab, cancellation, "ecs", "wait", "services-stable", "--services", service);
+            await client.FlushAsync(lab.Cancellation);
+            await AwsAsync(lab, "ecs", "update-service", "--service", service, "--force-new-deployment");
+            await AwsAsync(lab, "ecs", "wait", "services-stable", "--services", service);
             await HealthyAsync(client, service, $"wait_for_nodes={nodes}");
             await AllocationAsync(client, null);
             await HealthyAsync(client, service, "wait_for_status=green");
-        },
-        cancellation);
+        });
 
     /// <summary>The next one as soon as the last one is in the cluster again, whatever its shards do.</summary>
-    public static Task<Sight> CarelessAsync(TestLab lab, CancellationToken cancellation) => CarelessAsync(lab, _ => { }, cancellation);
+    public static Task<Sight> CarelessAsync(Lab lab) => CarelessAsync(lab, _ => { });
 
     /// <param name="restarted">Told the times of each node. The call of the AWS CLI counts as its drain.</param>
-    public static Task<Sight> CarelessAsync(TestLab lab, Action<RestartTimes> restarted, CancellationToken cancellation) => RunAsync(
+    public static Task<Sight> CarelessAsync(Lab lab, Action<RestartTimes> restarted) => RunAsync(
         lab,
         async (client, service, _) =>
         {
             var began = DateTimeOffset.UtcNow;
             var before = await StartedAsync(client, service);
-            await AwsAsync(lab, cancellation, "ecs", "update-service", "--service", service, "--force-new-deployment");
+            await AwsAsync(lab, "ecs", "update-service", "--service", service, "--force-new-deployment");
             var asked = DateTimeOffset.UtcNow;
             DateTimeOffset? gone = null, started;
             while ((started = await StartedAsync(client, service)) is null || started == before)
             {
                 if (started is null) gone ??= DateTimeOffset.UtcNow;
-                await Task.Delay(Pause, cancellation);
+                await lab.Clock.Delay(Pause, lab.Cancellation);
             }
             var back = DateTimeOffset.UtcNow;
             restarted(RestartTimes.InOrder(service, began, asked, gone ?? asked, started.Value, back, back, back));
-        },
-        cancellation);
+        });
 
-    private static async Task<Sight> RunAsync(
-        TestLab lab, Func<ElasticsearchClient, string, int, Task> restart, CancellationToken cancellation)
+    private static async Task<Sight> RunAsync(Lab lab, Func<ElasticsearchClient, string, int, Task> restart)
     {
-        if (await Programs.WhyNotAsync("aws") is { } missing) throw new NotRunException($"the AWS CLI cannot be started: {missing}");
+        Require(ProcessRun.OnPath("aws") is not null, "the AWS CLI is not installed");
         var client = await lab.ClientAsync();
-        var before = await lab.TasksAsync();
+        var before = await lab.TasksBySlotAsync();
         await using var proof = await WriterProof.StartAsync(
-            client, new ProofOptions { GreenWithin = Limit }, SystemClock.Instance, cancellation,
+            client, new ProofOptions { GreenWithin = Limit }, lab.Clock, lab.Cancellation,
             endpoint: await lab.EndpointClientAsync());
         var watch = Stopwatch.StartNew();
         foreach (var service in before.Keys.Order(StringComparer.Ordinal)) await restart(client, service, before.Count);
         var took = watch.Elapsed.TotalSeconds;
-        var proved = await proof.FinishAsync(cancellation);
-        var after = await lab.TasksAsync();
+        var proved = await proof.FinishAsync(lab.Cancellation);
+        var after = await lab.TasksBySlotAsync();
         Require(after.Count == before.Count && after.All(task => before[task.Key] != task.Value), "the script did not restart every task");
         return new($"{string.Join(" → ", before.Keys.Order())}; {proved.Seen}", proved, took);
     }
@@ -89,19 +86,17 @@ internal static class ScriptedRoll
     private static async Task HealthyAsync(ElasticsearchClient client, string service, string until) =>
         Require(!(await client.WaitAsync(until, Limit, default)).TimedOut, $"{service} was not back within {Limit.TotalMinutes:0} min");
 
-    private static async Task AwsAsync(TestLab lab, CancellationToken cancellation, params string[] arguments)
+    private static async Task AwsAsync(Lab lab, params string[] arguments)
     {
-        using var aws = Programs.Start(
-            "aws",
-            [
-                "--endpoint-url", lab.Settings.LocalEndpoint, "--region", lab.Settings.Region, .. arguments,
-                "--cluster", lab.Settings.EcsClusterName,
-            ],
-            ("AWS_SHARED_CREDENTIALS_FILE", lab.Settings.LocalKeyFile), ("AWS_PAGER", ""), ("AWS_EC2_METADATA_DISABLED", "true"),
-            ("NO_PROXY", "127.0.0.1"));
-        var (output, error) = (aws.StandardOutput.ReadToEndAsync(cancellation), aws.StandardError.ReadToEndAsync(cancellation));
-        await aws.WaitForExitAsync(cancellation);
-        await output;
-        Require(aws.ExitCode == 0, $"aws {string.Join(' ', arguments)} ended with exit code {aws.ExitCode}: {(await error).Trim()}");
+        var settings = lab.Settings;
+        string[] where = ["--endpoint-url", settings.LocalEndpoint, "--region", settings.Region, "--cluster", settings.EcsClusterName];
+        var variables = new Dictionary<string, string?>
+        {
+            ["AWS_SHARED_CREDENTIALS_FILE"] = settings.LocalKeyFile,
+            ["AWS_PAGER"] = "",
+            ["AWS_EC2_METADATA_DISABLED"] = "true",
+        };
+        var run = await ProcessRun.RunAsync(ProcessRun.Start("aws", lab.Root, [.. arguments, .. where], variables));
+        Require(run.ExitCode == 0, $"aws {string.Join(' ', arguments)} ended with {run.All}");
     }
 }

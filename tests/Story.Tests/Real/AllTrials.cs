@@ -1,0 +1,97 @@
+using System.Globalization;
+using Quorum.Pipeline.Tests;
+using Quorum.Stories.BadDays;
+using Quorum.Stories.Moving;
+using Quorum.Stories.Real.Parity;
+using Quorum.Stories.Real.Roles;
+using Quorum.Stories.Real.Seeds;
+using Quorum.Stories.Real.Verdicts;
+
+namespace Quorum.Stories.Real;
+
+/// <summary>Every trial with its cluster, in the order in which they are played.</summary>
+internal static class AllTrials
+{
+    /// <summary><c>.ci/run</c> has the time for these, on two clusters. All others are scheduled.</summary>
+    public static readonly string[] OfCi =
+    [
+        "small-deploy", "cluster-folder", "verdicts", "samples", "ended-keys", "key-rights",
+        "role-actions", "role-smoke", "role-application", "role-deploy", "restore",
+        "first-deployment-8.19", "small-drill", "small-rollback", "upgrade-8.19-9.5", "refuse-9.5-8.19", "upgraded-day",
+    ];
+
+    private const string SeedPrefix = "restore-seed-";
+
+    /// <summary>What <c>TestContainers</c> was asked for. It gives the seeds, and the days' order and version.</summary>
+    private static readonly string[] Named = Environment.GetEnvironmentVariable("QUORUM_NAMED_TRIALS")?.Split('+') ?? [];
+
+    public static List<RealTrial> InOrder { get; } =
+    [
+        .. On(Nodes(6), [.. RollTests.SixNodes, .. DrillTests.All, .. FailureTests.All]),
+        .. On(Nodes(6, "8.16.6"), RollTests.Upgrade8),
+        .. On(Nodes(6, "7.17.29"), RollTests.Upgrade7),
+        .. On(Nodes(3), MajorVersionTests.Upgrade),
+        .. On(Nodes(3, Lab.NextMajor), [MajorVersionTests.FirstDay]),
+        .. On(Nodes(3), MoveTests.Into8),
+        .. On(Nodes(3, Lab.NextMajor), MoveTests.Into9),
+        .. On(Nodes(6).With(("InfraOptions", "loadBalancer=true")), BalancerTests.All),
+        .. On(Nodes(6), [SlipTests.Slips]),
+        .. On(Nodes(6), [ReshapeTests.Shrink]),
+        .. On(Nodes(3), [ReshapeTests.ChangeMasters]),
+        .. On(Nodes(3),
+        [
+            RollTests.Small,
+            TunnelTests.Roll,
+            ClusterFolderTests.Applied,
+            VerdictTests.SameAsTheNode,
+            ApplicationTests.Samples,
+            .. ApiKeyTests.Trials,
+            .. RoleTests.All,
+            .. RestoreTests.Trials,
+            ParityTests.SameAnswers,
+            RestoreSeed.TrialOf("restore-seeds", 1, 2),
+        ]),
+        .. On(Nodes(3, Lab.NextMajor), [.. RoleTests.OnNextMajor, RestoreSeed.TrialOf("restore-seeds-9", 4)]),
+        .. BadDay.All.Where(day => day.OnRealNodes).Select(Day)
+            .OrderBy(day => day.Cluster, StringComparer.Ordinal)
+            .ThenBy(day => Array.IndexOf(Named, day.Name)),
+        .. Named.Where(name => name.StartsWith(SeedPrefix, StringComparison.Ordinal)).Select(Seed),
+    ];
+
+    public static RealTrial Find(string name) => InOrder.Single(trial => trial.Name == name);
+
+    // 8.17.2 came out before the last 7.17 and 8.16, which the upgrades start from: there are no other images.
+    // The only image of 9.x has a known problem, in a feature that no test uses.
+    private static Shape Nodes(int count, string version = Lab.UsualVersion) => Shape.Empty.With(
+        ("SlotsPerZone", $"{count / 3}"),
+        ("ElasticsearchVersion", version),
+        ("AllowVersions", "released-earlier+time-series-divergence-9.5"));
+
+    /// <param name="trials">The first of them deploys the cluster.</param>
+    private static IEnumerable<RealTrial> On(Shape shape, IReadOnlyList<RealTrial> trials)
+    {
+        var first = trials[0] with { Cluster = trials[0].Name, Shape = shape };
+        var others = trials.Skip(1).Select(trial => trial with { Cluster = first.Name, Shape = shape, Needs = trial.Needs ?? first.Name });
+        return others.Prepend(first);
+    }
+
+    private static RealTrial Day(BadDay day)
+    {
+        var promise = $"{day.Story}: the printed commands lead to a green cluster";
+        return Settled(day.Shape, new($"day-{day.Name}", promise, async lab => new(await day.PlayAsync(lab))));
+    }
+
+    private static RealTrial Seed(string name)
+    {
+        var seed = int.Parse(name[SeedPrefix.Length..], CultureInfo.InvariantCulture);
+        return Settled(Shape.Settled, RestoreSeed.TrialOf(name, seed)) with { KeepsStreams = true };
+    }
+
+    private static RealTrial Settled(Shape shape, RealTrial trial)
+    {
+        var ofVersion = Named.Contains("on-9.5")
+            ? shape.With(("ElasticsearchVersion", Lab.NextMajor), ("AllowVersions", "time-series-divergence-9.5"))
+            : shape.With(("ElasticsearchVersion", Lab.UsualVersion));
+        return trial with { Cluster = shape.Key, Shape = ofVersion, BeginsSettled = true };
+    }
+}

@@ -1,0 +1,24 @@
+using System.Diagnostics;
+
+namespace Quorum.Stories.Real;
+
+public sealed class LaptopTests
+{
+    [Fact]
+    [Trait("Trial", "laptop")]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task FirstDeploy_WithoutRootOnANearlyFullDisk_PullsItsImageAndPasses()
+    {
+        // The script has its own limits, and needs this environment to find the engine and the last compile.
+        var start = new ProcessStartInfo("bash", ["-c", "tests/desks/laptop 2>&1"])
+        {
+            WorkingDirectory = ProcessRun.Repository,
+            RedirectStandardOutput = true,
+        };
+        using var script = Process.Start(start)!;
+        var said = await script.StandardOutput.ReadToEndAsync();
+        await script.WaitForExitAsync();
+
+        Assert.True(script.ExitCode == 0, said);
+    }
+}

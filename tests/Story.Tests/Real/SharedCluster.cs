@@ -1,0 +1,72 @@
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Real;
+
+/// <summary>Hands one lab from trial to trial, because real nodes are slow to start. Only one cluster runs at a time.</summary>
+public sealed class SharedCluster : IAsyncDisposable
+{
+    private static readonly TimeSpan TrialLimit = TimeSpan.FromMinutes(30);
+
+    private static readonly Place Place =
+        Environment.GetEnvironmentVariable("QUORUM_TRIAL_RUNTIME") == "simulated" ? Place.Process : Place.Real;
+
+    /// <summary>The trials that were played on this lab, and whether each held.</summary>
+    private readonly OrderedDictionary<string, bool> _held = [];
+    private Lab? _lab;
+    private string? _cluster;
+    private SettledState? _settled;
+
+    /// <summary>Gives the trial its cluster as it needs it.</summary>
+    /// <returns>Where that cluster came from.</returns>
+    internal async Task<string> PrepareAsync(RealTrial trial)
+    {
+        var whyNew = await WhyNewAsync(trial);
+        if (whyNew is not null) await OpenAsync(trial);
+
+        await PlayNeededAsync(trial);
+        return $"{_lab!.Settings.ElasticsearchVersion}, {(whyNew is null ? "the cluster of the day before" : $"a new cluster: {whyNew}")}";
+    }
+
+    internal async Task<Sight> PlayAsync(RealTrial trial)
+    {
+        _held[trial.Name] = false;
+        _lab!.Begin(TrialLimit);
+        var sight = await trial.Play(_lab);
+        _held[trial.Name] = true;
+        return sight;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _cluster = null;
+        _held.Clear();
+        if (Interlocked.Exchange(ref _lab, null) is { } lab) await lab.DisposeAsync();
+    }
+
+    private async Task<string?> WhyNewAsync(RealTrial trial)
+    {
+        if (_cluster != trial.Cluster) return "the first of its shape";
+        if (!trial.BeginsSettled) return null;
+
+        return await _settled!.PutBackAsync(wasBroken: !_held.Last().Value, trial.KeepsStreams);
+    }
+
+    private async Task OpenAsync(RealTrial trial)
+    {
+        await DisposeAsync();
+        _lab = await Lab.OpenAsync(trial.Shape, Place);
+        _settled = new(_lab);
+        if (trial.BeginsSettled) await _settled.ReadAsync();
+        _cluster = trial.Cluster;
+    }
+
+    private async Task PlayNeededAsync(RealTrial trial)
+    {
+        if (trial.Needs is null) return;
+
+        var needed = AllTrials.Find(trial.Needs);
+        await PlayNeededAsync(needed);
+        if (!_held.ContainsKey(needed.Name)) await PlayAsync(needed);
+        Require(_held[needed.Name], $"it was not played, because {needed.Name} did not hold");
+    }
+}

@@ -1,0 +1,62 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+
+namespace Quorum.Workshop.Testing;
+
+/// <summary>What <c>--trials</c> chooses.</summary>
+internal sealed partial class TrialChoice(string? given, bool isSimulated)
+{
+    private const string SeedPrefix = "restore-seed-";
+
+    private static readonly string[] Words = ["ci", "scheduled", "short", "on-9.5"];
+
+    private static readonly string[] Short =
+    [
+        "first-deployment", "drill-node", "config-cannot-start",
+        "first-deployment-8.16", "upgrade-8.16-8.17", "refuse-downgrade", "first-day-9.5",
+    ];
+
+    private readonly string[] _names =
+        [.. (given ?? "").Split('+', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).SelectMany(Expand).Distinct()];
+
+    public bool Has(TestCase test)
+    {
+        if (_names.Contains(test.Trial)) return true;
+
+        // Only a story, which has a promise, can be played on simulated nodes.
+        if (isSimulated && test.Values("Promise") is []) return false;
+        return _names is [] || _names.Contains(test.Tier.ToLowerInvariant());
+    }
+
+    /// <summary>The stories make a row for each seed that is named, and choose their nodes.</summary>
+    public void PassOn(Dictionary<string, string> variables)
+    {
+        var readable = _names.Where(name => !name.StartsWith(SeedPrefix, StringComparison.Ordinal) || SeedsOf(name).Any());
+        variables["QUORUM_NAMED_TRIALS"] = string.Join('+', readable);
+        variables["QUORUM_TRIAL_RUNTIME"] = isSimulated ? "simulated" : "containers";
+    }
+
+    /// <exception cref="InputException">A name is not that of a trial.</exception>
+    public void RequireKnown(string[] trials)
+    {
+        string[] known = [.. Words, .. trials.Order(StringComparer.Ordinal)];
+        var problems = _names.Except(known).Select(name => new InputProblem("Trials", name, $"of: {string.Join(", ", known)}")).ToList();
+        if (problems.Count > 0) throw new InputException(problems);
+    }
+
+    private static IEnumerable<string> Expand(string name) =>
+        name == "short" ? Short : SeedsOf(name).Select(seed => $"{SeedPrefix}{seed}").DefaultIfEmpty(name);
+
+    /// <summary>The seeds that <c>restore-seed-7</c> or <c>restore-seed-7-20</c> means; none for any other name.</summary>
+    private static IEnumerable<int> SeedsOf(string name)
+    {
+        var numbers = Seeds.Match(name).Groups["number"].Captures
+            .Select(number => int.Parse(number.Value, CultureInfo.InvariantCulture))
+            .ToList();
+        return numbers is [] ? [] : Enumerable.Range(numbers[0], Math.Max(0, numbers[^1] - numbers[0] + 1));
+    }
+
+    [GeneratedRegex(@"\Arestore-seed(-(?<number>[0-9]{1,5})){1,2}\z")]
+    private static partial Regex Seeds { get; }
+}
