@@ -71,7 +71,7 @@ public sealed class RestoreTests : Story
 
         var refused = await RefusedAsync("x-maps[0] starts on no node", Lab.RestoreAsync(command));
 
-        Assert.Contains(Allocation, refused.Message);
+        Assert.Contains(Lab.IsReal ? Allocation : "routing.allocation.enable", refused.Message);
         Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
         await SetAsync(Allocation, null);
         var failing = new SynchronousProgress<StageProgress>(_ => throw new TimeoutException("interrupted"));

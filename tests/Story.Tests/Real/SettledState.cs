@@ -26,6 +26,8 @@ internal sealed class SettledState(Lab lab)
 
     public async Task ReadAsync()
     {
+        if (lab.IsReal) await lab.RequireRealNodesAsync();
+        await lab.UntilAsync(Lab.IsWhole);
         _files = Files().ToDictionary(file => file, File.ReadAllBytes);
         _parameters = await ParametersAsync();
         _slots = [.. Lab.Slots(await lab.StatusAsync()).Select(slot => slot.Name)];

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real;
@@ -15,11 +16,14 @@ public sealed class SharedCluster : IAsyncDisposable
     private Lab? _lab;
     private string? _cluster;
     private SettledState? _settled;
+    private PosixSignalRegistration? _onSigterm;
+    private Task? _removal;
 
     /// <summary>Gives the trial its cluster as it needs it.</summary>
     /// <returns>Where that cluster came from.</returns>
     internal async Task<string> PrepareAsync(RealTrial trial)
     {
+        Require(_removal is null, "the run was ended");
         var whyNew = await WhyNewAsync(trial);
         if (whyNew is not null) await OpenAsync(trial);
 
@@ -36,11 +40,14 @@ public sealed class SharedCluster : IAsyncDisposable
         return sight;
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(_removal ?? CloseAsync());
+
+    private async Task CloseAsync()
     {
         _cluster = null;
         _held.Clear();
         if (Interlocked.Exchange(ref _lab, null) is { } lab) await lab.DisposeAsync();
+        _onSigterm?.Dispose();
     }
 
     private async Task<string?> WhyNewAsync(RealTrial trial)
@@ -53,11 +60,21 @@ public sealed class SharedCluster : IAsyncDisposable
 
     private async Task OpenAsync(RealTrial trial)
     {
-        await DisposeAsync();
-        _lab = await Lab.OpenAsync(trial.Shape, Place);
+        await CloseAsync();
+        _lab = await Lab.OpenAsync(trial.Shape with { Steps = [] }, Place);
+
+        // A run that is ended must not leave its containers, even in the middle of the shape's steps.
+        _onSigterm = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => RemoveForGood());
+        foreach (var step in trial.Shape.Steps) await step.Take(_lab);
         _settled = new(_lab);
         if (trial.BeginsSettled) await _settled.ReadAsync();
         _cluster = trial.Cluster;
+    }
+
+    private void RemoveForGood()
+    {
+        _removal = CloseAsync();
+        _removal.Wait();
     }
 
     private async Task PlayNeededAsync(RealTrial trial)

@@ -70,7 +70,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
 
         using var process = Process.Start(start)!;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        using var ending = limit.Token.Register(() => process.Kill(entireProcessTree: true));
+        using var ending = limit.Token.Register(() => End(process));
         process.StandardInput.Close();
         var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
         limit.CancelAfter(Silence);
@@ -84,5 +84,16 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
         cancellation.ThrowIfCancellationRequested();
         read(await errors);
         return process.ExitCode;
+    }
+
+    /// <summary>Containers would outlive a program that is killed, so one that plays trials first gets time to remove them.</summary>
+    private void End(Process process)
+    {
+        if (variables.ContainsKey(TrialChoice.Variable) && !OperatingSystem.IsWindows())
+        {
+            using var signal = Process.Start("sh", ["-c", $"kill {process.Id}"]);
+            process.WaitForExit(TimeSpan.FromMinutes(1));
+        }
+        process.Kill(entireProcessTree: true);
     }
 }

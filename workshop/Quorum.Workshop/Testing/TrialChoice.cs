@@ -7,6 +7,8 @@ namespace Quorum.Workshop.Testing;
 /// <summary>What <c>--trials</c> chooses.</summary>
 internal sealed partial class TrialChoice(string? given, bool isSimulated)
 {
+    public const string Variable = "QUORUM_NAMED_TRIALS";
+
     private const string SeedPrefix = "restore-seed-";
 
     private static readonly string[] Words = ["ci", "scheduled", "short", "on-9.5"];
@@ -33,7 +35,7 @@ internal sealed partial class TrialChoice(string? given, bool isSimulated)
     public void PassOn(Dictionary<string, string> variables)
     {
         var readable = _names.Where(name => !name.StartsWith(SeedPrefix, StringComparison.Ordinal) || SeedsOf(name).Any());
-        variables["QUORUM_NAMED_TRIALS"] = string.Join('+', readable);
+        variables[Variable] = string.Join('+', readable);
         variables["QUORUM_TRIAL_RUNTIME"] = isSimulated ? "simulated" : "containers";
     }
 
