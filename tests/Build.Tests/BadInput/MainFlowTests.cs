@@ -90,7 +90,7 @@ public sealed class MainFlowTests(Ward ward)
     [InlineData("./build.sh Rehearse --seeds 1000")]
     public async Task Command_OfTheReadmeAndTheManual_Runs(string command)
     {
-        await WellAsync(Documents.Page.Arguments(command));
+        await WellAsync(Page.Arguments(command));
     }
 
     private async Task<ProcessResult> WellAsync(params string[] arguments)

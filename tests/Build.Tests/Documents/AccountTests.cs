@@ -127,7 +127,7 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
         var parameters = await CallAsync("AmazonSSM.GetParametersByPath", """{ "Path": "/", "Recursive": true }""");
         var clusters = await CallAsync("AmazonEC2ContainerServiceV20141113.ListClusters", "{}");
         var definitions = await CallAsync("AmazonEC2ContainerServiceV20141113.ListTaskDefinitions", "{}");
-        return $"{repositories}\n{parameters}\n{clusters}\n{definitions}\n{DryRunTests.Files(_copy)}";
+        return $"{repositories}\n{parameters}\n{clusters}\n{definitions}\n{_copy.Inputs()}";
 
         async Task<string> CallAsync(string target, string body) => (await _copy.AwsAsync(target, body)).ToJsonString();
     }

@@ -3,6 +3,7 @@ using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Features.Room;
 using Quorum.Provisioning;
+using Tier = Quorum.Features.Room.Tier;
 
 namespace Quorum.Tests.Room;
 
