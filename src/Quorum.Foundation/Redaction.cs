@@ -28,6 +28,8 @@ public sealed partial class Redaction
     {
         if (secret is null || secret.Trim().Length < MinLength) return false;
         var forms = Forms(secret.Trim()).Where(form => form.Length >= MinLength).ToList();
+        if (forms.TrueForAll(_forms.Contains)) return true;
+
         // Longest first: a secret may contain another one, and nothing of it may remain.
         ImmutableInterlocked.Update(ref _forms, known =>
             [

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Reflection;
 using Pulumi;
 using Pulumi.Utilities;
@@ -12,17 +13,14 @@ internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resou
 {
     private const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
+    private static readonly ConcurrentDictionary<Type, (string Name, MemberInfo Member)[]> Inputs = new();
+
     /// <summary>Returns the origin of each argument, by its wire name.</summary>
     public static async Task<Dictionary<string, Origin>> OfArgsAsync(InputArgs args)
     {
         var origins = new Dictionary<string, Origin>();
-        foreach (var member in args.GetType().GetMembers(Members))
+        foreach (var (name, member) in Inputs.GetOrAdd(args.GetType(), type => [.. InputsOf(type)]))
         {
-            // The attribute does not expose its arguments, so they are read from the metadata. A list has the attribute
-            // on its field.
-            var input = member.CustomAttributes.FirstOrDefault(data => data.AttributeType == typeof(InputAttribute));
-            if (input?.ConstructorArguments[0].Value is not string name) continue;
-
             var value = member is FieldInfo field ? field.GetValue(args) : ((PropertyInfo)member).GetValue(args);
             origins[name] = await OfAsync(value);
         }
@@ -44,6 +42,17 @@ internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resou
 
         var parts = await OfPartsAsync(value);
         return new(value, [.. parts.SelectMany(part => part.Resources)], parts.Any(part => part.IsSecret));
+    }
+
+    private static IEnumerable<(string Name, MemberInfo Member)> InputsOf(Type args)
+    {
+        foreach (var member in args.GetMembers(Members))
+        {
+            // The attribute does not expose its arguments, so they are read from the metadata. A list has the attribute
+            // on its field.
+            var input = member.CustomAttributes.FirstOrDefault(data => data.AttributeType == typeof(InputAttribute));
+            if (input?.ConstructorArguments[0].Value is string name) yield return (name, member);
+        }
     }
 
     private static async Task<List<Origin>> OfPartsAsync(object value)

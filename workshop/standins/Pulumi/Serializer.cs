@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Reflection;
 
@@ -12,13 +13,15 @@ internal static class Serializer
 {
     private const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
+    private static readonly ConcurrentDictionary<MemberInfo, InputAttribute?> Inputs = new();
+
     /// <exception cref="RunException">A required argument is not given.</exception>
     public static async Task<ImmutableDictionary<string, object>> ArgsAsync(InputArgs args)
     {
         var inputs = ImmutableDictionary.CreateBuilder<string, object>();
         foreach (var member in args.GetType().GetMembers(Members))
         {
-            if (member.GetCustomAttribute<InputAttribute>() is not { } input) continue;
+            if (Inputs.GetOrAdd(member, each => each.GetCustomAttribute<InputAttribute>()) is not { } input) continue;
             var value = member is FieldInfo field ? field.GetValue(args) : ((PropertyInfo)member).GetValue(args);
             if (await PlainAsync(value) is { } plain) inputs[input.Name] = plain;
             else if (input.IsRequired)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -59,6 +60,9 @@ public static class SecurityDocuments
 
     private static readonly JsonSerializerOptions Json = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
 
+    /// <summary>Each request needs its user and their roles, so a stored text is parsed only once.</summary>
+    private static readonly ConditionalWeakTable<string, object> Parsed = [];
+
     /// <summary>The metadata of what is built in.</summary>
     public static JsonObject Reserved => new() { ["_reserved"] = true };
 
@@ -91,5 +95,7 @@ public static class SecurityDocuments
     private static StoredUser Unset(params string[] roles) => new("", "", roles, true);
 
     private static T? Find<T>(ClusterState? state, string id) where T : class =>
-        state?.Security.GetValueOrDefault(id) is { } text ? JsonSerializer.Deserialize<T>(text, Json) : null;
+        state?.Security.GetValueOrDefault(id) is { } text
+            ? (T)Parsed.GetValue(text, static stored => JsonSerializer.Deserialize<T>(stored, Json)!)
+            : null;
 }

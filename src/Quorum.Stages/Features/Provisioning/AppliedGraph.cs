@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.Provisioning;
 using Quorum.Settings;
 
 namespace Quorum.Features.Provisioning;
@@ -14,19 +15,24 @@ internal sealed record AppliedGraph(string Json, string? Identity)
 {
     private const string FileName = "applied-graph.json", IdentityFileName = "applied-graph.identity";
 
+    /// <summary>A run reads the file many times. While its bytes are the same, they are decoded and parsed only once.</summary>
+    private static Content? _last;
+
+    public ResourceGraph Graph => _last is { } last && last.Json == Json ? last.Graph : ResourceGraph.Parse(Json);
+
     /// <summary>Null when nothing was applied yet.</summary>
     public static async Task<AppliedGraph?> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
     {
         var file = Path.Combine(settings.LocalFolder, FileName);
         if (!File.Exists(file)) return null;
-        var json = await File.ReadAllTextAsync(file, cancellation);
+        var content = ContentOf(file);
         var known = Path.Combine(settings.LocalFolder, IdentityFileName);
         // The identity does not match when the graph was changed by hand, or when a run was killed between writing the two files.
         return new(
-            json,
+            content.Json,
             File.Exists(known)
             && (await File.ReadAllTextAsync(known, cancellation)).Split('\n') is [var identity, var digest, ..]
-            && digest == DigestOf(json)
+            && digest == content.Digest
                 ? identity
                 : null);
     }
@@ -38,7 +44,7 @@ internal sealed record AppliedGraph(string Json, string? Identity)
         if (settings.Cloud != CloudKind.Local || !File.Exists(file)) return null;
         try
         {
-            return (string?)JsonNode.Parse(File.ReadAllBytes(file))?["outputs"]?["clusterName"];
+            return ContentOf(file).Cluster;
         }
         catch (Exception unread) when (unread is JsonException or InvalidOperationException or IOException or UnauthorizedAccessException)
         {
@@ -67,4 +73,27 @@ internal sealed record AppliedGraph(string Json, string? Identity)
     }
 
     private static string DigestOf(string json) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(json)));
+
+    private static Content ContentOf(string file)
+    {
+        var bytes = File.ReadAllBytes(file);
+        if (_last is { } last && last.Is(bytes)) return last;
+
+        return _last = new(bytes);
+    }
+
+    private sealed class Content(byte[] bytes)
+    {
+        private const char ByteOrderMark = '\uFEFF';
+
+        public string Json => field ??= Encoding.UTF8.GetString(bytes).TrimStart(ByteOrderMark);
+
+        public string Digest => field ??= DigestOf(Json);
+
+        public ResourceGraph Graph => field ??= ResourceGraph.Parse(Json);
+
+        public string? Cluster => field ??= (string?)JsonNode.Parse(bytes)?["outputs"]?["clusterName"];
+
+        public bool Is(byte[] other) => bytes.AsSpan().SequenceEqual(other);
+    }
 }

@@ -37,8 +37,8 @@ internal sealed class LocalProvisioner(
         var applied = await AppliedGraph.ReadAsync(settings, cancellation);
         var identity = GraphIdentity.Of(config, settings.Profile);
         var json = applied?.Identity == identity ? applied.Json : await GraphExport.ExportAsync(config, settings.Profile);
-        var graph = ResourceGraph.Parse(json);
-        var diff = GraphDiff.Between(applied is null ? null : ResourceGraph.Parse(applied.Json), graph);
+        var graph = applied?.Json == json ? applied.Graph : ResourceGraph.Parse(json);
+        var diff = GraphDiff.Between(applied?.Graph, graph);
         await GuardAsync(diff, check, allowed ?? [], cancellation);
         var count = graph.Resources.Count(resource => resource.Custom);
         progress.Report(new("graph", "applying", Detail: $"{count} resources"));
@@ -66,7 +66,7 @@ internal sealed class LocalProvisioner(
     {
         var graph = ResourceGraph.Parse(await GraphExport.ExportAsync(config, settings.Profile));
         var applied = await AppliedGraph.ReadAsync(settings, cancellation);
-        var diff = GraphDiff.Between(applied is null ? null : ResourceGraph.Parse(applied.Json), graph);
+        var diff = GraphDiff.Between(applied?.Graph, graph);
         if (check is not null) await check(Steps(diff), cancellation);
         return diff.Changes;
     }

@@ -61,7 +61,7 @@ public sealed class ProvisionStage(
             throw KeptResources.NoLocalCluster(settings);
         using var http = Client(settings);
         var report = await new LocalProvisioner(settings, http).LookAsync(cancellation);
-        var outputs = OutputsReader.Read(ResourceGraph.Parse(applied.Json).Outputs, report.Addresses, report.Balancer);
+        var outputs = OutputsReader.Read(applied.Graph.Outputs, report.Addresses, report.Balancer);
         return
             outputs.Slots.Where(slot => !report.Addresses.ContainsKey(slot.Name)).Select(slot => slot.Name).ToList() is { Count: > 0 } gone
             ? throw new StageException($"The embedded AWS has no instance of {string.Join(", ", gone)}.", Advice.ProvisionInfra)
@@ -75,7 +75,7 @@ public sealed class ProvisionStage(
         if (settings.Cloud == CloudKind.Aws)
             return await OnAws(settings).FindOutputsAsync(cancellation);
         var applied = await AppliedGraph.ReadAsync(settings, cancellation);
-        return applied is null ? null : OutputsReader.Read(ResourceGraph.Parse(applied.Json).Outputs);
+        return applied is null ? null : OutputsReader.Read(applied.Graph.Outputs);
     }
 
     private PulumiProvisioner OnAws(QuorumSettings settings) => new(settings, clock ?? SystemClock.Instance, check, Ecs);
