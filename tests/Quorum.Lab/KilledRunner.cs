@@ -37,7 +37,7 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
     /// <returns>Whether the run succeeded; null when it was killed.</returns>
     private static async Task<bool?> InMemoryAsync(Lab lab, Func<string, bool> isDeadly)
     {
-        var runner = new Runner();
+        var runner = new Runner { Patience = 1 };
         LabRun? run = null;
         await runner.RunAsync(async () => run = await lab.RunAsync(["Deploy"], new() { Printed = Read }));
         return run?.Succeeded;

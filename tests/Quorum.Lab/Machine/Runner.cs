@@ -9,6 +9,7 @@ namespace Quorum.Testing.Machine;
 internal sealed class Runner(int? diesAt = null, bool isWritten = false)
 {
     private static readonly AsyncLocal<Runner?> Running = new();
+    private static readonly TimeSpan LongestPoll = TimeSpan.FromMilliseconds(500);
 
     private readonly TaskCompletionSource _died = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -21,6 +22,9 @@ internal sealed class Runner(int? diesAt = null, bool isWritten = false)
 
     /// <summary>Every write that it has tried, in their order.</summary>
     public List<Write> Writes { get; } = [];
+
+    /// <summary>Stretches the short pauses between its looks. It then reads less often, and makes the same changes.</summary>
+    public int Patience { get; init; } = 4;
 
     public bool IsDead => _died.Task.IsCompleted;
 
@@ -40,6 +44,8 @@ internal sealed class Runner(int? diesAt = null, bool isWritten = false)
         Kill();
         return isWritten;
     }
+
+    public TimeSpan Paced(TimeSpan pause) => pause > TimeSpan.Zero && pause <= LongestPoll ? pause * Patience : pause;
 
     public void Kill() => _died.TrySetResult();
 }

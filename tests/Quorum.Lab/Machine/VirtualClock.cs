@@ -48,7 +48,8 @@ internal sealed class VirtualClock : TimeProvider, IClock
         Now = now;
     }
 
-    public Task Delay(TimeSpan time, CancellationToken cancellation) => Task.Delay(time, this, cancellation);
+    public Task Delay(TimeSpan time, CancellationToken cancellation) =>
+        Task.Delay(Runner.Current?.Paced(time) ?? time, this, cancellation);
 
     public override DateTimeOffset GetUtcNow() => Now;
 
