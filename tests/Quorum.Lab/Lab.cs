@@ -33,6 +33,7 @@ internal sealed partial class Lab : IAsyncDisposable
     private Lab(Place place, MemoryMachine? machine)
     {
         Place = place;
+        Copy = new(prefersMemory: place == Place.Memory);
         _machine = machine;
         Begin(StoryLimit);
     }
@@ -42,7 +43,7 @@ internal sealed partial class Lab : IAsyncDisposable
     public bool IsReal => Place == Place.Real;
 
     /// <summary>The checkout. Outside memory, it also runs the compiled build as a process.</summary>
-    public RepositoryCopy Copy { get; } = new();
+    public RepositoryCopy Copy { get; }
 
     /// <summary>Every wait of a story goes by this clock, so that it can run in virtual time.</summary>
     public IClock Clock => (IClock?)_machine?.Clock ?? SystemClock.Instance;

@@ -147,9 +147,12 @@ internal static class ProcessRun
 }
 
 /// <summary>A folder of its own that is gone afterwards; its name has a space on purpose.</summary>
-internal sealed class TemporaryFolder : IDisposable
+internal sealed class TemporaryFolder(bool prefersMemory = false) : IDisposable
 {
-    public string Path { get; } = Directory.CreateTempSubdirectory("quorum build ").FullName;
+    private const string Prefix = "quorum build ", Memory = "/dev/shm";
+    private const long EnoughBytes = 1L << 30;
+
+    public string Path { get; } = Create(prefersMemory).FullName;
 
     public string At(string relative) => System.IO.Path.Combine(Path, relative);
 
@@ -161,4 +164,14 @@ internal sealed class TemporaryFolder : IDisposable
     }
 
     public void Dispose() => Directory.Delete(Path, recursive: true);
+
+    // Simulated nodes replace their files at each change, and on a disk every replacement waits.
+    private static DirectoryInfo Create(bool prefersMemory)
+    {
+        var fits = prefersMemory && Directory.Exists(Memory) && new DriveInfo(Memory).AvailableFreeSpace > EnoughBytes;
+        if (!fits || !OperatingSystem.IsLinux()) return Directory.CreateTempSubdirectory(Prefix);
+
+        const UnixFileMode ownerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        return Directory.CreateDirectory($"{Memory}/{Prefix}{System.IO.Path.GetRandomFileName()}", ownerOnly);
+    }
 }

@@ -17,10 +17,11 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
 {
     private const string Profile = ".nuke/parameters.json";
 
-    private readonly TemporaryFolder _folder = new();
+    private readonly TemporaryFolder _folder;
 
-    public RepositoryCopy()
+    public RepositoryCopy(bool prefersMemory = false)
     {
+        _folder = new(prefersMemory);
         Assert.SkipWhen(OperatingSystem.IsWindows(), "The copy is made of symbolic links.");
         // Profiles as they came: a team's own names its account, and its tests must pass before it deploys.
         foreach (var file in Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, ".nuke"), "*.json"))
