@@ -13,9 +13,13 @@ internal sealed partial record Write(string Name)
     /// <summary>It takes, renews or frees the cluster's lock.</summary>
     public bool IsOfTheLock => Name.EndsWith("/roll/lock", StringComparison.Ordinal);
 
-    /// <summary>The lock, Curl's note of who sends a request, a verification, its log line and a refresh change nothing.</summary>
+    /// <summary>
+    /// The lock, Curl's note of who sends a request, a verification with its log line and a refresh change nothing. The
+    /// graph is applied even when it is the same, so only the resources tell whether that was a change.
+    /// </summary>
     public bool IsAChange => !IsOfTheLock
-        && Name.Split('/') is not ([.., "roll", "curl"] or [.., "_verify" or "_refresh"] or ["CreateLogStream" or "PutLogEvents"]);
+        && Name is not ("CreateLogStream" or "PutLogEvents" or "POST /_quorum/apply")
+        && Name.Split('/') is not ([.., "roll", "curl"] or [.., "_verify" or "_refresh"]);
 
     /// <summary>Heartbeats and the documents of a write proof are many, and all alike.</summary>
     public bool IsRepeated => IsOfTheLock || Name.EndsWith("/_create/*", StringComparison.Ordinal);

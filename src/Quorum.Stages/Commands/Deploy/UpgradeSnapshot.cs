@@ -33,7 +33,11 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
 
         var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
         var why = $"before-{wanted}";
-        if (await snapshots.NewestAsync(cancellation) is { } newest
+        var newest = await snapshots.NewestAsync(cancellation);
+
+        // Once a slot has the new version, no later snapshot can take the place of the one from the beginning.
+        if (newest is not null && running.Contains(wanted)) newest = await snapshots.NewestForAsync(why, cancellation);
+        if (newest is not null
             && newest.Snapshot.StartsWith($"quorum-{why}-", StringComparison.Ordinal)
             && context.Clock.Now - newest.Ended < Life)
         {

@@ -98,6 +98,14 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         return WholeSnapshots.Newest(all, shards.Select(copy => copy.Index));
     }
 
+    /// <summary>Returns the newest complete snapshot that was taken for this reason, or null.</summary>
+    internal async Task<SnapshotInfo?> NewestForAsync(string why, CancellationToken cancellation)
+    {
+        var all = await client.SnapshotsAsync(goal.Name, cancellation);
+        var taken = all.Where(each => each.Snapshot.StartsWith($"quorum-{why}-", StringComparison.Ordinal));
+        return taken.Where(WholeSnapshots.MayBeWhole).MaxBy(each => each.Ended);
+    }
+
     /// <summary>Takes a snapshot and waits for its success: state SUCCESS and no failed shard.</summary>
     /// <param name="why">Part of the name, e.g. <c>manual</c>, <c>before-8.18.0</c>.</param>
     /// <param name="indices">Null: everything.</param>

@@ -31,7 +31,8 @@ internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
     /// <summary>Returns the ids of the nodes, certificates and snapshots.</summary>
     public static async Task<List<string>> IdsAsync(Nodes nodes)
     {
-        if (nodes.Addresses.Count == 0) return [];
+        // One node of three has no master, and cannot answer.
+        if (nodes.Addresses.Count < 2) return [];
 
         List<string> ids = [.. (await NodeIdsAsync(nodes)).Values, .. (await SnapshotsAsync(nodes)).Keys];
         foreach (var slot in nodes.Addresses.Keys) ids.AddRange(await CertificatesAsync(nodes, slot));
