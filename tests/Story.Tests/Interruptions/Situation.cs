@@ -17,4 +17,7 @@ internal sealed record Situation(string Name, string Command)
 
     /// <summary>One of these comes between the death and the advice.</summary>
     public string[] Others { get; init; } = ["Deploy", "Snapshot", "Reader --reader-name bob --reader-indices books"];
+
+    /// <summary>The manual lets this other command drop the work, so the end may be as if the work had never begun.</summary>
+    public string? DroppedBy { get; init; }
 }

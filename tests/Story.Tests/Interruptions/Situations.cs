@@ -47,7 +47,7 @@ internal static class Situations
         new("reader", "Reader --reader-name ann --reader-indices books"),
         new("shipper", "Shipper --shipper-name filebeat --shipper-indices logs-shop"),
         new("curl", $"Curl /books --curl-method DELETE --curl-as elastic {Confirmed}"),
-        new("destroy", $"Destroy {Confirmed}") { Others = ["Deploy", "Snapshot"] },
+        new("destroy", $"Destroy {Confirmed}") { Others = ["Deploy", "Snapshot"], DroppedBy = "Deploy" },
     ];
 
     public static Situation Named(string name) => Array.Find(All, each => each.Name == name) ?? throw new ArgumentException(

@@ -131,7 +131,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
         string[] others = other is null ? [] : [other];
         yield return [Command, .. others];
         if (other is not null) yield return [other, Command];
-        if (!hasBegun) yield return others;
+        if (!hasBegun || others.Contains(situation.DroppedBy)) yield return others;
     }
 
     private async Task<Facts> EndOfAsync(string[] commands, string? other)

@@ -43,7 +43,7 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
         {
             var revisions = $"{previous}".Split('<');
             var goesBack = touched.Contains(slot) || revisions is [_, _];
-            facts.Add($"the way back of {slot}", $"{(goesBack ? "goes to" : "stays on")} {revisions[0]}");
+            if (goesBack) facts.Add($"the way back of {slot}", revisions[0]);
         }
     }
 
