@@ -37,7 +37,12 @@ internal static class Situations
             SetUp = lab => lab.SendAsync("DELETE", "/books"),
             Others = ["Deploy", Shop],
         },
-        new("restore-shard", $"RestoreData --restore-indices {Notes} {Confirmed}") { SetUp = LoseAShardAsync },
+        new("restore-shard", $"RestoreData --restore-indices {Notes} {Confirmed}")
+        {
+            // The smoke test of a whole Deploy fails on an index without a replica.
+            SetUp = LoseAShardAsync,
+            Others = ["RollService", "Snapshot", Shop],
+        },
         new("restore-all", $"RestoreData {Confirmed}") { SetUp = LoseEverythingAsync, Others = ["Deploy", Shop] },
         new("move-round", Move) { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("move-last", $"{Move} --move-last true") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },

@@ -16,8 +16,14 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
     /// <summary>The next command acts on these fields of the roll's record. The others only tell how it went.</summary>
     private static readonly string[] RollFields = ["end", "back", "open", "allocation"];
 
+    /// <summary>The number of the revision that each service has.</summary>
+    private readonly Dictionary<string, string> _revisions = [];
+
     public async Task AddAsync(Dictionary<string, string> parameters)
     {
+        var inventory = lab.World.Get<Inventory>();
+        if (inventory.Instances.Exists(instance => instance.Runs)) await AddServicesAsync();
+
         foreach (var (name, value) in parameters.Where(parameter => !Diary.IsMatch(parameter.Key)))
         {
             if (name.EndsWith("/roll/record", StringComparison.Ordinal)) AddRoll(JsonNode.Parse(value)!);
@@ -25,12 +31,9 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
         }
         facts.Add("parameters with a time in their name", $"{parameters.Keys.Count(name => TimeOrId.IsMatch(name))}");
 
-        var inventory = lab.World.Get<Inventory>();
         facts.Add("resources", $"{inventory.Applied.Count}, {Facts.Digest(inventory.Applied.Keys)}");
         foreach (var instance in inventory.Instances.Where(instance => instance.Runs))
             facts.Add($"instance of {instance.Group}", $"{instance.Type}, {origin.Age(instance.Id)}");
-
-        if (inventory.Instances.Exists(instance => instance.Runs)) await AddServicesAsync();
     }
 
     private void AddRoll(JsonNode record)
@@ -43,7 +46,7 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
         {
             var revisions = $"{previous}".Split('<');
             var goesBack = touched.Contains(slot) || revisions is [_, _];
-            if (goesBack) facts.Add($"the way back of {slot}", revisions[0]);
+            if (goesBack && revisions[0] != _revisions.GetValueOrDefault(slot)) facts.Add($"the way back of {slot}", revisions[0]);
         }
     }
 
@@ -66,6 +69,7 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
 
         foreach (var service in await ecs.ServicesAsync(CancellationToken.None))
         {
+            _revisions[service.ServiceName] = service.TaskDefinition.Split(':')[^1];
             var revision = await RevisionAsync(ecs, service.TaskDefinition);
             facts.Add($"service {service.ServiceName}", $"wants {service.DesiredCount} of {revision}");
         }
