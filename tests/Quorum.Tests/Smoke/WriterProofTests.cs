@@ -21,6 +21,21 @@ public sealed class WriterProofTests
         Assert.Empty(_cluster.Indices);
     }
 
+    [Fact]
+    public async Task Start_WhileTheFirstWriteToAnIndexIsUnanswered_DoesNotLetTheChangeBegin()
+    {
+        using var slow = new HeldWrite("w2-2") { InnerHandler = _cluster };
+        var client = new ElasticsearchClient(new HttpMessageInvoker(slow), _cluster.Addresses, new(), _clock);
+
+        var starting = WriterProof.StartAsync(client, Options(), _clock, default);
+        await slow.Arrived.Task;
+        var hasBegun = starting.IsCompleted;
+        slow.Released.SetResult();
+        await using var proof = await starting;
+
+        Assert.False(hasBegun);
+    }
+
     // The roll saw only green health while a primary was missing between two of its reads. Single nodes, asked several times a second,
     // noticed it.
     [Fact]
@@ -203,4 +218,17 @@ public sealed class WriterProofTests
 
     private ElasticsearchClient Client() =>
         new(new HttpMessageInvoker(_cluster), _cluster.Addresses, new ElasticsearchClientOptions { Rounds = 1 }, _clock);
+
+    private sealed class HeldWrite(string id) : DelegatingHandler
+    {
+        public TaskCompletionSource Arrived { get; } = new();
+
+        public TaskCompletionSource Released { get; } = new();
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (request.RequestUri!.Segments[^1] == id && Arrived.TrySetResult()) await Released.Task;
+            return await base.SendAsync(request, cancellationToken);
+        }
+    }
 }

@@ -89,7 +89,11 @@ internal sealed class ProofWriter(
     /// <summary>How long a writer tries one document before it counts as failed or unknown.</summary>
     private static readonly TimeSpan WriteBudget = TimeSpan.FromSeconds(60);
 
+    private readonly TaskCompletionSource _warm = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile int _acknowledged;
+
+    /// <summary>Completes when the writer has written to each index, or a try has failed.</summary>
+    internal Task Warm => _warm.Task;
 
     /// <summary>Complete once the writer has ended.</summary>
     internal List<ProofEntry> Entries { get; } = [];
@@ -106,6 +110,9 @@ internal sealed class ProofWriter(
             var entry = Entry(n, ProofAnswer.Unknown);
             if (await WriteAsync(entry.Index, entry.Id, entry.Source, stop) is not { } answer) return;
             Add(entry with { Result = answer });
+            if (n < indices.Count) continue;
+
+            _warm.TrySetResult();
             await Clock.PauseAsync(options.WritePause, stop);
         }
     }
@@ -156,6 +163,7 @@ internal sealed class ProofWriter(
             catch (ElasticsearchException e)
             {
                 Bad(e);
+                _warm.TrySetResult();
                 // Only this proof uses the id, so an earlier try created the document, or this one did: when a primary's node leaves,
                 // Elasticsearch repeats the write on the new primary, which may already have it. Nobody acknowledged the write, so it stays
                 // unknown.

@@ -226,9 +226,19 @@ public sealed partial class WriterProof : IAsyncDisposable
             _readers.Add(new(_readers.Count + 1, [_endpoint], _writers, _options, clock));
         }
         List<ProofClient> clients = [.. _writers, .. _readers];
+        if (_onBastion is not null)
+        {
+            _running = _onBastion.FollowAsync(clients, _watcher, _stop.Token);
+            return;
+        }
+
         var loops = clients.Select(client => (Func<CancellationToken, Task>)client.RunAsync).Append(_watcher.RunAsync);
-        _running = _onBastion?.FollowAsync(clients, _watcher, _stop.Token)
-            ?? Task.WhenAll([.. loops.Select(run => Task.Run(() => run(_stop.Token)))]);
+        Task[] running = [.. loops.Select(run => Task.Run(() => run(_stop.Token)))];
+        _running = Task.WhenAll(running);
+
+        // The first write to an index waits for a connection, a login and a mapping. That must not add to the first stop's gap.
+        var warm = Task.WhenAll(_writers.Select(writer => writer.Warm));
+        await Task.WhenAny([warm, .. running]);
     }
 
     [GeneratedRegex($"(?<=^{IndexPrefix})[0-9a-f]{{8}}(?=-)")]
