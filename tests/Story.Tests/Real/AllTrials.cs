@@ -15,9 +15,9 @@ internal static class AllTrials
     /// <summary><c>.ci/run</c> has the time for these, on two clusters. All others are scheduled.</summary>
     public static readonly string[] OfCi =
     [
-        "small-deploy", "cluster-folder", "verdicts", "samples", "ended-keys", "key-rights",
+        "small-deploy", "cluster-folder", "verdicts", "samples", "ended-keys",
         "role-actions", "role-smoke", "role-application", "role-deploy", "restore",
-        "first-deployment-8.19", "small-drill", "small-rollback", "upgrade-8.19-9.5", "refuse-9.5-8.19", "upgraded-day",
+        "first-deployment-8.19", "upgrade-8.19-9.5", "refuse-9.5-8.19", "upgraded-day",
     ];
 
     private const string SeedPrefix = "restore-seed-";

@@ -26,12 +26,10 @@ internal static class FailureTests
         ("close", "back, recovered"),
     ];
 
-    public static readonly RealTrial ConfigCannotStart = new(
-        "config-cannot-start", "a configuration that cannot start is rolled back by itself, only the touched slot", ConfigCannotStartAsync);
-
     public static readonly IReadOnlyList<RealTrial> All =
     [
-        ConfigCannotStart,
+        new("config-cannot-start", "a configuration that cannot start is rolled back by itself, only the touched slot",
+            ConfigCannotStartAsync),
         new("kill-node-each-step",
             "kill -9 of a node in another zone at each kind of step: the roll waits or halts, nothing is lost, it tells what was down",
             KillNodeEachStepAsync),
