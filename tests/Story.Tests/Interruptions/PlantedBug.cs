@@ -13,7 +13,8 @@ internal sealed record PlantedBug(string Situation, string Spoils, Func<Lab, Fun
     {
         ["a command is not recorded"] = new("reader", "ann in /_security/", InTheRecord(_ => [])),
         ["the record loses the goal"] = new("drill-disk", "disk of ", InTheRecord(work => [work with { Goal = null }])),
-        ["a second run deletes nothing"] = new("application-remove", "shop in /_security/", WithoutDeletionsAsync),
+        ["the record loses a typed option"] = new("typed-option", "service kibana", InTheRecord(work => [work with { Settings = [] }])),
+        ["a second run deletes nothing"] = new("restore-drill", "quorum-restored-books", WithoutDeletionsAsync),
     };
 
     private static Func<Lab, Func<Task>, Task> InTheRecord(Func<WorkRecord, WorkRecord[]> spoil) => async (lab, recover) =>
@@ -43,7 +44,7 @@ internal sealed record PlantedBug(string Situation, string Spoils, Func<Lab, Fun
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
             request.Method == HttpMethod.Delete
-                ? new() { Content = new StringContent("""{"found":true}""") }
+                ? new() { Content = new StringContent("""{"acknowledged":true}""") }
                 : await base.SendAsync(request, cancellationToken);
     }
 }

@@ -161,6 +161,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
     {
         var between = other is null ? null : await lab.RunAsync(other);
         await FollowAsync();
+        Require(!lab.Printed.Contains("a change is under way", StringComparison.Ordinal), "Status waits for a lock that has expired");
         if (between is not { Succeeded: false }) return between;
 
         // The other command had to wait, and now has its turn.
