@@ -31,7 +31,8 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     public ValueTask ReleaseAsync(LockOwner owner, CancellationToken cancellation) => new(_lock.ReleaseAsync(owner, cancellation));
 
     /// <summary>Who changes the cluster now; null when nobody does.</summary>
-    public Task<string?> HolderAsync(DateTimeOffset now, CancellationToken cancellation) => _lock.HolderAsync(now, Lock.Expiry, cancellation);
+    public Task<string?> HolderAsync(DateTimeOffset now, CancellationToken cancellation) =>
+        _lock.HolderAsync(now, Lock.Expiry, cancellation);
 
     public async ValueTask<RollRecord?> ReadRecordAsync(Goal goal, CancellationToken cancellation) =>
         await ReadAsync(RecordName, cancellation) is { } text ? RollRecordText.Read(goal, text) : null;
