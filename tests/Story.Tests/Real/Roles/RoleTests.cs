@@ -97,7 +97,8 @@ internal static partial class RoleTests
         await using var node = await UserRequests.OpenAsync(lab);
         node.Leftovers.AddRange(
             ["/quorum-x-1", "/billing-2", "/billing-3", "/_index_template/x", "/_component_template/x", "/_ingest/pipeline/x"]);
-        await node.ReadAsync(UserRequests.Superuser, """PUT /quorum-x-1 {"aliases":{"quorum-y":{}},"settings":{"index.blocks.write":true}}""");
+        await node.ReadAsync(
+            UserRequests.Superuser, """PUT /quorum-x-1 {"aliases":{"quorum-y":{}},"settings":{"index.blocks.write":true}}""");
 
         string[] refused =
         [
