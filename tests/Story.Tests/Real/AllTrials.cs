@@ -47,8 +47,9 @@ internal static class AllTrials
             ApplicationTests.Samples,
             .. ApiKeyTests.Trials,
             .. RoleTests.All,
-            .. RestoreTests.Trials,
+            // It compares the first 100 hits of all indices, so it must come before the restores' many documents.
             ParityTests.SameAnswers,
+            .. RestoreTests.Trials,
             RestoreSeed.TrialOf("restore-seeds", 1, 2),
         ]),
         .. On(Nodes(3, Lab.NextMajor), [.. RoleTests.OnNextMajor, RestoreSeed.TrialOf("restore-seeds-9", 4)]),

@@ -43,7 +43,8 @@ internal sealed partial class TrialChoice(string? given, bool isSimulated)
     public void RequireKnown(string[] trials)
     {
         string[] known = [.. Words, .. trials.Order(StringComparer.Ordinal)];
-        var problems = _names.Except(known).Select(name => new InputProblem("Trials", name, $"of: {string.Join(", ", known)}")).ToList();
+        var expected = $"expected one of {string.Join(", ", known)}";
+        var problems = _names.Except(known).Select(name => new InputProblem("Trials", name, expected)).ToList();
         if (problems.Count > 0) throw new InputException(problems);
     }
 
