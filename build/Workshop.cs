@@ -1,4 +1,4 @@
 using Quorum.Workshop;
 
 // For people who work on Quorum. The template leaves this file out.
-partial class Build : ITest, ITestContainers, IRehearse, IMutate, IBench, IPack;
+partial class Build : ITest, ITestContainers, IRehearse, IBench, IPack;

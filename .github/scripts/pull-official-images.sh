@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# The official images that the short tests of TestContainers run on.
+# Pulls the official images of the given versions, or of all that TestContainers runs on.
 set -euo pipefail
-for version in 8.16.6 8.17.2 8.19.21 9.5.3; do
+[ $# -gt 0 ] || set -- 7.17.29 8.16.6 8.17.2 8.19.21 9.5.3
+for version in "$@"; do
   docker pull --quiet "docker.elastic.co/elasticsearch/elasticsearch:$version"
 done

@@ -54,7 +54,7 @@ jobs:
           name: tests-${{ matrix.packages }}
           path: artifacts
 
-  # The short tests on real nodes, with the official images; ./build.sh TestContainers runs all of them.
+  # Two clusters of real nodes, with the official images; scheduled.yml runs the other trials.
   containers:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -65,8 +65,8 @@ jobs:
         with:
           persist-credentials: false
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
-      - run: .github/scripts/pull-official-images.sh
-      - run: ./build.sh TestContainers --trials short
+      - run: .github/scripts/pull-official-images.sh 8.19.21 9.5.3
+      - run: ./build.sh TestContainers --trials ci
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()
         with:

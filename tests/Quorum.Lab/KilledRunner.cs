@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
+using Quorum.Features.Roll;
+using Quorum.Pipeline;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Testing;
@@ -40,7 +42,12 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
         var runner = new Runner { Patience = 1 };
         LabRun? run = null;
         await runner.RunAsync(async () => run = await lab.RunAsync(["Deploy"], new() { Printed = Read }));
-        return run?.Succeeded;
+        if (run is not null) return run.Succeeded;
+
+        // The next run on a machine sees that the holder's process has ended. Here all runs are one process.
+        using var context = new StageContext(lab.Settings, lab.Clock);
+        await new SsmLock(context.Aws.Ssm, $"{context.Settings.ParameterPath}/roll/lock").BreakAsync(lab.Cancellation);
+        return null;
 
         void Read(string printed)
         {

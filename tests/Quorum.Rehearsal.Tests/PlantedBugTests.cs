@@ -13,6 +13,7 @@ public sealed class PlantedBugTests
     private const int MoreAfterStuck = 60;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public void Rehearsal_EachPlantedBug_IsFoundAndTheTableIsTheOneInTheDocs()
     {
         var found = new (int Seed, string By)[PlantedBugs.All.Length];
@@ -41,6 +42,7 @@ public sealed class PlantedBugTests
 
     /// <summary>A missing file leaves the cluster yellow for good, and another attribute may leave it green.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public void Slot_JoinsButCannotTakeItsShards_GoesBackUnlessTheBugIsPlanted()
     {
         const int seeds = 80;

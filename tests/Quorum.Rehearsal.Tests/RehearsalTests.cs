@@ -3,9 +3,23 @@ using Quorum.Rehearsal.Scenarios;
 
 namespace Quorum.Rehearsal.Tests;
 
-public sealed class RehearsalTests
+public sealed class RehearsalTests(ITestOutputHelper output)
 {
+    [Theory]
+    [InlineData(false, 40)]
+    [InlineData(true, 10)]
+    public async Task Rehearsal_SeedsOfThisCommit_BreakNoPromise(bool reshapes, int seeds)
+    {
+        var options = new RehearsalOptions(CommitSeed.Value, seeds, Folder: Folder, Reshape: reshapes);
+
+        var report = await RehearsalRunner.RunAsync(options, null, CancellationToken.None);
+
+        Assert.True(report.Passed && report.Rehearsals == seeds, report.ToString());
+        output.WriteLine($"[COUNT] {report.Rehearsals} rehearsals");
+    }
+
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Rehearsal_ManySeeds_BreakNoPromise()
     {
         var report = await RehearsalRunner.RunAsync(

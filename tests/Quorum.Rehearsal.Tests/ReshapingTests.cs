@@ -22,6 +22,7 @@ public sealed class ReshapingTests
     public static TheoryData<string> BugNames => [.. PlantedReshapingBugs.All.Select(bug => bug.Name)];
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Reshaping_ManySeeds_BreakNoPromise()
     {
         var options = new RehearsalOptions(Seeds: 200, Folder: RehearsalTests.Folder, Reshape: true);
@@ -58,6 +59,7 @@ public sealed class ReshapingTests
     /// <summary>To die before a call's effect is to die after that of the call before it.</summary>
     [Theory]
     [MemberData(nameof(WayNames))]
+    [Trait(Tier.Name, Tier.Ci)]
     public void Reshaping_KilledAtEveryCall_TheNextRunArrives(string way)
     {
         var calls = Rehearse.Run(Ways[way]).Calls;

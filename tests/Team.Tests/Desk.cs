@@ -54,7 +54,7 @@ public sealed class Desk : IAsyncLifetime
     {
         var watch = Stopwatch.StartNew();
         var output = await RunAsync(folder, commands);
-        TestContext.Current.SendDiagnosticMessage($"[TIME] {what}: {watch.Elapsed.TotalSeconds:0} s");
+        TestContext.Current.TestOutputHelper?.WriteLine($"{what}: {watch.Elapsed.TotalSeconds:0} s");
         return output;
     }
 

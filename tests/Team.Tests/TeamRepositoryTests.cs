@@ -6,7 +6,7 @@ using Quorum.Testing;
 namespace Team.Tests;
 
 /// <summary>What docs/your-repository.md and docs/from-a-fork.md promise, with real packages in a folder feed.</summary>
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Scheduled)]
 public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
 {
     private const int MostFiles = 27, Books = 20;

@@ -8,6 +8,7 @@ using Build.Tests.BadInput;
 namespace Build.Tests.Aws;
 
 /// <summary>The built program on a desk where the AWS CLI has logged in. A server on loopback answers for SSO, OIDC and STS.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class LoginTests : IAsyncDisposable
 {
     private const string Session = "company", Key = "ASIAOFTHESSOROLE", Account = "222222222222", Renewed = "renewed-token";

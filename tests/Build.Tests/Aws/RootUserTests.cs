@@ -6,6 +6,7 @@ using Build.Tests.BadInput;
 namespace Build.Tests.Aws;
 
 /// <summary>The built program with the keys of an account's root user. A server on loopback answers for STS.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class RootUserTests
 {
     private const string Account = "111111111111";

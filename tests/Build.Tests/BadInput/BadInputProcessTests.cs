@@ -6,6 +6,7 @@ namespace Build.Tests.BadInput;
 /// <summary>
 /// The same through the real built program: a line on the screen, no stack trace, an exit code, nothing changed, nothing started.
 /// </summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class BadInputProcessTests
 {
     /// <summary>arguments | environment NAME=VALUE or empty | what is said</summary>

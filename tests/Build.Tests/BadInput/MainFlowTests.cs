@@ -5,6 +5,7 @@ namespace Build.Tests.BadInput;
 /// between.
 /// </summary>
 [Collection<SharedCluster>]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class MainFlowTests(Ward ward)
 {
     private readonly RepositoryCopy _copy = ward.Copy;

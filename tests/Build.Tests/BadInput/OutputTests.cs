@@ -6,6 +6,7 @@ namespace Build.Tests.BadInput;
 
 /// <summary>What people and programs get from a command, typed into a shell.</summary>
 [Collection<SharedCluster>]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class OutputTests(Ward ward)
 {
     [Fact]

@@ -1,6 +1,7 @@
 namespace Build.Tests.BadInput;
 
 /// <summary>The reader in front of the real engine, with a build that is not ours: tests/Shared/TeamBuild.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class TeamBuildTests : IDisposable
 {
     private const string Encrypted = "v1:poPCIL3HO0RAoxOMdz3NbQ==", Password = "only-for-this-test";

@@ -1,6 +1,7 @@
 namespace Build.Tests.Bootstrap;
 
 /// <summary>What build.sh and build.ps1 do alike.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class BootstrapTests
 {
     private const int Unusable = 69;

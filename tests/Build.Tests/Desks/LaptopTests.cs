@@ -4,6 +4,7 @@ using Build.Tests.BadInput;
 namespace Build.Tests.Desks;
 
 /// <summary>The first commands on a laptop whose engine is played. <c>tests/desks/laptop</c> does the like with a real one.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class LaptopTests : IAsyncLifetime
 {
     private const string Version = "8.19.21";

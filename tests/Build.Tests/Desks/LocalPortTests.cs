@@ -10,6 +10,7 @@ using Quorum.Testing;
 namespace Build.Tests.Desks;
 
 /// <summary>The process of the embedded AWS among the other programs of a desk.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class LocalPortTests
 {
     [Fact]

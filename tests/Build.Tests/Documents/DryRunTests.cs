@@ -8,13 +8,14 @@ namespace Build.Tests.Documents;
 
 /// <summary><c>--dry-run</c> of every target: it tells, or is refused by name, and changes nothing.</summary>
 [Collection<SharedCluster>]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class DryRunTests(Ward ward)
 {
     /// <summary>These look only, or run nothing of the cluster's.</summary>
     private static readonly string[] LookingOnly =
     [
-        "Bench", "Connect", "Docs", "Mutate", "Rehearse", "Test", "TestContainers", "Verify", "New", "Pack", "TestFormat", "Update",
-        "TestScenarios",
+        "Bench", "Connect", "Docs", "Rehearse", "Test", "TestContainers", "Verify", "New", "Pack", "TestFormat", "Update",
+        "TestScenarios", "TestScheduled",
         .. new TargetCommands(Given.Read("")).Of(BuildSchema.Targets).OfType<View>().Select(view => view.Name),
     ];
 

@@ -3,6 +3,7 @@ using Build.Tests.BadInput;
 namespace Build.Tests.Documents;
 
 /// <summary>Nuke's global tool completes a command line by running the build with <c>:complete</c>.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class EngineCompletionTests
 {
     [Fact]

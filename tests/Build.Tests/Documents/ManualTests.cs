@@ -65,7 +65,7 @@ public sealed class ManualTests
     [InlineData("class-b-failure", "A version change failed")]
     [InlineData("docs/applications.md", "Give somebody read access")]
     [InlineData("first-year", "Make room")]
-    [InlineData("mutation-results", "drift-guard")]
+    [InlineData("mutation-results", "planted bugs")]
     [InlineData("speed", "Benchmarks")]
     [InlineData("upgrading", "./build.sh Docs from-a-fork")]
     public void Page_MergedOrRenamed_LeadsToItsText(string name, string text) =>

@@ -27,7 +27,7 @@ public sealed partial class WorkflowTests
         ["check-clusters.yml: smoke"] = Role,
         ["check-clusters.yml: restore"] = Role,
         ["check-clusters.yml: issue"] = ["contents: read", "issues: write"],
-        ["mutate.yml: mutate"] = Read,
+        ["scheduled.yml: test"] = Read,
         ["official-images.yml: upgrade"] = Read,
         ["plan.yml: plan"] = Role,
         ["plan-change.yml: change"] = Read,

@@ -4,6 +4,7 @@ using Quorum.LocalCloud.Tests.Host;
 namespace Quorum.LocalCloud.Tests.Clients;
 
 /// <summary>Clients that other people wrote. One that is not on this machine is named as skipped.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class RealClientTests
 {
     [Fact]

@@ -12,6 +12,8 @@ public sealed class LineLengthTests
     [InlineData("infra")]
     [InlineData("simulator")]
     [InlineData("workshop")]
+    [InlineData("tests/Quorum.Lab")]
+    [InlineData("tests/Story.Tests")]
     public void Code_OfAFolder_HasNoLineThatNobodyReadsToItsEnd(string folder)
     {
         var files = Directory.EnumerateFiles(Path.Combine(Repository.Root, folder), "*.cs", SearchOption.AllDirectories)

@@ -177,6 +177,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Push_ManyImagesAfterADeployment_KeepsTheOneThatRuns()
     {
         var settings = await StartAsync(docker: false);

@@ -132,6 +132,7 @@ public sealed class RotationTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Rotate_EndedAtEveryCall_GoesOnAndNoTwoNodesEverDistrustEachOther()
     {
         var kills = 0;

@@ -25,7 +25,7 @@ public sealed class SnapshotChoiceTests
     public void WholeCluster_AfterAnyHistory_ComesFromASnapshotThatLacksNothingOfTheLastOwnOne() => Check(history =>
     {
         var own = history.Taken.FindLast(each => each.IsOwnWhole && each.Holds.Count > 0);
-        if (own is null) return;
+        if (own is null) throw new NoCaseException();
 
         var chosen = history.Find(SnapshotChoice.For(history.All, RestoreRequest.Read(), Version).Parts.Single());
         Assert.True(chosen.Kind is Kind.Nightly or Kind.Manual or Kind.TeamsWhole or Kind.TeamsPartWithState);
@@ -37,7 +37,7 @@ public sealed class SnapshotChoiceTests
     public void NamedIndices_AfterAnyHistory_EachComeFromTheNewestSnapshotThatHoldsThem() => Check(history =>
     {
         var expected = Names.ToDictionary(name => name, history.NewestWith);
-        if (expected.Values.All(each => each is null)) return;
+        if (expected.Values.All(each => each is null)) throw new NoCaseException();
 
         var choice = SnapshotChoice.For(history.All, RestoreRequest.Read(indices: string.Join('+', Names)), Version);
         foreach (var name in Names)
@@ -55,7 +55,7 @@ public sealed class SnapshotChoiceTests
     public void Pattern_AfterAnyHistory_MeansAtLeastTheLastWholeSnapshot() => Check(history =>
     {
         var own = history.Taken.FindLast(each => each.IsOwnWhole && each.Holds.Count > 0);
-        if (own is null) return;
+        if (own is null) throw new NoCaseException();
 
         var choice = SnapshotChoice.For(history.All, RestoreRequest.Read(indices: "*"), Version);
         Assert.Superset(own.Holds, choice.Parts.SelectMany(part => part.Request.Indices).ToHashSet());
@@ -111,13 +111,18 @@ public sealed class SnapshotChoiceTests
 
     private static void Check(Action<History> law)
     {
+        var cases = 0;
         for (var seed = 0; seed < Seeds; seed++)
         {
             var history = Play(new Random(seed));
             var broken = Record.Exception(() => law(history));
+            if (broken is NoCaseException) continue;
+
+            cases++;
             var story = history.Taken.Select(each => $"{each.Kind} [{string.Join(' ', each.Holds)}]");
             Assert.True(broken is null, $"seed {seed}: {string.Join(", ", story)}\n{broken}");
         }
+        Assert.True(cases > Seeds / 2, $"the law applied to only {cases} of {Seeds} histories");
     }
 
     private static History Play(Random random)
@@ -202,4 +207,7 @@ public sealed class SnapshotChoiceTests
             return (regular ?? holders.LastOrDefault())?.Content.Snapshot;
         }
     }
+
+    /// <summary>The law says nothing about this history.</summary>
+    private sealed class NoCaseException : Exception;
 }

@@ -191,7 +191,7 @@ public sealed class DeployTests : Story
         // The check before the roll would find it out as well; an image can also be gone later, or for the instances alone.
         var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.OnClusterAsync(
             (context, cluster) => new RollServiceCommand().RunOnAsync(
-                context, cluster, new($"127.0.0.1:{Lab.Copy.Port}/quorum/elasticsearch", "", $"sha256:{new string('0', 64)}")),
+                context, cluster, new($"127.0.0.1:{Lab.Settings.LocalPort}/quorum/elasticsearch", "", $"sha256:{new string('0', 64)}")),
             Lab.Settings with { SkipRules = ["image"] }));
         Assert.Contains("es-a1, es-b1, es-c1: CannotPullContainerError", ended.Message, StringComparison.Ordinal);
         Assert.Contains("./build.sh Verify", ended.WayOut, StringComparison.Ordinal);

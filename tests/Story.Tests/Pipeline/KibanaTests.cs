@@ -72,6 +72,7 @@ public sealed class KibanaTests : Story
     }
 
     [Fact]
+    [NeedsProcess("the port of Kibana")]
     public async Task Kibana_ThroughAnUpgradeARotationAndAFailure_KeepsElasticsOrderAndItsKeys()
     {
         using var requests = new SentRequests(Lab.Settings.LocalEndpoint);

@@ -9,6 +9,8 @@ namespace Quorum.Pipeline.Tests;
 /// </summary>
 public sealed class LoginLawTests(ITestOutputHelper output) : Story
 {
+    private const int SeedCount = 3;
+
     private static readonly string[] Indices = ["red", "green", "blue"];
 
     private readonly List<Credential> _credentials = [];
@@ -20,7 +22,9 @@ public sealed class LoginLawTests(ITestOutputHelper output) : Story
 
     private enum Kind { Password, Key, OwnKey }
 
-    public static TheoryData<int> Seeds => [1, 2, 3];
+    /// <summary>The commit chooses the seed that <c>Test</c> plays, and CI plays the others.</summary>
+    public static IEnumerable<TheoryDataRow<int>> Seeds => Enumerable.Range(1, SeedCount).Select(seed =>
+        new TheoryDataRow<int>(seed).WithTrait(Tier.Name, seed == 1 + (int)(CommitSeed.Value % SeedCount) ? Tier.Test : Tier.Ci));
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -25,14 +25,15 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         ["applications"] = "access",
         ["first-year"] = "access",
         ["class-b-failure"] = "failed-upgrade",
-        ["mutation-results"] = "mutation",
+        ["mutation"] = "testing",
+        ["mutation-results"] = "testing",
         ["speed"] = "benchmarks",
     };
 
     /// <summary>Pages about working on Quorum. A team can read them, but they are not in its list.</summary>
     private static readonly string[] OwnPages =
     [
-        "architecture", "mutation", "real-node-results", "rehearsal", "rehearsal-checks",
+        "architecture", "real-node-results", "rehearsal", "rehearsal-checks", "testing",
         "reshaping-checks", "roll-comparison",
     ];
 

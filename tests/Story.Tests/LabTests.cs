@@ -1,0 +1,57 @@
+using Mono.Cecil;
+using Quorum.Foundation;
+
+namespace Quorum.Stories;
+
+public sealed class LabTests
+{
+    private static readonly string[] RealTime =
+    [
+        "::get_UtcNow()", "DateTime::get_Now()", "DateTimeOffset::get_Now()", "Stopwatch::", "Thread::Sleep", "TimeProvider::get_System",
+        "Task::Delay(", "::WaitAsync(System.TimeSpan", "::CancelAfter(", "CancellationTokenSource::.ctor(System.TimeSpan)",
+    ];
+
+    [Fact]
+    public async Task SystemClock_WhileALabIsInMemory_IsBarred()
+    {
+        await using (var lab = await Lab.OpenAsync(Shape.Empty))
+        {
+            var before = lab.Clock.Now;
+            await lab.Clock.Delay(TimeSpan.FromDays(400), CancellationToken.None);
+
+            Assert.Equal(before.AddDays(400), lab.Clock.Now);
+            Assert.Throws<InvalidOperationException>(() => SystemClock.Instance.Now);
+        }
+
+        Assert.Null(Record.Exception(() => SystemClock.Instance.Now));
+    }
+
+    [Fact]
+    public void Stories_ThatCanRunInMemory_CallNothingThatKnowsTheRealTime()
+    {
+        using var module = ModuleDefinition.ReadModule(typeof(LabTests).Assembly.Location);
+        var calls = from type in module.GetTypes()
+                    from method in type.Methods.Where(method => method.HasBody)
+                    from called in method.Body.Instructions.Select(instruction => instruction.Operand).OfType<MethodReference>()
+                    where RealTime.Any(called.FullName.Contains)
+                    select (Story: module.GetType(type.FullName.Split('/')[0]), called.Name);
+
+        Assert.NotEmpty(calls);
+        Assert.DoesNotContain(calls, call => !call.Story.Namespace.Contains(".Real") && !NeedsAProcess(call.Story));
+
+        static bool NeedsAProcess(TypeDefinition type) =>
+            type.CustomAttributes.Any(attribute => attribute.AttributeType.Name == nameof(NeedsProcessAttribute));
+    }
+
+    [Fact]
+    public async Task Shape_AfterAStoryThatChangedIt_IsAsItWasSaved()
+    {
+        await using (var first = await Lab.OpenAsync(Shape.Settled))
+        {
+            await first.SendAsync("DELETE", "/books");
+        }
+
+        await using var second = await Lab.OpenAsync(Shape.Settled);
+        Assert.Equal(Lab.BookCount, (int)(await second.GetAsync("/books/_count"))["count"]!);
+    }
+}
