@@ -41,6 +41,8 @@ internal sealed class BastionShell(World world)
         IReadOnlyList<(string Name, string Address)> nodes,
         CancellationToken stop)
     {
+        if (world.Options.Machine is not null) throw new IOException("A shell cannot reach nodes that are in memory.");
+
         Prepare(nodes);
         var start = new ProcessStartInfo("/bin/sh", ["-s"])
         {

@@ -34,6 +34,9 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
 
     public Shape Shape => Shape.Settled.With(Parameters);
 
+    /// <summary>It plays a whole law, so <c>Test</c> leaves it to CI.</summary>
+    public bool IsLong { get; init; }
+
     /// <summary>What memory cannot show of this day; null for most.</summary>
     public string? NeedsProcess { get; init; }
 

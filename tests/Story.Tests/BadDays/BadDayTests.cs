@@ -4,7 +4,7 @@ namespace Quorum.Stories.BadDays;
 public sealed class BadDayTests
 {
     public static IEnumerable<TheoryDataRow<string>> Days => Chosen.Select(day =>
-        new TheoryDataRow<string>(day.Name).WithTrait(Tier.Name, day.NeedsProcess is null ? Tier.Test : Tier.Ci));
+        new TheoryDataRow<string>(day.Name).WithTrait(Tier.Name, day is { NeedsProcess: null, IsLong: false } ? Tier.Test : Tier.Ci));
 
     private static IEnumerable<BadDay> Chosen =>
         Environment.GetEnvironmentVariable("QUORUM_DAYS") is { Length: > 0 } names ? names.Split('+').Select(Named) : BadDay.All;

@@ -87,7 +87,9 @@ public sealed class ClusterFilesTests : Story
         ("has no value", "d3af10f d640a89 d640e4f d7456ef d863253 db638e1 db7a9f6 de317a8 df4dc12"),
     ];
 
-    public static TheoryData<string> Names => [.. Cases.Keys];
+    public static IEnumerable<TheoryDataRow<string>> Names => Cases.Select(each => each.Value.Options.Contains("ssm")
+        ? new TheoryDataRow<string>(each.Key).WithTrait(NeedsProcessAttribute.Trait, "the bastion's shell").WithTrait(Tier.Name, Tier.Ci)
+        : new(each.Key));
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -172,6 +174,7 @@ public sealed class ClusterFilesTests : Story
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Export_OfAClusterFilledByHand_LeavesThePlanOnlyAdoptions()
     {
         SkipWithout("public");

@@ -124,7 +124,12 @@ internal sealed class SessionTunnels(
     }
 
     /// <summary>Ends all sessions and plugins, and waits for that.</summary>
-    public void Dispose() => Task.Run(EndAllAsync).GetAwaiter().GetResult();
+    public void Dispose()
+    {
+        // Without a tunnel nothing is awaited, so no second thread is needed. A story in memory has none.
+        var ending = _hosts.Count == 0 ? EndAllAsync() : Task.Run(EndAllAsync);
+        ending.GetAwaiter().GetResult();
+    }
 
     private async Task EndAllAsync()
     {

@@ -39,6 +39,7 @@ internal static class GuardDays
         },
         new("each-parameter-lost", "each SSM parameter is deleted in turn", ParameterLosses.PlayEachAsync)
         {
+            IsLong = true,
             Parameters =
             [
                 ("Kibana", "true"), ("ElasticsearchVersion", "9.5.3"), ("AllowVersions", "time-series-divergence-9.5"),

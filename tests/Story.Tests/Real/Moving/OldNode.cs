@@ -1,9 +1,10 @@
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using Quorum.Stories.BadDays;
+using Quorum.Stories.Moving;
 using Quorum.Stories.Real.Seeds;
 
-namespace Quorum.Stories.Moving;
+namespace Quorum.Stories.Real.Moving;
 
 /// <summary>A cluster of one real node that Quorum did not make. The lab's nodes can read its snapshots.</summary>
 internal sealed class OldNode : IAsyncDisposable

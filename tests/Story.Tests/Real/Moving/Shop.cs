@@ -1,9 +1,10 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Quorum.Stories.Moving;
 using Quorum.Stories.Real.Seeds;
 using static Quorum.Testing.PromiseBrokenException;
 
-namespace Quorum.Stories.Moving;
+namespace Quorum.Stories.Real.Moving;
 
 /// <summary>An application that adds, changes and deletes products, and remembers every acknowledged write.</summary>
 internal sealed class Shop(PlainClient old)

@@ -1,9 +1,10 @@
 using Quorum.Stories.BadDays;
+using Quorum.Stories.Moving;
 using Quorum.Stories.Real;
 using Quorum.Stories.Real.Seeds;
 using static Quorum.Testing.PromiseBrokenException;
 
-namespace Quorum.Stories.Moving;
+namespace Quorum.Stories.Real.Moving;
 
 /// <summary>Moves from a real old node into three real nodes. What they printed is in <c>artifacts/move-in</c>.</summary>
 internal static class MoveTests

@@ -1,9 +1,10 @@
 using System.Diagnostics;
-using Quorum.Stories.BadDays;
-using Quorum.Stories.Real.Seeds;
 using Quorum.Roll;
+using Quorum.Stories.BadDays;
+using Quorum.Stories.Moving;
+using Quorum.Stories.Real.Seeds;
 
-namespace Quorum.Stories.Moving;
+namespace Quorum.Stories.Real.Moving;
 
 /// <summary>Moves a shop that is being written to, and then times one plain snapshot and restore of the same data.</summary>
 internal sealed class TimedMove(Lab lab, OldNode old, PlainClient here)
