@@ -45,6 +45,9 @@ jobs:
       - run: ./build.sh TestScenarios
         env:
           QUORUM_PACKAGES: ${{ matrix.packages }}
+      - run: ./build.sh Rehearse --interruptions all
+        env:
+          QUORUM_PACKAGES: ${{ matrix.packages }}
       - run: .github/scripts/check-schema.sh
       - if: matrix.packages == 'real'
         run: ./build.sh TestFormat

@@ -86,7 +86,11 @@ internal sealed partial class Lab
 
         void Interrupt(string text)
         {
-            if (interruptAt is not null && text.Contains(interruptAt, StringComparison.Ordinal)) _ = interrupt.CancelAsync();
+            if (interruptAt is null || !text.Contains(interruptAt, StringComparison.Ordinal)) return;
+
+            // In memory no other thread could pass the signal on before the command has ended.
+            if (Place == Place.Memory) interrupt.Cancel();
+            else _ = interrupt.CancelAsync();
         }
     }
 

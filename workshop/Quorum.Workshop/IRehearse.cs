@@ -58,7 +58,7 @@ public interface IRehearse : IStage
 
     private Task InterruptAsync(string choice, CancellationToken cancellation)
     {
-        var law = new TestRun(RootDirectory, "", WorkshopCommands.Say)
+        var law = new TestRun(RootDirectory, ".Interruptions", WorkshopCommands.Say)
         {
             Project = TestRun.Stories,
             Variables = { ["QUORUM_INTERRUPTIONS"] = choice },

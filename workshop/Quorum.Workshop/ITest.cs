@@ -24,7 +24,7 @@ public interface ITest : IStage
         .Executes(() => RunTestsAsync(nameof(Test), "", TestProject is null ? [Tier.Test] : [Tier.Test, Tier.Ci]));
 
     Target TestScenarios => _ => _
-        .Description("Plays what CI adds to Test without real nodes: the whole laws, and the tests that need processes")
+        .Description("Plays the tests of CI that need processes, or are too long for Test")
         .After(Test)
         .Executes(() => RunTestsAsync(nameof(TestScenarios), ".Scenarios", Tier.Ci));
 
@@ -43,13 +43,14 @@ public interface ITest : IStage
             Session.SayLast($"{files.Count} files are formatted");
         }));
 
-    /// <param name="tiers">Their tests on real nodes are left to <c>TestContainers</c>.</param>
+    /// <param name="tiers">Their trials are left to <c>TestContainers</c>, and the whole law to <c>Rehearse</c>.</param>
     private Task RunTestsAsync(string target, string label, params string[] tiers) => Session.ShowAsync(target, command =>
     {
         var run = new TestRun(RootDirectory, label, WorkshopCommands.Say) { Project = TestProject, Precompiles = tiers is not [Tier.Test] };
         return Session.PlayAsync(run, IsChosen, command.Cancellation);
 
         bool IsChosen(TestCase test) =>
-            test.Trial is null && (TestName is null ? tiers.Contains(test.Tier) : test.DisplayName.Contains(TestName));
+            test.Trial is null
+            && (TestName is null ? tiers.Contains(test.Tier) && !test.IsOfTheLaw : test.DisplayName.Contains(TestName));
     });
 }

@@ -6,11 +6,11 @@ public sealed class CiRunTests
     private const string Passes = "echo \"ran $*\"; echo '2 passed, 0 failed, 1 skipped'", Starts = "shift; exec \"$@\"";
 
     [Theory]
-    [InlineData(Passes, Starts, "6 passed, 0 failed")]
-    [InlineData(Passes, "echo 'the engine did not start'; exit 1", "4 passed, 1 failed")]
-    [InlineData(Passes, "exit 0", "4 passed, 1 failed")]
-    [InlineData(Passes, "echo 'there is no fixture'; exit 3", "4 passed, 0 failed")]
-    [InlineData($"{Passes}; [ $1 != TestScenarios ]", Starts, "6 passed, 1 failed")]
+    [InlineData(Passes, Starts, "8 passed, 0 failed")]
+    [InlineData(Passes, "echo 'the engine did not start'; exit 1", "6 passed, 1 failed")]
+    [InlineData(Passes, "exit 0", "6 passed, 1 failed")]
+    [InlineData(Passes, "echo 'there is no fixture'; exit 3", "6 passed, 0 failed")]
+    [InlineData($"{Passes}; [ $1 != TestScenarios ]", Starts, "8 passed, 1 failed")]
     [InlineData("echo 'The build does not compile.'; exit 1", Starts, "0 passed, 1 failed")]
     public async Task Part_ThatFailsOrRunsNothing_MakesTheRunRed(string build, string engine, string counts)
     {
@@ -21,7 +21,7 @@ public sealed class CiRunTests
     }
 
     [Theory]
-    [InlineData("ci.yml", "Test, TestScenarios, TestContainers --trials ci")]
+    [InlineData("ci.yml", "Test, TestScenarios, TestContainers --trials ci, Rehearse --interruptions all")]
     [InlineData("scheduled.yml", "TestScheduled, TestContainers --trials scheduled", "scheduled")]
     public async Task Tier_AtADeskAndOnGitHub_IsPlayedByTheSameCommands(string workflow, string commands, params string[] arguments)
     {

@@ -88,7 +88,7 @@ internal sealed partial class PlayedRunner(
         // What build.sh compiles is compiled already.
         if (account is not null)
             Double("bin/played-build", $$"""
-                case $1 in Test*) exit 0 ;; esac
+                case $1 in Test* | Rehearse) exit 0 ;; esac
                 NUKE_ROOT='{{Workspace}}' exec dotnet '{{Path.Combine(ProcessRun.Repository, "build/bin/Debug/_build.dll")}}' "$@"
                 """);
         else Double("bin/played-build", $$"""

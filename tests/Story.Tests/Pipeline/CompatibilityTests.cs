@@ -34,6 +34,7 @@ public sealed class CompatibilityTests : Story
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public void ReleasedClasses_AreUsedByTheseTestsAlone()
     {
         var users = from folder in (string[])["src", "tests", "workshop"]

@@ -53,11 +53,9 @@ internal sealed class TestRun(string root, string label, Action<string> say)
         using var build = new PrecompiledBuild(root);
         if (Precompiles) await TimeAsync("precompile", () => build.TryCompileAsync(say));
 
-        var parts = chosen.GroupBy(each => (each.Program, each.Test.IsOfTheLaw), each => each.Test)
-            .SelectMany(tests => Split(tests.Key.Program, [.. tests]))
-            .ToLookup(part => part.Tests[0].IsOfTheLaw);
+        var parts = chosen.GroupBy(each => each.Program, each => each.Test).SelectMany(tests => Split(tests.Key, [.. tests]));
         var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellation };
-        await Task.WhenAll(parts.Select(queue => Parallel.ForEachAsync(queue, options, RunPartAsync)));
+        await Parallel.ForEachAsync(parts, options, RunPartAsync);
         return new([.. _results]);
     }
 
@@ -88,7 +86,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
 
     private IEnumerable<Part> Split(TestProgram program, List<TestCase> tests)
     {
-        var name = tests[0].IsOfTheLaw ? "Interruptions" : $"{program.Project}{label}";
+        var name = $"{program.Project}{label}";
         if (program.Project != Stories || AtOnce == 1) return [new(name, program, tests)];
 
         // Tests that share a fixture stay together, or each part would make it again.

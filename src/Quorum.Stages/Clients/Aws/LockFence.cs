@@ -46,7 +46,7 @@ internal sealed class LockFence(CallPermit permit) : PipelineHandler
         public override bool DisposeHttpClientsAfterUse(IClientConfig clientConfig) => false;
 
         public override string GetConfigUniqueString(IClientConfig clientConfig) =>
-            $"{nameof(LockFence)} {clientConfig.AllowAutoRedirect} {clientConfig.ConnectTimeout}";
+            $"{nameof(LockFence)} {clientConfig.AllowAutoRedirect} {clientConfig.ConnectTimeout} {Wire.Rehearsed is null}";
     }
 
     private sealed class CheckingHandler : DelegatingHandler
