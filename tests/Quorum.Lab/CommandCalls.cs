@@ -64,7 +64,8 @@ internal static class CommandCalls
         CancellationToken cancellation = default) =>
         Run(context, cluster, progress).RunAsync(command, results => results.Rolled, cancellation);
 
-    public static async Task<StageRun<QuorumSettings>> RunOnAsync(this LocalUpCommand command, QuorumSettings settings, IClock? clock = null)
+    public static async Task<StageRun<QuorumSettings>> RunOnAsync(
+        this LocalUpCommand command, QuorumSettings settings, IClock? clock = null)
     {
         using var context = new StageContext(settings, clock ?? SystemClock.Instance);
         return await Run(context).RunAsync(command, results => results.Settings, default);

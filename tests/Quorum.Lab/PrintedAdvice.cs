@@ -35,7 +35,7 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
 
     [GeneratedRegex(
         @"(?<then>then:? )?\./build\.sh(?! Docs)(?<words>( ([A-Z][A-Za-z]+\b|'?/[^\s,;]+"
-        + @"|--[a-z-]+( (?!finishes it)('[^']*'|[^\s,;'-][^\s,;)]*))?))+)")]
+        + @"|--[a-z-]+( (?!finishes it)('[^']*'|[^\s,;'-][^\s,;)]*(?<!:)))?))+)")]
     private static partial Regex Command { get; }
 
     [GeneratedRegex(@"'[^']*'|\S+")]

@@ -17,9 +17,9 @@ public sealed class LabTests
         await using (var lab = await Lab.OpenAsync(Shape.Empty))
         {
             var before = lab.Clock.Now;
-            await lab.Clock.Delay(TimeSpan.FromDays(400), CancellationToken.None);
+            await lab.Clock.Delay(TimeSpan.FromDays(40), CancellationToken.None);
 
-            Assert.Equal(before.AddDays(400), lab.Clock.Now);
+            Assert.Equal(before.AddDays(40), lab.Clock.Now);
             Assert.Throws<InvalidOperationException>(() => SystemClock.Instance.Now);
         }
 

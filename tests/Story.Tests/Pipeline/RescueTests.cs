@@ -22,6 +22,8 @@ public sealed class RescueTests : Story
         var client = await Lab.ClientAsync();
         await client.CreateIndexAsync("notes", shards: 3, replicas: 0, default);
         await Lab.MakeSecurityIndexAsync();
+        // Nobody can log in until its shard has started.
+        await Lab.Clock.Delay(TimeSpan.FromSeconds(5), Lab.Cancellation);
         await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", TimeSpan.FromMinutes(1), default);
         await WriteAsync(1);
         await SnapshotAsync();

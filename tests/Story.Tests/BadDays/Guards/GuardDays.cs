@@ -1,3 +1,4 @@
+using Quorum.Foundation;
 using Quorum.Rollout;
 using static Quorum.Testing.PromiseBrokenException;
 
@@ -107,7 +108,7 @@ internal static class GuardDays
         await lab.StopAsync("es-b1");
 
         // A roll that waits for the shard is ended here, and then lacks the words that the row asks for.
-        using var ctrlC = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+        using var ctrlC = new CancellationTokenSource(TimeSpan.FromMinutes(3), lab.Clock.Timers());
         var deploy = await lab.RunAsync("Deploy", ctrlC: ctrlC.Token);
         Require(!deploy.Succeeded && !ctrlC.IsCancellationRequested, "Deploy waited for the lost shard");
 
