@@ -35,7 +35,7 @@ internal sealed class KibanaNodes : IDisposable
             ConnectCallback = async (to, cancellation) => await world.Get<PrivateNetwork>().ConnectAsync(
                 new(IPAddress.Parse(Resolve(to.DnsEndPoint.Host)), to.DnsEndPoint.Port), cancellation),
         };
-        _http = new(handler) { Timeout = AnswerLimit };
+        _http = new(handler) { Timeout = world.Options.Machine is null ? AnswerLimit : Timeout.InfiniteTimeSpan };
 
         string Resolve(string host) =>
             world.Do(() => BastionShell.Nodes(world)).FirstOrDefault(node => node.Name == host).Address

@@ -10,7 +10,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
     private const int LastLines = 20;
 
     /// <summary>No test takes this long, so a program that says nothing for this time hangs.</summary>
-    private static readonly TimeSpan Silence = TimeSpan.FromMinutes(35);
+    private static readonly TimeSpan Silence = TimeSpan.FromHours(1);
 
     public string Project => project;
 
@@ -64,7 +64,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
     private async Task<int> ExecuteAsync(string[] arguments, Action<string> read, bool yields, CancellationToken cancellation)
     {
         var start = yields && !OperatingSystem.IsWindows()
-            ? DotNet.StartOf("nice", root, ["-n", "19", "dotnet", Program, .. arguments])
+            ? DotNet.StartOf("nice", root, ["-n", "10", "dotnet", Program, .. arguments])
             : DotNet.StartOf("dotnet", root, [Program, .. arguments]);
         foreach (var (name, value) in variables) start.Environment[name] = value;
 

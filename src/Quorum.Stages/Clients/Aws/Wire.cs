@@ -6,6 +6,9 @@ internal static class Wire
     /// <summary>Gets the CAs that the client trusts, as PEM. It is null except in a rehearsal's own process.</summary>
     public static Func<string?, HttpMessageHandler>? Rehearsed { get; set; }
 
+    /// <summary>An <c>HttpClient</c> knows only the real clock, so in virtual time it gets no limit.</summary>
+    public static TimeSpan Limit(TimeSpan real) => Rehearsed is null ? real : Timeout.InfiniteTimeSpan;
+
     public static HttpMessageHandler Through(HttpMessageHandler sockets, string? caPem = null) =>
         Rehearsed?.Invoke(caPem) ?? sockets;
 }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Serialization;
 using Quorum.Aws;
+using Quorum.Clients.Aws;
 using Quorum.Clients.Local;
 using Quorum.Foundation;
 using Quorum.Settings;
@@ -268,7 +269,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     private HttpClient Client()
     {
         var http = new LocalAccessKey(settings.LocalKeyFile).Client();
-        http.Timeout = AnswerLimit;
+        http.Timeout = Wire.Limit(AnswerLimit);
         return http;
     }
 }
