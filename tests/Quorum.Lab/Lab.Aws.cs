@@ -1,13 +1,8 @@
 using Amazon.EC2.Model;
 using Amazon.ECS;
-using Quorum.Access;
 using Quorum.Aws;
-using Quorum.Commands.Recover;
-using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Secrets;
-using Quorum.Settings;
-using Quorum.Smoke;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Testing;

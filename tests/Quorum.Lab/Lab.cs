@@ -97,7 +97,6 @@ internal sealed partial class Lab : IAsyncDisposable
     {
         await StopCloudsAsync(forget: false);
         state.WriteTo(Root);
-        Set("LocalPort", $"{Port}");
         if (_machine is null)
         {
             await MustAsync("LocalUp");

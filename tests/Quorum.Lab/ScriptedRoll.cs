@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Quorum.Elasticsearch;
-using Quorum.Foundation;
 using Quorum.Smoke;
 using static Quorum.Testing.PromiseBrokenException;
 

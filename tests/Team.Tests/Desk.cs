@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Quorum.Testing;
 
 namespace Team.Tests;
 

@@ -20,8 +20,18 @@ internal static class FormatCheck
     public static async Task RunAsync(string root, IReadOnlyList<string> files, bool fix)
     {
         string[] verify = fix ? [] : ["--verify-no-changes"];
-        if (await DotNet.RunAsync(root, ["format", "Quorum.slnx", .. verify, "--include", .. files]) is (not 0, var output))
-            throw new StageException($"dotnet format found:{Environment.NewLine}{output.Trim()}", "./build.sh TestFormat --fix");
+
+        // The third pass of dotnet format runs the analyzers. It takes minutes, and the compile has run them on all files.
+        string[][] passes = [["style", "Quorum.slnx"], ["whitespace", "--folder"]];
+        var found = new List<string>();
+        foreach (var pass in passes)
+        {
+            var (exit, output) = await DotNet.RunAsync(root, ["format", .. pass, .. verify, "--include", .. files]);
+            if (exit != 0) found.Add(output.Trim());
+        }
+
+        if (found.Count > 0)
+            throw new StageException($"dotnet format found:\n{string.Join('\n', found)}", "./build.sh TestFormat --fix");
     }
 
     // Nuke's wrapper for git has another signature in 10.1 than in 8.0, and this code must run on both.

@@ -1,6 +1,5 @@
 using Nuke.Common;
 using Quorum.Build;
-using Quorum.Foundation;
 using Quorum.Testing;
 using Quorum.Workshop.Testing;
 using Serilog;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Build.Tests.BadInput;
 using Quorum.Aws;
 using Quorum.GitHub;
 

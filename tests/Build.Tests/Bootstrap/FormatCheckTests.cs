@@ -1,5 +1,3 @@
-using Build.Tests.BadInput;
-
 namespace Build.Tests.Bootstrap;
 
 /// <summary>TestFormat in a tiny repository, where a tag stands for the first release.</summary>

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Build.Tests.BadInput;
 
 namespace Build.Tests.Desks;
 

@@ -1,11 +1,9 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using Build.Tests.BadInput;
 using Quorum.Commands.Local;
 using Quorum.Foundation;
 using Quorum.Local;
-using Quorum.Testing;
 
 namespace Build.Tests.Desks;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Build.Tests.BadInput;
 
 namespace Build.Tests.Documents;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Build.Tests.BadInput;
 
 namespace Build.Tests.Documents;
 

@@ -1,4 +1,3 @@
-using Build.Tests.BadInput;
 using Quorum.Rollout;
 using Quorum.Settings;
 

@@ -1,5 +1,4 @@
 using System.Xml.Linq;
-using Build.Tests.BadInput;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text.Json;
 using Build.Tests.BadInput;
 using Quorum.Build.Targets;

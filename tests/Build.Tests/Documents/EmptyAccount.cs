@@ -1,5 +1,3 @@
-using Build.Tests.BadInput;
-
 namespace Build.Tests.Documents;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using Build.Tests.BadInput;
-
 namespace Build.Tests.Documents;
 
 /// <summary>Nuke's global tool completes a command line by running the build with <c>:complete</c>.</summary>

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Build.Tests.BadInput;
 using Quorum.Documentation;
 using Quorum.Foundation;
 using Quorum.Reporting;

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Build.Tests.BadInput;
 using Quorum.Foundation;
 using Quorum.Input.Settings;
 

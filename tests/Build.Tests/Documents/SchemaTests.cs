@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Build.Tests.BadInput;
 using Json.Schema;
 using Quorum.Pipeline;
 using Quorum.Settings;

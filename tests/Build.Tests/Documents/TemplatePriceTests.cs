@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Build.Tests.BadInput;
 using Quorum.Clients.Pricing;
 using Quorum.Infra;
 using Quorum.Provisioning;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json.Nodes;
-using Build.Tests.BadInput;
 using Quorum.Foundation;
 
 namespace Build.Tests.Secrets;

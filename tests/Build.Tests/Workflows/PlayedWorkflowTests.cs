@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Build.Tests.BadInput;
 
 namespace Build.Tests.Workflows;
 

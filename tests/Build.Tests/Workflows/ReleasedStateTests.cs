@@ -2,7 +2,6 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json.Nodes;
 using Build.Tests.Documents;
-using Quorum.Pipeline;
 using Quorum.Rollout;
 
 namespace Build.Tests.Workflows;

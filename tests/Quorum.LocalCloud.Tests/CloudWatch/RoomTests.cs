@@ -17,7 +17,6 @@ using Quorum.LocalCloud.Tests.Host;
 using Quorum.Pipeline;
 using Quorum.Reporting;
 using Quorum.Settings;
-using Quorum.Testing;
 
 namespace Quorum.LocalCloud.Tests.CloudWatch;
 

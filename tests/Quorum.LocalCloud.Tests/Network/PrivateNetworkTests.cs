@@ -9,7 +9,6 @@ using Quorum.LocalCloud.Tests.Host;
 using Quorum.LocalCloud.Tests.Ssm;
 using Quorum.Pipeline;
 using Quorum.Settings;
-using Quorum.Testing;
 
 namespace Quorum.LocalCloud.Tests.Network;
 

@@ -13,7 +13,6 @@ using Quorum.LocalCloud.Network;
 using Quorum.LocalCloud.Resources;
 using Quorum.LocalCloud.Ssm;
 using Quorum.LocalCloud.Tests.Host;
-using Quorum.Testing;
 
 namespace Quorum.LocalCloud.Tests.Ssm;
 

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text;
 using Quorum.Access;
 using Quorum.Foundation;
-using Quorum.Testing;
 using Quorum.Tests.Elasticsearch;
 
 namespace Quorum.Tests.Access;

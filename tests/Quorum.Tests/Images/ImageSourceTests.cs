@@ -5,7 +5,6 @@ using Quorum.Commands.Deploy;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Reporting;
-using Quorum.Testing;
 using Spectre.Console;
 
 namespace Quorum.Tests.Images;

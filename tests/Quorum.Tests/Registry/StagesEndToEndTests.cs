@@ -9,7 +9,6 @@ using Quorum.Local;
 using Quorum.Pipeline;
 using Quorum.Registry;
 using Quorum.Settings;
-using Quorum.Testing;
 using Quorum.Tests.Images;
 using Repository = Quorum.Tests.Images.Repository;
 

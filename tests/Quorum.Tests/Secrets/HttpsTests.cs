@@ -1,7 +1,6 @@
 using Quorum.Features.Secrets.Certificates;
 using Quorum.Foundation;
 using Quorum.Secrets;
-using Quorum.Testing;
 
 namespace Quorum.Tests.Secrets;
 

@@ -1,4 +1,3 @@
-using Quorum.Stories.BadDays;
 using Quorum.Roll;
 using static Quorum.Testing.PromiseBrokenException;
 

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Amazon.ECS;
 using Quorum.Access;
 using Quorum.Aws;
-using Quorum.Foundation;
 using Quorum.Roll;
 
 namespace Quorum.Pipeline.Tests;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Quorum.Pipeline.Tests;
 using Quorum.Stories.BadDays;
-using Quorum.Stories.Moving;
 using Quorum.Stories.Real.Moving;
 using Quorum.Stories.Real.Parity;
 using Quorum.Stories.Real.Roles;

@@ -1,5 +1,4 @@
 using System.Net;
-using Quorum.Stories.Real;
 using Quorum.Elasticsearch;
 
 namespace Quorum.Stories.Real;

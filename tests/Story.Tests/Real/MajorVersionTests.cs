@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-using Quorum.Elasticsearch;
 using Quorum.Pipeline.Tests;
 using Quorum.Roll;
 using Quorum.Stories.BadDays;

@@ -1,4 +1,3 @@
-using Quorum.Stories.Real;
 using Quorum.Rollout;
 
 namespace Quorum.Stories.Real;

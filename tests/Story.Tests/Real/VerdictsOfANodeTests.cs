@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using Quorum.Stories.Real.Verdicts;
 using Quorum.Elasticsearch;
+using Quorum.Stories.Real.Verdicts;
 
 namespace Quorum.Stories.Real;
 

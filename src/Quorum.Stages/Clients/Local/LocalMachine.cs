@@ -1,5 +1,3 @@
-using Quorum.Foundation;
-
 namespace Quorum.Clients.Local;
 
 /// <summary>The ports and processes that the embedded AWS needs. A story in memory puts its own machine here.</summary>

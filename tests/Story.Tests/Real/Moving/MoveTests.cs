@@ -1,6 +1,4 @@
-using Quorum.Stories.BadDays;
 using Quorum.Stories.Moving;
-using Quorum.Stories.Real;
 using Quorum.Stories.Real.Seeds;
 using static Quorum.Testing.PromiseBrokenException;
 

@@ -1,7 +1,5 @@
 using Docker.DotNet;
 using Docker.DotNet.Models;
-using Quorum.Stories.BadDays;
-using Quorum.Stories.Moving;
 using Quorum.Stories.Real.Seeds;
 
 namespace Quorum.Stories.Real.Moving;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Quorum.Stories.Moving;
 using Quorum.Stories.Real.Seeds;
 using static Quorum.Testing.PromiseBrokenException;
 

@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using Quorum.Roll;
-using Quorum.Stories.BadDays;
-using Quorum.Stories.Moving;
 using Quorum.Stories.Real.Seeds;
 
 namespace Quorum.Stories.Real.Moving;

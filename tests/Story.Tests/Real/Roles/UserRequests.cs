@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
-using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
 using static Quorum.Testing.PromiseBrokenException;

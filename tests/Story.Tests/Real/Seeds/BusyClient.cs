@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Quorum.Stories.BadDays;
 
 namespace Quorum.Stories.Real.Seeds;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Quorum.Stories.BadDays;
 using Quorum.Secrets;
 using static Quorum.Testing.PromiseBrokenException;
 

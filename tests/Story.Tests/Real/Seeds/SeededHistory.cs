@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Quorum.Stories.BadDays;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Seeds;
