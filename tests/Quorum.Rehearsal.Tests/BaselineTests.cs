@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Quorum.Rehearsal.Tests;
 
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Scheduled)]
 public sealed class BaselineTests
 {
     private static readonly int[] Sizes = [3, 6, 9, 30, 90];

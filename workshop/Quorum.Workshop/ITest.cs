@@ -20,7 +20,7 @@ public interface ITest : IStage
 
     Target Test => _ => _
         .Description("Compiles everything, and runs the units, the stories in memory and a sample of each law")
-        .Executes(() => RunTestsAsync(nameof(Test), "", TestProject is null ? [Tier.Test] : [Tier.Test, Tier.Ci]));
+        .Executes(() => RunTestsAsync(nameof(Test), "", TestProject is null ? [Tier.Test] : [Tier.Test, Tier.Ci, Tier.Scheduled]));
 
     Target TestScenarios => _ => _
         .Description("Plays the tests of CI that need processes, or are too long for Test")

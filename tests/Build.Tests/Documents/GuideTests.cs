@@ -8,7 +8,7 @@ namespace Build.Tests.Documents;
 /// docs/getting-to-aws.md, followed from top to bottom on an empty machine: each line is run as it is written. The AWS CLI reads its own;
 /// the other programs have doubles that know what there is already.
 /// </summary>
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Scheduled)]
 public sealed partial class GuideTests
 {
     private const string Ruleset = "Rulesets", PushToMain = "git push origin main";

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Build.Tests.Workflows;
 
 /// <summary>A package that is published again under the same version must not run with production's credentials.</summary>
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Scheduled)]
 public sealed partial class PackageLockTests
 {
     [Fact]

@@ -5,7 +5,7 @@ using Quorum.Workshop.Packing;
 namespace Build.Tests.Workflows;
 
 /// <summary>The workflows that <c>dotnet new quorum</c> writes, played in a repository that has none of Quorum's code.</summary>
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Scheduled)]
 public sealed class TeamWorkflowTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

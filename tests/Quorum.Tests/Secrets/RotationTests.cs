@@ -132,7 +132,7 @@ public sealed class RotationTests
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Rotate_EndedAtEveryCall_GoesOnAndNoTwoNodesEverDistrustEachOther()
     {
         var kills = 0;

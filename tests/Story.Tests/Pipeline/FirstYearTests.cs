@@ -8,7 +8,7 @@ using Quorum.Stories;
 namespace Quorum.Pipeline.Tests;
 
 [FromNothing]
-[NeedsProcess("the port of Connect")]
+[NeedsProcess("the port of Connect", Tier.Scheduled)]
 public sealed class FirstYearTests : Story
 {
     private const string Deploy = "./build.sh Deploy --profile prod", Indices = "/_cat/indices?v&s=store.size:desc";

@@ -10,7 +10,7 @@ using Quorum.Stories;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>Six slots without a tunnel: how many commands it takes, and what Systems Manager keeps of them.</summary>
-[NeedsProcess("the bastion's shell")]
+[NeedsProcess("the bastion's shell", Tier.Scheduled)]
 public sealed partial class RunCommandTests : Story
 {
     private const string Content = "a customer wrote this";
