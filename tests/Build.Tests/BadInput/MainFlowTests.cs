@@ -5,6 +5,7 @@ namespace Build.Tests.BadInput;
 /// between.
 /// </summary>
 [Collection<SharedCluster>]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class MainFlowTests(Ward ward)
 {
     private readonly RepositoryCopy _copy = ward.Copy;
@@ -90,7 +91,7 @@ public sealed class MainFlowTests(Ward ward)
     [InlineData("./build.sh Rehearse --seeds 1000")]
     public async Task Command_OfTheReadmeAndTheManual_Runs(string command)
     {
-        await WellAsync(Documents.Page.Arguments(command));
+        await WellAsync(Page.Arguments(command));
     }
 
     private async Task<ProcessResult> WellAsync(params string[] arguments)

@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Build.Tests.Documents;
 
 namespace Build.Tests.BadInput;
 
 /// <summary>What people and programs get from a command, typed into a shell.</summary>
 [Collection<SharedCluster>]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class OutputTests(Ward ward)
 {
     [Fact]

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Build.Tests.BadInput;
 
 namespace Build.Tests.Documents;
 
@@ -7,7 +6,7 @@ namespace Build.Tests.Documents;
 /// A profile for an AWS account, as far as a machine without one can tell: the embedded AWS answers in the account's place
 /// (AWS_ENDPOINT_URL), the profile is no local one, and a <c>pulumi</c> that has no stack yet writes down what it is asked.
 /// </summary>
-[Trait("Kind", "Scenario")]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class AccountTests : IClassFixture<EmptyAccount>
 {
     private readonly EmptyAccount _account;
@@ -127,7 +126,7 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
         var parameters = await CallAsync("AmazonSSM.GetParametersByPath", """{ "Path": "/", "Recursive": true }""");
         var clusters = await CallAsync("AmazonEC2ContainerServiceV20141113.ListClusters", "{}");
         var definitions = await CallAsync("AmazonEC2ContainerServiceV20141113.ListTaskDefinitions", "{}");
-        return $"{repositories}\n{parameters}\n{clusters}\n{definitions}\n{DryRunTests.Files(_copy)}";
+        return $"{repositories}\n{parameters}\n{clusters}\n{definitions}\n{_copy.Inputs()}";
 
         async Task<string> CallAsync(string target, string body) => (await _copy.AwsAsync(target, body)).ToJsonString();
     }

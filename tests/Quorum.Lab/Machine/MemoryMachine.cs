@@ -1,0 +1,100 @@
+using System.Net;
+using System.Net.Sockets;
+using Quorum.Clients.Local;
+using Quorum.Foundation;
+using Quorum.LocalCloud;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Host;
+
+namespace Quorum.Testing.Machine;
+
+/// <summary>
+/// Runs each embedded AWS in this process. While a lab is open on it, it has the process's clock, network and thread pool.
+/// </summary>
+internal sealed class MemoryMachine : LocalMachine
+{
+    private static readonly MemoryMachine Instance = new();
+
+    private readonly Dictionary<string, LocalCloudHost> _hosts = [];
+    private readonly MemoryNetwork _network;
+
+    /// <summary>Holds the port without listening, so that no other program can get a call that goes astray.</summary>
+    private readonly Socket _port = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+
+    private int _labs;
+
+    private MemoryMachine()
+    {
+        _port.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        _network = new(Clock);
+    }
+
+    public VirtualClock Clock { get; } = new();
+
+    public int Port => ((IPEndPoint)_port.LocalEndPoint!).Port;
+
+    public static async Task<MemoryMachine> EnterAsync()
+    {
+        if (++Instance._labs > 1) return Instance;
+
+        Current = Instance;
+        SystemClock.IsBarred = true;
+        Instance._network.TakeOver();
+        Instance.Reset(VirtualClock.Beginning);
+        await Instance.Clock.StartAsync();
+        return Instance;
+    }
+
+    public void Leave()
+    {
+        if (--_labs > 0) return;
+
+        Clock.Stop();
+        _network.GiveBack();
+        SystemClock.IsBarred = false;
+        Current = new();
+    }
+
+    /// <summary>Forgets all timers and secrets, as a new process would.</summary>
+    public void Reset(DateTimeOffset now)
+    {
+        if (_labs > 1) throw new InvalidOperationException("Labs in memory share one clock, so a second one must begin empty.");
+
+        Redaction.Shared.Forget();
+        Clock.Reset(now);
+    }
+
+    public World WorldAt(string folder) => _hosts[folder].World;
+
+    public override bool IsFree(int port) => _hosts.Values.All(host => host.World.Port != port);
+
+    public override bool HasEnded(int pid) => !_hosts.Values.Any(host => host.Ended.IsCompleted);
+
+    public override async Task<bool> HostAsync(string folder, int port)
+    {
+        await StartAsync(folder, port);
+        return true;
+    }
+
+    public async Task StartAsync(string folder, int port)
+    {
+        // The embedded AWS is no part of the runner that starts it, and goes on when that dies.
+        Runner.Current = null;
+
+        var options = new HostOptions(folder, port, "simulated", HostOptions.DefaultIdleTimeout, Background: false, Seed: 1);
+        var host = _hosts[folder] = await LocalCloudHost.StartAsync(options with { Machine = _network }, Areas.All);
+        _ = StopWhenAskedAsync();
+
+        async Task StopWhenAskedAsync()
+        {
+            await host.Ended;
+            await StopAsync(folder);
+        }
+    }
+
+    public async Task StopAsync(string folder)
+    {
+        if (_hosts.TryGetValue(folder, out var host)) await host.DisposeAsync();
+        _hosts.Remove(folder);
+    }
+}

@@ -1,0 +1,127 @@
+using Quorum.Foundation;
+
+namespace Quorum.Testing.Machine;
+
+/// <summary>
+/// The one clock of the runner and the embedded AWS. All their work runs on the only thread of the pool, and time jumps
+/// to the next timer when none is left. So a run takes the same steps each time, however busy the machine is.
+/// </summary>
+internal sealed class VirtualClock : TimeProvider, IClock
+{
+    public static readonly DateTimeOffset Beginning = new(2026, 12, 1, 12, 1, 0, TimeSpan.Zero);
+
+    private readonly PriorityQueue<VirtualTimer, (DateTimeOffset Due, long Turn)> _timers = new();
+    private long _turns;
+    private Pump? _pump;
+
+    public DateTimeOffset Now { get; private set; } = Beginning;
+
+    public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+    /// <summary>Limits the pool to one thread, and goes on there. Time passes until <see cref="Stop"/>.</summary>
+    public async Task StartAsync()
+    {
+        if (!ThreadPool.SetMinThreads(1, 1) || !ThreadPool.SetMaxThreads(1, 1))
+            throw new InvalidOperationException("The thread pool cannot be limited to one thread.");
+
+        // The other threads leave the pool when their work is done. The caller's must be among them.
+        do
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(1));
+        }
+        while (HasOtherThreadsAtWork());
+
+        ThreadPool.UnsafeQueueUserWorkItem(_pump = new(this), preferLocal: false);
+    }
+
+    public void Stop()
+    {
+        _pump = null;
+        ThreadPool.SetMaxThreads(short.MaxValue, short.MaxValue);
+        ThreadPool.SetMinThreads(Environment.ProcessorCount, 1);
+    }
+
+    /// <summary>Drops every timer, and sets the time.</summary>
+    public void Reset(DateTimeOffset now)
+    {
+        _timers.Clear();
+        Now = now;
+    }
+
+    public Task Delay(TimeSpan time, CancellationToken cancellation) =>
+        Task.Delay(Runner.Current?.Paced(time) ?? time, this, cancellation);
+
+    public override DateTimeOffset GetUtcNow() => Now;
+
+    public override long GetTimestamp() => Now.UtcTicks;
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    {
+        var timer = new VirtualTimer(this, () => callback(state), Runner.Current);
+        timer.Change(dueTime, period);
+        return timer;
+    }
+
+    /// <summary>The pool counts only the threads that it has left, so it gets a higher limit while it is asked.</summary>
+    private static bool HasOtherThreadsAtWork()
+    {
+        ThreadPool.SetMaxThreads(2, 1);
+        ThreadPool.GetAvailableThreads(out var left, out _);
+        ThreadPool.SetMaxThreads(1, 1);
+        return left == 0;
+    }
+
+    private void FireNext()
+    {
+        while (_timers.TryDequeue(out var timer, out var at))
+        {
+            if (!timer.IsSetFor(at.Turn)) continue;
+
+            Now = at.Due;
+            timer.Fire();
+            return;
+        }
+    }
+
+    /// <summary>Queues itself behind all other work, and lets time pass when there is none.</summary>
+    private sealed class Pump(VirtualClock clock) : IThreadPoolWorkItem
+    {
+        public void Execute()
+        {
+            if (clock._pump != this) return;
+
+            if (ThreadPool.PendingWorkItemCount == 0) clock.FireNext();
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        }
+    }
+
+    private sealed class VirtualTimer(VirtualClock clock, Action callback, Runner? owner) : ITimer
+    {
+        private long _turn;
+        private TimeSpan _period;
+
+        public bool IsSetFor(long turn) => turn == _turn && owner is not { IsDead: true };
+
+        public bool Change(TimeSpan dueTime, TimeSpan period)
+        {
+            _turn = ++clock._turns;
+            _period = period;
+            if (dueTime != Timeout.InfiniteTimeSpan) clock._timers.Enqueue(this, (clock.Now + dueTime, _turn));
+            return true;
+        }
+
+        public void Fire()
+        {
+            if (_period > TimeSpan.Zero) Change(_period, _period);
+            callback();
+        }
+
+        public void Dispose() => _turn = 0;
+
+        public ValueTask DisposeAsync()
+        {
+            Dispose();
+            return ValueTask.CompletedTask;
+        }
+    }
+}

@@ -1,0 +1,40 @@
+namespace Quorum.Stories.BadDays;
+
+/// <summary>The table of bad days on simulated nodes. <c>QUORUM_DAYS=a+b</c> chooses rows.</summary>
+public sealed class BadDayTests
+{
+    public static IEnumerable<TheoryDataRow<string>> Days => Chosen.Select(day =>
+        new TheoryDataRow<string>(day.Name).WithTrait(Tier.Name, day is { NeedsProcess: null, IsLong: false } ? Tier.Test : Tier.Ci));
+
+    private static IEnumerable<BadDay> Chosen =>
+        Environment.GetEnvironmentVariable("QUORUM_DAYS") is { Length: > 0 } names ? names.Split('+').Select(Named) : BadDay.All;
+
+    [Theory]
+    [MemberData(nameof(Days))]
+    public async Task Day_FollowedAsPrinted_EndsGreenWithItsDocuments(string name)
+    {
+        var day = Named(name);
+        await using var lab = await Lab.OpenAsync(day.Shape, day.NeedsProcess is null ? Place.Memory : Place.Process);
+
+        await day.PlayAsync(lab);
+    }
+
+    [Fact]
+    public void Runbooks_EachOfThem_IsARow() => Assert.Equal(
+        Directory.GetFiles(Path.Combine(ProcessRun.Repository, "docs", "runbooks")).Select(Path.GetFileNameWithoutExtension)
+            .Except(["README"]).Order(),
+        BadDay.All.Select(day => day.Runbook).OfType<string>().Distinct().Order());
+
+    [Theory]
+    [InlineData("  → ./build.sh Deploy starts it; its log: ./build.sh Logs --logs-of es-a1", "Deploy")]
+    [InlineData("  → see ./build.sh Docs red\n  → ./build.sh WipeSlot --slot-to-wipe es-a1.", "WipeSlot --slot-to-wipe es-a1")]
+    [InlineData("  → ./build.sh Deploy --profile b, then ./build.sh Smoke --profile b", "Deploy --profile b|Smoke --profile b")]
+    [InlineData(
+        "Nothing was changed.\n  → to go on: ./build.sh RestoreData --restore-indices a+.ds-b-1 --confirm days.",
+        "RestoreData --restore-indices a+.ds-b-1 --confirm days")]
+    [InlineData("./build.sh Deploy stands in no advice", "")]
+    public void Advice_AsPrinted_IsReadAsAPersonCopiesIt(string printed, string commands) =>
+        Assert.Equal(commands, string.Join('|', PrintedAdvice.First(printed)?.Commands ?? []));
+
+    private static BadDay Named(string name) => BadDay.All.Single(day => day.Name == name);
+}

@@ -1,0 +1,54 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Quorum.Stories.Interruptions.Ends;
+
+/// <summary>How a run has ended, as values by name. Two runs that end alike have the same facts.</summary>
+internal sealed class Facts
+{
+    private const string Absent = "not there";
+
+    private readonly Dictionary<string, string> _values = [];
+
+    public static async Task<Facts> ReadAsync(Lab lab, Origin origin)
+    {
+        var facts = new Facts();
+        var parameters = Origin.ParametersOf(lab);
+        using var nodes = new Nodes(lab, parameters);
+
+        await new AwsFacts(lab, origin, facts).AddAsync(parameters);
+        if (nodes.Addresses.Count == 0) return facts;
+
+        try
+        {
+            await new LoginFacts(nodes, facts).AddAsync(origin.Parameters, parameters);
+            await new ClusterFacts(nodes, origin, facts).AddAsync();
+        }
+        catch (HttpRequestException unanswered)
+        {
+            var printed = lab.Printed;
+            throw new PromiseBrokenException($"the cluster is unreadable: {unanswered.Message}\n\n{printed}");
+        }
+        return facts;
+    }
+
+    /// <summary>Stands for a text that is too long to be shown.</summary>
+    public static string Digest(IEnumerable<string> lines)
+    {
+        var text = string.Join('\n', lines.Order(StringComparer.Ordinal));
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..8];
+    }
+
+    public void Add(string name, string value) => _values[name] = value;
+
+    public bool Has(string name) => _values.ContainsKey(name);
+
+    public List<string> DifferencesFrom(Facts whole) =>
+    [
+        .. _values.Keys.Union(whole._values.Keys)
+            .Where(name => ValueOf(name) != whole.ValueOf(name))
+            .Select(name => $"{name}: {ValueOf(name)}; without the interruption: {whole.ValueOf(name)}"),
+    ];
+
+    private string ValueOf(string name) => _values.GetValueOrDefault(name, Absent);
+}

@@ -1,0 +1,59 @@
+using Quorum.Models.Kernel;
+
+namespace Quorum.Stories.Interruptions;
+
+/// <summary>Wherever a runner dies, somebody who follows Status ends with the cluster of a run that was not interrupted.</summary>
+public sealed class InterruptionTests
+{
+    private const int SampledSituations = 3;
+
+    private static readonly Choice Chosen =
+        new(Environment.GetEnvironmentVariable("QUORUM_INTERRUPTIONS") is { Length: > 0 } text ? text : Choice.All);
+
+    public InterruptionTests() => Assert.SkipWhen(OperatingSystem.IsWindows(), "the law changes volumes as a POSIX machine has them");
+
+    public static TheoryData<string> ChosenSituations => [.. Chosen.Names];
+
+    public static TheoryData<string> Bugs => [.. PlantedBug.All.Keys];
+
+    [Theory]
+    [MemberData(nameof(ChosenSituations))]
+    [Trait(Tier.Name, Tier.Ci)]
+    [Trait("Law", "Interruptions")]
+    public Task Situation_InterruptedAtEachPoint_EndsAsWithoutTheInterruption(string situation) =>
+        Law.RequireAsync(Situations.Named(situation), Chosen);
+
+    [Fact]
+    public async Task Sample_OfThisCommit_EndsAsWithoutTheInterruption()
+    {
+        var chance = new SeededRandom(CommitSeed.Value);
+        foreach (var situation in Situations.All.OrderBy(_ => chance.NextUInt64()).Take(SampledSituations))
+            await Law.RequireAsync(situation, new(Choice.Sample));
+    }
+
+    [Theory]
+    [MemberData(nameof(Bugs))]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Law_WithAPlantedBug_Fails(string name)
+    {
+        var bug = PlantedBug.All[name];
+        var situation = Situations.Named(bug.Situation);
+        await using var lab = await Lab.OpenAsync(situation.Shape);
+        var trial = await Trial.BeginAsync(lab, situation);
+
+        var first = await trial.FailuresAsync(trial.Points.Where(point => point.Other is null), bug).FirstOrDefaultAsync();
+
+        Assert.Matches($"{bug.Spoils}.*; without the interruption: ", first.Details ?? "the law holds at every point");
+    }
+
+    [Fact]
+    public void Command_ThatChangesACluster_HasASituation() => Assert.Empty(ChangingCommands.NotIn(Situations.All));
+
+    [Fact]
+    public void Choice_UnknownSituation_IsRefusedWithTheKnownOnes()
+    {
+        var refusal = Assert.Throws<ArgumentException>(() => Situations.Named(new Choice("rolback:7-after").Names.Single()));
+
+        Assert.Matches("There is no situation rolback.* rollback, ", refusal.Message);
+    }
+}

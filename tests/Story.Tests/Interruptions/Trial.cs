@@ -1,0 +1,202 @@
+using System.Text.Json.Nodes;
+using Quorum.Foundation;
+using Quorum.Roll;
+using Quorum.Stories.BadDays;
+using Quorum.Stories.Interruptions.Ends;
+using Quorum.Testing.Machine;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Interruptions;
+
+/// <summary>
+/// The law for one situation: wherever the runner dies, somebody who follows <c>Status</c> ends with the cluster of a
+/// run that was not interrupted.
+/// </summary>
+internal sealed class Trial(Lab lab, Situation situation, SavedState start, Origin origin)
+{
+    private const string Status = "Status", OtherCommand = "the other command";
+
+    /// <summary>In virtual time. No situation needs half of it.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
+
+    private readonly Dictionary<string, Facts> _ends = [];
+
+    /// <summary>What the deaths have left from which a recovery has succeeded.</summary>
+    private readonly HashSet<Remains> _recovered = [];
+
+    /// <summary>What <c>Status</c> advises after the whole run. After a <c>Destroy</c>, that is to deploy.</summary>
+    private string? _lastAdvice;
+
+    public List<Point> Points { get; private set; } = [];
+
+    private string Command => situation.Command;
+
+    /// <summary>Sets the situation up, and finds its points.</summary>
+    public static async Task<Trial> BeginAsync(Lab lab, Situation situation)
+    {
+        await situation.SetUp(lab);
+        var start = await lab.SaveAsync();
+
+        await lab.RestoreAsync(start);
+        var trial = new Trial(lab, situation, start, await Origin.ReadAsync(lab));
+        await trial.CountAsync();
+        return trial;
+    }
+
+    /// <summary>Plays the points, and returns those at which the law does not hold, with all that was printed.</summary>
+    public async IAsyncEnumerable<(Point Point, string Details)> FailuresAsync(IEnumerable<Point> points, PlantedBug? bug = null)
+    {
+        foreach (var point in points)
+        {
+            var failure = await Record.ExceptionAsync(() => PlayAsync(point, bug));
+            if (failure is not null) yield return (point, failure is PromiseBrokenException ? failure.Message : $"{failure}");
+        }
+    }
+
+    /// <summary>Runs the command without an interruption, and counts its writes.</summary>
+    private async Task CountAsync()
+    {
+        await lab.RestoreAsync(start);
+        var runner = new Runner();
+        await runner.RunAsync(() => lab.MustAsync(Command));
+        Points = Point.AllOf(runner.Writes, situation.Others);
+        _lastAdvice = PrintedAdvice.First((await lab.RunAsync(Status)).Output)?.Line;
+        _ends[Command] = await Facts.ReadAsync(lab, origin);
+    }
+
+    private async Task PlayAsync(Point point, PlantedBug? bug)
+    {
+        await lab.RestoreAsync(start);
+        var runner = new Runner(point.Place, point.IsWritten);
+        await runner.RunAsync(() => lab.RunAsync(Command));
+        Require(runner.IsDead && runner.Writes[^1] == point.Write, "the command wrote in another order than before");
+
+        var arrived = point.IsWritten ? runner.Writes : runner.Writes[..^1];
+        var remains = await AwaitTheLockAsync(arrived.Count, point.Other);
+        if (_recovered.Contains(remains)) return;
+
+        var hasOtherFailed = false;
+        await WithinLimitAsync(() => bug is null ? Recover() : bug.Around(lab, Recover));
+        await RequireAFairEndAsync(point.Other, hasOtherFailed, hasBegun: arrived.Exists(write => write.IsAChange));
+        _recovered.Add(remains);
+
+        async Task Recover() => hasOtherFailed = await RecoverAsync(point.Other) is { Succeeded: false };
+    }
+
+    /// <summary>Waits until the dead runner's lock has expired. So the time depends on its writes, and not on its death.</summary>
+    private async Task<Remains> AwaitTheLockAsync(int writes, string? other)
+    {
+        var settings = lab.Settings;
+        if (Origin.ParametersOf(lab).TryGetValue($"{settings.ParameterPath}/roll/lock", out var held))
+        {
+            var heartbeat = (DateTimeOffset)JsonNode.Parse(held)!["heartbeat"]!;
+            var free = heartbeat + RollPolicies.For(settings).Lock.Expiry + TimeSpan.FromSeconds(1);
+            if (free > lab.Clock.Now) await lab.Clock.Delay(free - lab.Clock.Now, lab.Cancellation);
+        }
+
+        var files = Directory.EnumerateFiles(lab.Root, "*", SearchOption.AllDirectories);
+        return new(writes, lab.Clock.Now, Facts.Digest(files), other);
+    }
+
+    private async Task RequireAFairEndAsync(string? other, bool hasOtherFailed, bool hasBegun)
+    {
+        var printed = lab.Printed;
+        var end = await Facts.ReadAsync(lab, origin);
+        if (hasOtherFailed)
+        {
+            end.Add(OtherCommand, "failed");
+            Require(await CanSucceedAsync(other!), $"{other} fails before and after the command, so it shows nothing\n\n{printed}");
+        }
+
+        List<string>? differences = null;
+        foreach (var commands in FairOrders(other, hasBegun))
+        {
+            var found = end.DifferencesFrom(await EndOfAsync(commands, other));
+            if (found.Count == 0) return;
+
+            differences ??= found;
+        }
+        throw new PromiseBrokenException($"{string.Join('\n', differences!)}\n\n{printed}");
+    }
+
+    private async Task<bool> CanSucceedAsync(string other)
+    {
+        Facts[] ends = [await EndOfAsync([Command, other], other), await EndOfAsync([other, Command], other)];
+        return ends.Any(end => !end.Has(OtherCommand));
+    }
+
+    /// <summary>Returns the runs without an interruption that the end may be like. The usual one comes first.</summary>
+    private IEnumerable<string[]> FairOrders(string? other, bool hasBegun)
+    {
+        string[] others = other is null ? [] : [other];
+        yield return [Command, .. others];
+        if (other is not null) yield return [other, Command];
+        if (!hasBegun || others.Contains(situation.DroppedBy)) yield return others;
+    }
+
+    private async Task<Facts> EndOfAsync(string[] commands, string? other)
+    {
+        var key = string.Join('\n', commands);
+        if (_ends.TryGetValue(key, out var known)) return known;
+
+        await lab.RestoreAsync(start);
+        var runs = new List<LabRun?>();
+        if (commands.Contains(Command))
+        {
+            foreach (var command in commands) runs.Add(await lab.RunAsync(command));
+        }
+        else
+        {
+            // Without the command, the situation's own trouble remains, and Status has advice for that too.
+            runs.Add(await RecoverAsync(other));
+        }
+
+        var end = await Facts.ReadAsync(lab, origin);
+        if (runs.Exists(run => run is { Succeeded: false } && run.Command == other)) end.Add(OtherCommand, "failed");
+        return _ends[key] = end;
+    }
+
+    /// <returns>The last run of the other command.</returns>
+    private async Task<LabRun?> RecoverAsync(string? other)
+    {
+        var between = other is null ? null : await lab.RunAsync(other);
+        await FollowAsync();
+        Require(!lab.Printed.Contains("a change is under way", StringComparison.Ordinal), "Status waits for a lock that has expired");
+        if (between is not { Succeeded: false }) return between;
+
+        // The other command had to wait, and now has its turn.
+        return await lab.RunAsync(between.Command);
+    }
+
+    private Task FollowAsync()
+    {
+        var day = new BadDay(situation.Name, Command, situation.SetUp);
+        return new Follower(lab, day) { EndsAt = _lastAdvice }.FollowAsync();
+    }
+
+    /// <summary>Work that does not end is left behind as a dead runner is.</summary>
+    private async Task WithinLimitAsync(Func<Task> work)
+    {
+        var person = new Runner();
+        var working = person.RunAsync(work);
+        await Task.WhenAny(working, lab.Clock.Delay(Limit, lab.Cancellation));
+        try
+        {
+            Require(working.IsCompleted, $"the advice was not through after {Limit.TotalMinutes} minutes");
+            await working;
+        }
+        catch (Exception broken) when (broken is PromiseBrokenException or StageException)
+        {
+            throw new PromiseBrokenException($"{broken.Message}\n\n{lab.Printed}");
+        }
+        finally
+        {
+            person.Kill();
+        }
+    }
+
+    /// <summary>
+    /// What a recovery starts from. To die before a write mostly leaves the same as to die after the one before it.
+    /// </summary>
+    private sealed record Remains(int Writes, DateTimeOffset Time, string FileNames, string? Other);
+}

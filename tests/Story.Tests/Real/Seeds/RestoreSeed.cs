@@ -1,0 +1,112 @@
+using Quorum.Stories.BadDays;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Real.Seeds;
+
+/// <summary>
+/// A bad day that a seed makes up. Indices of many kinds are written, saved and changed, and a volume is lost. Somebody
+/// follows only what is printed, and the laws of getting data back are checked by reading everything.
+/// </summary>
+/// <remarks>The seed fixes all but the places of the shards, which Elasticsearch chooses.</remarks>
+internal sealed class RestoreSeed(int seed, Lab lab)
+{
+    public const string Promise =
+        "a volume is lost among indices of many kinds: the printed commands make nothing worse";
+
+    private const int MostShown = 12;
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+
+    /// <summary>It leaves empty data streams behind, so only another seed can follow it on its cluster.</summary>
+    public static RealTrial TrialOf(string name, params int[] seeds) => new(name, Promise, async lab =>
+    {
+        var seen = new List<string>();
+        foreach (var seed in seeds) seen.Add(await new RestoreSeed(seed, lab).PlayAsync());
+        return new(string.Join("; ", seen));
+    });
+
+    private async Task<string> PlayAsync()
+    {
+        lab.Begin(Limit);
+        var slots = await lab.OnClusterAsync(cluster => Task.FromResult(cluster.Infra.Slots));
+        var victim = seed % slots.Count;
+        using var client = await PlainClient.OpenAsync(lab, (victim + 1) % slots.Count);
+        var history = new SeededHistory(lab, client, seed, slots[victim].Name);
+        try
+        {
+            await history.LiveAsync();
+            return await GetDataBackAsync(client, history);
+        }
+        catch (Exception broken)
+        {
+            var version = lab.Settings.ElasticsearchVersion;
+            var trials = version == Lab.NextMajor ? $"restore-seed-{seed}+on-9.5" : $"restore-seed-{seed}";
+            throw new PromiseBrokenException(
+                $"seed {seed} on {version}; replay it with ./build.sh TestContainers --trials {trials}\n"
+                    + $"{(broken is PromiseBrokenException ? broken.Message : broken)}\n"
+                    + string.Join('\n', history.Indices));
+        }
+        finally
+        {
+            // What cannot be cleared fails the next seed's start, and must not hide this one's result.
+            lab.Begin(Limit);
+            await history.ClearAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task<string> GetDataBackAsync(PlainClient client, SeededHistory history)
+    {
+        var lost = await client.LostShardsAsync();
+        var laws = new RestoreLaws(lab, client, history, lost);
+        var damaged = history.Before.Keys
+            .Where(name => lost.Exists(shard => shard.StartsWith($"{name}[", StringComparison.Ordinal)));
+        var busy = new BusyClient(lab, client, [.. damaged.Where(name => name[0] != '.')]);
+        var loss = Day("loss") with
+        {
+            SetUp = _ => Task.Run(busy.Start),
+            IsForgetful = seed % 3 == 2,
+            BeforeEach = (_, command) => laws.BeforeAsync(command),
+            Afterwards = async _ =>
+            {
+                await busy.StopAsync();
+                await laws.JudgeEndAsync(busy);
+            },
+        };
+        try
+        {
+            await loss.PlayAsync(lab);
+        }
+        finally
+        {
+            await busy.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        var deleted = await RestoreDeletedAsync(client, history, laws);
+        Require(laws.Broken is [], string.Join('\n', laws.Broken.Take(MostShown)));
+
+        var fates = laws.Fates.CountBy(fate => fate).Select(fate => $"{fate.Value} {fate.Key}");
+        return $"seed {seed}: {history.Before.Count} indices, {lost.Count} shards lost ({string.Join(", ", fates)}), "
+            + $"{busy.Acknowledged.Count} writes meanwhile"
+            + (deleted is null ? "" : $", {deleted} deleted and restored");
+    }
+
+    /// <summary>Deletes a saved index whose alias has gone on to another, and asks for it back.</summary>
+    /// <returns>Null when the seed has no such index.</returns>
+    private async Task<string?> RestoreDeletedAsync(PlainClient client, SeededHistory history, RestoreLaws laws)
+    {
+        var name = history.Indices
+            .Find(index => index is { Naming: Naming.MovedAlias or Naming.RolledOver, IsYoung: false })?.First;
+        if (name is null || laws.Broken.Count > 0) return null;
+
+        var deletion = Day("deletion") with
+        {
+            SetUp = _ => client.SendAsync("DELETE", $"/{name}"),
+            Begins = $"RestoreData --restore-indices {name}",
+            Afterwards = _ => laws.JudgeRestoredAsync(name),
+        };
+        await deletion.PlayAsync(lab);
+        return name;
+    }
+
+    private BadDay Day(string part) => new($"seed-{seed}-{part}", Promise, _ => Task.CompletedTask) { Documents = [] };
+}

@@ -1,0 +1,57 @@
+using System.Diagnostics;
+using Quorum.Smoke;
+using Quorum.Testing;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Bench;
+
+/// <summary>All six nodes restarted once, under the write proof.</summary>
+internal sealed record Restarts(IReadOnlyList<RestartTimes> Sets, ProofResult Proof)
+{
+    public double Seconds => Sets.Sum(set => set.Seconds.Sum());
+}
+
+/// <summary>One cluster of six real nodes, restarted in turn by a roll and by the careless loop.</summary>
+internal sealed class RollRace(Lab lab)
+{
+    private static readonly TimeSpan GreenWithin = TimeSpan.FromMinutes(2), RunLimit = TimeSpan.FromMinutes(30);
+
+    private int _rolls;
+
+    /// <returns>The seconds of the first deployment.</returns>
+    public async Task<double> DeployAsync()
+    {
+        var watch = Stopwatch.StartNew();
+        await lab.MustDeployAsync();
+        var took = watch.Elapsed.TotalSeconds;
+        await (await lab.ClientAsync()).CreateIndexAsync("kept", shards: 3, replicas: 1, default);
+        return took;
+    }
+
+    /// <summary>From the first set on: the loop's write proof, too, has begun when its time does.</summary>
+    public async Task<Restarts> RollAsync()
+    {
+        await UntilGreenAsync();
+        lab.Configure($"# roll: {++_rolls}");
+        var run = await lab.MustDeployAsync();
+        Require(run.Proof is not null, "the roll had no write proof");
+        var nodes = await (await lab.ClientAsync()).NodesAsync(default);
+        return new(RestartTimes.Of(run.Roll!.Steps, nodes.ToDictionary(node => node.Name, node => node.Started!.Value)), run.Proof!);
+    }
+
+    public async Task<Restarts> LoopAsync()
+    {
+        await UntilGreenAsync();
+        List<RestartTimes> sets = [];
+        var seen = await ScriptedRoll.CarelessAsync(lab, sets.Add);
+        return new(sets, seen.Proof!);
+    }
+
+    private async Task UntilGreenAsync()
+    {
+        lab.Begin(RunLimit);
+        var health = await (await lab.ClientAsync()).WaitAsync(
+            "wait_for_status=green&wait_for_no_relocating_shards=true", GreenWithin, default);
+        Require(!health.TimedOut, $"the cluster was not green within {GreenWithin.TotalMinutes} minutes");
+    }
+}
