@@ -19,7 +19,9 @@ public sealed class RescueTests : Story
     [Fact]
     public async Task Volume_LostWithAShardAndTheSecurityIndex_IsMendedAndNoSurvivingDocumentIsLost()
     {
-        var client = await Lab.ClientAsync();
+        // Quorum's own client would fall back on the rescue login. A person's does not.
+        using var person = await Lab.HttpAsync();
+        var client = new ElasticsearchClient(person, (await Lab.ClientAsync()).Nodes, clock: Lab.Clock);
         await client.CreateIndexAsync("notes", shards: 3, replicas: 0, default);
         await Lab.MakeSecurityIndexAsync();
         // Nobody can log in until its shard has started.

@@ -104,7 +104,7 @@ public sealed class UpgradeTests : Story
             }
             finally
             {
-                await new LocalDownCommand(Forget: true).RunOnAsync(second);
+                await new LocalDownCommand(Forget: true).RunOnAsync(second, Lab.Clock);
                 await File.WriteAllTextAsync(Lab.ConfigPath, broken);
             }
         }
