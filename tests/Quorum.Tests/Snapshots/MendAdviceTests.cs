@@ -1,4 +1,3 @@
-using Quorum.Commands;
 using Quorum.Commands.Recover;
 using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Features.UnderWay;
