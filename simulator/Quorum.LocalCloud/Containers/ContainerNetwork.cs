@@ -11,7 +11,8 @@ namespace Quorum.LocalCloud.Containers;
 
 /// <summary>
 /// The network of one embedded AWS's containers: the loopback of an idle container, which they all join. So they need no address and no
-/// port of this machine, and the engine may run in a virtual machine. Connections go in over the engine's socket.
+/// port of this machine, and the engine may run in a virtual machine. Connections go in over the engine's socket, unless this
+/// process may enter that network.
 /// </summary>
 /// <param name="folder">Takes the files that play the private DNS zone.</param>
 /// <param name="image">Any image with bash.</param>
@@ -27,6 +28,10 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
     /// <summary>Starting a shell is expensive, and most attempts go to nodes that are still starting.</summary>
     private readonly ConcurrentQueue<ShellConnection> _unused = new();
 
+    private Task<NetworkNamespace?>? _inside;
+
+    public bool MayEnter { get; init; } = OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess;
+
     public string Container { get; } = $"quorum-network-{worldId}";
 
     /// <returns>The idle container, with its process on the engine's machine; null when it does not run.</returns>
@@ -41,6 +46,17 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
         {
             return null;
         }
+    }
+
+    /// <returns>The file of the network's namespace; null when this process cannot enter it.</returns>
+    public async Task<string?> NamespaceFileAsync(CancellationToken cancellation)
+    {
+        if (!MayEnter || await FindAsync(cancellation) is not var (id, pid)) return null;
+
+        // The number may be one of a virtual machine, and mean another process here.
+        var groups = $"/proc/{pid}/cgroup";
+        var isHere = File.Exists(groups) && (await File.ReadAllTextAsync(groups, cancellation)).Contains(id, StringComparison.Ordinal);
+        return isHere ? $"/proc/{pid}/ns/net" : null;
     }
 
     /// <exception cref="DockerApiException">The engine cannot run the image, or does not see this machine's files.</exception>
@@ -59,6 +75,7 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
         };
         await engine.Containers.CreateContainerAsync(idle, cancellation);
         await engine.Containers.StartContainerAsync(Container, new ContainerStartParameters(), cancellation);
+        _inside = null;
     }
 
     /// <summary>A container's <c>/etc/hosts</c>. The JVM wants its own host name to resolve, as an instance's does in its VPC.</summary>
@@ -78,8 +95,13 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
     }
 
     /// <exception cref="SocketException">Nothing listens there, or the engine does not answer.</exception>
-    public async Task<Stream> DialAsync(IPEndPoint address, CancellationToken cancellation) =>
-        await TryAsync(address, keep: true, cancellation) ?? throw new SocketException((int)SocketError.ConnectionRefused);
+    public async Task<Stream> DialAsync(IPEndPoint address, CancellationToken cancellation)
+    {
+        var connection = await (_inside ??= EnterAsync()).WaitAsync(cancellation) is { } inside
+            ? await inside.TryDialAsync(address, cancellation)
+            : await TryAsync(address, keep: true, cancellation);
+        return connection ?? throw new SocketException((int)SocketError.ConnectionRefused);
+    }
 
     /// <summary>Connects and hangs up, as a health check does.</summary>
     public async Task<bool> AcceptsAsync(IPEndPoint address, CancellationToken cancellation)
@@ -87,6 +109,18 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
         if (await TryAsync(address, keep: false, cancellation) is not { } shell) return false;
         _unused.Enqueue(shell);
         return true;
+    }
+
+    private async Task<NetworkNamespace?> EnterAsync()
+    {
+        try
+        {
+            return await NamespaceFileAsync(CancellationToken.None) is { } file ? NetworkNamespace.Open(file) : null;
+        }
+        catch (Exception gone) when (ContainerRuntime.IsEngineFailure(gone))
+        {
+            return null;
+        }
     }
 
     private async Task<ShellConnection?> TryAsync(IPEndPoint address, bool keep, CancellationToken cancellation)

@@ -46,16 +46,8 @@ internal sealed class NetworkCut(ContainerNetwork network)
     }
 
     /// <returns>The arguments with which nsenter runs iptables in the nodes' network; null when this process cannot enter it.</returns>
-    private async Task<string[]?> IptablesAsync(CancellationToken cancellation)
-    {
-        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess) return null;
-        if (await network.FindAsync(cancellation) is not var (id, pid)) return null;
-        // The number may be one of a virtual machine, and mean another process here.
-        var groups = $"/proc/{pid}/cgroup";
-        return File.Exists(groups) && (await File.ReadAllTextAsync(groups, cancellation)).Contains(id, StringComparison.Ordinal)
-            ? [$"--net=/proc/{pid}/ns/net", "iptables", "-w"]
-            : null;
-    }
+    private async Task<string[]?> IptablesAsync(CancellationToken cancellation) =>
+        await network.NamespaceFileAsync(cancellation) is { } file ? [$"--net={file}", "iptables", "-w"] : null;
 
     // The unified hierarchy knows each container by its path; the older one by a class that a group of our own gets.
     private static async Task<string[]> GroupMatchAsync(string slot, IReadOnlyList<int> processes, CancellationToken cancellation)

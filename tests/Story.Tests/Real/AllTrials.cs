@@ -15,7 +15,7 @@ internal static class AllTrials
     /// <summary><c>.ci/run</c> has the time for these, on two clusters. All others are scheduled.</summary>
     public static readonly string[] OfCi =
     [
-        "small-deploy", "cluster-folder", "verdicts", "samples", "ended-keys",
+        "small-deploy", "shell-connection", "cluster-folder", "verdicts", "samples", "ended-keys",
         "role-actions", "role-smoke", "role-application", "role-deploy", "restore",
         "first-deployment-8.19", "upgrade-8.19-9.5", "refuse-9.5-8.19", "upgraded-day",
     ];
@@ -41,6 +41,7 @@ internal static class AllTrials
         .. On(Nodes(3),
         [
             RollTests.Small,
+            ShellConnectionTests.Trial,
             TunnelTests.Roll,
             ClusterFolderTests.Applied,
             VerdictTests.SameAsTheNode,

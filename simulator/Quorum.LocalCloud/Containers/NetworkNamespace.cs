@@ -1,0 +1,69 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Quorum.LocalCloud.Containers;
+
+/// <summary>The containers' network, for a process that may enter it. A connection then needs no shell, whose start is slow.</summary>
+internal sealed class NetworkNamespace(SafeFileHandle network)
+{
+    private const int NetworkKind = 0x4000_0000;
+
+    /// <returns>Null when this process may not enter it.</returns>
+    public static NetworkNamespace? Open(string file)
+    {
+        try
+        {
+            var opened = new NetworkNamespace(File.OpenHandle(file));
+            opened.MakeSocket().Dispose();
+            return opened;
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException or SocketException)
+        {
+            return null;
+        }
+    }
+
+    /// <returns>Null when nothing listens there.</returns>
+    public async Task<Stream?> TryDialAsync(IPEndPoint address, CancellationToken cancellation)
+    {
+        var socket = MakeSocket();
+        try
+        {
+            await socket.ConnectAsync(address, cancellation);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch (Exception failure) when (failure is SocketException or OperationCanceledException)
+        {
+            socket.Dispose();
+            cancellation.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
+    /// <summary>A socket stays in the network of the thread that made it. That thread ends at once, so no other code runs there.</summary>
+    private Socket MakeSocket()
+    {
+        var made = new TaskCompletionSource<Socket>();
+        new Thread(EnterAndMake).Start();
+        return made.Task.GetAwaiter().GetResult();
+
+        void EnterAndMake()
+        {
+            try
+            {
+                if (Enter(network, NetworkKind) != 0) throw new SocketException((int)SocketError.AccessDenied);
+
+                made.SetResult(new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true });
+            }
+            catch (SocketException failure)
+            {
+                made.SetException(failure);
+            }
+        }
+    }
+
+    [DllImport("libc", EntryPoint = "setns")]
+    private static extern int Enter(SafeFileHandle network, int kind);
+}

@@ -1,0 +1,42 @@
+using System.Net;
+using System.Net.Sockets;
+using Docker.DotNet;
+using Quorum.Access;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.LocalCloud.Containers;
+using Quorum.Secrets;
+
+namespace Quorum.Stories.Real;
+
+/// <summary>Trials that run as root enter the nodes' network. Most people cannot, so this one takes their way.</summary>
+internal static class ShellConnectionTests
+{
+    public static readonly RealTrial Trial = new("shell-connection", "a shell in a container carries TLS to the nodes", PlayAsync);
+
+    private static async Task<Sight> PlayAsync(Lab lab)
+    {
+        Assert.SkipUnless(lab.IsReal, "simulated nodes have no container");
+
+        using var engine = new DockerClientBuilder().Build();
+        var containers = await engine.Containers.ListContainersAsync(new(), lab.Cancellation);
+        var ours = containers.First(each => each.Mounts.Any(mount => mount.Source == lab.VolumeOf("es-a1")));
+        var network = new ContainerNetwork(engine, ours.Labels[ContainerSpec.WorldLabel], lab.Root, ours.Image) { MayEnter = false };
+        await Assert.ThrowsAsync<SocketException>(() => network.DialAsync(new(IPAddress.Loopback, 1), lab.Cancellation));
+
+        var login = (await lab.OnClusterAsync(cluster => cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation)))!;
+        using var http = new HttpMessageInvoker(DirectAccess.Create(DialAsync, login.CaPem, login.Credentials, Redaction.Shared, false));
+        var addresses = (await lab.ClientAsync()).Nodes;
+        foreach (var address in addresses)
+            Assert.Equal(addresses.Count, (await new ElasticsearchClient(http, [address]).NodesAsync(lab.Cancellation)).Count);
+
+        return new($"{addresses.Count} nodes answered, and a closed port was refused");
+
+        async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext to, CancellationToken cancellation)
+        {
+            var address = new IPEndPoint(IPAddress.Parse(to.DnsEndPoint.Host), to.DnsEndPoint.Port);
+            Assert.True(await network.AcceptsAsync(address, cancellation));
+            return Assert.IsType<ShellConnection>(await network.DialAsync(address, cancellation));
+        }
+    }
+}
