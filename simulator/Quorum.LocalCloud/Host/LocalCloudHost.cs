@@ -108,7 +108,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
         await _app.StopAsync();
         if (_forget) World.State.Forget();
         World.State.Dispose();
-        foreach (var part in World.Disposables()) await part.DisposeAsync();
+        foreach (var part in World.Disposables()) await EndAsync(part);
         await _app.DisposeAsync();
         World.Dispose();
         World.Log.Write("ended");
@@ -122,6 +122,19 @@ public sealed class LocalCloudHost : IAsyncDisposable
         {
             var folder = Path.Combine(World.Folder, name);
             if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    /// <summary>A part that fails must not keep the others from ending, or the containers would run on.</summary>
+    private async Task EndAsync(IAsyncDisposable part)
+    {
+        try
+        {
+            await part.DisposeAsync();
+        }
+        catch (Exception failure)
+        {
+            World.Log.Write($"{part.GetType().Name} did not end well: {failure}");
         }
     }
 

@@ -97,11 +97,26 @@ public sealed class HostTests
     }
 
     [Fact]
+    public async Task Shutdown_WhenAPartFails_LogsItAndGoesOn()
+    {
+        await using var cloud = await TestCloud.StartAsync((_, world, _) => world.Set(new FailingPart()));
+
+        await cloud.Host.DisposeAsync();
+
+        Assert.Matches("(?s)FailingPart did not end well: .*stuck.*ended", File.ReadAllText(Path.Combine(cloud.Folder, "log.txt")));
+    }
+
+    [Fact]
     public void Options_SeveralProblems_AllAreNamed()
     {
         var problems = new List<string>();
         Assert.Null(HostOptions.Parse(["serve", "--port", "99999", "--runtime", "magic", "--what", "x"], problems));
         Assert.Equal(4, problems.Count);
+    }
+
+    private sealed class FailingPart : IAsyncDisposable
+    {
+        public ValueTask DisposeAsync() => throw new IOException("stuck");
     }
 
     /// <summary>A tiny service: one text, written and read.</summary>
