@@ -95,7 +95,8 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
     {
         foreach (var words in Prints) Require(Regex.IsMatch(lab.Printed, words), $"nothing printed matches: {words}");
         foreach (var words in NeverPrints) Require(!Regex.IsMatch(lab.Printed, words), $"it printed: {Regex.Match(lab.Printed, words)}");
-        var status = await lab.StatusAsync();
+        // ECS ends a deployment at the node's next health check, which a real node gets every 30 seconds.
+        var status = lab.IsReal ? await lab.UntilAsync(now => now.Deployments is []) : await lab.StatusAsync();
         var seen = string.Join("; ", [$"{status.Health}", .. status.Deployments, .. status.Errors]);
         Require(Lab.IsWhole(status), $"the cluster is not green with all its slots: {seen}");
         Require(status is { Leftovers: [], Reshaping: [], Errors: [], IsBeingChanged: false }, "something is left behind");

@@ -43,7 +43,9 @@ internal sealed class SettledState(Lab lab)
         try
         {
             Require(lab.Profile == Lab.DefaultProfile, "the last day went on with another profile");
+            var volumeSize = lab.Settings.VolumeSizeGiB;
             PutFilesBack();
+            Require(lab.Settings.VolumeSizeGiB == volumeSize, "the last day enlarged the volumes");
             Require(lab.IsUp, "the embedded AWS was down");
             Require(await RevisionsAsync() == _revisions, "the last day deployed other revisions");
             await PutParametersBackAsync(wasBroken);
