@@ -5,8 +5,9 @@ set -euo pipefail
 sudo apt-get update -qq
 sudo apt-get install -y -qq --no-install-recommends fish zsh
 
-# botocore has AWS's API models, which judge our requests. Ubuntu lets pip install only into a virtual environment.
+# botocore has AWS's API models, which judge our requests. Elastic's client writes while its key is rotated.
+# Ubuntu lets pip install only into a virtual environment.
 python=$RUNNER_TEMP/python
 python3 -m venv "$python"
-"$python/bin/pip" install --quiet boto3==1.43.11 botocore==1.43.11
+"$python/bin/pip" install --quiet boto3==1.43.11 botocore==1.43.11 elasticsearch==8.18.0
 echo "$python/bin" >>"$GITHUB_PATH"

@@ -10,7 +10,7 @@ permissions: {}
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 360
     permissions:
       contents: read # to check the code out
     steps:

@@ -19,6 +19,15 @@ internal sealed partial class TrialChoice(string? given, bool isSimulated)
         "first-deployment-8.16", "upgrade-8.16-8.17", "refuse-downgrade", "first-day-9.5",
     ];
 
+    /// <summary>Trials whose names begin so need root or the test images. GitHub's own runners give a job neither.</summary>
+    private static readonly string[] NeedOwnRunner =
+    [
+        "drill-disk", "drill-cut", "ecs-alone", "day-flood-stage", "laptop", "recorded-",
+        "move-refusals-", "move-million-", "version-cannot-start", "wipe-slot",
+    ];
+
+    private readonly bool _isHosted = Environment.GetEnvironmentVariable("RUNNER_ENVIRONMENT") == "github-hosted";
+
     private readonly string[] _names =
         [.. (given ?? "").Split('+', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).SelectMany(Expand).Distinct()];
 
@@ -28,8 +37,13 @@ internal sealed partial class TrialChoice(string? given, bool isSimulated)
 
         // Only a story, which has a promise, can be played on simulated nodes.
         if (isSimulated && test.Values("Promise") is []) return false;
+        if (IsBeyondTheRunner(test)) return false;
+
         return _names is [] || _names.Contains(test.Tier.ToLowerInvariant());
     }
+
+    public bool IsBeyondTheRunner(TestCase test) =>
+        _isHosted && NeedOwnRunner.Any(start => test.Trial!.StartsWith(start, StringComparison.Ordinal));
 
     /// <summary>The stories make a row for each seed that is named, and choose their nodes.</summary>
     public void PassOn(Dictionary<string, string> variables)

@@ -25,7 +25,8 @@ internal sealed class TrialRows(ArtifactStore artifacts, Action<string> say)
         foreach (var test in trials)
         {
             var promise = test.Values("Promise").FirstOrDefault(test.DisplayName);
-            _rows.Add(test.Trial!, new(test.Trial!, promise, NotRun, 0, choice.Has(test) ? "the run ended before it" : "not chosen"));
+            var whyLeftOut = choice.IsBeyondTheRunner(test) ? "it needs root or the test images" : "not chosen";
+            _rows.Add(test.Trial!, new(test.Trial!, promise, NotRun, 0, choice.Has(test) ? "the run ended before it" : whyLeftOut));
         }
 
         _chosen = trials.Count(choice.Has);
