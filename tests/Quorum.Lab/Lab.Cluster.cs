@@ -37,7 +37,8 @@ internal sealed partial class Lab
     public Task<ClusterStatus> StatusAsync() => OnClusterAsync(cluster => cluster.StatusAsync(Cancellation));
 
     /// <summary>Waits between two looks. It fails when the story has run into its limit.</summary>
-    public Task PauseAsync() => Clock.Delay(Pause, Cancellation);
+    /// <remarks>Each look opens new TLS connections, which take processor time from real nodes that are starting.</remarks>
+    public Task PauseAsync() => Clock.Delay(IsReal ? 3 * Pause : Pause, Cancellation);
 
     public async Task UntilAsync(Func<Task<bool>> holds)
     {

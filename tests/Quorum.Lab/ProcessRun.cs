@@ -23,7 +23,7 @@ internal static class ProcessRun
     private static readonly string[] Inherited =
         [
             "PATH", "HOME", "TMPDIR", "TEMP", "TMP", "USERPROFILE", "SystemRoot", "DOTNET_ROOT", "NUGET_PACKAGES", "SSL_CERT_FILE",
-            "SSL_CERT_DIR", "DOTNET_TieredPGO",
+            "SSL_CERT_DIR",
         ];
 
     public static ProcessStartInfo Start(
@@ -39,6 +39,7 @@ internal static class ProcessRun
         var kept = Inherited.Select(name => (name, Environment.GetEnvironmentVariable(name))).Where(x => x.Item2 != null).ToList();
         start.Environment.Clear();
         foreach (var (name, value) in kept) start.Environment[name] = value;
+        foreach (var (name, value) in RuntimeTuning.Variables) start.Environment[name] = value;
         start.Environment["TERM"] = "dumb";
         // Whether this machine has the plugin must not choose what is tested. TunnelScenarioTests has the tunnel.
         start.Environment["SESSION_PLUGIN"] = "none";

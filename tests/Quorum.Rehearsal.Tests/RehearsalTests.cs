@@ -19,7 +19,7 @@ public sealed class RehearsalTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Rehearsal_ManySeeds_BreakNoPromise()
     {
         var report = await RehearsalRunner.RunAsync(

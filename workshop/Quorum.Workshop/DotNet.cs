@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Quorum.Foundation;
+using Quorum.Testing;
 
 namespace Quorum.Workshop;
 
@@ -34,8 +35,7 @@ internal static class DotNet
         };
         foreach (var name in NotInherited) start.Environment.Remove(name);
         start.Environment["NO_COLOR"] = "1";
-        // The SDK's tools end before profiling their own code pays.
-        start.Environment["DOTNET_TieredPGO"] = "0";
+        foreach (var (name, value) in RuntimeTuning.Variables) start.Environment[name] = value;
         // On a busy machine, dotnet new can fail on a lock of its own packages.json. We give it a hive that nobody shares.
         if (start.ArgumentList.FirstOrDefault() == "new") start.Environment["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1";
         return start;
@@ -44,6 +44,10 @@ internal static class DotNet
     public static async Task<(int Exit, string Output)> RunToolAsync(string tool, string folder, IEnumerable<string> arguments)
     {
         var start = StartOf(tool, folder, arguments);
+        // The SDK's tools are tuned for a long life. build.sh gives its compiler the same values.
+        start.Environment["DOTNET_TC_CallCountThreshold"] = "3000";
+        start.Environment["DOTNET_gcServer"] = start.Environment["DOTNET_gcConcurrent"] = "0";
+        start.Environment["DOTNET_GCgen0size"] = "4000000";
         using var process = Process.Start(start) ?? throw new StageException("dotnet could not be started.", "Is the .NET SDK on PATH?");
         process.StandardInput.Close();
         var output = new StringBuilder();

@@ -1,7 +1,6 @@
 namespace Build.Tests.Bootstrap;
 
 /// <summary>What build.sh and build.ps1 do alike.</summary>
-[Trait(Tier.Name, Tier.Ci)]
 public sealed class BootstrapTests
 {
     private const int Unusable = 69;
@@ -15,7 +14,12 @@ public sealed class BootstrapTests
 
         """;
 
-    public static TheoryData<string> Scripts => ["build.sh", "build.ps1"];
+    /// <summary>PowerShell takes seconds to start, so most of its rows are scheduled.</summary>
+    public static TheoryDataRow<string>[] Scripts =>
+    [
+        new TheoryDataRow<string>("build.sh").WithTrait(Tier.Name, Tier.Ci),
+        new TheoryDataRow<string>("build.ps1").WithTrait(Tier.Name, Tier.Scheduled),
+    ];
 
     /// <summary>One change of a file after the other, and whether the next run compiles.</summary>
     private static readonly (string File, bool IsInput)[] Changes =
@@ -144,6 +148,7 @@ public sealed class BootstrapTests
 
     /// <summary>NuGet has other words for it when the team's feed has another version of Quorum.</summary>
     [Theory]
+    [Trait(Tier.Name, Tier.Ci)]
     [InlineData("build.sh", false)]
     [InlineData("build.sh", true)]
     [InlineData("build.ps1", false)]
@@ -201,6 +206,7 @@ public sealed class BootstrapTests
 
     /// <summary>curl is played: it "downloads" an installer that copies the recording dotnet to where it is told.</summary>
     [Theory]
+    [Trait(Tier.Name, Tier.Ci)]
     [InlineData("build.sh", true)]
     [InlineData("build.sh", false)]
     [InlineData("build.ps1", true)]
@@ -296,6 +302,7 @@ public sealed class BootstrapTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task PowerShellSession_AfterARun_HasItsVariablesAsBefore()
     {
         using var tree = Tree("build.ps1");

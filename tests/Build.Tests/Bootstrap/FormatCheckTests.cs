@@ -1,7 +1,7 @@
 namespace Build.Tests.Bootstrap;
 
 /// <summary>TestFormat in a tiny repository, where a tag stands for the first release.</summary>
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Scheduled)]
 public sealed class FormatCheckTests
 {
     [Fact]

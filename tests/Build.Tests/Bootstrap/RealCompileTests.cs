@@ -1,7 +1,7 @@
 namespace Build.Tests.Bootstrap;
 
 /// <summary>build.sh with the real SDK on a program without packages.</summary>
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Scheduled)]
 public sealed class RealCompileTests
 {
     private const string Project = """

@@ -1,7 +1,7 @@
 namespace Build.Tests.Bootstrap;
 
 /// <summary>A warning that only the real packages raise must not fail a build: with the stand-ins, nobody sees it coming.</summary>
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Scheduled)]
 public sealed class RealPackageWarningTests
 {
     private const string Package = "AWSSDK.", OtherWarning = "OTHER1000";

@@ -18,7 +18,7 @@ public sealed partial class CodeSampleTests
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Scheduled)]
     public async Task SingleStages_AsTheWholeBuild_RollsACluster()
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
@@ -32,7 +32,7 @@ public sealed partial class CodeSampleTests
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Resource_InTheProgramOfInfra_IsInThePlan()
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
@@ -46,7 +46,7 @@ public sealed partial class CodeSampleTests
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Command_WithItsTarget_RunsOnACluster()
     {
         const string friend = "Quorum.Workshop";

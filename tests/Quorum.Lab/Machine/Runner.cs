@@ -26,6 +26,8 @@ internal sealed class Runner(int? diesAt = null, bool isWritten = false)
     /// <summary>Stretches the short pauses between its looks. It then reads less often, and makes the same changes.</summary>
     public int Patience { get; init; } = 4;
 
+    public Action? BeforeEachWrite { get; init; }
+
     public bool IsDead => _died.Task.IsCompleted;
 
     /// <summary>Returns when the work has ended, or the runner has died.</summary>
@@ -38,6 +40,7 @@ internal sealed class Runner(int? diesAt = null, bool isWritten = false)
     /// <returns>False when the runner dies before this write arrives.</returns>
     public bool Sends(Write write)
     {
+        BeforeEachWrite?.Invoke();
         Writes.Add(write);
         if (Writes.Count - 1 != diesAt) return true;
 

@@ -16,6 +16,7 @@ public sealed class RestoredAliasLawTests
     private static readonly string[] Forms = ["{}", """{"is_write_index":true}""", """{"is_write_index":false}"""];
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Write_ThroughAMovedAliasAfterAnyRequestOfARestore_NeverReachesTheRestoredIndex()
     {
         await using var cluster = new RecordedCluster(ApiSpecification.Eight);

@@ -40,6 +40,7 @@ public sealed class SpecificationTests(ITestOutputHelper output)
     [Theory]
     [InlineData(ApiSpecification.Eight)]
     [InlineData(ApiSpecification.Nine)]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task ClientAndSimulatedNodes_InEveryCall_DifferFromTheSpecificationOnlyAsListed(string version)
     {
         var judge = await ApiSpecification.JudgeAsync(version);

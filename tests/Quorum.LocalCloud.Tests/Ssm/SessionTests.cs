@@ -70,6 +70,7 @@ public sealed class SessionTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Tunnel_KilledIdleOrWithANewBastionOrNode_IsOpenedAgainAndEndsWithItsOwner()
     {
         var plugin = new SessionPlugin(RealPlugin.Require(), Config.Region, _cloud.Url, _cloud.KeyFile);

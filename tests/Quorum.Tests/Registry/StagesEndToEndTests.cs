@@ -176,7 +176,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Push_ManyImagesAfterADeployment_KeepsTheOneThatRuns()
     {
         var settings = await StartAsync(docker: false);

@@ -51,7 +51,7 @@ internal sealed class Follower(Lab lab, BadDay day)
     private async Task<LabRun> RunAsync(string command)
     {
         // Status advises itself while only time helps.
-        if (IsStatus(command) && _followed is [.., var last] && IsStatus(last)) await lab.Clock.Delay(Lab.Pause, lab.Cancellation);
+        if (IsStatus(command) && _followed is [.., var last] && IsStatus(last)) await lab.PauseAsync();
         else _followed.Add(command);
         Require(IsStatus(command) || _followed.Count(each => each == command) <= MostTries, $"the advice goes round in circles: {command}");
         if (day.BeforeEach is not null) await day.BeforeEach(lab, command);

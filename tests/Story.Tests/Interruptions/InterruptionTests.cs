@@ -12,7 +12,8 @@ public sealed class InterruptionTests
 
     public InterruptionTests() => Assert.SkipWhen(OperatingSystem.IsWindows(), "the law changes volumes as a POSIX machine has them");
 
-    public static TheoryData<string> ChosenSituations => [.. Chosen.Names];
+    public static IEnumerable<TheoryDataRow<string>> ChosenSituations => Chosen.Names.Select(name =>
+        new TheoryDataRow<string>(name).WithTrait("Weight", $"{Array.Find(Situations.All, each => each.Name == name)?.Weight}"));
 
     public static TheoryData<string> Bugs => [.. PlantedBug.All.Keys];
 

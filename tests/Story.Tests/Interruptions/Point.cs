@@ -12,6 +12,8 @@ internal sealed record Point(int Number, int Place, Write Write, bool IsWritten,
     /// <summary>As <c>--interruptions</c> takes it after the situation's name, e.g. <c>7-after</c>.</summary>
     public string Name => $"{Number}-{Kind}";
 
+    public int ArrivedWrites => IsWritten ? Place + 1 : Place;
+
     public string Kind => this switch
     {
         { IsWritten: false } => "before",

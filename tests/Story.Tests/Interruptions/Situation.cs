@@ -10,6 +10,14 @@ internal sealed record Situation(string Name, string Command)
         await lab.MustAsync("Snapshot");
     });
 
+    /// <summary>Its rough share of the law's time. A roll has many writes, and a rotation has three rolls.</summary>
+    public int Weight => Command.Split(' ')[0] switch
+    {
+        "RotateSecrets" => 45,
+        "Deploy" or "Rollback" or "RefreshInstances" => 8,
+        _ => 1,
+    };
+
     public Shape Shape { get; init; } = WithAlias;
 
     /// <summary>Changes the cluster or the checkout before the command begins.</summary>

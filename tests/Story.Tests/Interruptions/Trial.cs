@@ -21,6 +21,9 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
 
     private readonly Dictionary<string, Facts> _ends = [];
 
+    /// <summary>What a death leaves just before each write.</summary>
+    private readonly List<Remains> _beforeWrites = [];
+
     /// <summary>What the deaths have left from which a recovery has succeeded.</summary>
     private readonly HashSet<Remains> _recovered = [];
 
@@ -57,7 +60,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
     private async Task CountAsync()
     {
         await lab.RestoreAsync(start);
-        var runner = new Runner();
+        var runner = new Runner { BeforeEachWrite = () => _beforeWrites.Add(ReadRemains()) };
         await runner.RunAsync(() => lab.MustAsync(Command));
         Points = Point.AllOf(runner.Writes, situation.Others);
         _lastAdvice = PrintedAdvice.First((await lab.RunAsync(Status)).Output)?.Line;
@@ -66,36 +69,43 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
 
     private async Task PlayAsync(Point point, PlantedBug? bug)
     {
+        var remains = _beforeWrites[point.Place] with { Writes = point.ArrivedWrites, Other = point.Other };
+        if (_recovered.Contains(remains)) return;
+
         await lab.RestoreAsync(start);
         var runner = new Runner(point.Place, point.IsWritten);
         await runner.RunAsync(() => lab.RunAsync(Command));
         Require(runner.IsDead && runner.Writes[^1] == point.Write, "the command wrote in another order than before");
 
-        var arrived = point.IsWritten ? runner.Writes : runner.Writes[..^1];
-        var remains = await AwaitTheLockAsync(arrived.Count, point.Other);
-        if (_recovered.Contains(remains)) return;
+        if (RestOfTheLock() is { } rest) await lab.Clock.Delay(rest, lab.Cancellation);
 
+        var hasBegun = runner.Writes.Take(point.ArrivedWrites).Any(write => write.IsAChange);
         var hasOtherFailed = false;
         await WithinLimitAsync(() => bug is null ? Recover() : bug.Around(lab, Recover));
-        await RequireAFairEndAsync(point.Other, hasOtherFailed, hasBegun: arrived.Exists(write => write.IsAChange));
+        await RequireAFairEndAsync(point.Other, hasOtherFailed, hasBegun);
         _recovered.Add(remains);
 
         async Task Recover() => hasOtherFailed = await RecoverAsync(point.Other) is { Succeeded: false };
     }
 
-    /// <summary>Waits until the dead runner's lock has expired. So the time depends on its writes, and not on its death.</summary>
-    private async Task<Remains> AwaitTheLockAsync(int writes, string? other)
+    /// <summary>Returns null when the lock has expired, or was never taken.</summary>
+    private TimeSpan? RestOfTheLock()
     {
         var settings = lab.Settings;
-        if (Origin.ParametersOf(lab).TryGetValue($"{settings.ParameterPath}/roll/lock", out var held))
-        {
-            var heartbeat = (DateTimeOffset)JsonNode.Parse(held)!["heartbeat"]!;
-            var free = heartbeat + RollPolicies.For(settings).Lock.Expiry + TimeSpan.FromSeconds(1);
-            if (free > lab.Clock.Now) await lab.Clock.Delay(free - lab.Clock.Now, lab.Cancellation);
-        }
+        if (!Origin.ParametersOf(lab).TryGetValue($"{settings.ParameterPath}/roll/lock", out var held)) return null;
 
-        var files = Directory.EnumerateFiles(lab.Root, "*", SearchOption.AllDirectories);
-        return new(writes, lab.Clock.Now, Facts.Digest(files), other);
+        var heartbeat = (DateTimeOffset)JsonNode.Parse(held)!["heartbeat"]!;
+        var free = heartbeat + RollPolicies.For(settings).Lock.Expiry + TimeSpan.FromSeconds(1);
+        return free > lab.Clock.Now ? free - lab.Clock.Now : null;
+    }
+
+    private Remains ReadRemains()
+    {
+        // The folders of the embedded AWS hold only what the writes have made.
+        var cloud = $"{lab.Copy.LocalFolder}/";
+        var ownFiles = Directory.EnumerateFiles(lab.Root, "*", SearchOption.AllDirectories)
+            .Where(file => !Path.GetDirectoryName(file)!.StartsWith(cloud, StringComparison.Ordinal));
+        return new(RestOfTheLock() is null ? lab.Clock.Now : null, Facts.Digest(ownFiles));
     }
 
     private async Task RequireAFairEndAsync(string? other, bool hasOtherFailed, bool hasBegun)
@@ -198,5 +208,6 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
     /// <summary>
     /// What a recovery starts from. To die before a write mostly leaves the same as to die after the one before it.
     /// </summary>
-    private sealed record Remains(int Writes, DateTimeOffset Time, string FileNames, string? Other);
+    /// <param name="Time">Null under the lock, because the recovery then begins when that expires.</param>
+    private sealed record Remains(DateTimeOffset? Time, string FileNames, int Writes = 0, string? Other = null);
 }

@@ -25,7 +25,7 @@ public sealed class ApplicationTests : Story
     private readonly Page _page = new("docs/access.md");
 
     [Fact]
-    [NeedsProcess("the sample programs")]
+    [NeedsProcess("the sample programs", Tier.Scheduled)]
     public async Task Application_StartedWithItsSecretsArn_UsesItsOwnIndicesAndNoOthers()
     {
         var run = await Lab.Copy.RunWithAsync(null, _page.Take(Shop));

@@ -72,7 +72,7 @@ public sealed class KibanaTests : Story
     }
 
     [Fact]
-    [NeedsProcess("the port of Kibana")]
+    [NeedsProcess("the port of Kibana", Tier.Scheduled)]
     public async Task Kibana_ThroughAnUpgradeARotationAndAFailure_KeepsElasticsOrderAndItsKeys()
     {
         using var requests = new SentRequests(Lab.Settings.LocalEndpoint);

@@ -5,7 +5,7 @@ namespace Quorum.Pipeline.Tests;
 
 /// <summary>A cluster's way through several shapes, under the writes of clients that are not the pipeline's.</summary>
 [FromNothing]
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Scheduled)]
 public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : Story
 {
     [Fact]

@@ -95,7 +95,7 @@ public sealed class SecurityTests : Story
     }
 
     [Fact]
-    [NeedsProcess("the bastion's shell")]
+    [NeedsProcess("the bastion's shell", Tier.Scheduled)]
     public async Task RotateSecrets_EndedAgainAndAgain_GoesOnAndNobodyIsEverLockedOut()
     {
         var page = new Page("docs/runbooks/expired-certificate.md");

@@ -16,8 +16,8 @@ internal static class AllTrials
     public static readonly string[] OfCi =
     [
         "small-deploy", "shell-connection", "cluster-folder", "verdicts", "samples", "ended-keys",
-        "role-actions", "role-smoke", "role-application", "role-deploy", "restore",
-        "first-deployment-8.19", "upgrade-8.19-9.5", "refuse-9.5-8.19", "upgraded-day",
+        "role-actions", "role-smoke", "role-application", "role-deploy",
+        "first-deployment-8.19", "upgrade-8.19-9.5", "refuse-9.5-8.19",
     ];
 
     private const string SeedPrefix = "restore-seed-";

@@ -5,14 +5,20 @@ using Quorum.Foundation;
 namespace Quorum.Workshop.Testing;
 
 /// <summary>
-/// Gives the build machine code (ReadyToRun) until it is disposed of. That pays after some 30 runs, and the tests make 150. Afterwards,
-/// Bench and Pack find the build as people have it.
+/// Gives the build and the embedded AWS machine code (ReadyToRun) until it is disposed of. That pays after some 30 runs, and the tests
+/// make hundreds. Afterwards, Bench and Pack find them as people have them.
 /// </summary>
 internal sealed class PrecompiledBuild(string root) : IDisposable
 {
     /// <summary>A run needs much of these. The others would cost more than they save.</summary>
     private static readonly string[] Busy =
-        ["Quorum.Build", "Quorum.Foundation", "Quorum.Infra", "Quorum.Rollout", "Quorum.Stages", "AWSSDK.Core", "Nuke.Build", "Serilog"];
+    [
+        "Quorum.Stages", "localcloud/Quorum.LocalCloud", "localcloud/Quorum.Models", "Quorum.Build", "Quorum.Foundation",
+        "Quorum.Infra", "Quorum.Rollout", "AWSSDK.Core", "Nuke.Build", "Serilog",
+    ];
+
+    /// <summary>These start their own copy of the embedded AWS.</summary>
+    private static readonly string[] TestFolders = ["tests/Story.Tests/bin/Debug/net10.0", "tests/Build.Tests/bin/Debug/net10.0"];
 
     /// <summary>A project of its own, because a feed may lack the compiler.</summary>
     private static readonly string Project = $"""
@@ -42,8 +48,13 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
             await Parallel.ForEachAsync(assemblies, async (assembly, _) => await CompileAsync(compiler, assembly));
             foreach (var assembly in assemblies)
             {
-                File.Replace($"{assembly}.native", assembly, $"{assembly}.plain");
-                _replaced.Add(assembly);
+                var copies = TestFolders.Select(folder => Path.Combine(root, folder, "localcloud", Path.GetFileName(assembly)));
+                foreach (var copy in copies.Where(File.Exists))
+                {
+                    File.Copy($"{assembly}.native", $"{copy}.native", overwrite: true);
+                    Replace(copy);
+                }
+                Replace(assembly);
             }
         }
         catch (StageException failure)
@@ -57,11 +68,19 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
         foreach (var assembly in _replaced) File.Move($"{assembly}.plain", assembly, overwrite: true);
     }
 
+    private void Replace(string assembly)
+    {
+        File.Replace($"{assembly}.native", assembly, $"{assembly}.plain");
+        _replaced.Add(assembly);
+    }
+
     private static async Task CompileAsync(string compiler, string assembly)
     {
         var folder = Path.GetDirectoryName(assembly)!;
         var runtime = Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "*.dll");
-        string[] arguments = [assembly, "-O", "-o", $"{assembly}.native", "-r", Path.Combine(folder, "*.dll"), "-r", runtime];
+        var webRuntime = runtime.Replace("Microsoft.NETCore.App", "Microsoft.AspNetCore.App", StringComparison.Ordinal);
+        string[] references = ["-r", Path.Combine(folder, "*.dll"), "-r", runtime, "-r", webRuntime];
+        string[] arguments = [assembly, "-O", "-o", $"{assembly}.native", .. references];
         if (await DotNet.RunToolAsync(compiler, folder, arguments) is (not 0, var output))
             throw new StageException($"{assembly}: {output.Trim()}", StageException.SameCommand);
     }

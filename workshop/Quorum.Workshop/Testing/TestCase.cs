@@ -15,6 +15,9 @@ internal sealed record TestCase(string ID, string DisplayName, string Class, Dic
     /// <summary>It plays the whole law of interruptions for one situation.</summary>
     public bool IsOfTheLaw => Values("Law").Contains("Interruptions");
 
+    /// <summary>How many usual tests take as long as this one.</summary>
+    public int Weight => int.TryParse(Values("Weight").FirstOrDefault(), out var weight) ? weight : 1;
+
     /// <summary>Why no job, or more than one, would play it; null when all is well.</summary>
     public string? TierProblem => Values(Tiers.Name) switch
     {

@@ -9,6 +9,9 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
 {
     private const int LastLines = 20;
 
+    /// <summary>Linux shares the processor among sessions and containers first, so the program's own session must be nice too.</summary>
+    private const string InSpareTime = """{ echo 15 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 15 "$@" """;
+
     /// <summary>No test takes this long, so a program that says nothing for this time hangs.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromHours(1);
 
@@ -63,8 +66,8 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
 
     private async Task<int> ExecuteAsync(string[] arguments, Action<string> read, bool yields, CancellationToken cancellation)
     {
-        var start = yields && !OperatingSystem.IsWindows()
-            ? DotNet.StartOf("nice", root, ["-n", "10", "dotnet", Program, .. arguments])
+        var start = yields && OperatingSystem.IsLinux()
+            ? DotNet.StartOf("setsid", root, ["sh", "-c", InSpareTime, "sh", "dotnet", Program, .. arguments])
             : DotNet.StartOf("dotnet", root, [Program, .. arguments]);
         foreach (var (name, value) in variables) start.Environment[name] = value;
 

@@ -90,9 +90,16 @@ internal sealed class TestRun(string root, string label, Action<string> say)
         if (program.Project != Stories || AtOnce == 1) return [new(name, program, tests)];
 
         // Tests that share a fixture stay together, or each part would make it again.
-        return tests.GroupBy(test => test.Values("Fixture").FirstOrDefault(test.ID)).Index()
-            .GroupBy(each => each.Index % Environment.ProcessorCount, each => each.Item)
-            .Select(share => new Part($"{name}.{share.Key + 1}", program, [.. share.SelectMany(together => together)]));
+        var groups = tests.GroupBy(test => test.Values("Fixture").FirstOrDefault(test.ID));
+        var parts = Enumerable.Range(1, Environment.ProcessorCount).Select(number => new Part($"{name}.{number}", program, [])).ToList();
+        var loads = new int[parts.Count];
+        foreach (var together in groups.OrderByDescending(group => group.First().Weight))
+        {
+            var lightest = Array.IndexOf(loads, loads.Min());
+            parts[lightest].Tests.AddRange(together);
+            loads[lightest] += together.First().Weight;
+        }
+        return parts.Where(part => part.Tests.Count > 0);
     }
 
     private async ValueTask RunPartAsync(Part part, CancellationToken cancellation)

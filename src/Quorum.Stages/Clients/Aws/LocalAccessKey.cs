@@ -4,21 +4,28 @@ using Quorum.Clients.Aws;
 namespace Quorum.Aws;
 
 /// <summary>
-/// The key of the embedded AWS. Its process makes a new one at each start and writes it to a file that only this user may read, so it is
-/// read for each call.
+/// The key of the embedded AWS. Its process makes a new one at each start and writes it to a file that only this user may read, so
+/// each call looks whether the file has changed.
 /// </summary>
 /// <param name="file">In the format of AWS's own tools, which take it as <c>AWS_SHARED_CREDENTIALS_FILE</c>.</param>
 public sealed class LocalAccessKey(string file) : AWSCredentials
 {
+    private Reading? _last;
+
     public override ImmutableCredentials GetCredentials()
     {
         // Without the file no embedded AWS runs. The call finds that out, and says so better.
-        if (!File.Exists(file)) return new("nobody", "none", null);
+        var found = new FileInfo(file);
+        if (!found.Exists) return new("nobody", "none", null);
+        if (_last is { } last && last.Written == found.LastWriteTimeUtc) return last.Key;
+
         var values = File.ReadLines(file)
             .Select(line => line.Split('=', 2, StringSplitOptions.TrimEntries))
             .Where(pair => pair.Length == 2)
             .ToDictionary(pair => pair[0], pair => pair[1]);
-        return new(values["aws_access_key_id"], values["aws_secret_access_key"], null);
+        var key = new ImmutableCredentials(values["aws_access_key_id"], values["aws_secret_access_key"], null);
+        _last = new(found.LastWriteTimeUtc, key);
+        return key;
     }
 
     /// <summary>Signs what no SDK client sends: Quorum's own interface, <c>/_quorum/…</c>.</summary>
@@ -30,4 +37,6 @@ public sealed class LocalAccessKey(string file) : AWSCredentials
         var wire = Wire.Through(new SocketsHttpHandler { UseProxy = false });
         return new(new SigningHandler(key, region, service) { InnerHandler = wire });
     }
+
+    private sealed record Reading(DateTime Written, ImmutableCredentials Key);
 }
