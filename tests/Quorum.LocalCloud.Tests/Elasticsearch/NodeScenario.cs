@@ -105,9 +105,9 @@ public abstract class NodeScenario(INodeController nodes) : IDisposable
         var count = 0;
         for (var attempt = 0; attempt < 100; attempt++)
         {
-            var voters = (
-                await AskAsync("GET", "_cluster/state/metadata?filter_path=metadata.cluster_coordination.last_committed_config")
-            ).Json!["metadata"]!["cluster_coordination"]!["last_committed_config"]!.AsArray();
+            var answer = await AskAsync("GET", "_cluster/state/metadata?filter_path=metadata.cluster_coordination.last_committed_config");
+            Assert.True(answer.Json?["metadata"] is not null, $"the node did not name its voters: {answer.Status} {answer.Json}");
+            var voters = answer.Json!["metadata"]!["cluster_coordination"]!["last_committed_config"]!.AsArray();
             count = voters.Count(id => !id!.ToString().StartsWith("{bootstrap-placeholder}", StringComparison.Ordinal));
             if (count == expected) break;
             await Task.Delay(50);

@@ -35,9 +35,9 @@ public sealed class RealCluster : INodeController
         {
             foreach (var name in cluster.Names) await cluster.StartAsync(name);
             using var client = new NodeClient(cluster.Nodes);
-            await NodeClient.UntilAsync(
-                () => client.SendAsync("es-a1", "GET", $"_cluster/health?wait_for_nodes={cluster.Names.Length}&timeout=20s"),
-                answer => answer.Status == 200);
+            // A new cluster is red until its state is recovered, which can be after all nodes have joined.
+            var formed = $"_cluster/health?wait_for_nodes={cluster.Names.Length}&wait_for_status=green&timeout=20s";
+            await NodeClient.UntilAsync(() => client.SendAsync("es-a1", "GET", formed), answer => answer.Status == 200);
             return cluster;
         }
         catch
