@@ -97,7 +97,9 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
     /// <exception cref="SocketException">Nothing listens there, or the engine does not answer.</exception>
     public async Task<Stream> DialAsync(IPEndPoint address, CancellationToken cancellation)
     {
-        var connection = await (_inside ??= EnterAsync()).WaitAsync(cancellation) is { } inside
+        var entering = _inside ??= EnterAsync();
+        var inside = await entering.WaitAsync(cancellation);
+        var connection = inside is not null
             ? await inside.TryDialAsync(address, cancellation)
             : await TryAsync(address, keep: true, cancellation);
         return connection ?? throw new SocketException((int)SocketError.ConnectionRefused);

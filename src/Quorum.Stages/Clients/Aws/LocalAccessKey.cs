@@ -5,7 +5,7 @@ namespace Quorum.Aws;
 
 /// <summary>
 /// The key of the embedded AWS. Its process makes a new one at each start and writes it to a file that only this user may read, so
-/// each call looks whether the file has changed.
+/// each call checks whether the file has changed.
 /// </summary>
 /// <param name="file">In the format of AWS's own tools, which take it as <c>AWS_SHARED_CREDENTIALS_FILE</c>.</param>
 public sealed class LocalAccessKey(string file) : AWSCredentials

@@ -17,7 +17,7 @@ internal static class AllWorks
 
     private static readonly string[] Rolls = ["RollService", "Rollback", "RefreshInstances", "RotateSecrets"];
 
-    /// <summary>A drill breaks only a cluster whose nodes and indices are not half changed.</summary>
+    /// <summary>This rule leaves drills out, because a drill must not break a cluster that is half changed.</summary>
     private static readonly MeetingRule AllowsRolls = Allows([.. Gentle, .. Rolls]);
 
     private static readonly MeetingRule AllowsDrills = Allows([.. Gentle, .. Rolls, "Drill"]);
