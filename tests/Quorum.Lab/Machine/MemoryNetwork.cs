@@ -76,8 +76,9 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
 
         cancellation.ThrowIfCancellationRequested();
         var serve = Connect(request.RequestUri!, host, cas);
-        var write = runner is null ? null : Write.Of(request, body);
-        if (write is not null && !runner!.Sends(write)) await Forever();
+        var write = Write.Of(request, body);
+        if (write is { IsAChange: true, IsRepeated: false }) clock.LastChange = clock.Now;
+        if (write is not null && runner?.Sends(write) == false) await Forever();
 
         try
         {

@@ -9,7 +9,6 @@ namespace Quorum.Testing.Machine;
 internal sealed class Runner(int? diesAt = null, bool isWritten = false)
 {
     private static readonly AsyncLocal<Runner?> Running = new();
-    private static readonly TimeSpan LongestPoll = TimeSpan.FromMilliseconds(500);
 
     private readonly TaskCompletionSource _died = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -47,8 +46,6 @@ internal sealed class Runner(int? diesAt = null, bool isWritten = false)
         Kill();
         return isWritten;
     }
-
-    public TimeSpan Paced(TimeSpan pause) => pause > TimeSpan.Zero && pause <= LongestPoll ? pause * Patience : pause;
 
     public void Kill() => _died.TrySetResult();
 }

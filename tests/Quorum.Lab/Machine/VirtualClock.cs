@@ -8,13 +8,21 @@ namespace Quorum.Testing.Machine;
 /// </summary>
 internal sealed class VirtualClock : TimeProvider, IClock
 {
+    private const int MostPatience = 10;
+
     public static readonly DateTimeOffset Beginning = new(2026, 12, 1, 12, 1, 0, TimeSpan.Zero);
+
+    /// <summary>A longer pause is not one between two looks, so it is never stretched.</summary>
+    private static readonly TimeSpan LongestPoll = TimeSpan.FromMilliseconds(500);
 
     private readonly PriorityQueue<VirtualTimer, (DateTimeOffset Due, long Turn)> _timers = new();
     private long _turns;
     private Pump? _pump;
 
     public DateTimeOffset Now { get; private set; } = Beginning;
+
+    /// <summary>When a call last changed something. The longer ago that is, the less often a story looks.</summary>
+    public DateTimeOffset LastChange { get; set; }
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
@@ -45,11 +53,15 @@ internal sealed class VirtualClock : TimeProvider, IClock
     public void Reset(DateTimeOffset now)
     {
         _timers.Clear();
-        Now = now;
+        Now = LastChange = now;
     }
 
-    public Task Delay(TimeSpan time, CancellationToken cancellation) =>
-        Task.Delay(Runner.Current?.Paced(time) ?? time, this, cancellation);
+    public Task Delay(TimeSpan time, CancellationToken cancellation)
+    {
+        var isPoll = time > TimeSpan.Zero && time <= LongestPoll;
+        var patience = Runner.Current?.Patience ?? Math.Clamp((Now - LastChange).TotalSeconds, 1, MostPatience);
+        return Task.Delay(isPoll ? time * patience : time, this, cancellation);
+    }
 
     public override DateTimeOffset GetUtcNow() => Now;
 
