@@ -7,10 +7,9 @@ namespace Quorum.Rehearsal.Tests;
 /// <summary>
 /// The runner dies at every single call, before and after its effect; the next run must finish, restart nothing twice, leave nothing.
 /// </summary>
-[Trait(Tier.Name, Tier.Ci)]
 public sealed class KillTests
 {
-    public static TheoryData<int, ChangeKind, bool> Cases => new()
+    private static TheoryData<int, ChangeKind, bool> All => new()
     {
         { 1, ChangeKind.SameVersion, false },
         { 1, ChangeKind.NewVersion, true },
@@ -22,6 +21,9 @@ public sealed class KillTests
         { 1, ChangeKind.NewInstances, false },
         { 2, ChangeKind.NewInstances, true },
     };
+
+    public static IEnumerable<TheoryDataRow<int, ChangeKind, bool>> Cases =>
+        All.Select((row, place) => row.WithTrait(Tier.Name, Tier.InTurn(Tier.Ci, place, All.Count)));
 
     [Theory]
     [MemberData(nameof(Cases))]

@@ -13,7 +13,7 @@ public sealed class PlantedBugTests
     private const int MoreAfterStuck = 60;
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Scheduled)]
     public void Rehearsal_EachPlantedBug_IsFoundAndTheTableIsTheOneInTheDocs()
     {
         var found = new (int Seed, string By)[PlantedBugs.All.Length];

@@ -12,4 +12,7 @@ internal static class Tier
 
     /// <summary>The scheduled workflow plays it.</summary>
     public const string Scheduled = "Scheduled";
+
+    /// <summary>Long rows that are alike take turns. The commit chooses one for the tier, and the others are scheduled.</summary>
+    public static string InTurn(string tier, int row, int rows) => row == (int)(CommitSeed.Value % (ulong)rows) ? tier : Scheduled;
 }

@@ -36,7 +36,7 @@ internal sealed partial class AwsAccount : IAsyncDisposable
             File.SetUnixFileMode(pulumi, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         var port = RepositoryCopy.FreePort();
         Endpoint = $"http://127.0.0.1:{port}";
-        var program = Path.Combine(ProcessRun.Repository, "simulator/Quorum.LocalCloud/bin/Debug/net10.0/Quorum.LocalCloud.dll");
+        var program = Path.Combine(ProcessRun.Repository, "build/bin/Debug/localcloud/Quorum.LocalCloud.dll");
         var start = ProcessRun.Start(
             ProcessRun.OnPath("dotnet")!, _folder.Path,
             [program, "serve", "--folder", _folder.At("cloud"), "--port", $"{port}", "--runtime", "simulated"], null);

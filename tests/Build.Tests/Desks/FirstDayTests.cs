@@ -1,12 +1,15 @@
 namespace Build.Tests.Desks;
 
 /// <summary>A new user's first day, in network namespaces that are like other people's machines.</summary>
-[Trait(Tier.Name, Tier.Ci)]
 public sealed class FirstDayTests
 {
+    private static readonly string[] Names = ["mac", "crowded"];
+
+    public static IEnumerable<TheoryDataRow<string>> Desks =>
+        Names.Select((name, place) => new TheoryDataRow<string>(name).WithTrait(Tier.Name, Tier.InTurn(Tier.Ci, place, Names.Length)));
+
     [Theory]
-    [InlineData("mac")]
-    [InlineData("crowded")]
+    [MemberData(nameof(Desks))]
     public async Task FirstDay_AtADesk_IsDone(string desk)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "a desk is a network namespace of Linux");

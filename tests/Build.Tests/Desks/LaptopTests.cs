@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Build.Tests.Desks;
 
 /// <summary>The first commands on a laptop whose engine is played. <c>tests/desks/laptop</c> does the like with a real one.</summary>
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Scheduled)]
 public sealed class LaptopTests : IAsyncLifetime
 {
     private const string Version = "8.19.21";

@@ -230,20 +230,25 @@ public sealed class LeakTests
 
         public ArgumentWatch(PlantedSecrets planted) => _task = Task.Run(async () =>
         {
+            var seen = new HashSet<(string Arguments, int Secrets)>();
             while (!_stop.IsCancellationRequested)
             {
                 foreach (var process in Directory.Exists("/proc") ? Directory.EnumerateDirectories("/proc") : [])
                 {
+                    if (!char.IsAsciiDigit(process[^1])) continue;
+
                     try
                     {
-                        var arguments = await File.ReadAllTextAsync(Path.Combine(process, "cmdline"));
+                        var arguments = File.ReadAllText(Path.Combine(process, "cmdline"));
+                        if (!seen.Add((arguments, planted.Count))) continue;
+
                         Interlocked.Increment(ref _looked);
                         foreach (var name in planted.NamesIn(arguments))
                             Found.Enqueue($"{name} in the arguments of {arguments.Replace('\0', ' ')}");
                     }
                     catch (Exception e) when (e is IOException or UnauthorizedAccessException)
                     {
-                        // It has ended, or is no process.
+                        // The process has ended.
                     }
                 }
                 await Task.Delay(TimeSpan.FromMilliseconds(50));

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace Build.Tests.Workflows;
 
 /// <summary>The workflows as GitHub plays them, by its own parser and expressions.</summary>
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Scheduled)]
 public sealed class PlayedWorkflowTests : IAsyncLifetime
 {
     private PlayedRepository _repository = null!;

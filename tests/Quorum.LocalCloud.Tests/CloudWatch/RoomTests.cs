@@ -46,7 +46,7 @@ public sealed class RoomTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait(Testing.Tier.Name, Testing.Tier.Ci)]
+    [Trait(Testing.Tier.Name, Testing.Tier.Scheduled)]
     public async Task Room_FromTheFirstDayToAFillingDisk_IsToldAndFailsNothing()
     {
         await CommandCalls.DeployAsync(_settings, SystemClock.Instance, _ => { }, new SynchronousProgress<StageProgress>(_ => { }));

@@ -177,12 +177,13 @@ public sealed class CompatibilityTests : Story
     private static List<string> UsersIn(string file)
     {
         using var module = ModuleDefinition.ReadModule(file);
+        var released = Released.ToHashSet();
         var users = from type in module.GetTypes()
                     from method in type.Methods
                     where method.HasBody
                     from instruction in method.Body.Instructions
                     let used = (instruction.Operand as MemberReference)?.DeclaringType
-                    where used is not null && Released.Contains(Outermost(used))
+                    where used is not null && released.Contains(Outermost(used))
                     select Outermost(type);
         return [.. users.Except(Released)];
 

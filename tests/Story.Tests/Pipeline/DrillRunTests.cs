@@ -52,7 +52,7 @@ public sealed class DrillRunTests : Story
 
     /// <summary>With security on, by both ways to the cluster.</summary>
     [Fact]
-    [NeedsProcess("the bastion's shell")]
+    [NeedsProcess("the bastion's shell", Tier.Scheduled)]
     public async Task RestoreDrill_ByEitherWay_BringsTheIndexBackWithTheSameChecksum()
     {
         var ways = new[] { "direct", "ssm" }.Select(access => Lab.Settings with { Access = access }).ToList();

@@ -22,9 +22,8 @@ public sealed class LoginLawTests(ITestOutputHelper output) : Story
 
     private enum Kind { Password, Key, OwnKey }
 
-    /// <summary>The commit chooses the seed that <c>Test</c> plays, and CI plays the others.</summary>
     public static IEnumerable<TheoryDataRow<int>> Seeds => Enumerable.Range(1, SeedCount).Select(seed =>
-        new TheoryDataRow<int>(seed).WithTrait(Tier.Name, seed == 1 + (int)(CommitSeed.Value % SeedCount) ? Tier.Test : Tier.Ci));
+        new TheoryDataRow<int>(seed).WithTrait(Tier.Name, Tier.InTurn(Tier.Test, seed - 1, SeedCount)));
 
     [Theory]
     [MemberData(nameof(Seeds))]

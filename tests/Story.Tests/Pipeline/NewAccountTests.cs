@@ -21,7 +21,7 @@ public sealed class NewAccountTests : Story
     private QuorumSettings ThroughSsm => Lab.Settings with { Access = "ssm" };
 
     [Fact]
-    [NeedsProcess("the bastion's shell")]
+    [NeedsProcess("the bastion's shell", Tier.Scheduled)]
     public async Task Deploy_WhenTheUsersCannotBeMade_FailsAfterTheRoll()
     {
         await Lab.DeployAsync();

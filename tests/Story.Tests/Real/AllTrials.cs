@@ -15,8 +15,8 @@ internal static class AllTrials
     /// <summary><c>.ci/run</c> has the time for these, on two clusters. All others are scheduled.</summary>
     public static readonly string[] OfCi =
     [
-        "small-deploy", "shell-connection", "cluster-folder", "verdicts", "samples", "ended-keys",
-        "role-actions", "role-smoke", "role-application", "role-deploy",
+        "first-deployment-small", "shell-connection", "cluster-folder", "verdicts", "samples", "ended-keys",
+        "role-smoke", "role-application", "role-deploy",
         "first-deployment-8.19", "upgrade-8.19-9.5", "refuse-9.5-8.19",
     ];
 
@@ -40,6 +40,7 @@ internal static class AllTrials
         .. On(Nodes(3), [ReshapeTests.ChangeMasters]),
         .. On(Nodes(3),
         [
+            new("first-deployment-small", "three nodes form one cluster; a second Deploy changes nothing", RollTests.FirstAsync),
             RollTests.Small,
             ShellConnectionTests.Trial,
             TunnelTests.Roll,

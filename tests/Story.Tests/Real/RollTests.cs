@@ -42,17 +42,16 @@ internal static class RollTests
 
     /// <summary>The quickest way to learn whether an engine can build, push and run the image.</summary>
     public static readonly RealTrial Small =
-        new("small-deploy", "a first, an unchanged and a changed Deploy of three nodes", SmallAsync);
+        new("small-deploy", "a changed Deploy of three nodes builds, pushes and rolls a new image", SmallAsync);
 
     private static async Task<Sight> SmallAsync(Lab lab)
     {
-        var first = await FirstAsync(lab);
         var before = await lab.TasksBySlotAsync();
         lab.ConfigureRecovery("80mb");
         var changed = await lab.MustDeployAsync();
         Require(!before.Intersect(await lab.TasksBySlotAsync()).Any(), "the changed Deploy left a task as it was");
         var push = changed.Outcomes.Single(outcome => outcome.Stage == nameof(Pipeline.PushToEcr));
-        return new($"{first.Saw}; changed: {push.Summary}; {Sets(changed)}", Proved(changed));
+        return new($"{push.Summary}; {Sets(changed)}", Proved(changed));
     }
 
     internal static async Task<Sight> FirstAsync(Lab lab)

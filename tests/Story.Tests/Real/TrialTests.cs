@@ -38,7 +38,7 @@ public sealed class TrialTests(SharedCluster cluster, ITestOutputHelper output) 
     {
         var trials = AllTrials.OfCi.Select(AllTrials.Find).ToList();
 
-        Assert.Equal(["small-deploy", "first-deployment-8.19"], trials.Select(trial => trial.Cluster).Distinct());
+        Assert.Equal(["first-deployment-small", "first-deployment-8.19"], trials.Select(trial => trial.Cluster).Distinct());
         Assert.Empty(trials.Select(trial => trial.Needs).OfType<string>().Except(AllTrials.OfCi));
     }
 

@@ -17,8 +17,13 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
         "Quorum.Infra", "Quorum.Rollout", "AWSSDK.Core", "Nuke.Build", "Serilog",
     ];
 
-    /// <summary>These start their own copy of the embedded AWS.</summary>
-    private static readonly string[] TestFolders = ["tests/Story.Tests/bin/Debug/net10.0", "tests/Build.Tests/bin/Debug/net10.0"];
+    /// <summary>Tests often start the programs in these folders, which have their own copies.</summary>
+    private static readonly string[] TestFolders =
+    [
+        "tests/Story.Tests/bin/Debug/net10.0/localcloud",
+        "tests/Build.Tests/bin/Debug/net10.0/localcloud",
+        "tests/Shared/PulumiDouble/bin/Debug/net10.0",
+    ];
 
     /// <summary>A project of its own, because a feed may lack the compiler.</summary>
     private static readonly string Project = $"""
@@ -48,7 +53,7 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
             await Parallel.ForEachAsync(assemblies, async (assembly, _) => await CompileAsync(compiler, assembly));
             foreach (var assembly in assemblies)
             {
-                var copies = TestFolders.Select(folder => Path.Combine(root, folder, "localcloud", Path.GetFileName(assembly)));
+                var copies = TestFolders.Select(folder => Path.Combine(root, folder, Path.GetFileName(assembly)));
                 foreach (var copy in copies.Where(File.Exists))
                 {
                     File.Copy($"{assembly}.native", $"{copy}.native", overwrite: true);
