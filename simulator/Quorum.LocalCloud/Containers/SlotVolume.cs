@@ -57,19 +57,15 @@ internal static class SlotVolume
 
     public static void Free(string folder) => File.Delete(Path.Combine(folder, Filler));
 
-    /// <summary>Deletes the data. A mounted disk is only emptied, because its container may not have ended yet.</summary>
+    /// <summary>Deletes the data, and its disk.</summary>
     public static void Delete(string folder)
     {
-        if (IsMounted(folder))
-        {
-            foreach (var inner in Directory.GetDirectories(folder)) Directory.Delete(inner, recursive: true);
-            foreach (var file in Directory.GetFiles(folder)) File.Delete(file);
-        }
-        else if (Directory.Exists(folder))
-        {
-            File.Delete(ImageOf(folder));
-            Directory.Delete(folder, recursive: true);
-        }
+        if (!Directory.Exists(folder)) return;
+
+        // The disk is unmounted lazily, because its container may not have ended yet.
+        if (IsMounted(folder)) Tool.RunAsync("umount", ["-l", folder], CancellationToken.None).GetAwaiter().GetResult();
+        File.Delete(ImageOf(folder));
+        Directory.Delete(folder, recursive: true);
     }
 
     /// <summary>Lets go of every disk below the folder; what is on them stays in their images.</summary>
