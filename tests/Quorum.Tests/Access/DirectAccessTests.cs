@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Quorum.Access;
@@ -17,6 +18,28 @@ public sealed class DirectAccessTests
     {
         using var node = Node(Leaf(Ca, "127.0.0.1", 30));
         Assert.Equal("es-a1", (await Client(node, Ca.ExportCertificatePem()).RootAsync(default)).Name);
+    }
+
+    [Fact]
+    public async Task Connection_ResetAsSoonAsItIsMade_FailsAsAnyRequestDoes()
+    {
+        using var node = new TcpListener(IPAddress.Loopback, 0);
+        node.Start();
+        using var http = new HttpClient(DirectAccess.Create(ConnectAsync, null, null, Redaction.Shared, connectsAnew: true));
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync($"https://{node.LocalEndpoint}"));
+
+        async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
+        {
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(context.DnsEndPoint, cancellation);
+            var stream = new NetworkStream(socket, ownsSocket: true);
+            using (var accepted = await node.AcceptSocketAsync(cancellation)) accepted.LingerState = new(enable: true, seconds: 0);
+
+            // The socket becomes readable when the reset has arrived.
+            socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
+            return stream;
+        }
     }
 
     [Theory]

@@ -10,5 +10,5 @@ internal static class Wire
     public static TimeSpan Limit(TimeSpan real) => Rehearsed is null ? real : Timeout.InfiniteTimeSpan;
 
     public static HttpMessageHandler Through(HttpMessageHandler sockets, string? caPem = null) =>
-        Rehearsed?.Invoke(caPem) ?? sockets;
+        Rehearsed?.Invoke(caPem) ?? new EarlyResets { InnerHandler = sockets };
 }

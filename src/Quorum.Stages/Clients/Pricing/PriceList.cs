@@ -33,7 +33,7 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
         var home = Home(settings.Region);
         if (home is null) return null;
 
-        wire ??= new SigningHandler(new UserCredentials(), home, Service) { InnerHandler = new SocketsHttpHandler() };
+        wire ??= new SigningHandler(new UserCredentials(), home, Service) { InnerHandler = Wire.Through(new SocketsHttpHandler()) };
         var endpoint = settings.AwsEndpoint ?? new($"https://api.pricing.{home}.amazonaws.com");
         return new(new HttpClient(wire) { BaseAddress = endpoint }, settings.Region);
     }
