@@ -26,6 +26,8 @@ public static class Areas
         Network.PublishedPort.Map(app, world);
         Ec2.Ec2Area.Map(world, operations);
         Ec2.AutoScalingArea.Map(world, operations);
+        Apply.LookupArea.Map(world, operations);
+        Apply.BucketArea.Map(world, operations);
         Oci.RegistryArea.Map(app, world);
         Ecr.EcrArea.Map(app, world, operations);
         Elasticsearch.ElasticsearchArea.Map(app, world);

@@ -36,6 +36,15 @@ internal sealed partial class Lab
     /// <summary>The slot's ECS agent loses its connection.</summary>
     public Task SilenceAgentAsync(string slot) => AskCloudAsync(HttpMethod.Delete, $"agents/{slot}");
 
+    /// <summary>Runs a command while AWS refuses every change of one resource.</summary>
+    public async Task<LabRun> RefusingAsync(string resource, Func<Task<LabRun>> command)
+    {
+        await AskCloudAsync(HttpMethod.Put, $"refusals/{resource}");
+        var run = await command();
+        await AskCloudAsync(HttpMethod.Delete, $"refusals/{resource}");
+        return run;
+    }
+
     /// <summary>Whether AWS can start instances in these zones; their letters.</summary>
     public async Task OpenZonesAsync(bool open, string zones)
     {

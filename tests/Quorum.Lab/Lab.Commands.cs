@@ -1,4 +1,5 @@
 using System.Text;
+using Amazon.Runtime;
 using Quorum.Build;
 using Quorum.Build.Engine;
 using Quorum.Build.Targets;
@@ -30,6 +31,9 @@ internal sealed record RunWatch
 
     /// <summary>Null for the lab's.</summary>
     public IClock? Clock { get; init; }
+
+    /// <summary>The keys of a role, in the place of the administrator's. The embedded AWS must run already.</summary>
+    public AWSCredentials? Role { get; init; }
 }
 
 // The lab runs command lines as the build does, but in this process.
@@ -42,6 +46,7 @@ internal sealed partial class Lab
     {
         ["Deploy"] = "LocalUp BuildImage PushToEcr ProvisionInfra RollService SmokeTestCluster",
         ["RollService"] = "LocalUp BuildImage PushToEcr ProvisionInfra RollService",
+        ["SmokeTestCluster"] = "LocalUp BuildImage PushToEcr ProvisionInfra RollService SmokeTestCluster",
         ["PushToEcr"] = "LocalUp BuildImage PushToEcr",
         ["ProvisionInfra"] = "LocalUp ProvisionInfra",
         ["Plan"] = "LocalUp Plan",
@@ -117,6 +122,7 @@ internal sealed partial class Lab
     private async Task<bool> RunAsync(BuildInput input, TextWriter screen, RunWatch watch)
     {
         var targets = input.Targets.SelectMany(target => Plans.GetValueOrDefault(target, target).Split(' ')).Distinct();
+        if (watch.Role is not null || SettingsOf(input).Cloud == CloudKind.Aws) targets = targets.Except(["LocalUp"]);
         var plan = new TargetCommands(input).Of(targets);
         if (CommandRunner.Problems(plan).ToList() is [_, ..] problems) throw new InputException(problems);
 
@@ -127,6 +133,7 @@ internal sealed partial class Lab
         {
             DryRun = input.IsOn("DryRun"),
         };
+        runner.Context.Aws.Role = watch.Role;
         try
         {
             foreach (var command in plan)

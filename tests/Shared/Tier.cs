@@ -13,6 +13,7 @@ internal static class Tier
     /// <summary>The scheduled workflow plays it.</summary>
     public const string Scheduled = "Scheduled";
 
-    /// <summary>Long rows that are alike take turns. The commit chooses one for the tier, and the others are scheduled.</summary>
-    public static string InTurn(string tier, int row, int rows) => row == (int)(CommitSeed.Value % (ulong)rows) ? tier : Scheduled;
+    /// <summary>Long rows that are alike take turns. The commit chooses one for the tier, and a later tier has the others.</summary>
+    public static string InTurn(string tier, int row, int rows, string others = Scheduled) =>
+        row % rows == (int)(CommitSeed.Value % (ulong)rows) ? tier : others;
 }

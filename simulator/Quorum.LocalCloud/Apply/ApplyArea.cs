@@ -1,15 +1,14 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Quorum.LocalCloud.Balancer;
 using Quorum.LocalCloud.Ec2;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Resources;
+using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>
-/// <c>POST /_quorum/apply</c> applies the infrastructure's graph and reports what changed. <c>GET</c> reports the current state and changes
-/// nothing.
-/// </summary>
+/// <summary>The calls below <c>/_quorum/</c> that read and change the infrastructure.</summary>
 internal static class ApplyArea
 {
     public static void Map(WebApplication app, World world)
@@ -21,18 +20,82 @@ internal static class ApplyArea
         var balancer = new NetworkBalancer(world, inventory);
         world.Set(balancer);
         balancer.Arrange();
-        app.MapOwn("GET", "apply", _ => Task.FromResult(world.Do(() => new ApplyReport().Show(inventory))));
-        app.MapOwn("POST", "apply", async context =>
+
+        var store = new ResourceStore(world);
+        world.Set(store);
+        world.State.Add(store);
+        var provider = new Provider(world, store);
+        world.Set(provider);
+
+        app.MapOwn("GET", "apply", _ => Answer(() => new ApplyReport().Show(world)));
+        app.MapOwn("POST", "apply", context => ApplyAsync(world, context, isChecked: true));
+        app.MapOwn("POST", "resources/learn", context => ApplyAsync(world, context, isChecked: false));
+        app.MapOwn("GET", "resources", _ => Answer(() => List(world)));
+        app.MapOwn("POST", "resources/create/{*name}", context => ChangeAsync(world, context, provider.Create));
+        app.MapOwn("POST", "resources/update/{*name}", context => ChangeAsync(world, context, provider.Update));
+        app.MapOwn("POST", "resources/delete/{*name}", context => ChangeAsync(world, context, provider.Delete));
+        app.MapOwn("PUT", "refusals/{name}", context => Answer(() => provider.Refused.Add(NameIn(context))));
+        app.MapOwn("DELETE", "refusals/{name}", context => Answer(() => provider.Refused.Remove(NameIn(context))));
+
+        Task<object> Answer(Func<object> answer) => Task.FromResult(world.Do(answer));
+        static string NameIn(HttpContext context) => $"{context.Request.RouteValues["name"]}";
+    }
+
+    private static object List(World world)
+    {
+        var effects = world.Get<Provider>().Effects;
+        var inventory = world.Get<Inventory>();
+        var resources = world.Get<ResourceStore>().Graph.Resources
+            .Select(resource => new { resource, isIntact = effects.IsIntact(resource), awsId = LookupArea.IdOf(resource, inventory) });
+        return new { isOfARelease = inventory.Applied.Count > 0, resources = resources.ToList() };
+    }
+
+    private static async Task<object> ApplyAsync(World world, HttpContext context, bool isChecked)
+    {
+        var graph = await ReadAsync(world, context);
+        var report = world.Do(() =>
         {
-            world.Touch();
-            var graph = await Graph.ReadAsync(context.Request.Body);
-            if (world.Region is { } home && graph.Region is { } asked && asked != home)
-                throw new FormatException(
-                    $"this embedded AWS plays region {home}, the graph is for {asked}; end it with forget=true to begin anew");
-            var report = world.Do(() => new GraphApplier(world, inventory, graph).Apply().Show(inventory));
-            await world.State.SavedAsync();
-            return report;
+            var applier = new GraphApplier(world, graph);
+            if (isChecked) applier.Check();
+            SettleRegion(world, graph);
+            return applier.Apply().Show(world);
         });
+        await world.State.SavedAsync();
+        return report;
+    }
+
+    private static async Task<object> ChangeAsync(World world, HttpContext context, Action<GraphResource> change)
+    {
+        var graph = await ReadAsync(world, context);
+        if (graph.Resources is not [var resource]) throw new FormatException("the call takes a graph of one resource");
+
+        var isGone = world.Do(() =>
+        {
+            SettleRegion(world, graph);
+            change(resource);
+            return world.Get<ResourceStore>().Find(resource.Urn) is null;
+        });
+
+        // A refresh finds a create that a crash has lost. A lost deletion would leave something in the way of a later create.
+        if (isGone && !ResourceTypes.Overwritten.Contains(resource.Type)) await world.State.SavedAsync();
+        return new { };
+    }
+
+    private static async Task<Graph> ReadAsync(World world, HttpContext context)
+    {
+        world.Touch();
+        var graph = await Graph.ReadAsync(context.Request.Body);
+        var asked = graph.Region ?? throw new FormatException("the graph's config has no aws:region");
+        if (world.Region is not { } home || asked == home) return graph;
+
+        throw new FormatException(
+            $"this embedded AWS plays region {home}, the graph is for {asked}; end it with forget=true to begin anew");
+    }
+
+    private static void SettleRegion(World world, Graph graph)
+    {
+        world.SettleRegion(graph.Region!);
+        world.Get<EcsModel>().Region = graph.Region!;
     }
 }
 
@@ -44,19 +107,21 @@ internal sealed class ApplyReport
 
     public List<string> Removed { get; } = [];
 
-    /// <summary>Slots that left the graph and whose data is still there.</summary>
-    public List<string> KeptVolumes { get; } = [];
+    public object Show(World world) => Show(world.Get<Inventory>(), world.Get<ResourceStore>().Graph);
 
-    /// <summary>Type → number of resources that mean nothing here.</summary>
-    public SortedDictionary<string, int> NoMeaning { get; } = new(StringComparer.Ordinal);
-
-    public object Show(Inventory inventory) => new
+    private object Show(Inventory inventory, Graph graph) => new
     {
         applied = Applied,
         unchanged = Unchanged,
         removed = Removed,
-        keptVolumes = KeptVolumes,
-        noLocalMeaning = NoMeaning.Select(p => new { type = p.Key, count = p.Value }),
+        keptVolumes = inventory.Volumes.Select(volume => volume.Slot)
+            .Except(graph.OfType(ResourceTypes.Volume).Select(volume => volume.Slot))
+            .ToList(),
+        noLocalMeaning = graph.Resources.Where(resource => !ResourceTypes.WithEffect.Contains(resource.Type))
+            .CountBy(resource => resource.Type)
+            .OrderBy(kind => kind.Key, StringComparer.Ordinal)
+            .Select(kind => new { type = kind.Key, count = kind.Value })
+            .ToList(),
         balancer = inventory.Balancer is null ? null : inventory.BalancerAddress,
         // Terminated instances stay listed, as on EC2; a slot has one address.
         instances = inventory.Instances.Where(i => i.Slot.Length > 0)

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 
 namespace Quorum.LocalCloud.Apply;
 
@@ -9,9 +10,10 @@ namespace Quorum.LocalCloud.Apply;
 /// <param name="DeletesVolumes">Whether volumes that leave the graph go with their data. Else they stay, as protected ones do.</param>
 public sealed record Graph(JsonObject Config, IReadOnlyList<GraphResource> Resources, bool DeletesVolumes = false)
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    internal static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
-        RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
     };
 
     /// <exception cref="JsonException">The document is no graph.</exception>
@@ -22,6 +24,14 @@ public sealed record Graph(JsonObject Config, IReadOnlyList<GraphResource> Resou
 
     public GraphResource? ById(string type, JsonNode? id) => id is null ? null : OfType(type).FirstOrDefault(r => r.Id == $"{id}");
 
+    internal GraphResource? TemplateOf(GraphResource group) => ById(ResourceTypes.Template, group.Inputs["launchTemplate"]?["id"]);
+
+    internal IEnumerable<GraphResource> GroupsOf(GraphResource template) =>
+        OfType(ResourceTypes.Group).Where(group => $"{group.Inputs["launchTemplate"]?["id"]}" == template.Id);
+
+    internal IEnumerable<GraphResource?> SubnetsOf(GraphResource group) =>
+        (group.Inputs["vpcZoneIdentifiers"] as JsonArray ?? []).Select(id => ById(ResourceTypes.Subnet, id));
+
     /// <summary>Region from the configuration, e.g. <c>aws:region</c>.</summary>
     public string? Region => Config.FirstOrDefault(p => p.Key.EndsWith("region", StringComparison.Ordinal)).Value?.ToString();
 }
@@ -31,11 +41,25 @@ public sealed record GraphResource(string Type, string Name, string Urn, JsonObj
 {
     public const string SlotTag = "quorum:slot", ClusterTag = "quorum:cluster";
 
+    /// <summary>The account keeps this and <see cref="Protect"/> only so that a lost stack can be read back from it.</summary>
+    public IReadOnlyList<string> Dependencies { get; init; } = [];
+
+    public bool Protect { get; init; }
+
     /// <summary>What AWS calls it.</summary>
+    [JsonIgnore]
     public string AwsName => Text("name") ?? Name;
 
     /// <summary>The slot that it belongs to; empty when it is no slot's.</summary>
+    [JsonIgnore]
     public string Slot => Tags().GetValueOrDefault(SlotTag, "");
+
+    internal string NameTag => Tags().GetValueOrDefault("Name", Name);
+
+    /// <summary>The key of an Auto Scaling group in the inventory.</summary>
+    internal string GroupKey => Slot.Length > 0 ? Slot : NameTag;
+
+    internal int? HealthCheck(string name) => int.TryParse($"{Inputs["healthCheck"]?[name]}", out var number) ? number : null;
 
     public string? Text(string input) => Inputs[input]?.ToString();
 

@@ -11,11 +11,10 @@ internal static class GraphTopics
 
     public static List<Topic> Topics(Graph graph) => [.. graph.OfType(TopicType).Select(topic => Read(graph, topic))];
 
-    public static List<Recipient> Subscriptions(Graph graph) =>
-    [
-        .. from each in graph.OfType(SubscriptionType)
-           select new Recipient(each.Text("topic") ?? "", each.Text("protocol") ?? "", each.Text("endpoint") ?? ""),
-    ];
+    public static List<Recipient> Subscriptions(Graph graph) => [.. graph.OfType(SubscriptionType).Select(RecipientOf)];
+
+    public static Recipient RecipientOf(GraphResource subscription) =>
+        new(subscription.Text("topic") ?? "", subscription.Text("protocol") ?? "", subscription.Text("endpoint") ?? "");
 
     private static Topic Read(Graph graph, GraphResource topic)
     {

@@ -7,11 +7,8 @@ internal static partial class ServiceRules
 {
     private const int BaseIops = 3000, IopsPerGiB = 500, IopsPerThroughput = 4;
 
-    public static IEnumerable<string> Problems(Graph graph) =>
-        from resource in graph.Resources
-        let problem = Problem(resource)
-        where problem is not null
-        select $"{resource.Name}: {problem}";
+    public static IEnumerable<string> Problems(GraphResource resource) =>
+        Problem(resource) is { } problem ? [$"{resource.Name}: {problem}"] : [];
 
     private static string? Problem(GraphResource resource) => resource.Type switch
     {

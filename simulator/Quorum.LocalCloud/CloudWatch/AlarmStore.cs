@@ -23,14 +23,19 @@ internal sealed class AlarmStore(World world) : IStatePart
     public AlarmHistory History { get; } = new(world);
 
     public IEnumerable<(Alarm Alarm, string State, string Reason)> All =>
-        from alarm in _alarms
+        from alarm in _alarms.OrderBy(alarm => alarm.Name, StringComparer.Ordinal)
         let now = StateOf(alarm)
         select (alarm, now.State, now.Reason);
 
-    /// <summary>From now on there are these alarms and no others.</summary>
-    public void Replace(IEnumerable<(string Name, JsonObject Inputs)> alarms)
+    public void Put(string name, JsonObject inputs)
     {
-        _alarms = [.. alarms.Select(each => Alarm.Read(each.Name, each.Inputs))];
+        Remove(name);
+        _alarms.Add(Alarm.Read(name, inputs));
+    }
+
+    public void Remove(string name)
+    {
+        _alarms.RemoveAll(alarm => alarm.Name == name);
         world.State.Changed(Name);
     }
 

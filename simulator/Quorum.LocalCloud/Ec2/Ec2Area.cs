@@ -46,11 +46,6 @@ internal static class Ec2Area
                 tagSet = Tags(t.Tags),
             }),
         });
-        operations.Add(AwsXml.Ec2, "DescribeAddresses", _ => new
-        {
-            addressesSet = inventory.Applied.Keys.Where(urn => urn.Contains($"{Inventory.ElasticIpType}::", StringComparison.Ordinal))
-                .Select(urn => new { allocationId = inventory.IdFor("eipalloc", urn), domain = "vpc", publicIpv4Pool = "amazon" }),
-        });
         operations.Add(AwsXml.Ec2, "DescribeAccountAttributes", _ => new
         {
             accountAttributeSet = new[]
@@ -73,13 +68,17 @@ internal static class Ec2Area
             var ids = r.Texts("InstanceId");
             if (ids.FirstOrDefault(id => !inventory.Instances.Exists(i => i.Id == id)) is { } unknown)
                 throw new AwsException("InvalidInstanceID.NotFound", $"The instance ID '{unknown}' does not exist");
-            return Filtered(r, inventory.Instances, i => i.AllTags(), i => i.State).Where(i => ids.Count == 0 || ids.Contains(i.Id));
+            return Filtered(r, inventory.Instances, i => i.AllTags(), ("instance-state-name", i => i.State))
+                .Where(i => ids.Count == 0 || ids.Contains(i.Id));
         }
     }
 
     /// <summary>An unknown filter is refused by its name.</summary>
-    private static IEnumerable<T> Filtered<T>(
-        AwsRequest request, IEnumerable<T> all, Func<T, SortedDictionary<string, string>> tags, Func<T, string>? state = null)
+    public static IEnumerable<T> Filtered<T>(
+        AwsRequest request,
+        IEnumerable<T> all,
+        Func<T, SortedDictionary<string, string>> tags,
+        (string Name, Func<T, string> Value)? own = null)
     {
         foreach (var filter in request.Items("Filter"))
         {
@@ -88,7 +87,7 @@ internal static class Ec2Area
             Func<T, IEnumerable<string>> found = name switch
             {
                 "tag-key" => item => tags(item).Keys,
-                "instance-state-name" when state is not null => item => [state(item)],
+                _ when name == own?.Name => item => [own.Value.Value(item)],
                 _ when name.StartsWith("tag:", StringComparison.Ordinal) =>
                     item => tags(item).TryGetValue(name[4..], out var tag) ? [tag] : [],
                 _ => throw AwsException.NotModelled($"The filter '{name}'", "InvalidParameterValue"),

@@ -27,6 +27,8 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
         var (target, operation) = isJson
             ? (header[..Math.Max(0, dot)], header[(dot + 1)..])
             : ($"{fields["Version"]}", $"{fields["Action"]}");
+        if (RestCall.ServiceOf(context.Request) is { } service)
+            (target, operation, fields) = (service, RestCall.OperationOf(context.Request), RestCall.FieldsOf(context.Request, body));
         byte[] answer;
         var answered = new TaskCompletionSource();
         try
@@ -98,7 +100,8 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
         // The only call without a signature.
         if (operation == StsArea.ByToken && request.Headers.Authorization.Count == 0) return (world.Region ?? "", "");
         var signature = callers.Identify(request, body);
-        return world.Region is { } home && home != signature.Region
+        var isGlobal = RestCall.ServiceOf(request) == RestCall.Route53;
+        return (isGlobal ? "us-east-1" : world.Region) is { } home && home != signature.Region
             ? throw new AwsException(
                 "UnrecognizedClientException",
                 $"The embedded AWS plays one region, {home}; this call is signed for {signature.Region}.")

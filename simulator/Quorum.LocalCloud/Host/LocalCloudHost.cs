@@ -69,9 +69,11 @@ public sealed class LocalCloudHost : IAsyncDisposable
             app.RefuseWebPages();
             var callers = host._callers;
             callers.GuardOwnInterface(app);
+            var aws = new AwsEndpoint(world, operations, callers);
+            app.MapWhen(context => RestCall.ServiceOf(context.Request) is not null, rest => rest.Run(aws.HandleAsync));
             app.UseRouting();
             areas(app, world, operations);
-            app.MapPost("/", new AwsEndpoint(world, operations, callers).HandleAsync);
+            app.MapPost("/", aws.HandleAsync);
             Admin.Map(app, world, host.RequestEnd);
             await app.StartAsync();
             world.Port = new Uri(app.Urls.First()).Port;

@@ -9,7 +9,7 @@ namespace Quorum.LocalCloud.Protocol;
 /// <summary>The query protocol of EC2, Auto Scaling and STS: flat form fields in, XML out.</summary>
 internal static class AwsXml
 {
-    public const string Ec2 = "2016-11-15", Sts = "2011-06-15", AutoScaling = "2011-01-01", Sns = "2010-03-31";
+    public const string Ec2 = "2016-11-15", Sts = "2011-06-15", AutoScaling = "2011-01-01", Sns = "2010-03-31", Balancing = "2015-12-01";
 
     /// <summary><c>Filter.1.Name=x</c> becomes <c>{"Filter":{"1":{"Name":"x"}}}</c>.</summary>
     public static JsonObject Read(Dictionary<string, StringValues> fields)
@@ -31,10 +31,13 @@ internal static class AwsXml
     /// <param name="answer">Members of the result; a list becomes <c>item</c> elements for EC2, and else <c>member</c> elements.</param>
     public static byte[] Answer(string version, string action, string requestId, object? answer)
     {
+        if (answer is XElement whole) return Bytes(whole);
+
         XNamespace name = version switch
         {
             Ec2 => $"http://ec2.amazonaws.com/doc/{Ec2}/",
             AutoScaling => $"http://autoscaling.amazonaws.com/doc/{AutoScaling}/",
+            Balancing => $"http://elasticloadbalancing.amazonaws.com/doc/{Balancing}/",
             Sns => $"http://sns.amazonaws.com/doc/{Sns}/",
             _ => $"https://sts.amazonaws.com/doc/{Sts}/",
         };
@@ -50,6 +53,8 @@ internal static class AwsXml
     public static byte[] Error(string version, string requestId, AwsException error)
     {
         var (code, message) = (new XElement("Code", error.Code), new XElement("Message", error.Message));
+        if (version == RestCall.S3) return Bytes(new("Error", code, message));
+
         return Bytes(version == Ec2
             ? new XElement("Response", new XElement("Errors", new XElement("Error", code, message)), new XElement("RequestID", requestId))
             : new XElement(

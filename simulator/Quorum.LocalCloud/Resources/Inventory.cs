@@ -73,10 +73,9 @@ public sealed record InventoryInstance(
     };
 }
 
-/// <param name="InGraph">False for a volume whose slot left the graph: kept, with its data, until it is named for deletion.</param>
 public sealed record InventoryVolume(
     string Id, string Slot, string Zone, int SizeGiB, string Type, bool Encrypted, SortedDictionary<string, string> Tags,
-    DateTimeOffset CreatedAt, bool InGraph);
+    DateTimeOffset CreatedAt);
 
 /// <summary>A network load balancer with its one listener and target group.</summary>
 /// <param name="Slots">Their groups register each instance they start.</param>
@@ -87,11 +86,9 @@ public sealed record InventoryBalancer(
         other is not null && this with { Slots = other.Slots } == other && Slots.SequenceEqual(other.Slots);
 }
 
-/// <summary>The EC2 resources of the applied graph. Also records the inputs that each resource was applied with.</summary>
+/// <summary>The EC2 resources of the applied graph.</summary>
 public sealed class Inventory(World world) : IStatePart
 {
-    internal const string ElasticIpType = "aws:ec2/eip:Eip";
-
     private const int BalancerHost = 10, FirstHost = 11, LastHost = 254, HashBytes = 8;
     private Contents _all = new();
 
@@ -106,7 +103,7 @@ public sealed class Inventory(World world) : IStatePart
     /// <summary>Slot, or name of another group → what it starts next.</summary>
     public SortedDictionary<string, GroupTemplate> Groups => _all.Groups;
 
-    /// <summary>URN → hash of the inputs it was applied with.</summary>
+    /// <summary>The URNs that a release up to format 4 has applied. It is empty once the account has learned its resources.</summary>
     public SortedDictionary<string, string> Applied => _all.Applied;
 
     /// <summary>Name of the private DNS zone of the slots; empty when the graph has none.</summary>

@@ -39,6 +39,10 @@ internal sealed class TopicStore(World world) : IStatePart
         world.State.Changed(Name);
     }
 
+    /// <summary>Returns false when a subscription to one of these topics has expired.</summary>
+    public bool Keeps(Recipient recipient) =>
+        Find(recipient.Topic) is null || _subscriptions.Exists(each => each.To == recipient && !HasExpired(each));
+
     /// <returns>False when the token is wrong, used or too old.</returns>
     public bool Confirm(string token)
     {

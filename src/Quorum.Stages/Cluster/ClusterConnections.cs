@@ -94,6 +94,8 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     /// <summary>Every client of the cluster is made here.</summary>
     public ElasticsearchClient Client(ClusterLogin? login, IReadOnlyList<Uri> nodes, Route route = Route.Shared)
     {
+        if (nodes.Count == 0) throw new NoInstanceException(infra.ClusterName);
+
         var http = route == Route.Shared
             ? Shared(login)
             : Announcing(ReachOrRescue(login, toBalancer: route == Route.Balancer));

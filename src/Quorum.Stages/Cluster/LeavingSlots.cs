@@ -118,7 +118,11 @@ internal sealed class LeavingSlots(StageContext context)
         var settings = context.Settings;
         var infra = await SlotKeeping.KeepAsync(settings.Infra, present, context.Aws.Ec2, released, cancellation);
 
-        var releasedGroups = released.Slots.Select(DriftGuard.GroupOf);
+        // After a failed update, a slot that the outputs do not list may have its group. Without a node, that can go.
+        var idle = present.KeptVolumes.Select(slot => slot.Name).ToList();
+        if (idle.Count > 0 && await AnyRunsAsync(idle, cancellation)) idle = [];
+
+        var releasedGroups = released.Slots.Concat(idle).Select(DriftGuard.GroupOf);
         var provision = settings.Provision with { Allow = [.. released.Allow, .. releasedGroups] };
         return settings with { Infra = infra, Provision = provision };
     }

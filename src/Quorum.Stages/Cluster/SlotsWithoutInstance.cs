@@ -7,6 +7,9 @@ using Quorum.Rollout;
 
 namespace Quorum.Cluster;
 
+internal sealed class NoInstanceException(string cluster)
+    : StageException($"No slot of {cluster} has an instance.", $"wait for them to start, then {Advice.Status}");
+
 /// <summary>
 /// Adds AWS's own reason to what a run says about slots that have no instance. What cannot be read is left out.
 /// </summary>

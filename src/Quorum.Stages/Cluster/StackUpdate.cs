@@ -1,4 +1,3 @@
-using Amazon.SecurityToken.Model;
 using Pulumi.Automation;
 using Quorum.Clients.Changes;
 using Quorum.Features.Kibana;
@@ -15,34 +14,19 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 {
     public async Task<ProvisionResult> RunAsync(SlotGuard guard, StackKeeping keep, CancellationToken cancellation)
     {
-        var options = context.Settings.Provision with { AsDeployRole = await IsDeployRoleAsync(cancellation) };
-        var stage = context.Provisioning(check: CheckAsync, keep: keep);
+        var settings = await context.StackSettingsAsync(cancellation);
+        var stage = context.Provisioning(CheckOf(guard), keep, BeforeUpdateAsync);
 
         context.IsUpdatingTheStack = true;
         try
         {
-            var result = await stage.RunAsync(context.Settings with { Provision = options }, progress, cancellation);
+            var result = await stage.RunAsync(settings, progress, cancellation);
             if (result.Changes.Count > 0) await context.Aws.Changes.AnnounceAsync(Change.Lasts);
             return result;
         }
         finally
         {
             context.IsUpdatingTheStack = false;
-        }
-
-        async Task CheckAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken token)
-        {
-            await guard.RequireAsync(plan, token);
-
-            var addresses = plan.Count(step => step is { Operation: OperationType.Create, Type: AddressQuota.Type });
-            await RequireAddressesAsync(addresses, token);
-
-            var removesKibana = plan.Any(step => step is { Operation: OperationType.Delete, Name: "sg-kibana" });
-            if (removesKibana) await DeleteKibanaAsync(plan, options, token);
-
-            // Pulumi uses no client of ours. The drift guard may still refuse the plan, so nothing lasts yet.
-            var changes = plan.Any(step => step.Operation is not (OperationType.Same or OperationType.Read));
-            if (changes) await context.Aws.Changes.AnnounceAsync(Change.Prepares);
         }
     }
 
@@ -51,46 +35,42 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     {
         await context.RequireAccountOnAwsAsync(progress, cancellation);
 
+        var settings = await context.StackSettingsAsync(cancellation);
         var leaving = new LeavingSlots(context);
-        var stage = await context.IsLocalCloudDownAsync(cancellation)
-            ? context.Provisioning(keep: leaving.KeepUnaskedAsync)
-            : context.Provisioning(check: new SlotGuard(context).RequireAsync, keep: leaving.CheckAndKeepAsync);
-        var changes = await stage.PreviewAsync(context.Settings, progress, cancellation);
+        var stage = context.Provisioning(CheckOf(new(context)), leaving.CheckAndKeepAsync);
+        if (await context.IsLocalCloudDownAsync(cancellation))
+        {
+            stage = context.Provisioning(keep: leaving.KeepUnaskedAsync);
+            settings = settings with { Provision = settings.Provision with { Refresh = false } };
+        }
 
-        var addresses = changes.Count(change => change is { Change: "create", Type: AddressQuota.Type });
-        await RequireAddressesAsync(addresses, cancellation);
-        if (changes.Count == 0) return new(StageOutcome.Unchanged(ProvisionStage.Name, "nothing to change"), changes);
+        var plan = await stage.PlanAsync(settings, progress, cancellation);
+        if (plan.IsEmpty) return new(StageOutcome.Unchanged(ProvisionStage.Name, "nothing to change"), []);
 
-        var kinds = changes.GroupBy(change => change.Change).Select(group => $"{group.Key} {group.Count()}");
-        return new(StageOutcome.Planned(ProvisionStage.Name, $"would {Words.List(kinds)} of the resources"), changes);
+        var kinds = plan.Changes.GroupBy(change => change.Change).Select(group => $"{group.Key} {group.Count()}");
+        var summary = plan.Changes.Count == 0 ? "would save new outputs or protections" : $"would {Words.List(kinds)} of the resources";
+        return new(StageOutcome.Planned(ProvisionStage.Name, summary), plan.Changes);
     }
 
-    private async Task DeleteKibanaAsync(
-        IReadOnlyCollection<PlannedStep> plan, ProvisionOptions options, CancellationToken cancellation)
+    private PlanCheck CheckOf(SlotGuard guard) => async (plan, cancellation) =>
     {
-        // These guards run again later. They run here first, because a plan that they stop must have changed nothing.
-        DriftGuard.Require(plan, options.Allow);
-        if (options.AsDeployRole) DriftGuard.RequireNothingByHand(plan, context.Settings.Profile);
+        await guard.RequireAsync(plan, cancellation);
+
+        // The local profile has an account to itself, so it needs no check of the quota.
+        if (context.Settings.Cloud != CloudKind.Aws) return;
+
+        var needed = plan.Count(step => step is { Operation: OperationType.Create, Type: AddressQuota.Type });
+        await new AddressQuota(context.Aws.Ec2, context.Settings.Region).RequireAsync(needed, progress, cancellation);
+    };
+
+    private async Task BeforeUpdateAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
+    {
+        // The engine uses no client of ours. It may still meet a lock, so nothing lasts yet.
+        await context.Aws.Changes.AnnounceAsync(Change.Prepares);
+        if (!plan.Any(step => step is { Operation: OperationType.Delete, Name: "sg-kibana" })) return;
 
         progress.Report(new("kibana", "stopping"));
         var service = new KibanaService(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
         await service.DeleteAsync(cancellation);
-    }
-
-    // The local profile has an account to itself, so it needs no check of the quota.
-    private async Task RequireAddressesAsync(int needed, CancellationToken cancellation)
-    {
-        if (context.Settings.Cloud != CloudKind.Aws) return;
-
-        await new AddressQuota(context.Aws.Ec2, context.Settings.Region).RequireAsync(needed, progress, cancellation);
-    }
-
-    private async Task<bool> IsDeployRoleAsync(CancellationToken cancellation)
-    {
-        if (context.Settings.Cloud != CloudKind.Aws) return false;
-
-        var role = context.Settings.Infra.RoleName("deploy");
-        var caller = await context.Aws.Sts.GetCallerIdentityAsync(new GetCallerIdentityRequest(), cancellation);
-        return caller.Arn.Contains($":assumed-role/{role}/", StringComparison.Ordinal);
     }
 }

@@ -3,6 +3,7 @@ using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Local;
 using Quorum.Cluster;
+using Quorum.Features.Stacks;
 using Quorum.Features.UnderWay;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
@@ -104,8 +105,37 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
         return await Lock.HoldAsync(cancellation);
     }
 
-    internal ProvisionStage Provisioning(PlanCheck? check = null, StackKeeping? keep = null) =>
-        new(Clock, check: check, keep: keep) { Ecs = Settings.Cloud == CloudKind.Aws ? EcsCluster : null };
+    internal ProvisionStage Provisioning(PlanCheck? check = null, StackKeeping? keep = null, PlanCheck? beforeUpdate = null) =>
+        new(Clock, check: check, keep: keep) { Clients = StackClients, BeforeUpdate = beforeUpdate };
+
+    internal StackClients StackClients() => Features.Stacks.StackClients.Of(Aws) with { HoldsClusterLock = Aws.Permit is not null };
+
+    /// <summary>Guards a command that does not read the cluster.</summary>
+    internal async Task RefuseWrongStackAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            if (Settings.Cloud == CloudKind.Aws) await Provisioning().ReadAsync(Settings, cancellation);
+        }
+        catch (StageException unread) when (unread is not WrongStackException)
+        {
+            // Such a command needs neither Pulumi nor the right to read the state.
+        }
+    }
+
+    /// <summary>Returns the settings with what the caller's role may do to the stack.</summary>
+    internal async Task<QuorumSettings> StackSettingsAsync(CancellationToken cancellation)
+    {
+        if (Settings.Cloud == CloudKind.Local && Aws.Role is null) return Settings;
+
+        var caller = await Aws.Sts.GetCallerIdentityAsync(new(), cancellation);
+
+        // The nightly role reads the state, but not the resources.
+        var options = Settings.Provision with { AsDeployRole = Is("deploy"), Refresh = Settings.Provision.Refresh && !Is("nightly") };
+        return Settings with { Provision = options };
+
+        bool Is(string role) => caller.Arn.Contains($":assumed-role/{Settings.Infra.RoleName(role)}/", StringComparison.Ordinal);
+    }
 
     /// <summary>The cluster as an earlier run provisioned it.</summary>
     /// <exception cref="StageException">Nothing is provisioned yet, or the embedded AWS does not run.</exception>

@@ -1,7 +1,7 @@
-using Pulumi.Automation.Commands.Exceptions;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Git;
 using Quorum.Elasticsearch;
+using Quorum.Features.Stacks.Engines;
 using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -111,8 +111,8 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
 
     private static bool IsCutOff(Exception? failure) => failure switch
     {
-        null => false,
-        OperationCanceledException or RollCancelledException or TransientPortException or CommandException => true,
+        null or StackLockedException => false,
+        OperationCanceledException or RollCancelledException or TransientPortException or StackException => true,
         HttpRequestException or ElasticsearchException { IsTemporary: true } => true,
         _ => IsCutOff(failure.InnerException),
     };

@@ -27,9 +27,11 @@ public sealed class ReleasedStateTests
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), Place.Process);
         var build = await OpenAsync(lab, release, "settled.tgz");
+        var began = DateTime.UtcNow;
 
         await build.RunAsync("Deploy");
 
+        Assert.All(await lab.InstancesAsync("running"), instance => Assert.NotInRange(instance.LaunchTime!.Value, began, DateTime.UtcNow));
         Assert.Equal(HealthStatus.Green, (await lab.StatusAsync()).Health);
         using var http = await lab.HttpAsync();
         Assert.Equal(Books, (int?)JsonNode.Parse(await http.GetStringAsync($"/{Index}/_count"))!["count"]);

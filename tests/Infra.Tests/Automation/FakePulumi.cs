@@ -19,7 +19,9 @@ internal sealed class FakePulumi : IDisposable
         // Of an age that takes its event log as a file.
         Answer("version", "echo v3.200.0");
         Answer("output", "echo '{}'");
-        Answer("export", """echo '{"version":3,"deployment":{}}'""");
+        Answer("export", "cat \"$here/state.json\"");
+        State = """{"version":3,"deployment":{}}""";
+        Answer("import", "cp \"$4\" \"$here/state.json\"");
         Answer("history", "echo '[]'");
         Plan("""{"same":3}""");
         var script = Path.Combine(Root, "pulumi");
@@ -38,6 +40,13 @@ internal sealed class FakePulumi : IDisposable
 
     public string Root { get; } = Directory.CreateTempSubdirectory("quorum-pulumi-").FullName;
 
+    /// <summary>What an export prints.</summary>
+    public string State
+    {
+        get => File.ReadAllText(Path.Combine(Root, "state.json"));
+        set => File.WriteAllText(Path.Combine(Root, "state.json"), value);
+    }
+
     /// <summary>One line for each call; the event log's path, which is random, is shown as FILE.</summary>
     public IReadOnlyList<string> Calls =>
         [.. File.ReadAllLines(Path.Combine(Root, "calls")).Select(call => Regex.Replace(call, @"--event-log \S+", "--event-log FILE"))];
@@ -48,6 +57,15 @@ internal sealed class FakePulumi : IDisposable
 
     /// <param name="body">Bash; <c>$log</c> is the last argument, <c>$here</c> the folder <see cref="Root"/>.</param>
     public void Answer(string command, string body) => File.WriteAllText(Path.Combine(Root, $"answer-{command}"), body + "\n");
+
+    /// <summary>Returns a script that answers as the real engine did.</summary>
+    public string Replay(int number)
+    {
+        var file = Path.Combine(Root, $"{number}");
+        File.WriteAllText($"{file}.events", Recorded.Text(number, "events"));
+        File.WriteAllText($"{file}.stderr", Recorded.Text(number, "stderr"));
+        return $"[[ $log != /* ]] || cat '{file}.events' >>\"$log\"; cat '{file}.stderr' >&2; exit {Recorded.Text(number, "exit")}";
+    }
 
     /// <summary>What preview and up do: <c>operation type name</c> for each step.</summary>
     public void Plan(string changes, params string[] steps)

@@ -6,7 +6,8 @@ namespace Quorum.Testing.Machine;
 
 /// <summary>A call that changes something on AWS or in Elasticsearch.</summary>
 /// <param name="Name">Has no value of a body but a resource's name, and nothing random.</param>
-internal sealed partial record Write(string Name)
+/// <param name="Resource">The logical name, if the call changes a resource of the stack.</param>
+internal sealed partial record Write(string Name, string? Resource = null)
 {
     private static readonly string[] NamingFields = ["Name", "service", "serviceName", "family"];
 
@@ -14,15 +15,15 @@ internal sealed partial record Write(string Name)
     public bool IsOfTheLock => Name.EndsWith("/roll/lock", StringComparison.Ordinal);
 
     /// <summary>
-    /// The lock, Curl's note of who sends a request, a verification with its log line and a refresh change nothing. The
-    /// graph is applied even when it is the same, so only the resources tell whether that was a change.
+    /// The lock, Curl's note of who sends a request, a verification with its log line and a refresh change nothing.
+    /// Nor does the note of who locks the stack.
     /// </summary>
     public bool IsAChange => !IsOfTheLock
-        && Name is not ("CreateLogStream" or "PutLogEvents" or "POST /_quorum/apply")
-        && Name.Split('/') is not ([.., "roll", "curl"] or [.., "_verify" or "_refresh"]);
+        && Name is not ("CreateLogStream" or "PutLogEvents")
+        && Name.Split('/') is not ([.., "roll", "curl" or "stack"] or [.., "_verify" or "_refresh"]);
 
-    /// <summary>Heartbeats and the documents of a write proof are many, and all alike.</summary>
-    public bool IsRepeated => IsOfTheLock || Name.EndsWith("/_create/*", StringComparison.Ordinal);
+    /// <summary>Heartbeats and the documents of a write proof are many, and all alike. Resources have a law of their own.</summary>
+    public bool IsRepeated => IsOfTheLock || Resource is not null || Name.EndsWith("/_create/*", StringComparison.Ordinal);
 
     /// <returns>Null for a call that only reads.</returns>
     public static Write? Of(HttpRequestMessage request, byte[] body)
@@ -31,6 +32,8 @@ internal sealed partial record Write(string Name)
 
         var path = request.RequestUri!.AbsolutePath;
         if (path == "/") return OfAws(request, body);
+        if (path.Split('/') is [_, "_quorum", "resources", var verb, var resource])
+            return new($"{verb} a resource", Uri.UnescapeDataString(resource));
 
         return ReadingPath.IsMatch(path) ? null : new($"{request.Method} {RandomPart.Replace(path, "*")}");
     }

@@ -28,6 +28,7 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Deploy_AnotherProgramHasTheNodesPorts_IsGreenAndLeavesItAlone()
     {
         Assert.SkipWhen(OperatingSystem.IsMacOS(), "nobody can listen on these addresses");
@@ -51,6 +52,7 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Deploy_ANodeCannotListen_EndsItsTaskAndSaysWhy()
     {
         var (settings, addresses) = await StartAsync();

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Quorum.Features.Provisioning;
+using Quorum.Features.Stacks.Engines;
 
 namespace Quorum.Tests.Provisioning;
 

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using Amazon.Runtime;
 using Quorum.Aws;
@@ -12,7 +11,7 @@ internal static class Caller
 
     public static string Region => Variable("AWS_REGION");
 
-    private static string Endpoint => Variable("AWS_ENDPOINT_URL").TrimEnd('/');
+    public static string Endpoint => Variable("AWS_ENDPOINT_URL").TrimEnd('/');
 
     /// <exception cref="CliException">The caller may not.</exception>
     public static async Task RequireAsync(string action, string resource, JsonObject? context = null)
@@ -25,16 +24,6 @@ internal static class Caller
             ? new SessionAWSCredentials(key, secret, token)
             : new BasicAWSCredentials(key, secret);
         using var http = LocalAccessKey.Client(credentials, Region, "rights");
-        await SendAsync(http, request);
-    }
-
-    public static async Task ApplyAsync(LocalAccessKey administrator, string graph)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"{Endpoint}/_quorum/apply")
-        {
-            Content = new StringContent(graph, Encoding.UTF8, "application/json"),
-        };
-        using var http = administrator.Client();
         await SendAsync(http, request);
     }
 

@@ -1,9 +1,12 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Infra.Tests;
 using Quorum.Aws;
+using Quorum.Features.Stacks.Engines;
+using Quorum.Foundation;
 using Quorum.Infra;
-using Quorum.Provisioning;
+using Quorum.Settings;
 
 namespace Quorum.PulumiDouble;
 
@@ -12,6 +15,7 @@ internal sealed class CliException(string message) : Exception(message);
 /// <summary>
 /// The Pulumi CLI as the pipeline uses it, for an embedded AWS: the program of <c>infra/</c> in the current folder, its state in a bucket.
 /// What the real one would be refused, this one is: each access to the state and its key is asked for with the caller's own keys.
+/// The work on the resources is that of <see cref="EmbeddedEngine"/>.
 /// </summary>
 internal sealed class Commands(string buckets, LocalAccessKey administrator, string[] args)
 {
@@ -23,6 +27,11 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
 
     private string Stack => Option(args, "--stack") ?? args[2];
 
+    private QuorumSettings Settings =>
+        Configs.Local(state.Resources) with { Profile = Stack, Region = Caller.Region, LocalPort = new Uri(Caller.Endpoint).Port };
+
+    private EmbeddedBackend Backend => new(Settings, SystemClock.Instance);
+
     public Task RunAsync() => args switch
     {
         ["version", ..] => SayAsync($"v{CliVersion}"),
@@ -30,17 +39,18 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         ["stack", "select", ..] => state.ReadAsync(Stack),
         ["stack", "init", ..] => InitAsync(),
         ["config", "set-all", ..] => SetAsync(),
-        ["preview", ..] => PlanAsync(),
-        ["up", ..] => UpdateAsync(UpAsync),
-        ["refresh", ..] => UpdateAsync(() => state.ReadAsync(Stack)),
+        ["preview", ..] => EngineAsync(writes: false, PreviewAsync),
+        ["up", ..] => UpdateAsync(engine => engine.ApplyAsync(args.Contains("--refresh"), default)),
+        ["refresh", ..] => UpdateAsync(engine => engine.RefreshAsync(default)),
         ["cancel", ..] => state.DeleteLocksAsync(Stack),
         ["destroy", ..] when args.Contains("--exclude") && CliVersion.Minor < 158 => throw new CliException("unknown flag: --exclude"),
         ["destroy", ..] when file.Config.Count == 0 && CliVersion.Minor < 249 =>
             throw new CliException($"validating stack config: Stack '{Stack}' is missing configuration values"),
-        ["destroy", ..] => UpdateAsync(DestroyAsync),
-        ["state", "unprotect", var urn, ..] => state.LockedAsync(Stack, () => UnprotectAsync(urn)),
-        ["stack", "output", ..] => OutputAsync(),
-        ["stack", "export", ..] => ExportAsync(),
+        ["destroy", ..] => UpdateAsync(engine => engine.DestroyAsync([.. All("--exclude")], default)),
+        ["state", "unprotect", var urn, ..] => UpdateAsync(engine => engine.UnprotectAsync(urn, default)),
+        ["stack", "import", ..] => UpdateAsync(ImportAsync),
+        ["stack", "output", ..] => PrintAsync(stack => stack.Graph.Outputs),
+        ["stack", "export", ..] => PrintAsync(ExportOf),
         ["stack", "history", ..] => SayAsync("[]"),
         _ => throw new CliException($"the test double of pulumi does not know: {string.Join(' ', args)}"),
     };
@@ -58,6 +68,7 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         await StateBucket.UseKeyAsync(provider, "kms:Encrypt");
         file.SetProvider(provider);
         await state.WriteAsync(Stack, new JsonObject { ["secretsProvider"] = provider });
+        await Backend.SaveAsync(StackState.Missing);
     }
 
     private async Task SetAsync()
@@ -67,82 +78,72 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         file.Save();
     }
 
-    private async Task<(JsonObject Checkpoint, string Graph, GraphDiff Diff)> PlanAsync()
+    private async Task EngineAsync(bool writes, Func<EmbeddedEngine, Task> command)
     {
-        var checkpoint = await state.ReadAsync(Stack);
-        await UnlockSecretsAsync(checkpoint);
-        var config = InfraConfig.FromKeys(key => file.Config.GetValueOrDefault($"{InfraProgram.Project}:{key}"));
-        var graph = await GraphExport.ExportAsync(config, Stack);
-        var (before, after) = (Graph(checkpoint), ResourceGraph.Parse(graph));
-        var diff = GraphDiff.Between(before, after);
-        Tell(
-            diff.Added.Select(resource => (resource, "create"))
-                .Concat(diff.Changed.Select(pair => (pair.Key, "update"))).Concat(diff.Removed.Select(resource => (resource, "delete"))),
-            after.Resources.Count(resource => resource.Custom) - diff.Added.Count - diff.Changed.Count);
-        RefuseProtected(diff.Removed);
-        return (checkpoint, graph, diff);
+        await UnlockSecretsAsync(await state.ReadAsync(Stack));
+        using var engine = new EmbeddedEngine(Settings, writes, new(Settings, new(new Death(administrator))), SystemClock.Instance);
+        await engine.ConfigureAsync(InfraConfig.FromKeys(key => file.Config.GetValueOrDefault($"{InfraProgram.Project}:{key}")), default);
+        try
+        {
+            await command(engine);
+        }
+        catch (RefusedCallException refused)
+        {
+            TellError(refused.Urn, refused.Reason);
+            throw new CliException("update failed");
+        }
+    }
+
+    private async Task PreviewAsync(EmbeddedEngine engine)
+    {
+        var plan = await engine.PreviewAsync(args.Contains("--refresh"), default);
+        foreach (var step in plan.Steps)
+            Tell(new { resourcePreEvent = new { metadata = new { op = $"{step.Operation}".ToLowerInvariant(), step.Urn, step.Type } } });
+
+        var (old, @new) = (new { outputs = new { differ = false } }, new { outputs = new { differ = plan.ChangesState } });
+        Tell(new { resOutputsEvent = new { metadata = new { op = "same", urn = RootUrn, type = PulumiExport.RootType, old, @new } } });
+        Tell(new { summaryEvent = new { resourceChanges = new { plan.Same } } });
+
+        foreach (var step in plan.Blocked) TellError(step.Urn, "it cannot be deleted\nbecause it is protected.");
+        if (plan.Blocked.Count > 0) throw new CliException("preview failed");
     }
 
     /// <summary>After one interrupt it finishes what is under way. A second one ends it at once.</summary>
-    private async Task UpdateAsync(Func<Task> update)
+    private async Task UpdateAsync(Func<EmbeddedEngine, Task> update)
     {
         var interrupts = 0;
         using var signals = PosixSignalRegistration.Create(
             PosixSignal.SIGINT, got => got.Cancel = Interlocked.Increment(ref interrupts) < 2);
-        await state.LockedAsync(Stack, update);
+        await state.LockedAsync(Stack, async () =>
+        {
+            // The lock in the bucket is the one that counts.
+            Backend.Unlock();
+            await state.WriteAsync(Stack, await state.ReadAsync(Stack));
+            await EngineAsync(writes: true, update);
+        });
         if (interrupts > 0) throw new CliException("update canceled");
     }
 
-    private async Task UpAsync()
+    private Task ImportAsync(EmbeddedEngine _)
     {
-        var (checkpoint, graph, _) = await PlanAsync();
-        await ApplyAsync(checkpoint, graph);
+        var (graph, pending) = PulumiExport.Read(JsonElement.Parse(File.ReadAllText(Option(args, "--file")!)));
+        return Backend.SaveAsync(new(graph with { Resources = [.. graph.Resources.Where(each => each.Urn != RootUrn)] }, pending));
     }
 
-    private async Task DestroyAsync()
-    {
-        var checkpoint = await state.ReadAsync(Stack);
-        await UnlockSecretsAsync(checkpoint);
-        var graph = JsonNode.Parse((string)checkpoint["graph"]!)!;
-        var kept = All("--exclude").ToHashSet();
-        RefuseProtected(Graph(checkpoint)!.Resources.Where(resource => !kept.Contains(resource.Urn)));
-        var resources = graph["resources"]!.AsArray();
-        foreach (var gone in resources.Where(resource => !kept.Contains((string)resource!["urn"]!)).ToArray()) resources.Remove(gone);
-        graph["deletesVolumes"] = true;
-        await ApplyAsync(checkpoint, graph.ToJsonString());
-    }
-
-    private async Task ApplyAsync(JsonObject checkpoint, string graph)
-    {
-        await Caller.ApplyAsync(administrator, graph);
-        checkpoint["graph"] = graph;
-        await state.WriteAsync(Stack, checkpoint);
-    }
-
-    private async Task UnprotectAsync(string urn)
-    {
-        var checkpoint = await state.ReadAsync(Stack);
-        var graph = JsonNode.Parse((string?)checkpoint["graph"] ?? """{"resources":[]}""")!;
-        var resource = graph["resources"]!.AsArray().FirstOrDefault(each => (string?)each!["urn"] == urn)
-            ?? throw new CliException($"No such resource {urn} exists in the current state");
-        resource["protect"] = false;
-        checkpoint["graph"] = graph.ToJsonString();
-        await state.WriteAsync(Stack, checkpoint);
-    }
-
-    private async Task OutputAsync()
+    private async Task PrintAsync(Func<StackState, object> part)
     {
         var checkpoint = await state.ReadAsync(Stack);
         await StateBucket.UseKeyAsync((string?)checkpoint["secretsProvider"] ?? "", "kms:Decrypt");
-        await SayAsync(Graph(checkpoint)?.Outputs.GetRawText() ?? "{}");
+        await SayAsync(JsonSerializer.Serialize(part(await Backend.ReadAsync()), JsonSerializerOptions.Web));
     }
 
-    private async Task ExportAsync()
+    private string RootUrn => $"urn:pulumi:{Stack}::{InfraProgram.Project}::{PulumiExport.RootType}::{InfraProgram.Project}-{Stack}";
+
+    private object ExportOf(StackState stack)
     {
-        var checkpoint = await state.ReadAsync(Stack);
-        await StateBucket.UseKeyAsync((string?)checkpoint["secretsProvider"] ?? "", "kms:Decrypt");
-        var export = new { version = 3, deployment = new { resources = Graph(checkpoint)?.Resources } };
-        await SayAsync(JsonSerializer.Serialize(export, JsonSerializerOptions.Web));
+        object[] resources = [new { urn = RootUrn, type = PulumiExport.RootType, stack.Graph.Outputs }, .. stack.Graph.Resources];
+        var pending = stack.Pending.Select(each => new { type = each.Kind, resource = each.Resource with { Id = null } });
+        return new { version = 3, deployment = new { resources, pending_operations = pending } };
     }
 
     /// <summary>By the stack's file, and only where the environment allows it by the state: a clean checkout has no such file.</summary>
@@ -158,31 +159,11 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         await StateBucket.UseKeyAsync(provider, "kms:Decrypt");
     }
 
-    private static ResourceGraph? Graph(JsonObject checkpoint) =>
-        (string?)checkpoint["graph"] is { } graph ? ResourceGraph.Parse(graph) : null;
-
-    private static void RefuseProtected(IEnumerable<GraphResource> resources)
-    {
-        if (resources.FirstOrDefault(resource => resource is { Custom: true, Protect: true }) is { } kept)
-            throw new CliException($"unable to delete resource \"{kept.Urn}\"\nas it is currently marked for protection.");
-    }
+    private void TellError(string? urn, string message) => Tell(new { diagnosticEvent = new { urn, message, severity = "error" } });
 
     // As the engine writes its event log: a JSON object on each line.
-    private void Tell(IEnumerable<(GraphResource Resource, string Operation)> steps, int same)
+    private void Tell(object told)
     {
-        if (Option(args, "--event-log") is not { } log) return;
-        var all = steps.ToList();
-        var events = all.Select(step => (object)new
-        {
-            resourcePreEvent = new { metadata = new { op = step.Operation, urn = step.Resource.Urn, type = step.Resource.Type, provider = "" } },
-        }).Append(new
-        {
-            summaryEvent = new
-            {
-                resourceChanges = all.GroupBy(step => step.Operation).ToDictionary(group => group.Key, group => group.Count())
-                    .Append(KeyValuePair.Create("same", same)).ToDictionary(),
-            },
-        });
-        File.WriteAllLines(log, events.Select(each => JsonSerializer.Serialize(each)));
+        if (Option(args, "--event-log") is { } log) File.AppendAllLines(log, [JsonSerializer.Serialize(told, JsonSerializerOptions.Web)]);
     }
 }

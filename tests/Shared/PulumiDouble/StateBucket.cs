@@ -79,6 +79,9 @@ internal sealed class StateBucket(string buckets, string? url)
             $"arn:aws:kms:{Caller.Region}:{Caller.Account}:key/1234abcd",
             new JsonObject { ["kms:ResourceAliases"] = provider[Kms.Length..].Split('?')[0] });
 
+    /// <summary>The engine keeps the resources of all stacks in this folder.</summary>
+    public string Resources => PathOf("resources");
+
     private static string Checkpoint(string stack) => $"stacks/{Project}/{stack}.json";
 
     private static string LockFolder(string stack) => $"locks/organization/{Project}/{stack}";

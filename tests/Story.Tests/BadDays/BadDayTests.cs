@@ -3,8 +3,11 @@ namespace Quorum.Stories.BadDays;
 /// <summary>The table of bad days on simulated nodes. <c>QUORUM_DAYS=a+b</c> chooses rows.</summary>
 public sealed class BadDayTests
 {
-    public static IEnumerable<TheoryDataRow<string>> Days => Chosen.Select(day =>
-        new TheoryDataRow<string>(day.Name).WithTrait(Tier.Name, day is { NeedsProcess: null, IsLong: false } ? Tier.Test : Tier.Ci));
+    /// <summary>Test plays one of so many days, and CI all the others.</summary>
+    private const int Turns = 8;
+
+    public static IEnumerable<TheoryDataRow<string>> Days => Chosen.Select((day, row) => new TheoryDataRow<string>(day.Name).WithTrait(
+        Tier.Name, day is { NeedsProcess: null, IsLong: false } ? Tier.InTurn(Tier.Test, row, Turns, Tier.Ci) : Tier.Ci));
 
     private static IEnumerable<BadDay> Chosen =>
         Environment.GetEnvironmentVariable("QUORUM_DAYS") is { Length: > 0 } names ? names.Split('+').Select(Named) : BadDay.All;

@@ -35,7 +35,9 @@ internal sealed record Point(int Number, int Place, Write Write, bool IsWritten,
             var write = writes[place];
             if (!write.IsRepeated) return true;
 
-            return writes.Take(place).Count(write.Equals) < 2 || writes.LastIndexOf(write) == place;
+            return writes.Take(place).Count(IsAlike) < 2 || writes.FindLastIndex(IsAlike) == place;
+
+            bool IsAlike(Write other) => other.Name == write.Name;
         }
 
         Point[] Around(int number, int place)

@@ -103,6 +103,7 @@ public sealed class AdviceTests : Story
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Rollback_HaltedByARule_GoesBackWithThePrintedCommand()
     {
         var (before, good) = (await Lab.TasksAsync(), await File.ReadAllTextAsync(Lab.ConfigPath));
@@ -139,6 +140,7 @@ public sealed class AdviceTests : Story
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task RestoreDrill_OfAnIndexThatNoSnapshotHas_PassesAfterThePrintedCommand()
     {
         await Lab.CreateIndexAsync("late");

@@ -53,6 +53,7 @@ public sealed class ApiKeyTests : Story
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Key_AfterRotateSecrets_WorksAndStillFollowsItsRights()
     {
         using var before = await Logins.OfAsync(Lab);

@@ -57,6 +57,7 @@ public sealed class ClusterFolderTests : Story
 
     [Fact]
     [FromNothing]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Folder_FromFirstFileToNone_DeployDoesWhatPlanSays()
     {
         await WrongFileStopsTheFirstStageAsync();

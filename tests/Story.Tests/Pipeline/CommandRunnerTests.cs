@@ -137,6 +137,7 @@ public sealed class CommandRunnerTests : Story
 
     /// <summary>With <c>auto</c> left in its settings, a command would make other task definitions than <c>Deploy</c>.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Settings_OfEveryCommandThatChangesTheCluster_HaveTheRuntimeOfTheEmbeddedAws()
     {
         var given = Lab.Settings with { LocalRuntime = "auto" };

@@ -60,6 +60,7 @@ public sealed class NewAccountTests : Story
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Deploy_WhenEc2RefusesTheInstances_GivesAwssReason()
     {
         var settings = await ProvisionAsync(Lab.Settings);
@@ -79,6 +80,7 @@ public sealed class NewAccountTests : Story
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Status_OfASlotWithoutAnInstance_GivesAwssReason()
     {
         await Lab.DeployAsync();

@@ -21,6 +21,7 @@ public sealed class OutsiderTests : Story
     [InlineData("off", false, "its data belongs to cluster another")]
     [InlineData("off", true, "its data belongs to cluster another")]
     [InlineData("on", false, "it answers 401")]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Outsider_AskedFirst_IsTheOnlySlotThatIsOutAndCanBeWiped(string security, bool electsItself, string cause)
     {
         Lab.Copy.Configure(("ClusterSecurity", security));

@@ -19,6 +19,7 @@ public sealed class RefreshInstancesTests : Story
     private QuorumSettings NewAmi => (Lab.Settings with { InstanceType = "m6i.xlarge" }).WithInfraOptions($"amiId={Ami}");
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Refresh_AfterAChangedAmi_ReplacesEveryInstanceOnceAndLosesNothing()
     {
         await RefuseBeforeTheFirstDeploymentAsync();

@@ -106,8 +106,8 @@ public sealed class RunbookTests : Story
         Lab.Copy.Configure(("VolumeSize", "100"));
         var smaller = await Assert.ThrowsAsync<StageException>(() => Lab.DeployAsync());
         Assert.Contains("es-a1 has 1000 GiB, the settings ask for 100", smaller.Message, StringComparison.Ordinal);
-        var unguarded = await Assert.ThrowsAsync<StageException>(
-            () => new ProvisionStage().RunAsync(Lab.Settings, Lab.Quiet, default));
+        var unguarded = await Assert.ThrowsAnyAsync<StageException>(
+            () => new ProvisionStage(Lab.Clock).RunAsync(Lab.Settings, Lab.Quiet, default));
         Assert.Contains("New size cannot be smaller than existing size", unguarded.Message, StringComparison.Ordinal);
         await Lab.FollowAsync(smaller, "ProvisionInfra");
         Lab.Copy.Configure(("VolumeSize", "1000"));

@@ -22,6 +22,7 @@ public sealed class SlipTests : Story
         story => story.Slips_OneAfterTheOther_StopNoNodeAndTheWayOutLosesNoDocument());
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Slips_OneAfterTheOther_StopNoNodeAndTheWayOutLosesNoDocument()
     {
         await Lab.MustDeployAsync();

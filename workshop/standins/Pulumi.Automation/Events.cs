@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -58,7 +59,10 @@ namespace Pulumi.Automation.Events
 
     public sealed record ResourceOperationFailedEvent(StepEventMetadata Metadata);
 
-    public sealed record StepEventMetadata(OperationType Op, string Urn, string Type);
+    public sealed record StepEventMetadata(
+        OperationType Op, string Urn, string Type, StepEventStateMetadata? Old, StepEventStateMetadata? New);
+
+    public sealed record StepEventStateMetadata(bool? Protect, IImmutableDictionary<string, object> Outputs);
 
     public sealed record SummaryEvent(Dictionary<OperationType, int>? ResourceChanges);
 }

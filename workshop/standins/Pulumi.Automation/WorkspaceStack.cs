@@ -20,6 +20,16 @@ public class UpdateOptions
     public string? Color { get; set; }
 }
 
+public sealed class PreviewOptions : UpdateOptions
+{
+    public bool? Refresh { get; set; }
+}
+
+public sealed class UpOptions : UpdateOptions
+{
+    public bool? Refresh { get; set; }
+}
+
 public sealed class DestroyOptions : UpdateOptions;
 
 public sealed class UpdateResult;
@@ -28,7 +38,10 @@ public sealed record PreviewResult(IImmutableDictionary<OperationType, int> Chan
 
 public sealed record OutputValue(object Value);
 
-public sealed record StackDeployment(JsonElement Json);
+public sealed record StackDeployment(JsonElement Json)
+{
+    public static StackDeployment FromJsonString(string jsonString) => new(JsonElement.Parse(jsonString));
+}
 
 public sealed class WorkspaceStack : IDisposable
 {
@@ -46,7 +59,7 @@ public sealed class WorkspaceStack : IDisposable
         return Workspace.Cli.RunAsync(["config", "set-all", "--stack", Name, .. values, "--non-interactive"], cancellationToken);
     }
 
-    public async Task<PreviewResult> PreviewAsync(UpdateOptions options, CancellationToken cancellationToken)
+    public async Task<PreviewResult> PreviewAsync(PreviewOptions options, CancellationToken cancellationToken)
     {
         SummaryEvent? summary = null;
         await UpdateAsync(["preview"], options, engineEvent =>
@@ -58,7 +71,7 @@ public sealed class WorkspaceStack : IDisposable
         return new(summary.ResourceChanges?.ToImmutableDictionary() ?? []);
     }
 
-    public async Task<UpdateResult> UpAsync(UpdateOptions options, CancellationToken cancellationToken = default)
+    public async Task<UpdateResult> UpAsync(UpOptions options, CancellationToken cancellationToken = default)
     {
         await UpdateAsync(["up", "--yes", "--skip-preview"], options, options.OnEvent, cancellationToken);
         await GetOutputsAsync(cancellationToken);
@@ -92,10 +105,24 @@ public sealed class WorkspaceStack : IDisposable
         return new(JsonSerializer.Deserialize<JsonElement>(await Workspace.Cli.RunAsync(args, cancellationToken)));
     }
 
+    public async Task ImportStackAsync(StackDeployment state, CancellationToken cancellationToken)
+    {
+        var file = Path.GetTempFileName();
+        try
+        {
+            File.WriteAllText(file, $"{state.Json}");
+            await RunAsync(["stack", "import", "--file", file], cancellationToken);
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+    }
+
     public Task CancelAsync(CancellationToken cancellationToken) => RunAsync(["cancel", "--yes"], cancellationToken);
 
     public Task UnprotectAsync(string urn, CancellationToken cancellationToken) =>
-        RunAsync(["state", "unprotect", urn, "--yes"], cancellationToken);
+        RunAsync(["state", "unprotect", urn], cancellationToken);
 
     public void Dispose() { }
 
@@ -107,6 +134,7 @@ public sealed class WorkspaceStack : IDisposable
         string[] args =
         [
             .. command,
+            .. options is PreviewOptions { Refresh: true } or UpOptions { Refresh: true } ? ["--refresh"] : Array.Empty<string>(),
             .. options.Message is { } message ? ["--message", message] : Array.Empty<string>(),
             .. options.Exclude.SelectMany(urn => new[] { "--exclude", urn }),
             .. options.Color is { } color ? ["--color", color] : Array.Empty<string>(),

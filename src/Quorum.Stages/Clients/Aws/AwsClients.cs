@@ -19,6 +19,9 @@ namespace Quorum.Aws;
 /// </summary>
 public sealed class AwsClients : IDisposable
 {
+    /// <summary>Route 53 has one address for all regions.</summary>
+    private const string Route53 = "route53", Route53Region = "us-east-1";
+
     private static readonly TimeSpan SignedCallLimit = TimeSpan.FromSeconds(10);
 
     private readonly List<IDisposable> _made = [];
@@ -34,8 +37,8 @@ public sealed class AwsClients : IDisposable
 
     public AwsClients(QuorumSettings settings) => _settings = settings;
 
-    /// <summary>The keys of an assumed role, in the place of the usual ones.</summary>
-    internal AWSCredentials? Role { get; init; }
+    /// <summary>The keys of an assumed role, in the place of the usual ones. Set them before the first call.</summary>
+    internal AWSCredentials? Role { get; set; }
 
     /// <summary>The clients of AWS and of Elasticsearch announce their writes here.</summary>
     internal ChangeWatch Changes { get; } = new();
@@ -70,15 +73,15 @@ public sealed class AwsClients : IDisposable
         var isLocal = _settings.Cloud == CloudKind.Local;
         var key = Role ?? (isLocal ? LocalCredentials : _user);
         var wire = Wire.Through(new SocketsHttpHandler { UseProxy = !isLocal });
-        var signing = new SigningHandler(key, _settings.Region, service) { InnerHandler = wire };
+        var signing = new SigningHandler(key, service == Route53 ? Route53Region : _settings.Region, service) { InnerHandler = wire };
         return new(signing) { BaseAddress = new(isLocal ? _settings.LocalEndpoint : EndpointOnAws(service)), Timeout = SignedCallLimit };
     }
 
     private string EndpointOnAws(string service)
     {
         var region = RegionEndpoint.GetBySystemName(_settings.Region);
-        return Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL")
-            ?? $"https://{service}.{region.SystemName}.{region.PartitionDnsSuffix}";
+        var host = service == Route53 ? service : $"{service}.{region.SystemName}";
+        return Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL") ?? $"https://{host}.{region.PartitionDnsSuffix}";
     }
 
     /// <summary>The embedded AWS has a key of its own, so no real one is ever sent to it.</summary>

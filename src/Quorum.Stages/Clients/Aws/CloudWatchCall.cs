@@ -1,6 +1,4 @@
-using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
-using Amazon.Runtime;
 using Quorum.Aws;
 using Quorum.Settings;
 
@@ -30,29 +28,6 @@ internal static class CloudWatchCall
         AwsClients aws, string operation, JsonObject asked, CancellationToken cancellation)
     {
         using var http = aws.Signed(Service);
-        using var request = new HttpRequestMessage(HttpMethod.Post, "")
-        {
-            Content = new StringContent(asked.ToJsonString(), new MediaTypeHeaderValue("application/x-amz-json-1.0")),
-        };
-        request.Headers.Add("X-Amz-Target", $"{Target}.{operation}");
-
-        using var answer = await http.SendAsync(request, cancellation);
-        var text = await answer.Content.ReadAsStringAsync(cancellation);
-
-        // An operation without a result has no body.
-        if (answer.IsSuccessStatusCode && operation == "SetAlarmState") return new JsonObject();
-
-        // A proxy, for example, answers with a page of its own.
-        if (!text.StartsWith('{'))
-            throw new AmazonClientException($"HTTP {(int)answer.StatusCode} without an answer of CloudWatch's");
-
-        var json = JsonNode.Parse(text)!;
-        if (answer.IsSuccessStatusCode) return json;
-
-        throw new AmazonServiceException($"{json["message"] ?? json["Message"]}")
-        {
-            ErrorCode = $"{json["__type"]}".Split('#')[^1],
-            StatusCode = answer.StatusCode,
-        };
+        return await JsonCall.PostAsync(http, new("CloudWatch", Target, "1.0"), operation, asked, cancellation);
     }
 }

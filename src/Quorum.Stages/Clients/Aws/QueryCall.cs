@@ -15,6 +15,13 @@ internal static class QueryCall
         HttpClient http, FormUrlEncodedContent form, string service, string result, CancellationToken cancellation)
     {
         using var response = await http.PostAsync("", form, cancellation);
+        return await ReadAsync(response, service, result, cancellation);
+    }
+
+    /// <inheritdoc cref="PostAsync"/>
+    public static async Task<XElement> ReadAsync(
+        HttpResponseMessage response, string service, string result, CancellationToken cancellation)
+    {
         var answer = Parse(await response.Content.ReadAsStringAsync(cancellation));
 
         var error = Find(answer, "Error");
@@ -31,7 +38,11 @@ internal static class QueryCall
     }
 
     public static XElement? Find(XElement? parent, string name) =>
-        parent?.Descendants().FirstOrDefault(element => element.Name.LocalName == name);
+        parent?.DescendantsAndSelf().FirstOrDefault(element => element.Name.LocalName == name);
+
+    /// <summary>Returns the text of a direct child, or null when it is missing or empty.</summary>
+    public static string? Text(XElement? parent, string name) =>
+        parent?.Element(parent.Name.Namespace + name)?.Value is [_, ..] text ? text : null;
 
     private static XElement? Parse(string text)
     {

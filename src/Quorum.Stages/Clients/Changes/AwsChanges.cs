@@ -12,6 +12,9 @@ internal sealed class AwsChanges(ChangeWatch watch) : PipelineHandler
     /// <summary>This parameter holds the record of what is under way. Its name follows the cluster's path.</summary>
     public const string RecordParameter = "/roll/under-way";
 
+    /// <summary>This parameter says where the stack's state is, and which run has locked it.</summary>
+    public const string StackParameter = "/roll/stack";
+
     private const string LockParameter = "/roll/lock";
 
     private static readonly string[] Reading = ["Describe", "Get", "BatchGet", "BatchCheck", "List", "Filter"];
@@ -40,6 +43,7 @@ internal sealed class AwsChanges(ChangeWatch watch) : PipelineHandler
     private static Change OfParameter(string name)
     {
         var isBookkeeping = name.EndsWith(LockParameter, StringComparison.Ordinal)
+            || name.EndsWith(StackParameter, StringComparison.Ordinal)
             || name.EndsWith(RecordParameter, StringComparison.Ordinal);
         return isBookkeeping ? Change.None : Change.Lasts;
     }

@@ -47,8 +47,9 @@ internal sealed class DeploymentPlanner(StageContext context)
         var whyNoAccount = await WhyNoAccountAsync(cancellation);
         if (whyNoAccount is not null) return await WithoutAccountAsync(whyNoAccount, cancellation);
 
-        var present = await context.Provisioning().FindOutputsAsync(context.Settings, cancellation);
-        var kept = await new LeavingSlots(context).KeepAsync(present, cancellation);
+        var stack = await context.Provisioning().ReadAsync(context.Settings, cancellation);
+        var present = StackSlots.ClusterOf(stack.Graph);
+        var kept = await new LeavingSlots(context).KeepAsync(StackSlots.Of(stack.Graph), cancellation);
         var infra = await InfraPlan.MakeAsync(kept, cancellation);
         if (present is not null && kept.Infra.Kept.Leaving.Length > 0)
             infra = infra with { Billed = await DrainedAsync(present) };
@@ -73,7 +74,7 @@ internal sealed class DeploymentPlanner(StageContext context)
         {
             Declared = declared.Text,
             Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, _image, cancellation),
-            Refusal = refusal ?? await RefusalOfGuardsAsync(infra.Diff, kept, cancellation),
+            Refusal = refusal ?? await RefusalOfGuardsAsync(kept, cancellation),
         };
     }
 
@@ -129,15 +130,14 @@ internal sealed class DeploymentPlanner(StageContext context)
         return ($"{outcome.Summary}\n{string.Concat(lines)}", changes.Count > 0);
     }
 
-    private async Task<StageException?> RefusalOfGuardsAsync(
-        GraphDiff diff, QuorumSettings kept, CancellationToken cancellation)
+    private async Task<StageException?> RefusalOfGuardsAsync(QuorumSettings kept, CancellationToken cancellation)
     {
         // On an account the guards are part of the stack's preview, which has passed.
         if (kept.Cloud != CloudKind.Local) return null;
         try
         {
-            var guard = new SlotGuard(context);
-            await LocalProvisioner.GuardAsync(diff, guard.RequireAsync, kept.Provision.Allow, cancellation);
+            var stage = context.Provisioning(new SlotGuard(context).RequireAsync);
+            await stage.PreviewAsync(kept, new Progress<StageProgress>(), cancellation);
             return null;
         }
         catch (StageException refusal)

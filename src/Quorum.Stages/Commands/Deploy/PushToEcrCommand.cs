@@ -25,6 +25,7 @@ internal sealed record PushToEcrCommand : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var built = run.Results.Built ?? throw RunResults.Skipped(Advice.To("BuildImage"));
+        await run.Context.RefuseWrongStackAsync(run.Cancellation);
         var upgrade = await run.Context.Upgrade.RequireAsync(run.Cancellation);
         var account = await run.Context.RequireAccountAsync(run.Progress, run.Cancellation);
 
@@ -35,7 +36,11 @@ internal sealed record PushToEcrCommand : Command
         return outcome.With(account, upgrade).WithKibana(kibana?.Outcome);
     }
 
-    public override Task<StageOutcome> PreviewAsync(CommandRun run) => PreviewAsync(run, run.Image);
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        await run.Context.RefuseWrongStackAsync(run.Cancellation);
+        return await PreviewAsync(run, run.Image);
+    }
 
     private async Task<StageOutcome> PreviewAsync(CommandRun run, PlannedImage planned)
     {

@@ -1,6 +1,6 @@
 using Amazon.ECR.Model;
 using Quorum.Cluster;
-using Quorum.Features.Provisioning;
+using Quorum.Features.Stacks;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;

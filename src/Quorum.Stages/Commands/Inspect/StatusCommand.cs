@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Cluster;
 using Quorum.Cluster.Losses;
 using Quorum.Elasticsearch;
 using Quorum.Features.Room;
@@ -83,8 +84,15 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
 
         async Task<ClusterStatus> ReadAsync()
         {
-            var status = await cluster.Status.ReadAsync(run.Cancellation, room: room);
-            return await LossAdvice.AddAsync(status, run.Context, run.Cancellation);
+            try
+            {
+                var status = await cluster.Status.ReadAsync(run.Cancellation, room: room);
+                return await LossAdvice.AddAsync(status, run.Context, run.Cancellation);
+            }
+            catch (NoInstanceException none)
+            {
+                throw await new SlotsWithoutInstance(run.Context, cluster.Infra).ExplainAsync(none, run.Cancellation);
+            }
         }
     }
 }

@@ -2,12 +2,12 @@ using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
 using Quorum.Cluster;
 using Quorum.Features.Provisioning;
+using Quorum.Features.Stacks;
 using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Rollout;
-using Quorum.Settings;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Commands.Operate;
@@ -25,10 +25,14 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var context = run.Context;
-        var (settings, present) = await ProvisionedAsync(context, run.Cancellation);
-        var plan = await DestroyStage.PlanAsync(settings, Named);
-        await DestroyStage.RequireAsync(settings, plan, run.Cancellation);
-        if (present is not null && !plan.EndsTheCluster) await RequireOneShapeAsync(context, present, run.Cancellation);
+        var settings = await context.StackSettingsAsync(run.Cancellation);
+        var access = new StackAccess(context.Clock, Handler: null, context.StackClients);
+        using var stack = await ClusterStack.OpenAsync(access, settings, writes: true, run.Progress, run.Cancellation);
+        await stack.RepairAsync(run.Cancellation);
+
+        var teardown = new Teardown(stack, Named, run.Progress) { AreNamesChecked = run.Work.Resumed?.Is(Finish) == true };
+        var plan = await teardown.PlanAsync(run.Cancellation);
+        await RequireOneShapeAsync(context, stack.State.Graph, plan, run.Cancellation);
 
         if (!IsConfirmed(plan, run.Settings.ClusterName, run.Output))
         {
@@ -36,15 +40,17 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             throw new StageException("Nothing was deleted: the cluster's name was not given.", confirmed);
         }
 
+        // The engine uses no client of ours, so the work is recorded here.
+        await run.Work.BeforeAsync(Change.Prepares);
+        await teardown.PrepareAsync(plan, run.Cancellation);
         try
         {
-            // Pulumi uses no client of ours, and a cluster without services has no other write before it.
             await run.Work.BeforeAsync(Change.Lasts);
             await new ClusterShutdown(context).RunAsync(run.Progress, run.Cancellation);
+            await teardown.EmptyBucketsAsync(plan, run.Cancellation);
 
             if (plan.EndsTheCluster) await run.Work.AimAsync(Overlaps.DeletingTheData);
-            var stage = new DestroyStage(context.Clock);
-            var outcome = await stage.RunAsync(settings, Named, run.Progress, run.Cancellation);
+            var outcome = await teardown.RunAsync(plan, run.Cancellation);
 
             // The records go last, because the volumes may be used again until they are gone.
             if (plan.EndsTheCluster) await context.Store.ForgetRecordsAsync(run.Cancellation);
@@ -62,20 +68,18 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
-        var settings = run.Settings;
-        try
+        var context = run.Context;
+        var stage = new DestroyStage(context.Clock) { Clients = context.StackClients };
+        var (plan, stack, unread) = await stage.PreviewAsync(run.Settings, Named, run.Cancellation);
+        if (stack is not null && !await context.IsLocalCloudDownAsync(run.Cancellation))
         {
-            (settings, _) = await ProvisionedAsync(run.Context, CancellationToken.None);
-        }
-        catch (StageException unread) when (unread is not WrongStackException)
-        {
-            // A dry run needs neither credentials nor Pulumi. Without them it goes by the declared slots.
+            Teardown.RequireRights(await context.StackSettingsAsync(run.Cancellation), stack, plan);
+            await RequireOneShapeAsync(context, stack, plan, run.Cancellation);
         }
 
-        var plan = await DestroyStage.PlanAsync(settings, Named);
-        var summary =
-            $"would delete {plan.Deleted.Count} resources of {settings.ClusterName} and keep {plan.KeptNames.Count}";
-        return StageOutcome.Planned(DestroyStage.Name, summary, ("kept", Words.List(plan.KeptNames)));
+        var summary = $"would delete {plan.Deleted.Count} resources of {run.Settings.ClusterName} and keep {plan.KeptNames.Count}";
+        var outcome = StageOutcome.Planned(DestroyStage.Name, summary, ("kept", Words.List(plan.KeptNames)));
+        return unread is null ? outcome : outcome.With(StageOutcome.Warning, $"this goes by the settings, not by the stack: {unread}");
     }
 
     /// <summary>
@@ -91,24 +95,14 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     }
 
     /// <summary>
-    /// Returns the settings with the stack's leaving slots and kept volumes, and the stack's outputs.
-    /// </summary>
-    private static async Task<(QuorumSettings Settings, InfraOutputs? Present)> ProvisionedAsync(
-        StageContext context, CancellationToken cancellation)
-    {
-        var settings = context.Settings;
-        var present = await context.Provisioning().FindOutputsAsync(settings, cancellation);
-        if (present is not null) settings = settings with { Infra = SlotKeeping.Keep(settings.Infra, present, new()) };
-        return (settings, present);
-    }
-
-    /// <summary>
     /// Refuses while the cluster is being reshaped. A later Deploy starts only the declared slots with their declared
     /// roles, so those must have all votes and copies.
     /// </summary>
     private static async Task RequireOneShapeAsync(
-        StageContext context, InfraOutputs present, CancellationToken cancellation)
+        StageContext context, ResourceGraph stack, DestroyPlan plan, CancellationToken cancellation)
     {
+        if (plan.EndsTheCluster || StackSlots.ClusterOf(stack) is not { } present) return;
+
         var services = await AwsFailures.Explain(
             "The slots' services could not be read",
             "ecs:Describe*, ecs:List*",

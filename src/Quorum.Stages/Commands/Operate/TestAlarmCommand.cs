@@ -27,6 +27,8 @@ internal sealed record TestAlarmCommand : Command
     /// <exception cref="StageException">The alarm was not sent, or somebody who should get it does not.</exception>
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
+        await run.Context.RefuseWrongStackAsync(run.Cancellation);
+
         var config = run.Settings.Infra;
         var alarm = Observability.TestAlarmName(config);
         var topics = await new TestAlarm(run.Context.Aws, alarm, run.Context.Clock, run.Cancellation).RaiseAsync();

@@ -67,11 +67,6 @@ internal sealed record AppliedGraph(string Json, string? Identity)
         }
     }
 
-    public static void Forget(QuorumSettings settings)
-    {
-        foreach (var name in (string[])[FileName, IdentityFileName]) File.Delete(Path.Combine(settings.LocalFolder, name));
-    }
-
     private static string DigestOf(string json) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(json)));
 
     private static Content ContentOf(string file)
@@ -92,7 +87,10 @@ internal sealed record AppliedGraph(string Json, string? Identity)
 
         public ResourceGraph Graph => field ??= ResourceGraph.Parse(Json);
 
-        public string? Cluster => field ??= (string?)JsonNode.Parse(bytes)?["outputs"]?["clusterName"];
+        public string? Cluster => field ??= NameIn(JsonNode.Parse(bytes));
+
+        // A stack whose first update has failed has no outputs.
+        private static string? NameIn(JsonNode? graph) => (string?)(graph?["outputs"]?["clusterName"] ?? graph?["config"]?["clusterName"]);
 
         public bool Is(byte[] other) => bytes.AsSpan().SequenceEqual(other);
     }

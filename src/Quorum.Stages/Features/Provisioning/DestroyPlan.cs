@@ -1,3 +1,4 @@
+using Quorum.Features.Provisioning;
 using Quorum.Foundation;
 
 namespace Quorum.Provisioning;
@@ -8,11 +9,8 @@ namespace Quorum.Provisioning;
 /// <param name="Deleted">URNs to delete.</param>
 public sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<string> Unprotected, IReadOnlyList<string> Deleted)
 {
-    private const string VolumeType = "aws:ebs/volume:Volume";
-
     /// <summary>GitHub's provider too: there is one in an account, and another cluster's workflows may log in by it.</summary>
-    private static readonly string[] KeptTypes =
-        [VolumeType, "aws:s3/bucket:Bucket", "aws:kms/key:Key", "aws:iam/openIdConnectProvider:OpenIdConnectProvider"];
+    private static readonly string[] KeptTypes = [AwsTypes.Volume, AwsTypes.Bucket, AwsTypes.Key, AwsTypes.GitHubProvider];
 
     /// <summary>No volume of a master-eligible slot is left: the next cluster of this name is a new one.</summary>
     public bool EndsTheCluster { get; private init; }
@@ -20,7 +18,7 @@ public sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<strin
     /// <summary>Logical names of what stays in the account, without components, which exist only in the plan.</summary>
     public IReadOnlyList<string> KeptNames =>
         [
-            .. Kept.Where(urn => urn.Contains("$aws:", StringComparison.Ordinal))
+            .. Kept.Where(urn => urn.Split("::")[^2].Split('$')[^1].StartsWith("aws:", StringComparison.Ordinal))
                 .Select(urn => urn[(urn.LastIndexOf("::", StringComparison.Ordinal) + 2)..]),
         ];
 
@@ -31,7 +29,7 @@ public sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<strin
     /// </exception>
     public static DestroyPlan Of(ResourceGraph graph, IReadOnlyCollection<string> named)
     {
-        var precious = graph.Resources.Where(resource => KeptTypes.Contains(resource.Type)).ToArray();
+        var precious = graph.Resources.Where(resource => resource.Custom && KeptTypes.Contains(resource.Type)).ToArray();
         var unknown = named.Where(name => !precious.Any(resource => Means(name, resource))).ToArray();
         if (unknown.Length > 0)
             throw new InputException([
@@ -41,10 +39,10 @@ public sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<strin
                     $"expected one of {string.Join(", ", precious.Select(resource => resource.Name))}")),
             ]);
 
-        var masters = OutputsReader.Read(graph.Outputs).Slots.Where(slot => slot.Seed).Select(slot => DriftGuard.VolumeOf(slot.Name))
-            .ToArray();
-        var left = precious.Where(resource => masters.Contains(resource.Name) && !named.Any(name => Means(name, resource))).ToArray();
-        if (left.Length > 0 && left.Length <= masters.Length / 2)
+        var masters = MastersOf(graph);
+        var present = Array.FindAll(precious, resource => masters.Contains(resource.Name));
+        var left = Array.FindAll(present, resource => !named.Any(name => Means(name, resource)));
+        if (left.Length < present.Length && left.Length > 0 && left.Length <= masters.Length / 2)
             throw new InputException([
                 new InputProblem(
                     "DeleteData",
@@ -61,7 +59,7 @@ public sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<strin
             foreach (var urn in resource.Dependencies.Append(resource.Parent))
                 if (urn is not null && graph.ByUrn(urn) is { } other) waiting.Enqueue(other);
             // A kept bucket also keeps its policy, encryption and public access block.
-            if (resource.Type == "aws:s3/bucket:Bucket")
+            if (resource.Type == AwsTypes.Bucket)
                 foreach (var part in graph.Resources.Where(part =>
                         part.Type.StartsWith("aws:s3/", StringComparison.Ordinal) && part.Dependencies.Contains(resource.Urn)))
                     waiting.Enqueue(part);
@@ -77,5 +75,10 @@ public sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<strin
         };
     }
 
-    private static bool Means(string name, GraphResource resource) => name == resource.Name || name == resource.Urn;
+    /// <summary>Returns the volumes of the master-eligible slots. Without outputs, any volume may be one.</summary>
+    private static string[] MastersOf(ResourceGraph graph) => StackSlots.Told(graph) is { } told
+        ? [.. told.Slots.Where(slot => slot.Seed).Select(slot => DriftGuard.VolumeOf(slot.Name))]
+        : [.. graph.OfType(AwsTypes.Volume).Select(volume => volume.Name)];
+
+    internal static bool Means(string name, GraphResource resource) => name == resource.Name || name == resource.Urn;
 }

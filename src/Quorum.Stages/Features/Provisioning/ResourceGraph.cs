@@ -88,10 +88,10 @@ public sealed record GraphResource(
     public string? Tag(string key) => Input("tags") switch
     {
         { ValueKind: JsonValueKind.Object } map => map.TryGetProperty(key, out var value) ? value.GetString() : null,
-        { } list => list.EnumerateArray()
+        { ValueKind: JsonValueKind.Array } list => list.EnumerateArray()
             .Where(tag => tag.GetProperty("key").GetString() == key)
             .Select(tag => tag.GetProperty("value").GetString())
             .FirstOrDefault(),
-        null => null,
+        _ => null,
     };
 }

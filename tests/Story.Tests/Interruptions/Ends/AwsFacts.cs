@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Amazon.ECS;
 using Quorum.Aws;
+using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Resources;
 using Quorum.LocalCloud.Ssm;
 
@@ -31,7 +32,8 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
         }
         facts.Add("parameters with a time in their name", $"{parameters.Keys.Count(name => TimeOrId.IsMatch(name))}");
 
-        facts.Add("resources", $"{inventory.Applied.Count}, {Facts.Digest(inventory.Applied.Keys)}");
+        var resources = lab.World.Get<ResourceStore>().Keys.Order(StringComparer.Ordinal).ToList();
+        facts.Add("resources", $"{resources.Count}, {Facts.Digest(resources)}");
         foreach (var instance in inventory.Instances.Where(instance => instance.Runs))
             facts.Add($"instance of {instance.Group}", $"{instance.Type}, {origin.Age(instance.Id)}");
     }
@@ -87,7 +89,7 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
     }
 
     /// <summary>These parameters tell how the work went, and so they differ after an interruption.</summary>
-    [GeneratedRegex("/roll/(lock|last-drain|curl)$")]
+    [GeneratedRegex("/roll/(lock|last-drain|curl|stack)$")]
     private static partial Regex Diary { get; }
 
     [GeneratedRegex("/(bootstrapped$|api-key-ids/)")]

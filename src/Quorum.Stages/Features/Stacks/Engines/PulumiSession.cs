@@ -1,20 +1,21 @@
 using System.ComponentModel;
+using System.Text.Json;
 using Pulumi.Automation;
 using Pulumi.Automation.Commands.Exceptions;
-using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Provisioning;
 using Quorum.Settings;
 
-namespace Quorum.Features.Provisioning;
+namespace Quorum.Features.Stacks.Engines;
 
 /// <summary>This profile's stack of the program in <c>infra/</c>, opened through Pulumi Automation.</summary>
-internal sealed class PulumiSession(QuorumSettings settings, EcsClusterReader? ecs = null)
+internal sealed class PulumiSession(QuorumSettings settings)
 {
     private static readonly string[] PassphraseVariables = ["PULUMI_CONFIG_PASSPHRASE", "PULUMI_CONFIG_PASSPHRASE_FILE"];
 
-    public async Task<WorkspaceStack> OpenAsync(bool create, CancellationToken cancellation)
+    /// <returns>Null when the stack is missing and is not to be created.</returns>
+    public async Task<WorkspaceStack?> OpenAsync(bool create, CancellationToken cancellation)
     {
         PulumiCommandCheck.ThrowIfMissing(Environment.GetEnvironmentVariable("PATH"));
         CheckSecrets(Environment.GetEnvironmentVariable);
@@ -32,16 +33,17 @@ internal sealed class PulumiSession(QuorumSettings settings, EcsClusterReader? e
         if (settings.Infra.StateBackend is { Length: > 0 } backend) args.EnvironmentVariables["PULUMI_BACKEND_URL"] = backend;
         try
         {
-            return await OpenGuardedAsync(args, create, cancellation);
+            return create
+                ? await LocalWorkspace.CreateOrSelectStackAsync(args, cancellation)
+                : await LocalWorkspace.SelectStackAsync(args, cancellation);
         }
-        catch (StackNotFoundException missing)
+        catch (StackNotFoundException) when (!create)
         {
-            throw new StageException(
-                $"There is no stack {settings.Profile} yet.", Advice.ProvisionInfra.With("--profile", settings.Profile), missing);
+            return null;
         }
         catch (CommandException failed)
         {
-            throw Explain("could not open the stack", failed);
+            throw Explain("open", failed);
         }
         catch (Exception other) when (other is InvalidOperationException or Win32Exception)
         {
@@ -50,48 +52,20 @@ internal sealed class PulumiSession(QuorumSettings settings, EcsClusterReader? e
         }
     }
 
-    private async Task<WorkspaceStack> OpenGuardedAsync(LocalProgramArgs args, bool create, CancellationToken cancellation)
-    {
-        var guard = new StackGuard(settings, ecs);
-        WorkspaceStack stack;
-        try
-        {
-            stack = await LocalWorkspace.SelectStackAsync(args, cancellation);
-        }
-        catch (StackNotFoundException)
-        {
-            await guard.RequireAsync(owner: null, cancellation);
-            if (!create) throw;
-            stack = await LocalWorkspace.CreateOrSelectStackAsync(args, cancellation);
-        }
-
-        try
-        {
-            PulumiCommandCheck.ThrowIfTooOld(stack.Workspace.PulumiVersion);
-            await guard.RequireAsync(await OwnerAsync(stack, cancellation), cancellation);
-            return stack;
-        }
-        catch
-        {
-            stack.Dispose();
-            throw;
-        }
-    }
-
-    private async Task<StackOwner?> OwnerAsync(WorkspaceStack stack, CancellationToken cancellation)
+    /// <summary>Returns the stack's state, with its secrets in the clear.</summary>
+    public async Task<JsonElement> ExportAsync(WorkspaceStack stack, CancellationToken cancellation)
     {
         try
         {
             var export = await stack.ExportStackAsync(cancellation);
-            return StackOwner.Of(export.Json);
+            return export.Json;
         }
         catch (CommandException failed)
         {
-            // The exception quotes the standard output, where a part of the export may stand with its secrets.
-            var reason = failed.Message.Split("\nstderr:") is [_, .., var errors] ? errors.Trim() : "the export failed";
-            throw new StageException(
-                $"Pulumi could not read the stack {settings.Profile}: {reason}",
-                $"{ByHand("preview")} shows the same, with more detail");
+            // The exception quotes the standard output, where a part of the export may stand.
+            throw new StackException(
+                $"Pulumi could not read the stack {settings.Profile}: {ErrorOutput(failed)}",
+                $"{ByHand("stack")} shows the same, with more detail");
         }
     }
 
@@ -105,14 +79,12 @@ internal sealed class PulumiSession(QuorumSettings settings, EcsClusterReader? e
         return values;
     }
 
-    public StageException Explain(string what, CommandException failed)
+    /// <param name="verb">What Pulumi was to do with the stack.</param>
+    /// <param name="causes">What the engine's events say. Without any, the error output counts.</param>
+    public StackException Explain(string verb, CommandException failed, IReadOnlyList<string>? causes = null)
     {
         if (failed is ConcurrentUpdateException)
-        {
-            var holders = StackLock.FindAll(failed.Message) is { Count: > 0 } all ? string.Join(" and ", all) : "another update";
-            return new($"The stack {settings.Profile} is locked by {holders}.",
-                $"Wait for it to end. If no update runs any more, remove all locks: {ByHand("cancel")} --yes", failed);
-        }
+            return new StackLockedException(settings.Profile, failed.Message, $"{ByHand("cancel")} --yes");
 
         if (failed.Message.Contains("PULUMI_ACCESS_TOKEN must be set", StringComparison.Ordinal))
             return new(
@@ -120,11 +92,16 @@ internal sealed class PulumiSession(QuorumSettings settings, EcsClusterReader? e
                 $"name one, or log in: pulumi login, in Actions the secret PULUMI_ACCESS_TOKEN ({Advice.Docs("getting-to-aws")})",
                 failed);
 
-        return new(
-            $"Pulumi {what} {settings.Profile}: {failed.Message.Trim()}",
-            $"{ByHand("preview")} shows the same, with more detail",
+        var log = new ArtifactStore(settings.ArtifactsFolder, Redaction.Shared).WriteText("pulumi.log", failed.Message);
+        return StackException.Of(
+            $"Pulumi could not {verb} the stack {settings.Profile}",
+            causes is [_, ..] ? causes : [ErrorOutput(failed)],
+            $"Pulumi's whole output is in {Path.GetRelativePath(settings.Root, log)}",
             failed);
     }
+
+    private static string ErrorOutput(CommandException failed) =>
+        failed.Message.Split("\nstderr:") is [_, .., var errors] && errors.Trim() is [_, ..] text ? text : "it ended without a reason";
 
     // Without the variable, the CLI would use the backend that the person last logged in to.
     private string ByHand(string command)

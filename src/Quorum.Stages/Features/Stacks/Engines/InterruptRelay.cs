@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 
-namespace Quorum.Features.Provisioning;
+namespace Quorum.Features.Stacks.Engines;
 
 /// <summary>
 /// Interrupts a child process unless it has been interrupted already. Ctrl+C in a terminal reaches the whole process

@@ -25,10 +25,16 @@ public sealed partial record StackLock(string User, string Host, int Pid, DateTi
     /// <summary>False also when the message counts a lock whose holder cannot be read.</summary>
     public static bool AreAllOwnAndStale(string message)
     {
+        var (user, host, _, _) = OfThisProcess(since: null);
+        var own = FindAll(message).Count(held => held.IsOwnAndStale(user, host, Processes.IsAlive));
+        return own > 0 && message.Contains($"locked by {own} lock(s)", StringComparison.Ordinal);
+    }
+
+    internal static StackLock OfThisProcess(DateTimeOffset? since)
+    {
         // The names as Pulumi writes them. Environment.MachineName ends at the first dot.
         var user = OperatingSystem.IsWindows() ? $@"{Environment.UserDomainName}\{Environment.UserName}" : Environment.UserName;
-        var own = FindAll(message).Count(held => held.IsOwnAndStale(user, Dns.GetHostName(), Processes.IsAlive));
-        return own > 0 && message.Contains($"locked by {own} lock(s)", StringComparison.Ordinal);
+        return new(user, Dns.GetHostName(), Environment.ProcessId, since);
     }
 
     /// <summary>True when the lock has the name of this user and machine, and no process here has its id.</summary>

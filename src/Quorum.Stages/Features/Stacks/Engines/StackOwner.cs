@@ -1,7 +1,9 @@
 using System.Text.Json;
 using Quorum.Clients.Aws;
+using static Quorum.Features.Provisioning.AwsTypes;
+using static Quorum.Features.Stacks.Engines.PulumiExport;
 
-namespace Quorum.Features.Provisioning;
+namespace Quorum.Features.Stacks.Engines;
 
 /// <summary>
 /// Says whose resources a stack has. The outputs cannot say it, because a first update that fails has none.
@@ -11,7 +13,6 @@ namespace Quorum.Features.Provisioning;
 /// <param name="HasEcsCluster">The stack has the ECS cluster, or an interrupted update was creating it.</param>
 internal sealed record StackOwner(string Cluster, string? Account, string? Region, bool HasEcsCluster)
 {
-    private const string EcsCluster = "aws:ecs/cluster:Cluster", Volume = "aws:ebs/volume:Volume";
     private const int RegionInArn = 3, AccountInArn = 4;
 
     /// <param name="export">It has secrets in the clear, so it belongs in no message.</param>
@@ -46,20 +47,4 @@ internal sealed record StackOwner(string Cluster, string? Account, string? Regio
 
     private static string? OnlyAccountOf(JsonElement provider) =>
         Text(provider, "inputs", "allowedAccountIds")?.Split('"') is ["[", var only, "]"] ? only : null;
-
-    private static JsonElement[] Items(JsonElement export, string name) =>
-        At(export, "deployment", name) is { ValueKind: JsonValueKind.Array } list ? [.. list.EnumerateArray()] : [];
-
-    private static string? Text(JsonElement value, params ReadOnlySpan<string> path) =>
-        At(value, path) is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;
-
-    private static JsonElement At(JsonElement value, params ReadOnlySpan<string> path)
-    {
-        foreach (var name in path)
-        {
-            if (value.ValueKind != JsonValueKind.Object || !value.TryGetProperty(name, out value)) return default;
-        }
-
-        return value;
-    }
 }

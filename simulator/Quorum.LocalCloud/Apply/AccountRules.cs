@@ -1,0 +1,89 @@
+using System.Text.RegularExpressions;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Resources;
+using Quorum.Models.Ecs;
+
+namespace Quorum.LocalCloud.Apply;
+
+/// <summary>Says what AWS refuses about a resource, given the others in the account.</summary>
+internal sealed partial class AccountRules(World world, Graph graph)
+{
+    private readonly Inventory _inventory = world.Get<Inventory>();
+
+    [GeneratedRegex(@"^[A-Za-z0-9][A-Za-z0-9.-]*\z")]
+    private static partial Regex HostName { get; }
+
+    public IEnumerable<string> AgainstMaking(GraphResource resource) => ServiceRules.Problems(resource).Concat(resource.Type switch
+    {
+        ResourceTypes.Group => OfHostName(resource.Slot).Concat(OfGroup(resource)),
+        ResourceTypes.Template => graph.GroupsOf(resource).SelectMany(group => OfInstanceType(group, resource)),
+        ResourceTypes.Volume => OfHostName(resource.Slot).Concat(OfVolume(resource)),
+        ResourceTypes.Zone => OfHostName(resource.AwsName),
+        ResourceTypes.Targets => WrongHealthCheck(resource),
+        _ => [],
+    });
+
+    public IEnumerable<string> AgainstDeleting(GraphResource resource)
+    {
+        if (resource.Type == ResourceTypes.Bucket && BucketArea.KeysOf(world, resource.Text("bucket") ?? resource.Name).Any())
+            yield return "BucketNotEmpty: the bucket still has objects";
+        if (resource.Type == ResourceTypes.Volume && _inventory.InstanceOf(resource.Slot) is { } holder && IsInTheGraph(holder))
+            yield return $"VolumeInUse: it is attached to {holder.Id}";
+
+        if (resource.Type != ResourceTypes.Cluster || world.Get<EcsModel>().FindCluster(resource.AwsName) is not { } cluster) yield break;
+        if (cluster.Services.Exists(service => service.Status != EcsServiceStatus.Inactive))
+            yield return $"ClusterContainsServicesException: {cluster.Name} cannot be deleted while services are active";
+        if (cluster.Instances.Exists(instance => instance.AgentLost))
+            yield return $"ClusterContainsContainerInstancesException: {cluster.Name} cannot be deleted while instances are registered";
+    }
+
+    private bool IsInTheGraph(InventoryInstance instance) => graph.OfType(ResourceTypes.Group).Any(group => group.Slot == instance.Slot);
+
+    // Slots name folders of this machine, and both names go into the configuration of the bastion's curl.
+    private static IEnumerable<string> OfHostName(string name) => name.Length == 0 || HostName.IsMatch(name)
+        ? []
+        : [$"'{name}' is no host name, which the name of a slot or private zone must be"];
+
+    private IEnumerable<string> OfGroup(GraphResource group)
+    {
+        foreach (var problem in OfInstanceType(group, graph.TemplateOf(group))) yield return problem;
+
+        var zones = graph.SubnetsOf(group).Select(subnet => subnet?.Text("availabilityZone")).ToList();
+        if (zones.Count == 0 || zones.Contains(null))
+            yield return $"{Who(group)}: its subnet is not in the graph or names no availabilityZone";
+        foreach (var zone in zones.OfType<string>().Where(zone => !zone.StartsWith(graph.Region!, StringComparison.Ordinal)))
+            yield return $"{Who(group)}: zone {zone} is not in region {graph.Region}";
+
+        var groups = graph.OfType(ResourceTypes.Group).Append(group).DistinctBy(each => each.Urn).ToList();
+        if (!_inventory.HasAddressesFor(groups.Select(each => each.Slot).Where(slot => slot.Length > 0)))
+            yield return "no addresses are left, because removed slots keep theirs; use the names of earlier groups, or another profile";
+        if (groups.Count(each => each.GroupKey == group.GroupKey) is > 1 and var count)
+            yield return $"slot {group.GroupKey}: {count} auto scaling groups have it";
+    }
+
+    private static IEnumerable<string> OfInstanceType(GraphResource group, GraphResource? template)
+    {
+        if (template?.Text("instanceType") is not { } type)
+            yield return $"{Who(group)}: its launch template is not in the graph or names no instanceType";
+        else if (group.Slot.Length > 0 && InstanceCapacity.Of(type) is null)
+            yield return $"{Who(group)}: instance type {type} is not in the embedded AWS's table";
+    }
+
+    private IEnumerable<string> OfVolume(GraphResource volume)
+    {
+        var size = _inventory.Volumes.Find(known => known.Slot == volume.Slot)?.SizeGiB;
+        if (volume.Number("size") < size)
+            yield return $"InvalidParameterValue: {volume.Name}: New size cannot be smaller than existing size ({size} GiB)";
+    }
+
+    /// <summary>As CreateTargetGroup refuses it.</summary>
+    private static IEnumerable<string> WrongHealthCheck(GraphResource targets)
+    {
+        const int usualSeconds = 30, usualTimeout = 10;
+        var (seconds, timeout) = (targets.HealthCheck("interval") ?? usualSeconds, targets.HealthCheck("timeout") ?? usualTimeout);
+        if (seconds is < 5 or > 300) yield return $"ValidationError: Health check interval '{seconds}' must be between 5 and 300 inclusive";
+        if (timeout > seconds) yield return $"ValidationError: Health check timeout '{timeout}' must not exceed the interval";
+    }
+
+    private static string Who(GraphResource group) => group.Slot.Length > 0 ? $"slot {group.Slot}" : $"group {group.Name}";
+}

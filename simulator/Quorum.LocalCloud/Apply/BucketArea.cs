@@ -1,0 +1,58 @@
+using System.Xml.Linq;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Protocol;
+
+namespace Quorum.LocalCloud.Apply;
+
+/// <summary>The calls of S3 that empty and close a bucket. Each file in the bucket's folder is an object with one version.</summary>
+internal static class BucketArea
+{
+    private const int PageSize = 1000, NotFound = 404;
+    private const string OnlyVersion = "1";
+
+    public static void Map(World world, AwsOperations operations)
+    {
+        // No role of a cluster may make these calls.
+        operations.AddService(RestCall.S3, "s3", _ => null);
+        operations.Add(RestCall.S3, "ListObjectVersions", call =>
+        {
+            var versions = KeysOf(world, BucketOf(call)).Take(PageSize)
+                .Select(key => new XElement("Version", new XElement("Key", key), new XElement("VersionId", OnlyVersion)));
+            return new XElement("ListVersionsResult", versions);
+        });
+        operations.Add(RestCall.S3, "DeleteObjects", Delete);
+
+        // Nothing here answers a call without a signature, so each bucket is closed already.
+        operations.Add(RestCall.S3, "PutPublicAccessBlock", call => new XElement("Bucket", BucketOf(call)));
+    }
+
+    public static IEnumerable<string> KeysOf(World world, string bucket)
+    {
+        var folder = FolderOf(world, bucket);
+        var files = Directory.Exists(folder) ? Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories) : [];
+        return files.Select(file => Path.GetRelativePath(folder, file));
+    }
+
+    private static XElement Delete(AwsRequest call)
+    {
+        var bucket = BucketOf(call);
+        XNamespace s3 = "http://s3.amazonaws.com/doc/2006-03-01/";
+        var objects = XElement.Parse(call.Required(RestCall.Content)).Elements(s3 + "Object").ToList();
+        if (objects.Count is 0 or > PageSize) throw new AwsException("MalformedXML", $"The call takes 1 to {PageSize} objects");
+
+        // Without a version, S3 only hides an object.
+        var named = objects.Where(each => each.Element(s3 + "VersionId")?.Value == OnlyVersion);
+        var keys = KeysOf(call.World, bucket).Intersect(named.Select(each => each.Element(s3 + "Key")!.Value)).ToList();
+        foreach (var key in keys) File.Delete(Path.Combine(FolderOf(call.World, bucket), key));
+        return new("DeleteResult");
+    }
+
+    private static string BucketOf(AwsRequest call)
+    {
+        var name = call.Required(RestCall.Path);
+        var exists = call.World.Get<ResourceStore>().Graph.OfType(ResourceTypes.Bucket).Any(bucket => bucket.Text("bucket") == name);
+        return exists ? name : throw new AwsException("NoSuchBucket", $"The bucket {name} does not exist", NotFound);
+    }
+
+    private static string FolderOf(World world, string bucket) => Path.Combine(world.Folder, World.Buckets, Uri.EscapeDataString(bucket));
+}

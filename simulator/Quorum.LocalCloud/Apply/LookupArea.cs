@@ -1,0 +1,152 @@
+using System.Xml.Linq;
+using Quorum.LocalCloud.Ec2;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Protocol;
+using Quorum.LocalCloud.Resources;
+
+namespace Quorum.LocalCloud.Apply;
+
+/// <summary>Lists the resources whose id AWS chooses. An answer has only what tells one resource from another.</summary>
+internal sealed class LookupArea(ResourceStore store)
+{
+    private const string Kms = "TrentService";
+    private const string Association = "aws:ec2/routeTableAssociation:RouteTableAssociation";
+    private const string RouteTable = "aws:ec2/routeTable:RouteTable";
+    private const string Ingress = "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule";
+    private const string Egress = "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule";
+
+    private static readonly (string Type, string Call, string List, string Id)[] Tagged =
+    [
+        ("aws:ec2/internetGateway:InternetGateway", "DescribeInternetGateways", "internetGatewaySet", "internetGatewayId"),
+        ("aws:ec2/natGateway:NatGateway", "DescribeNatGateways", "natGatewaySet", "natGatewayId"),
+        ("aws:ec2/securityGroup:SecurityGroup", "DescribeSecurityGroups", "securityGroupInfo", "groupId"),
+        (ResourceTypes.Subnet, "DescribeSubnets", "subnetSet", "subnetId"),
+        ("aws:ec2/vpc:Vpc", "DescribeVpcs", "vpcSet", "vpcId"),
+        ("aws:ec2/vpcEndpoint:VpcEndpoint", "DescribeVpcEndpoints", "vpcEndpointSet", "vpcEndpointId"),
+        ("aws:ec2/vpcEndpointService:VpcEndpointService",
+            "DescribeVpcEndpointServiceConfigurations", "serviceConfigurationSet", "serviceId"),
+    ];
+
+    private static readonly HashSet<string> Listed =
+    [
+        .. Tagged.Select(kind => kind.Type), Association, RouteTable, Ingress, Egress, ResourceTypes.Address,
+        ResourceTypes.Balancer, ResourceTypes.Targets, ResourceTypes.Listener, ResourceTypes.Key, ResourceTypes.Zone,
+    ];
+
+    public static void Map(World world, AwsOperations operations)
+    {
+        var area = new LookupArea(world.Get<ResourceStore>());
+        area.MapNetwork(operations);
+        area.MapBalancing(operations);
+        area.MapKeys(operations);
+
+        operations.AddService(RestCall.Route53, "route53", call => [new($"route53:{call.Operation}", Right.Any)]);
+        operations.Add(RestCall.Route53, "ListHostedZonesByVPC", area.Zones);
+    }
+
+    /// <summary>Returns the id under which a call lists the resource, or null when its id follows from its name.</summary>
+    public static string? IdOf(GraphResource resource, Inventory inventory) => resource.Type switch
+    {
+        ResourceTypes.Volume => inventory.Volumes.Find(volume => volume.Slot == resource.Slot)?.Id,
+        ResourceTypes.Template => inventory.IdFor("lt", resource.Id),
+        _ => Listed.Contains(resource.Type) ? resource.Id : null,
+    };
+
+    private IEnumerable<GraphResource> All(string type) => store.Graph.OfType(type);
+
+    private void MapNetwork(AwsOperations operations)
+    {
+        foreach (var (type, name, list, id) in Tagged)
+            operations.Add(AwsXml.Ec2, name, call => Member(list, Filtered(call, All(type)).Select(each => Member(id, each.Id))));
+
+        operations.Add(AwsXml.Ec2, "DescribeAddresses", call => new
+        {
+            addressesSet = Filtered(call, All(ResourceTypes.Address))
+                .Select(address => new { allocationId = address.Id, domain = "vpc", publicIpv4Pool = "amazon" }),
+        });
+        operations.Add(AwsXml.Ec2, "DescribeRouteTables", call => new
+        {
+            routeTableSet = Filtered(call, All(RouteTable), ("route-table-id", table => table.Id!)).Select(Table),
+        });
+        operations.Add(AwsXml.Ec2, "DescribeSecurityGroupRules", call => new
+        {
+            securityGroupRuleSet =
+                Filtered(call, [.. All(Ingress), .. All(Egress)], ("group-id", rule => rule.Text("securityGroupId")!)).Select(Rule),
+        });
+
+        static Dictionary<string, object?> Member(string name, object? value) => new() { [name] = value };
+    }
+
+    private static IEnumerable<GraphResource> Filtered(
+        AwsRequest call, IEnumerable<GraphResource> all, (string, Func<GraphResource, string>)? own = null) =>
+        Ec2Area.Filtered(call, all, each => each.Tags(), own);
+
+    private object Table(GraphResource table) => new
+    {
+        routeTableId = table.Id,
+        associationSet = All(Association)
+            .Where(each => each.Text("routeTableId") == table.Id)
+            .Select(each => new { routeTableAssociationId = each.Id, routeTableId = table.Id, subnetId = each.Text("subnetId") }),
+    };
+
+    private static object Rule(GraphResource rule) => new
+    {
+        securityGroupRuleId = rule.Id,
+        groupId = rule.Text("securityGroupId"),
+        isEgress = rule.Type == Egress,
+        ipProtocol = rule.Text("ipProtocol"),
+        fromPort = rule.Number("fromPort") ?? -1,
+        toPort = rule.Number("toPort") ?? -1,
+        cidrIpv4 = rule.Text("cidrIpv4"),
+        referencedGroupInfo = rule.Text("referencedSecurityGroupId") is { } peer ? new { groupId = peer } : null,
+    };
+
+    private void MapBalancing(AwsOperations operations)
+    {
+        const string service = "elasticloadbalancing";
+        operations.AddService(AwsXml.Balancing, service, call => [new($"{service}:{call.Operation}", Right.Any)]);
+        operations.Add(AwsXml.Balancing, "DescribeLoadBalancers", call => new
+        {
+            LoadBalancers = new[] { new { LoadBalancerArn = Named(call, ResourceTypes.Balancer, "LoadBalancerNotFound").Id } },
+        });
+        operations.Add(AwsXml.Balancing, "DescribeTargetGroups", call => new
+        {
+            TargetGroups = new[] { new { TargetGroupArn = Named(call, ResourceTypes.Targets, "TargetGroupNotFound").Id } },
+        });
+        operations.Add(AwsXml.Balancing, "DescribeListeners", call => new
+        {
+            Listeners = All(ResourceTypes.Listener)
+                .Where(listener => listener.Text("loadBalancerArn") == call.Required("LoadBalancerArn"))
+                .Select(listener => new { ListenerArn = listener.Id, Port = listener.Number("port") }),
+        });
+    }
+
+    private GraphResource Named(AwsRequest call, string type, string notFound)
+    {
+        if (AwsRequest.Items(call.Body["Names"]?["member"]) is not [var name])
+            throw AwsException.NotModelled($"{call.Operation} without exactly one name");
+
+        return All(type).FirstOrDefault(each => each.AwsName == $"{name}") ?? throw new AwsException(notFound, $"{name} was not found");
+    }
+
+    private void MapKeys(AwsOperations operations)
+    {
+        operations.AddService(Kms, "kms", call => [new($"kms:{call.Operation}", Right.Any)]);
+        operations.Add(Kms, "ListKeys", _ => new { Keys = All(ResourceTypes.Key).Select(key => new { KeyId = key.Id }) });
+        operations.Add(Kms, "DescribeKey", call =>
+        {
+            var key = store.Graph.ById(ResourceTypes.Key, call.Required("KeyId"))
+                ?? throw new AwsException("NotFoundException", "The key does not exist");
+            return new { KeyMetadata = new { KeyId = key.Id, Description = key.Text("description"), KeyState = "Enabled" } };
+        });
+    }
+
+    private XElement Zones(AwsRequest call)
+    {
+        var zones =
+            from zone in All(ResourceTypes.Zone)
+            where AwsRequest.Items(zone.Inputs["vpcs"]).Any(vpc => $"{vpc!["vpcId"]}" == call.Required("vpcid", "InvalidInput"))
+            select new XElement("HostedZoneSummary", new XElement("HostedZoneId", zone.Id), new XElement("Name", $"{zone.AwsName}."));
+        return new("ListHostedZonesByVPCResponse", new XElement("HostedZoneSummaries", zones));
+    }
+}

@@ -1,0 +1,70 @@
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Resources;
+
+namespace Quorum.LocalCloud.Apply;
+
+/// <summary>Stands in for Pulumi's AWS provider: it creates, updates or deletes one resource. It runs under the world's lock.</summary>
+internal sealed class Provider(World world, ResourceStore store)
+{
+    /// <summary>A rehearsal names resources here whose every change AWS refuses, as for a quota.</summary>
+    public HashSet<string> Refused { get; } = [];
+
+    public ResourceEffects Effects => new(world, world.Get<Inventory>(), store.Graph);
+
+    private AccountRules Rules => new(world, store.Graph);
+
+    public void Create(GraphResource resource)
+    {
+        Require(resource, Rules.AgainstMaking(resource));
+
+        if (store.Find(resource.Urn) is null || ResourceTypes.Overwritten.Contains(resource.Type)) Put(resource);
+        else if (ResourceTypes.Nameless.Contains(resource.Type)) store.PutAnother(resource);
+        else throw new RefusedException($"AlreadyExists: {resource.AwsName} already exists");
+    }
+
+    public void Update(GraphResource resource)
+    {
+        Require(resource, Rules.AgainstMaking(resource));
+        if (resource.Custom && store.Find(resource.Urn) is null) throw new RefusedException($"NotFound: {resource.AwsName} does not exist");
+
+        Put(resource);
+    }
+
+    /// <summary>A resource that is gone already counts as deleted.</summary>
+    public void Delete(GraphResource asked)
+    {
+        if (store.Find(asked.Urn) is not { } resource) return;
+
+        Require(resource, Rules.AgainstDeleting(resource));
+        Remove(resource);
+    }
+
+    public void Put(GraphResource resource)
+    {
+        var before = store.Find(resource.Urn);
+        if (before is { Type: CloudWatch.AlarmStore.Type }) Effects.Remove(before);
+
+        store.Put(resource);
+        Effects.Put(resource);
+    }
+
+    public void Remove(GraphResource resource)
+    {
+        store.Remove(resource.Urn);
+        if (resource.Type == GraphTopics.TopicType) RemoveSubscriptions(resource);
+        Effects.Remove(resource);
+    }
+
+    /// <summary>SNS deletes them with their topic.</summary>
+    private void RemoveSubscriptions(GraphResource topic)
+    {
+        var all = store.Graph.OfType(GraphTopics.SubscriptionType).ToList();
+        foreach (var each in all.Where(each => each.Text("topic")?.Split(':')[^1] == topic.AwsName)) store.Remove(each.Urn);
+    }
+
+    private void Require(GraphResource resource, IEnumerable<string> problems)
+    {
+        if (Refused.Contains(resource.Name)) throw new RefusedException("LimitExceeded: the account's quota does not allow it");
+        if (problems.ToList() is [_, ..] found) throw new RefusedException(string.Join("; ", found));
+    }
+}

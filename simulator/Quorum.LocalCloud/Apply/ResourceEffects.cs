@@ -1,0 +1,223 @@
+using System.Text.Json.Nodes;
+using Quorum.LocalCloud.Balancer;
+using Quorum.LocalCloud.CloudWatch;
+using Quorum.LocalCloud.Containers;
+using Quorum.LocalCloud.Ec2;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Iam;
+using Quorum.LocalCloud.Logs;
+using Quorum.LocalCloud.Resources;
+using Quorum.LocalCloud.Sns;
+using Quorum.LocalCloud.Ssm;
+using Quorum.Models.Ecs;
+
+namespace Quorum.LocalCloud.Apply;
+
+/// <summary>Carries a resource into the models: a group starts an instance, a volume gets a folder, and so on.</summary>
+/// <param name="graph">What the account has, with the change.</param>
+internal sealed class ResourceEffects(World world, Inventory inventory, Graph graph)
+{
+    private readonly EcsModel _ecs = world.Get<EcsModel>();
+
+    public void Put(GraphResource resource)
+    {
+        switch (resource.Type)
+        {
+            case ResourceTypes.Cluster: _ecs.CreateCluster(resource.AwsName); break;
+            case ResourceTypes.LogGroup: world.Get<LogStore>().CreateGroup(resource.AwsName); break;
+            case ResourceTypes.Parameter: PutParameter(resource); break;
+            case ResourceTypes.Zone: inventory.PrivateZone = resource.AwsName; break;
+            case ResourceTypes.Volume: Volume(resource); break;
+            case ResourceTypes.Template: Template(resource); break;
+            case ResourceTypes.Group: GroupInstance(resource); break;
+            case AlarmStore.Type: world.Get<AlarmStore>().Put(resource.AwsName, resource.Inputs); break;
+        }
+        Rebuild(resource.Type);
+    }
+
+    public void Remove(GraphResource resource)
+    {
+        switch (resource.Type)
+        {
+            case ResourceTypes.Cluster: RemoveCluster(resource.AwsName); break;
+            case ResourceTypes.Parameter: world.Get<ParameterStore>().Delete(resource.AwsName); break;
+            case ResourceTypes.Volume when resource.Slot.Length > 0: RemoveVolume(resource.Slot); break;
+            case ResourceTypes.Template: inventory.Templates.RemoveAll(each => each.Id == inventory.IdFor("lt", resource.Id)); break;
+            case ResourceTypes.Group: RemoveGroup(resource.GroupKey); break;
+            case AlarmStore.Type: world.Get<AlarmStore>().Remove(resource.AwsName); break;
+        }
+        Rebuild(resource.Type);
+    }
+
+    /// <summary>Returns false when the models have lost or changed what the resource made, as after a call by hand.</summary>
+    public bool IsIntact(GraphResource resource) => resource.Type switch
+    {
+        ResourceTypes.Cluster => _ecs.FindCluster(resource.AwsName) is not null,
+        ResourceTypes.Parameter => (world.Get<ParameterStore>().Value(resource.AwsName) ?? "") == ValueOf(resource),
+        ResourceTypes.Group => inventory.InstanceOf(resource.GroupKey) is { } instance
+            ? instance.Slot.Length == 0 || GroupInstances.Registered(world, instance) is not null
+            : OpenSubnetOf(resource) is null,
+        GraphTopics.SubscriptionType => world.Get<TopicStore>().Keeps(GraphTopics.RecipientOf(resource)),
+        _ => true,
+    };
+
+    /// <summary>Makes again what several resources define together.</summary>
+    private void Rebuild(string type)
+    {
+        switch (type.Split(':', '/').ElementAtOrDefault(1))
+        {
+            case "iam":
+                world.Get<RoleStore>().Replace(GraphRoles.Read(graph));
+                break;
+            case "ssm":
+                var documents = graph.OfType(CommandDocuments.Type);
+                world.Get<CommandDocuments>().Replace(documents.Select(each => (each.AwsName, each.Text("content") ?? "")));
+                break;
+            case "sns" or "kms":
+                world.Get<TopicStore>().Replace(GraphTopics.Topics(graph), GraphTopics.Subscriptions(graph));
+                break;
+            case "lb" or "autoscaling":
+                inventory.Balancer = Balancer();
+                inventory.Changed();
+                world.Get<NetworkBalancer>().Arrange();
+                break;
+        }
+        if (type is ResourceTypes.Zone or ResourceTypes.Volume or ResourceTypes.Template) inventory.Changed();
+    }
+
+    /// <summary>Null unless there is the whole of it: balancer, listener, target group.</summary>
+    private InventoryBalancer? Balancer()
+    {
+        const int usualSeconds = 30, usualThreshold = 3;
+        if (!graph.OfType(ResourceTypes.Balancer).Any()) return null;
+        if (graph.OfType(ResourceTypes.Listener).FirstOrDefault() is not { } listener) return null;
+        if (graph.OfType(ResourceTypes.Targets).FirstOrDefault() is not { } targets) return null;
+        var groups = graph.OfType(ResourceTypes.Group);
+        var port = targets.Number("port")!.Value;
+        return new(
+            listener.Number("port")!.Value, port, targets.HealthCheck("port") ?? port,
+            targets.HealthCheck("interval") ?? usualSeconds, targets.HealthCheck("unhealthyThreshold") ?? usualThreshold,
+            [.. groups.Where(group => group.Inputs["targetGroupArns"] is JsonArray { Count: > 0 }).Select(group => group.Slot)]);
+    }
+
+    private void PutParameter(GraphResource resource)
+    {
+        var store = world.Get<ParameterStore>();
+        var value = ValueOf(resource);
+        if (string.IsNullOrEmpty(value) || store.Value(resource.AwsName) == value) return;
+        store.Put(new()
+        {
+            Name = resource.AwsName,
+            Type = resource.Text("type") ?? "String",
+            Kept = value,
+            Tier = resource.Text("tier") ?? "Standard",
+            Description = resource.Text("description"),
+            KeyId = resource.Text("keyId"),
+        });
+    }
+
+    private void Volume(GraphResource resource)
+    {
+        const int defaultGiB = 8;
+        var slot = resource.Slot;
+        if (slot.Length == 0) return;
+        var known = inventory.Volumes.Find(v => v.Slot == slot);
+        if (known is not null) inventory.Volumes.Remove(known);
+        inventory.Volumes.Add(new(
+            known?.Id ?? inventory.NewId("vol"), slot, resource.Text("availabilityZone") ?? "", resource.Number("size") ?? defaultGiB,
+            resource.Text("type") ?? "gp3", (bool?)resource.Inputs["encrypted"] == true, resource.Tags(),
+            known?.CreatedAt ?? world.UtcNow));
+        Directory.CreateDirectory(inventory.VolumeFolder(slot));
+    }
+
+    /// <summary>As EC2 keeps them: a change makes another version, and what runs stays on the one it was started from.</summary>
+    private void Template(GraphResource resource)
+    {
+        var id = inventory.IdFor("lt", resource.Id);
+        var content = resource.InputHash(without: "tags");
+        var known = inventory.Templates.Find(template => template.Id == id);
+        if (known is not null) inventory.Templates.Remove(known);
+        var versions = known?.Versions ?? [];
+        if (versions.Count == 0 || versions[^1].Content != content)
+        {
+            // The profile by ARN, as the infrastructure program names it, or by name.
+            var named = resource.Inputs["iamInstanceProfile"] is { } given ? $"{given["arn"] ?? given["name"]}" : "";
+            versions.Add(new(
+                versions.Count + 1, content, resource.Text("instanceType") ?? "", resource.Text("imageId") ?? "",
+                named[(named.LastIndexOf('/') + 1)..], AgentCapabilities.Of(resource.Text("userData")),
+                Convert.FromBase64String(resource.Text("userData") ?? "").AsSpan().IndexOf("put DiskUsedBytes"u8) >= 0));
+        }
+        inventory.Templates.Add(new(id, resource.AwsName, resource.Tags(), known?.CreatedAt ?? world.UtcNow, versions));
+
+        // A group names the latest version. In the graph that is always 1, so the group's own inputs do not change.
+        foreach (var group in graph.GroupsOf(resource).Where(group => inventory.Groups.ContainsKey(group.GroupKey))) GroupInstance(group);
+    }
+
+    private void GroupInstance(GraphResource group)
+    {
+        const string notReachable = "10.0.0.4";
+        var (slot, key, template) = (group.Slot, group.GroupKey, Started(group));
+        var clusterName = graph.OfType(ResourceTypes.Cluster).ToList() is [var only]
+            ? only.AwsName
+            : group.Tags().GetValueOrDefault(GraphResource.ClusterTag, "default");
+        inventory.Groups[key] = new(template.Id, template.Latest.Number)
+        {
+            Name = group.AwsName,
+            Subnets = new(graph.SubnetsOf(group).ToDictionary(
+                subnet => inventory.IdFor("subnet", subnet!.Id), subnet => subnet!.Text("availabilityZone")!)),
+        };
+        var instance = inventory.InstanceOf(key);
+        if (instance is null)
+        {
+            var subnet = OpenSubnetOf(group);
+            if (subnet is null) return;
+            inventory.Instances.RemoveAll(i => i.Group == key);
+            instance = slot.Length > 0
+                ? Instance(group, subnet, slot, clusterName, inventory.AddressOf(slot), template)
+                : Instance(group, subnet, "", "", notReachable, template);
+            inventory.Instances.Add(instance);
+        }
+        // a changed template does not affect running instances: the group uses it for the next one
+        if (slot.Length > 0) GroupInstances.Register(world, inventory, _ecs.CreateCluster(clusterName), instance);
+    }
+
+    private InventoryInstance Instance(
+        GraphResource group, GraphResource subnet, string slot, string cluster, string address, InventoryTemplate template) =>
+        new InventoryInstance(
+            inventory.NewId("i"), group.NameTag, slot, cluster, subnet.Text("availabilityZone")!, inventory.IdFor("subnet", subnet.Id),
+            address, world.UtcNow, group.Tags())
+            .From(template.Id, template.Latest);
+
+    // The provider tries again until ECS has noticed that the instances are gone.
+    private void RemoveCluster(string name)
+    {
+        if (_ecs.FindCluster(name) is not { } cluster) return;
+
+        foreach (var instance in cluster.Instances.ToArray()) _ecs.DeregisterInstance(instance);
+        _ecs.DeleteCluster(cluster);
+    }
+
+    private void RemoveGroup(string key)
+    {
+        foreach (var gone in inventory.Instances.FindAll(instance => instance.Group == key))
+        {
+            GroupInstances.End(world, gone);
+            inventory.Instances.Remove(gone);
+        }
+        inventory.Groups.Remove(key);
+    }
+
+    private void RemoveVolume(string slot)
+    {
+        inventory.Volumes.RemoveAll(volume => volume.Slot == slot);
+        SlotVolume.Delete(inventory.VolumeFolder(slot));
+    }
+
+    private GraphResource? OpenSubnetOf(GraphResource group) =>
+        graph.SubnetsOf(group).FirstOrDefault(subnet => !inventory.ClosedZones.Contains(subnet?.Text("availabilityZone") ?? ""));
+
+    private static string ValueOf(GraphResource parameter) => parameter.Text("value") ?? parameter.Text("insecureValue") ?? "";
+
+    private InventoryTemplate Started(GraphResource resource) =>
+        inventory.Templates.Find(template => template.Id == inventory.IdFor("lt", graph.TemplateOf(resource)!.Id))!;
+}

@@ -1,0 +1,39 @@
+using Quorum.LocalCloud.CloudWatch;
+using Quorum.LocalCloud.Ssm;
+
+namespace Quorum.LocalCloud.Apply;
+
+internal static class ResourceTypes
+{
+    public const string Address = "aws:ec2/eip:Eip";
+    public const string Balancer = "aws:lb/loadBalancer:LoadBalancer";
+    public const string Bucket = "aws:s3/bucket:Bucket";
+    public const string Cluster = "aws:ecs/cluster:Cluster";
+    public const string Group = "aws:autoscaling/group:Group";
+    public const string Key = "aws:kms/key:Key";
+    public const string Listener = "aws:lb/listener:Listener";
+    public const string LogGroup = "aws:cloudwatch/logGroup:LogGroup";
+    public const string Parameter = "aws:ssm/parameter:Parameter";
+    public const string Subnet = "aws:ec2/subnet:Subnet";
+    public const string Targets = "aws:lb/targetGroup:TargetGroup";
+    public const string Template = "aws:ec2/launchTemplate:LaunchTemplate";
+    public const string Volume = "aws:ebs/volume:Volume";
+    public const string Zone = "aws:route53/zone:Zone";
+
+    /// <summary>These change how the embedded AWS behaves. It only keeps the others on record.</summary>
+    public static readonly HashSet<string> WithEffect =
+    [
+        Address, Balancer, Cluster, Group, Listener, LogGroup, Parameter, Subnet, Targets, Template, Volume, Zone,
+        AlarmStore.Type, CommandDocuments.Type, GraphTopics.TopicType, GraphTopics.SubscriptionType, .. GraphRoles.Types,
+    ];
+
+    /// <summary>These have no unique name, so a second create makes a second one.</summary>
+    public static readonly HashSet<string> Nameless =
+    [
+        Address, Key, Volume, "aws:ec2/internetGateway:InternetGateway", "aws:ec2/natGateway:NatGateway",
+        "aws:ec2/routeTable:RouteTable", "aws:ec2/vpc:Vpc",
+    ];
+
+    /// <summary>A second create of these writes over the first. That of a type in neither list is refused.</summary>
+    public static readonly HashSet<string> Overwritten = [AlarmStore.Type, Cluster, GraphTopics.TopicType, GraphTopics.SubscriptionType];
+}

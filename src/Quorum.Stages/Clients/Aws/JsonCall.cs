@@ -1,0 +1,41 @@
+using System.Net.Http.Headers;
+using System.Text.Json.Nodes;
+using Amazon.Runtime;
+
+namespace Quorum.Clients.Aws;
+
+/// <param name="Name">The service's name in a message.</param>
+internal sealed record JsonService(string Name, string Target, string Protocol);
+
+/// <summary>Speaks AWS's JSON protocol, for services whose SDK package a NuGet feed may lack.</summary>
+internal static class JsonCall
+{
+    public static async Task<JsonNode> PostAsync(
+        HttpClient http, JsonService service, string operation, JsonObject asked, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, "")
+        {
+            Content = new StringContent(asked.ToJsonString(), new MediaTypeHeaderValue($"application/x-amz-json-{service.Protocol}")),
+        };
+        request.Headers.Add("X-Amz-Target", $"{service.Target}.{operation}");
+
+        using var answer = await http.SendAsync(request, cancellation);
+        var text = await answer.Content.ReadAsStringAsync(cancellation);
+
+        // An operation without a result has no body.
+        if (answer.IsSuccessStatusCode && operation == "SetAlarmState") return new JsonObject();
+
+        // A proxy, for example, answers with a page of its own.
+        if (!text.StartsWith('{'))
+            throw new AmazonClientException($"HTTP {(int)answer.StatusCode} without an answer of {service.Name}'s");
+
+        var json = JsonNode.Parse(text)!;
+        if (answer.IsSuccessStatusCode) return json;
+
+        throw new AmazonServiceException($"{json["message"] ?? json["Message"]}")
+        {
+            ErrorCode = $"{json["__type"]}".Split('#')[^1],
+            StatusCode = answer.StatusCode,
+        };
+    }
+}

@@ -1,0 +1,13 @@
+namespace Quorum.Features.Provisioning;
+
+/// <summary>Pulumi's names for the types of resources that the pipeline looks for in a stack.</summary>
+internal static class AwsTypes
+{
+    public const string Bucket = "aws:s3/bucket:Bucket";
+    public const string EcsCluster = "aws:ecs/cluster:Cluster";
+    public const string GitHubProvider = "aws:iam/openIdConnectProvider:OpenIdConnectProvider";
+    public const string Group = "aws:autoscaling/group:Group";
+    public const string Key = "aws:kms/key:Key";
+    public const string PublicAccessBlock = "aws:s3/bucketPublicAccessBlock:BucketPublicAccessBlock";
+    public const string Volume = "aws:ebs/volume:Volume";
+}

@@ -1,0 +1,177 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Features.Provisioning;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Provisioning;
+using Quorum.Settings;
+using static Quorum.Features.Stacks.Engines.PendingOperation;
+
+namespace Quorum.Features.Stacks.Engines;
+
+/// <summary>
+/// A stack on the embedded AWS. The program runs in test mode, and its graph is applied by the rules of Pulumi's engine:
+/// one resource at a time, with protection, pending operations and a lock. It never replaces a resource.
+/// </summary>
+/// <param name="writes">False for a run that only looks. The embedded AWS need not answer it.</param>
+internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, EmbeddedAccount account, IClock clock) : IStackEngine
+{
+    private readonly EmbeddedBackend _backend = new(settings, clock);
+    private readonly EmbeddedRecovery _recovery = new(settings, account);
+    private InfraConfig? _config;
+    private (AppliedGraph Saved, ResourceGraph Graph)? _wanted;
+
+    public async Task<StackState> ReadAsync(CancellationToken cancellation)
+    {
+        var state = await _backend.ReadAsync();
+        return state.Exists ? state : await _recovery.FindAsync(asksTheAccount: writes, cancellation);
+    }
+
+    public async Task ConfigureAsync(InfraConfig config, CancellationToken cancellation)
+    {
+        (_config, _wanted) = (config, null);
+        if (!writes || (await _backend.ReadAsync()).Exists) return;
+
+        var found = await ReadAsync(cancellation);
+        var graph = found.Graph with { Stack = settings.Profile, Config = config.ToKeys().ToDictionary() };
+        await _backend.SaveAsync(found with { Graph = graph });
+        _recovery.Finish();
+    }
+
+    public async Task<StackPlan> PreviewAsync(bool refresh, CancellationToken cancellation)
+    {
+        var wanted = await WantedAsync();
+        var before = await PresentAsync(refresh, cancellation);
+        var saved = await AppliedGraph.ReadAsync(settings, cancellation);
+        return StackPlan.Between(before.Graph, wanted.Graph) with { ChangesState = saved?.Json != wanted.Saved.Json };
+    }
+
+    public Task ApplyAsync(bool refresh, CancellationToken cancellation) => _backend.LockedAsync(async () =>
+    {
+        var wanted = await WantedAsync();
+        var before = await PresentAsync(refresh, cancellation);
+        var known = before.Graph.Resources.ToDictionary(resource => resource.Urn);
+        var makings =
+            from resource in ResourceOrder.Of(wanted.Graph)
+            let old = known.GetValueOrDefault(resource.Urn)
+            where old is null || !JsonElement.DeepEquals(old.Inputs, resource.Inputs)
+            select new PendingOperation(old is null && resource.Custom ? Creating : Updating, resource);
+
+        await _backend.SaveAsync(before);
+        await CarryOutAsync([.. makings, .. Deletions(before, wanted.Graph.Resources.Select(each => each.Urn))], cancellation);
+        await _backend.SaveAsync(wanted.Saved, before.Pending);
+    });
+
+    public Task DestroyAsync(IReadOnlyList<string> kept, CancellationToken cancellation) => _backend.LockedAsync(async () =>
+    {
+        var before = await PresentAsync(refresh: false, cancellation);
+        foreach (var urn in kept) RequireKnown(before, urn);
+
+        await CarryOutAsync(Deletions(before, kept), cancellation);
+        await _backend.SaveAsync(kept.Count == 0 ? StackState.Missing : await _backend.ReadAsync());
+    });
+
+    public Task RefreshAsync(CancellationToken cancellation) => _backend.LockedAsync(async () =>
+    {
+        var present = await PresentAsync(refresh: true, cancellation);
+        await _backend.SaveAsync(present with { Pending = [.. present.Pending.Where(operation => operation.Kind == Creating)] });
+    });
+
+    public Task UnprotectAsync(string urn, CancellationToken cancellation) => _backend.LockedAsync(async () =>
+    {
+        var state = await _backend.ReadAsync();
+        RequireKnown(state, urn);
+        var resources = state.Graph.Resources.Select(resource => resource.Urn == urn ? resource with { Protect = false } : resource);
+        await _backend.SaveAsync(state with { Graph = state.Graph with { Resources = [.. resources] } });
+    });
+
+    public Task MendAsync(StackMend mend, CancellationToken cancellation) => _backend.LockedAsync(async () =>
+    {
+        var (graph, pending) = await _backend.ReadAsync();
+        var adopted = mend.Adopted.Select(each => pending.First(found => found.Resource.Urn == each.Key).Resource with { Id = each.Value });
+        var resources = graph.Resources.Concat(adopted)
+            .Select(resource => resource with { Protect = resource.Protect || mend.Protected.Contains(resource.Urn) });
+        await _backend.SaveAsync(new(graph with { Resources = [.. resources] }, []));
+    });
+
+    public Task UnlockAsync()
+    {
+        _backend.Unlock();
+        return Task.CompletedTask;
+    }
+
+    public void RequirePartialDestroy()
+    {
+    }
+
+    public void Dispose() => account.Dispose();
+
+    private async Task<(AppliedGraph Saved, ResourceGraph Graph)> WantedAsync()
+    {
+        if (_wanted is not null) return _wanted.Value;
+
+        var identity = GraphIdentity.Of(_config!, settings.Profile);
+        var saved = await AppliedGraph.ReadAsync(settings, CancellationToken.None);
+        var wanted = saved?.Identity == identity ? saved : new(await GraphExport.ExportAsync(_config!, settings.Profile), identity);
+
+        // A new build with the same graph updates nothing. Without its identity, each run would export the graph again.
+        if (writes && wanted != saved && wanted.Json == saved?.Json) await AppliedGraph.SaveAsync(settings, wanted, CancellationToken.None);
+        return _wanted ??= (wanted, wanted.Graph);
+    }
+
+    private async Task<StackState> PresentAsync(bool refresh, CancellationToken cancellation)
+    {
+        var state = await ReadAsync(cancellation);
+        var entries = await _recovery.ListAsync(state, writes, cancellation);
+        if (entries is null || !refresh) return state;
+
+        var byUrn = entries.ToLookup(entry => entry.Resource.Urn);
+        var resources = state.Graph.Resources.Select(resource => resource.Id is null ? resource : Refreshed(resource, byUrn[resource.Urn]));
+        return state with { Graph = state.Graph with { Resources = [.. resources.OfType<GraphResource>()] } };
+    }
+
+    /// <returns>Null when the account has nothing of this id.</returns>
+    private static GraphResource? Refreshed(GraphResource resource, IEnumerable<EmbeddedAccount.Entry> entries)
+    {
+        var found = entries.FirstOrDefault(entry => entry.AwsId is null || entry.AwsId == resource.Id || entry.Resource.Id == resource.Id);
+        if (found is null) return null;
+        if (found.IsIntact) return resource with { Id = found.Resource.Id, Inputs = found.Resource.Inputs };
+
+        // The program has no such input, so the next update makes the resource whole again.
+        var inputs = JsonObject.Create(found.Resource.Inputs)!;
+        inputs["drift"] = true;
+        return resource with { Id = found.Resource.Id, Inputs = JsonSerializer.SerializeToElement(inputs) };
+    }
+
+    private static List<PendingOperation> Deletions(StackState state, IEnumerable<string> staying)
+    {
+        var leaving = ResourceOrder.Of(state.Graph).Reverse().ExceptBy(staying, resource => resource.Urn).ToList();
+        if (leaving.Find(resource => resource.Protect) is { } kept)
+            throw new RefusedCallException(kept.Urn, "it cannot be deleted because it is protected");
+
+        return leaving.ConvertAll(resource => new PendingOperation(Deleting, resource));
+    }
+
+    private static GraphResource RequireKnown(StackState state, string urn) =>
+        state.Graph.ByUrn(urn) ?? throw new RefusedCallException(urn, "the stack has no such resource");
+
+    private async Task CarryOutAsync(List<PendingOperation> operations, CancellationToken cancellation)
+    {
+        foreach (var operation in operations)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            _backend.Note(operation, succeeded: null);
+            try
+            {
+                if (operation.Resource.Id is not null) await account.CallAsync(operation);
+                _backend.Note(operation, succeeded: true);
+            }
+            catch (RefusedCallException)
+            {
+                _backend.Note(operation, succeeded: false);
+                await _backend.SaveAsync(await _backend.ReadAsync());
+                throw;
+            }
+        }
+    }
+}

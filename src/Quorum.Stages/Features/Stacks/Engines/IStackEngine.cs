@@ -1,0 +1,72 @@
+using Pulumi.Automation;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Provisioning;
+
+namespace Quorum.Features.Stacks.Engines;
+
+/// <summary>
+/// One stack, on Pulumi or on the embedded AWS. An engine decides nothing. Each call that writes takes the stack's lock,
+/// and fails with a <see cref="StackException"/>.
+/// </summary>
+internal interface IStackEngine : IDisposable
+{
+    Task<StackState> ReadAsync(CancellationToken cancellation);
+
+    /// <summary>Creates the stack if it is missing, and gives it the configuration for the calls that follow.</summary>
+    Task ConfigureAsync(InfraConfig config, CancellationToken cancellation);
+
+    /// <param name="refresh">Compares with the account as it is now, and not as the stack remembers it.</param>
+    Task<StackPlan> PreviewAsync(bool refresh, CancellationToken cancellation);
+
+    Task ApplyAsync(bool refresh, CancellationToken cancellation);
+
+    Task DestroyAsync(IReadOnlyList<string> kept, CancellationToken cancellation);
+
+    /// <summary>Saves what the account has now. That ends pending updates and deletions, but no pending create.</summary>
+    Task RefreshAsync(CancellationToken cancellation);
+
+    Task UnprotectAsync(string urn, CancellationToken cancellation);
+
+    Task MendAsync(StackMend mend, CancellationToken cancellation);
+
+    /// <summary>Removes everybody's locks, and stops no update.</summary>
+    Task UnlockAsync();
+
+    /// <exception cref="StageException">This engine cannot destroy a part of a stack.</exception>
+    void RequirePartialDestroy();
+}
+
+/// <summary>An edit of the state alone. It drops all pending operations.</summary>
+/// <param name="Adopted">The id for the URN of each pending create that becomes a resource.</param>
+/// <param name="Protected">The URNs that get their protection back.</param>
+internal sealed record StackMend(IReadOnlyDictionary<string, string> Adopted, IReadOnlyList<string> Protected);
+
+/// <param name="Steps">The steps that change a resource.</param>
+/// <param name="Same">The number of resources that stay as they are.</param>
+/// <param name="ChangesState">An output or a protection differs. That is no step, but only an update saves it.</param>
+/// <param name="Blocked">The steps that the engine refuses until their resource's protection is lifted.</param>
+internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, bool ChangesState, IReadOnlyList<PlannedStep> Blocked)
+{
+    public bool IsEmpty => Steps.Count == 0 && !ChangesState;
+
+    public IReadOnlyList<InfraChange> Changes { get; init; } =
+        [.. Steps.Select(step => new InfraChange($"{step.Operation}".ToLowerInvariant(), step.Type, step.Name))];
+
+    public static StackPlan Between(ResourceGraph? before, ResourceGraph after)
+    {
+        var diff = GraphDiff.Between(before, after);
+        PlannedStep[] steps =
+        [
+            .. StepsOf(diff.Added, OperationType.Create),
+            .. StepsOf(diff.Changed.Select(change => change.Key), OperationType.Update),
+            .. StepsOf(diff.Removed, OperationType.Delete),
+        ];
+        var same = after.Resources.Count(resource => resource.Custom) - diff.Added.Count - diff.Changed.Count;
+        var blocked = StepsOf(diff.Removed.Where(resource => resource.Protect), OperationType.Delete);
+        return new(steps, same, ChangesState: false, [.. blocked]) { Changes = diff.Changes };
+    }
+
+    private static IEnumerable<PlannedStep> StepsOf(IEnumerable<GraphResource> resources, OperationType operation) =>
+        resources.Select(resource => new PlannedStep(resource.Urn, resource.Type, operation));
+}

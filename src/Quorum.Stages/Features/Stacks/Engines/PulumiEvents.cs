@@ -1,0 +1,60 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using Pulumi.Automation;
+using Pulumi.Automation.Events;
+using Quorum.Provisioning;
+
+namespace Quorum.Features.Stacks.Engines;
+
+/// <summary>Collects the events of one command, and reads its plan and the causes of its failure from them.</summary>
+internal sealed class PulumiEvents
+{
+    private readonly ConcurrentQueue<PlannedStep> _steps = [];
+    private readonly ConcurrentQueue<DiagnosticEvent> _errors = [];
+    private volatile bool _changesOutputs, _changesProtection;
+    private volatile int _same;
+
+    /// <summary>A provider may tell one error twice, so only the last of each resource counts.</summary>
+    public IReadOnlyList<string> Causes => [.. _errors.GroupBy(error => error.Urn).Select(errors => CauseOf(errors.Last()))];
+
+    /// <summary>A preview that meets a protection fails, and still sends its steps.</summary>
+    public bool MetOnlyProtection => Blocked.Any() && _errors.All(IsAboutProtection);
+
+    public StackPlan Plan => new([.. _steps], _same, _changesOutputs || _changesProtection, [.. Blocked]);
+
+    private IEnumerable<PlannedStep> Blocked =>
+        from error in _errors.Where(IsAboutProtection).DistinctBy(error => error.Urn)
+        where !string.IsNullOrEmpty(error.Urn)
+        select new PlannedStep(error.Urn!, error.Urn!.Split("::")[^2].Split('$')[^1], OperationType.Delete);
+
+    public static bool Changes(OperationType operation) =>
+        operation is not (OperationType.Same or OperationType.Read or OperationType.Refresh);
+
+    public void Add(EngineEvent told)
+    {
+        if (told.ResourcePreEvent?.Metadata is { } step && Changes(step.Op)) _steps.Enqueue(new(step.Urn, step.Type, step.Op));
+        if (told.SummaryEvent?.ResourceChanges is { } counts) _same = counts.GetValueOrDefault(OperationType.Same);
+        if (told.DiagnosticEvent is { Severity: "error" } error && error.Message.Trim() is not ("update failed" or "preview failed"))
+            _errors.Enqueue(error);
+
+        if (told.ResourceOutputsEvent?.Metadata is not { Op: OperationType.Same, Old: { } old, New: { } now } done) return;
+        if (old.Protect is true != now.Protect is true) _changesProtection = true;
+
+        // The root resource ends twice, and only its last event has the new outputs.
+        if (done.Type == PulumiExport.RootType) _changesOutputs = !JsonElement.DeepEquals(OutputsOf(old), OutputsOf(now));
+    }
+
+    private static JsonElement OutputsOf(StepEventStateMetadata state) => JsonSerializer.SerializeToElement(state.Outputs);
+
+    private static bool IsAboutProtection(DiagnosticEvent error) =>
+        error.Message.Contains("marked for protection", StringComparison.Ordinal)
+        || error.Message.Contains("because it is protected", StringComparison.Ordinal);
+
+    private static string CauseOf(DiagnosticEvent error)
+    {
+        var lines = error.Message.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var withoutTrace = lines.Where(line => !line.StartsWith("at ", StringComparison.Ordinal));
+        var reason = string.Join(' ', withoutTrace).TrimEnd(':');
+        return string.IsNullOrEmpty(error.Urn) ? reason : StackException.Cause(error.Urn, reason);
+    }
+}

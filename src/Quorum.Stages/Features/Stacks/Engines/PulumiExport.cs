@@ -1,0 +1,93 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Provisioning;
+
+namespace Quorum.Features.Stacks.Engines;
+
+/// <summary>Reads and mends the document of <c>pulumi stack export</c>.</summary>
+internal static class PulumiExport
+{
+    public const string RootType = "pulumi:pulumi:Stack";
+
+    private const string Resources = "resources", Pending = "pending_operations";
+
+    public static StackState Read(JsonElement export)
+    {
+        var resources = Items(export, Resources);
+        var outputs = At(Array.Find(resources, resource => Text(resource, "type") == RootType), "outputs");
+        var graph = StackState.Missing.Graph with { Resources = [.. resources.Select(ResourceOf)] };
+        if (outputs.ValueKind == JsonValueKind.Object) graph = graph with { Outputs = outputs };
+
+        var pending = Items(export, Pending)
+            .Select(operation => new PendingOperation(Text(operation, "type") ?? "", ResourceOf(At(operation, "resource"))));
+        return new(graph, [.. pending]) { Owner = StackOwner.Of(export) };
+    }
+
+    /// <summary>Pulumi's own <c>refresh --import-pending-creates</c> would drop the entries, and adopt nothing.</summary>
+    public static string Mend(JsonElement export, StackMend mend)
+    {
+        var document = JsonObject.Create(export)!;
+        var deployment = document["deployment"]!.AsObject();
+        var resources = (deployment[Resources] ??= new JsonArray()).AsArray();
+
+        var pending = (deployment[Pending]?.AsArray() ?? []).Select(operation => operation!["resource"]!.DeepClone().AsObject());
+        foreach (var resource in pending.DistinctBy(UrnOf).Where(resource => mend.Adopted.ContainsKey(UrnOf(resource))))
+        {
+            resource["id"] = mend.Adopted[UrnOf(resource)];
+            DropDeadReferences(resource, resources);
+            resources.Add(resource);
+        }
+        deployment.Remove(Pending);
+
+        foreach (var resource in resources.Where(resource => mend.Protected.Contains(UrnOf(resource)))) resource!["protect"] = true;
+        return document.ToJsonString();
+    }
+
+    /// <summary>An entry can be older than later updates, and the engine refuses a state that refers to what is gone.</summary>
+    private static void DropDeadReferences(JsonObject resource, JsonArray resources)
+    {
+        var urns = resources.Select(UrnOf).ToHashSet();
+        var byProperty = (resource["propertyDependencies"]?.AsObject() ?? []).Select(property => property.Value);
+        foreach (var list in byProperty.Append(resource["dependencies"]).OfType<JsonArray>())
+            list.RemoveAll(urn => !urns.Contains($"{urn}"));
+        if (!urns.Contains($"{resource["parent"]}")) resource.Remove("parent");
+
+        var providers = resources.Select(each => $"{UrnOf(each)}::{each!["id"]}").ToList();
+        if (!providers.Contains($"{resource["provider"]}"))
+            resource["provider"] = providers.FindLast(each => each.Contains("::pulumi:providers:aws::default", StringComparison.Ordinal));
+    }
+
+    private static string UrnOf(JsonNode? resource) => $"{resource!["urn"]}";
+
+    private static GraphResource ResourceOf(JsonElement resource)
+    {
+        var urn = Text(resource, "urn") ?? "";
+        var type = Text(resource, "type") ?? "";
+        var dependencies = List(At(resource, "dependencies")).Select(each => $"{each}").ToList();
+
+        // A provider is nothing in the account, and an external resource is only read.
+        var isOwned = Is("custom") && !Is("external") && !type.StartsWith("pulumi:", StringComparison.Ordinal);
+        return new(
+            type, urn.Split("::")[^1], urn, Text(resource, "parent"), isOwned,
+            At(resource, "inputs"), Text(resource, "id"), dependencies, Is("protect"));
+
+        bool Is(string name) => At(resource, name).ValueKind == JsonValueKind.True;
+    }
+
+    private static JsonElement[] List(JsonElement list) => list.ValueKind == JsonValueKind.Array ? [.. list.EnumerateArray()] : [];
+
+    public static JsonElement[] Items(JsonElement export, string name) => List(At(export, "deployment", name));
+
+    public static string? Text(JsonElement value, params ReadOnlySpan<string> path) =>
+        At(value, path) is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;
+
+    public static JsonElement At(JsonElement value, params ReadOnlySpan<string> path)
+    {
+        foreach (var name in path)
+        {
+            if (value.ValueKind != JsonValueKind.Object || !value.TryGetProperty(name, out value)) return default;
+        }
+
+        return value;
+    }
+}

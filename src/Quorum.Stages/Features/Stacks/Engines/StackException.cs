@@ -1,0 +1,28 @@
+using Quorum.Foundation;
+using Quorum.Provisioning;
+
+namespace Quorum.Features.Stacks.Engines;
+
+/// <summary>An engine broke a command off. A part of the work may be done.</summary>
+internal class StackException(string message, Remedy remedy, Exception? inner = null) : StageException(message, remedy, inner)
+{
+    /// <param name="what">What could not be done, as a sentence without its end.</param>
+    /// <param name="more">Says where the rest can be read.</param>
+    public static StackException Of(string what, IEnumerable<string> causes, string more, Exception? inner = null) => new(
+        $"{what}: {string.Join($"{Environment.NewLine}  ", causes)}",
+        $"remove the cause, then {Advice.Again} goes on from there\n{more}",
+        inner);
+
+    public static string Cause(string urn, string reason) => $"{urn.Split("::")[^1]}: {reason}";
+}
+
+/// <param name="said">The engine's own message, which counts the locks and names their holders.</param>
+/// <param name="unlock">The command with which a person removes all locks.</param>
+internal sealed class StackLockedException(string stack, string said, string unlock) : StackException(
+    $"The stack {stack} is locked by {(StackLock.FindAll(said) is [_, ..] all ? string.Join(" and ", all) : "another update")}.",
+    $"Wait for it to end. If no update runs any more, remove all locks: {unlock}")
+{
+    /// <summary>Returns false also when the engine counts a lock whose holder cannot be read.</summary>
+    public bool AreAll(Func<StackLock, bool> applies) =>
+        said.Contains($"locked by {StackLock.FindAll(said).Count(applies)} lock(s)", StringComparison.Ordinal);
+}

@@ -1,0 +1,163 @@
+using Quorum.Features.Provisioning;
+using Quorum.Features.Stacks;
+using Quorum.Features.Stacks.Engines;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Provisioning.Pinning;
+using Quorum.Settings;
+
+namespace Quorum.Provisioning;
+
+/// <param name="Changes">What was created, changed or removed, for the reports.</param>
+public sealed record ProvisionResult(StageOutcome Outcome, InfraOutputs Outputs, IReadOnlyList<InfraChange> Changes);
+
+/// <summary>Gives the settings to apply, once it is known what the stack has.</summary>
+/// <param name="present">Null when nothing is provisioned. It has no slots when only volumes are left.</param>
+public delegate Task<QuorumSettings> StackKeeping(InfraOutputs? present, CancellationToken cancellation);
+
+/// <summary>Makes the infrastructure match <c>infra/</c>: repair, preview, guards, and an update if anything differs.</summary>
+public sealed class ProvisionStage(
+    IClock? clock = null, HttpMessageHandler? handler = null, PlanCheck? check = null, StackKeeping? keep = null)
+{
+    public const string Name = "ProvisionInfra";
+
+    internal Func<StackClients>? Clients { get; init; }
+
+    /// <summary>Gets a plan that has passed all guards, just before it is applied.</summary>
+    internal PlanCheck? BeforeUpdate { get; init; }
+
+    private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients);
+
+    /// <exception cref="StageException">A guard stopped the plan, or provisioning failed.</exception>
+    public async Task<ProvisionResult> RunAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        using var stack = await ClusterStack.OpenAsync(Access, settings, writes: true, progress, cancellation);
+        await stack.RepairAsync(cancellation);
+
+        settings = await KeptAsync(stack, cancellation);
+        await stack.Engine.ConfigureAsync(AmiLock.Pinned(settings), cancellation);
+        progress.Report(new(settings.Profile, "planning"));
+        var plan = await GuardedPlanAsync();
+        while (plan.Blocked.Count > 0)
+        {
+            // An older engine ends its preview at a protection, so the guards see the plan once more.
+            var lifted = plan.Blocked;
+            await stack.UnprotectAsync(lifted.Select(step => step.Urn), cancellation);
+            plan = await GuardedPlanAsync();
+            if (plan.Blocked.Intersect(lifted).Any()) break;
+        }
+
+        if (!plan.IsEmpty)
+        {
+            if (BeforeUpdate is not null) await BeforeUpdate(plan.Steps, cancellation);
+            progress.Report(new(settings.Profile, "updating", Detail: StackWords.Describe(plan)));
+            await stack.WriteAsync(() => stack.Engine.ApplyAsync(settings.Provision.Refresh, cancellation), cancellation);
+            await stack.ReadAsync(cancellation);
+        }
+        await stack.NoteHomeAsync(cancellation);
+
+        var outputs = OutputsReader.Read(stack.State.Graph.Outputs);
+        var local = await LocalReportAsync(settings, cancellation);
+        return new(StackWords.Of(plan, outputs, settings.Profile, local), local?.Locate(outputs) ?? outputs, plan.Changes);
+
+        async Task<StackPlan> GuardedPlanAsync()
+        {
+            var previewed = await stack.Engine.PreviewAsync(settings.Provision.Refresh, cancellation);
+            await GuardAsync(previewed, settings, cancellation);
+            return previewed;
+        }
+    }
+
+    /// <summary>Returns what <see cref="RunAsync"/> would change. It changes nothing in the account, the state or the checkout.</summary>
+    /// <exception cref="StageException">A guard would stop the plan.</exception>
+    public async Task<IReadOnlyList<InfraChange>> PreviewAsync(
+        QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        (await PlanAsync(settings, progress, cancellation)).Changes;
+
+    internal async Task<StackPlan> PlanAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        using var stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress, cancellation);
+        if (settings.Provision.Refresh) await stack.DecideAdoptionAsync(cancellation);
+
+        settings = await KeptAsync(stack, cancellation);
+        progress.Report(new(settings.Profile, stack.State.Exists ? "planning" : "there is no stack yet"));
+        var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(settings), progress, cancellation);
+        await GuardAsync(plan, settings, cancellation);
+        return plan;
+    }
+
+    /// <summary>Reads the outputs of the existing infrastructure without changing anything, for a later stage that runs alone.</summary>
+    /// <exception cref="StageException">Nothing is provisioned yet.</exception>
+    public async Task<InfraOutputs> ReadOutputsAsync(QuorumSettings settings, CancellationToken cancellation)
+    {
+        var stack = await ReadAsync(settings, cancellation);
+        var outputs = StackSlots.ClusterOf(stack.Graph) ?? throw StackWords.NoCluster(stack, settings);
+        if (await LocalReportAsync(settings, cancellation) is not { } local) return outputs;
+
+        outputs = local.Locate(outputs);
+        var gone = outputs.Slots.Where(slot => slot.Address is null).Select(slot => slot.Name).ToList();
+        return gone.Count > 0
+            ? throw new StageException($"The embedded AWS has no instance of {Words.List(gone)}.", Advice.ProvisionInfra)
+            : outputs;
+    }
+
+    /// <summary>What was last applied, without the slots' addresses. The embedded AWS need not run.</summary>
+    /// <returns>Null when nothing is provisioned.</returns>
+    public async Task<InfraOutputs?> FindOutputsAsync(QuorumSettings settings, CancellationToken cancellation) =>
+        StackSlots.ClusterOf((await ReadAsync(settings, cancellation)).Graph);
+
+    internal async Task<StackState> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
+    {
+        using var stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress: null, cancellation);
+        return stack.State;
+    }
+
+    private static async Task<StackPlan> PreviewOnlyAsync(
+        ClusterStack stack, InfraConfig config, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        // The engine cannot preview a missing stack, and creating one would be a change.
+        var (profile, refresh) = (stack.Settings.Profile, stack.Settings.Provision.Refresh);
+        if (!stack.State.Exists) return StackPlan.Between(null, ResourceGraph.Parse(await GraphExport.ExportAsync(config, profile)));
+
+        await stack.Engine.ConfigureAsync(config, cancellation);
+        try
+        {
+            return await stack.Engine.PreviewAsync(refresh, cancellation);
+        }
+        catch (StackException refused) when (refresh && refused.Message.Contains("not authorized", StringComparison.Ordinal))
+        {
+            progress.Report(new(profile, "planning from the state alone", Detail: "these credentials may not read all resources"));
+            return await stack.Engine.PreviewAsync(refresh: false, cancellation);
+        }
+    }
+
+    private async Task<QuorumSettings> KeptAsync(ClusterStack stack, CancellationToken cancellation)
+    {
+        if (keep is null) return stack.Settings;
+
+        var kept = await keep(StackSlots.Of(stack.State.Graph), cancellation);
+        return kept with { Provision = stack.Settings.Provision with { Allow = kept.Provision.Allow } };
+    }
+
+    private async Task GuardAsync(StackPlan plan, QuorumSettings settings, CancellationToken cancellation)
+    {
+        var allowed = settings.Provision.Allow;
+        if (check is not null) await check(plan.Steps, cancellation);
+        DriftGuard.Require(plan.Steps, allowed);
+        if (settings.Provision.AsDeployRole) DriftGuard.RequireNothingByHand(plan.Steps, settings.Profile);
+
+        var unnamed = plan.Blocked.Select(step => step.Name).Except(allowed).ToList();
+        if (unnamed.Count > 0)
+            throw new StageException(
+                $"The plan was stopped before anything changed. It would destroy what is protected: {Words.List(unnamed)}.",
+                $"if you mean it: {Advice.Again.With("--allow", string.Join('+', allowed.Concat(unnamed)))}");
+    }
+
+    private async Task<EmbeddedAccount.Report?> LocalReportAsync(QuorumSettings settings, CancellationToken cancellation)
+    {
+        if (settings.Cloud != CloudKind.Local) return null;
+
+        using var account = Access.EmbeddedAccountOf(settings);
+        return await account.ReportAsync(cancellation);
+    }
+}

@@ -1,0 +1,96 @@
+using Amazon.EC2.Model;
+using Amazon.ECS.Model;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Features.Provisioning;
+using Quorum.Features.Stacks.Engines;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Settings;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Features.Stacks;
+
+/// <summary>The stack is not that of the cluster which the settings name. No option overrides it.</summary>
+internal sealed class WrongStackException(string message, Remedy remedy) : StageException(message, remedy);
+
+/// <summary>Refuses the stack of another cluster, and a second stack for a cluster that exists.</summary>
+internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
+{
+    private readonly StackHome _here = StackHome.Of(settings);
+
+    private string Wanted => Describe(settings.ClusterName, settings.AccountId, settings.Region);
+
+    private string ProfileFile => ParameterFile.NameOf(settings.Profile);
+
+    public async Task RequireAsync(StackState state, CancellationToken cancellation)
+    {
+        if (state.Owner is not null) RequireSameCluster(state.Owner);
+
+        var (home, _) = await StackRecord.ReadAsync(clients.Ssm, settings, cancellation);
+        if (home?.MayBe(_here) == false) throw Misplaced($"The cluster {Wanted} has its state in the {home}, not in the {_here}.");
+
+        // The name of a group is unique, so only one stack can have made it. ECS gives its cluster to any stack that asks.
+        var hasTheCluster = state.Owner is { HasEcsCluster: true };
+        if (state.Graph.OfType(AwsTypes.Group).Any() || (hasTheCluster && home == _here)) return;
+
+        var evidence = await AwsFailures.Explain(
+            $"AWS could not be asked whether the cluster {settings.ClusterName} exists",
+            "ecs:Describe*, ecs:List*, ec2:DescribeVolumes",
+            async () => await InEcsAsync(hasTheCluster, cancellation) ?? (state.Owner is null ? await VolumesAsync(cancellation) : null));
+        if (evidence is null) return;
+
+        var where = home is null ? "is somewhere else" : $"was in the {home}";
+        throw Misplaced($"The cluster {Wanted} exists, with {evidence}, but the {_here} does not have it. Its state {where}.");
+    }
+
+    private WrongStackException Misplaced(string message) => new(
+        message,
+        $"correct stateBackend in {ProfileFile}, and use the profile that the cluster was deployed with\n"
+            + "if you mean a new cluster, give it another ClusterName\n"
+            + $"if the state was lost or moved, see {Advice.Docs("lost-state")}");
+
+    private void RequireSameCluster(StackOwner owner)
+    {
+        var found = Describe(owner.Cluster, owner.Account ?? settings.AccountId, owner.Region ?? settings.Region);
+        if (found == Wanted) return;
+
+        throw new WrongStackException(
+            $"The {_here} belongs to the cluster {found}, not to {Wanted}.",
+            $"for a cluster of its own, give stateBackend in {ProfileFile} a folder that no other repository uses\n"
+                + "if the stack's cluster is yours, correct ClusterName, DeployAccount and DeployRegion");
+    }
+
+    // ECS knows a deleted cluster for a while, so its name alone proves nothing.
+    private async Task<string?> InEcsAsync(bool hasTheCluster, CancellationToken cancellation)
+    {
+        var ecs = new EcsClusterReader(clients.Ecs, settings.EcsClusterName);
+        try
+        {
+            var services = (await ecs.ServicesAsync(cancellation)).Count(service => service.Status != "INACTIVE");
+            if (services > 0) return Words.Count(services, "service");
+
+            // An instance can stay registered after a Destroy has deleted its group.
+            var instances = hasTheCluster ? 0 : (await ecs.InstancesAsync(cancellation)).Count;
+            return instances > 0 ? Words.Count(instances, "instance") : null;
+        }
+        catch (RefusedPortException e) when (e.InnerException is ClusterNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<string?> VolumesAsync(CancellationToken cancellation)
+    {
+        var request = new DescribeVolumesRequest
+        {
+            Filters = [new($"tag:{TaggedInstances.ClusterTag}", [settings.ClusterName]), new("tag-key", [TaggedInstances.SlotTag])],
+        };
+        var answer = await AwsFailures.Classify(
+            "ec2:DescribeVolumes", () => clients.Ec2.DescribeVolumesAsync(request, cancellation), cancellation);
+        var volumes = (answer.Volumes ?? []).FindAll(volume => volume.State?.Value is not ("deleting" or "deleted"));
+        return volumes.Count == 0 ? null : $"data in {Words.List(volumes.Select(volume => volume.VolumeId))}";
+    }
+
+    private static string Describe(string cluster, string account, string region) => $"{cluster} (account {account}, {region})";
+}

@@ -1,0 +1,98 @@
+using System.Net;
+using System.Runtime.Versioning;
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Amazon.ECS;
+using Amazon.ECS.Model;
+using Amazon.SimpleSystemsManagement;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Features.Stacks;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Settings;
+using Quorum.Tests.Access;
+using Task = System.Threading.Tasks.Task;
+
+namespace Infra.Tests.Automation;
+
+/// <summary>The stages, with a scripted Pulumi and a scripted account. The stack is the recorded one, after its first update.</summary>
+[UnsupportedOSPlatform("windows")]
+[Collection("PATH")]
+public abstract class PulumiTest : IDisposable
+{
+    private protected readonly FakePulumi pulumi = new() { State = Recorded.Text(9, "state") };
+    private protected readonly List<StageProgress> progress = [];
+
+    private protected QuorumSettings Settings => Configs.Local(pulumi.Root) with
+    {
+        Cloud = CloudKind.Aws,
+        Profile = "prod",
+        ClusterName = Recorded.Cluster,
+        AccountId = Recorded.Account,
+        Region = Recorded.Region,
+    };
+
+    /// <summary>What the account has of the cluster: services, instances, volumes or nothing.</summary>
+    private protected string InTheAccount { get; set; } = "nothing";
+
+    private protected bool HoldsClusterLock { get; set; } = true;
+
+    /// <summary>Every value of the stack's record, with the newest last.</summary>
+    private protected List<string> Records { get; } = ["null"];
+
+    /// <summary>Answers a request without an SDK. It gets the method, the path and the body.</summary>
+    private protected Func<string, string> Wire { get; set; } = asked => throw new InvalidOperationException(asked);
+
+    private protected ProvisionStage Stage => new() { Clients = Clients };
+
+    private protected SynchronousProgress<StageProgress> Progress => new(progress.Add);
+
+    public void Dispose() => pulumi.Dispose();
+
+    private protected StackClients Clients() => new(
+        Scripted.Client<IAmazonECS>(Answer),
+        Scripted.Client<IAmazonEC2>(Answer),
+        Scripted.Client<IAmazonSimpleSystemsManagement>(Answer),
+        _ => new(new Handler(this)) { BaseAddress = new("http://127.0.0.1") })
+    {
+        HoldsClusterLock = HoldsClusterLock,
+    };
+
+    private protected Task<StageOutcome> DestroyAsync(params string[] named) =>
+        new DestroyStage { Clients = Clients }.RunAsync(Settings, named, Progress, default);
+
+    private protected Task<IReadOnlyList<InfraChange>> PreviewAsync(string? options = null) =>
+        Stage.PreviewAsync(Settings.WithInfraOptions(options), Progress, default);
+
+    private protected Task<ProvisionResult> RunAsync(string? options = null) => RunAsync(Settings.WithInfraOptions(options));
+
+    private protected Task<ProvisionResult> RunAsync(QuorumSettings wanted) => Stage.RunAsync(wanted, Progress, default);
+
+    private protected Task RecordAsync(StackRecord record) => record.WriteAsync(Clients().Ssm, Settings);
+
+    private object Answer(object request)
+    {
+        if (request is PutParameterRequest put) Records.Add(put.Value);
+        return request switch
+        {
+            PutParameterRequest => new PutParameterResponse(),
+            GetParameterRequest => new GetParameterResponse { Parameter = new() { Value = Records[^1] } },
+            DescribeVolumesRequest => new DescribeVolumesResponse { Volumes = InTheAccount == "volumes" ? [new() { VolumeId = "v" }] : [] },
+            ListServicesRequest => new ListServicesResponse { ServiceArns = InTheAccount == "services" ? ["es-a1"] : [] },
+            DescribeServicesRequest => new DescribeServicesResponse { Services = [new() { Status = "ACTIVE" }] },
+            ListContainerInstancesRequest =>
+                new ListContainerInstancesResponse { ContainerInstanceArns = InTheAccount == "instances" ? ["one"] : [] },
+            _ => new DescribeContainerInstancesResponse { ContainerInstances = [new()] },
+        };
+    }
+
+    private sealed class Handler(PulumiTest test) : HttpMessageHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
+            var answer = test.Wire($"{request.Method} {request.RequestUri!.PathAndQuery} {body}");
+            return new(HttpStatusCode.OK) { Content = new StringContent(answer) };
+        }
+    }
+}

@@ -1,0 +1,220 @@
+using System.Runtime.Versioning;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Features.Provisioning;
+using Quorum.Features.Stacks;
+using Quorum.Features.Stacks.Engines;
+using Quorum.Features.Stacks.Finding;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+
+namespace Infra.Tests.Automation;
+
+/// <summary>What the stages make of the real engine's answers.</summary>
+[UnsupportedOSPlatform("windows")]
+public sealed class RecordedAnswerTests : PulumiTest
+{
+    private IEnumerable<string> EngineRuns => pulumi.Calls.Where(call => call.Contains("--exec-kind")).Select(call => call.Split(' ')[0]);
+
+    [Fact]
+    public async Task Run_Unchanged_RunsTheEngineOnceAndWritesNoState()
+    {
+        pulumi.Answer("preview", pulumi.Replay(10));
+        Assert.Equal(StageResult.Unchanged, (await RunAsync()).Outcome.Result);
+        Assert.Equal(
+            ["version", "stack select", "stack export", "config set-all", "preview --refresh"],
+            pulumi.Calls.Select(call => string.Join(' ', call.Split(' ').Take(2))));
+    }
+
+    [Theory]
+    [InlineData("es-a1-data")]
+    [InlineData("pulumi:pulumi:Stack")]
+    public async Task Run_OnlyAnOutputOrOnlyAProtectionDiffers_SavesIt(string without)
+    {
+        pulumi.Answer("preview", pulumi.Replay(20).Replace("|| cat ", $"|| grep -v '\"urn\":\"[^\"]*{without}' "));
+        Assert.Equal("stack prod: outputs updated", (await RunAsync()).Outcome.Summary);
+        Assert.Equal(["preview", "up"], EngineRuns);
+    }
+
+    [Theory]
+    [InlineData("up", 8, "update the stack prod: es-b1-group: creating .* LimitExceeded: The account has reached its number of groups")]
+    [InlineData("destroy", 15, "destroy the stack prod: vpc: deleting .* UnauthorizedOperation: not allowed")]
+    [InlineData("destroy", 19, "destroy the stack prod: snapshot-bucket: deleting .* is not empty")]
+    public async Task Command_RefusedByAws_EndsWithTheResourceAndTheReason(string command, int answer, string said)
+    {
+        pulumi.Plan("{}", "create aws:ec2/vpc:Vpc vpc");
+        pulumi.Answer(command, $"seq 300; {pulumi.Replay(answer)}");
+        var error = await Assert.ThrowsAsync<StackException>(() => command == "up" ? RunAsync() : DestroyAsync());
+        Assert.Matches($"^Pulumi could not {said}$", error.Message);
+        Assert.Contains("\n299\n300\n", File.ReadAllText(Path.Combine(pulumi.Root, error.WayOut.Split(' ')[^1])));
+    }
+
+    [Fact]
+    public async Task Preview_ThatMeetsProtection_PassesOnlyIfAllIsNamed()
+    {
+        pulumi.Answer("preview", pulumi.Replay(11));
+        var error = await Assert.ThrowsAsync<StageException>(() => PreviewAsync("allow=es-a1-data+es-b1-data"));
+        Assert.Contains("es-c1-data: the slot's data would be lost", error.Message);
+        Assert.Equal(3, (await PreviewAsync("allow=es-a1-data+es-b1-data+es-c1-data")).Count(change => change.Change == "replace"));
+        Assert.False(pulumi.Called("state"));
+
+        pulumi.Answer("preview", pulumi.Replay(12));
+        var all = StateOf(9).Graph.Resources.Where(resource => resource.Custom).Select(resource => resource.Name);
+        Assert.Contains(await PreviewAsync($"allow={string.Join('+', all)}"), change => change is { Change: "delete", Name: "es-a1-data" });
+    }
+
+    [Fact]
+    public async Task Run_AfterAKilledUpdate_MakesTheRepairThatWorked()
+    {
+        pulumi.State = Recorded.Text(1, "state");
+        pulumi.Answer("refresh", $"[[ -e $here/cancelled ]] || {{ {pulumi.Replay(2)} }}");
+        pulumi.Answer("cancel", "touch \"$here/cancelled\"");
+        pulumi.Answer("preview", "exit 1");
+        var began = new DateTimeOffset(2026, 12, 27, 22, 11, 38, TimeSpan.Zero);
+        await RecordAsync(new(null, [new(new("root", "vm", 1, began), "another machine", true, began.AddMinutes(1))]));
+        Wire = AccountAfterTheKill;
+
+        await Assert.ThrowsAsync<StackException>(() => RunAsync());
+
+        Assert.Equal(["refresh", "refresh", "refresh", "preview"], EngineRuns);
+        var mended = PulumiExport.Read(JsonElement.Parse(pulumi.State));
+        Assert.Empty(mended.Pending);
+        Assert.Equal(Lines(StateOf(6)), Lines(mended));
+
+        static IEnumerable<string> Lines(StackState state) =>
+            state.Graph.Resources.Select(each => $"{each.Urn} {each.Id} {each.Protect} {each.Parent} {each.Dependencies.Count}").Order();
+    }
+
+    /// <summary>A release that ran after a kill made the volume again, and left it pending.</summary>
+    [Fact]
+    public async Task Adoption_OfWhatTheStackHasToo_StopsWhileThereAreTwo()
+    {
+        var state = StateOf(9) with { Pending = [.. StateOf(4).Pending.Where(each => each.Resource.Name == "es-a1-data")] };
+        var own = state.Graph.ByUrn(state.Pending.Single().Resource.Urn)!.Id!;
+
+        var error = await Assert.ThrowsAsync<StageException>(() => DecideAsync(new([own, "vol-2"])));
+        Assert.Contains($"es-a1-data (aws:ebs/volume:Volume): the stack has {own}, and the account also has vol-2", error.Message);
+        Assert.Empty(await DecideAsync(new([own])));
+        Assert.Contains("--allow forget-es-a1-data", (await Assert.ThrowsAsync<StageException>(() => DecideAsync(Found.Unknown))).WayOut);
+        Assert.Empty(await DecideAsync(Found.Unknown, "forget-es-a1-data"));
+
+        Task<Dictionary<string, string>> DecideAsync(Found found, params string[] allowed) =>
+            new Adoption(_ => Task.FromResult(found), allowed).DecideAsync(state);
+    }
+
+    [Theory]
+    [InlineData(1, 1, 1)]
+    [InlineData(9, 2, 9)]
+    [InlineData(15, 0, 9)]
+    [InlineData(17, 0, 9)]
+    [InlineData(20, 2, 14)]
+    public async Task Destroy_FromAnyRecordedState_NamesOnlyWhatTheStackHas(int answer, int unprotected, int kept)
+    {
+        var export = JsonNode.Parse(Recorded.Text(answer, "state"))!;
+        export["deployment"]!.AsObject().Remove("pending_operations");
+        pulumi.State = export.ToJsonString();
+        var resources = StateOf(answer).Graph.Resources;
+        Wire = _ => "";
+
+        var outcome = await DestroyAsync();
+
+        Assert.Equal($"{resources.Count(each => each.Custom) - kept} resources deleted, {kept} kept", outcome.Summary);
+        Assert.Equal(unprotected, pulumi.Calls.Count(call => call.StartsWith("state unprotect")));
+        var urns = pulumi.Calls.SelectMany(call => call.Split(' ')).Where(word => word.StartsWith("urn:"));
+        Assert.Empty(urns.Except(resources.Select(resource => resource.Urn)));
+    }
+
+    [Fact]
+    public async Task Destroy_AfterAReleaseLeftTheBucketOpen_ClosesItOrEmptiesIt()
+    {
+        pulumi.State = Recorded.Text(19, "state");
+        var asked = new List<string>();
+        const string versions = """
+            <ListVersionsResult><Version><Key>a&amp;b</Key><VersionId>1</VersionId></Version>
+            <DeleteMarker><Key>c</Key><VersionId>2</VersionId></DeleteMarker></ListVersionsResult>
+            """;
+        Wire = request =>
+        {
+            asked.Add(request);
+            if (request.StartsWith("POST")) return "<DeleteResult/>";
+            return asked.Exists(each => each.StartsWith("POST")) ? "<ListVersionsResult/>" : versions;
+        };
+
+        await DestroyAsync();
+        Assert.Contains("?publicAccessBlock", Assert.Single(asked));
+        Assert.True(PulumiExport.Read(JsonElement.Parse(pulumi.State)).Graph.OfType(AwsTypes.Bucket).Single().Protect);
+
+        Assert.Equal("1 resources deleted, 0 kept", (await DestroyAsync("es-a1-data", "snapshot-bucket")).Summary);
+        Assert.Contains("<Key>a&amp;b</Key><VersionId>1</VersionId></Object><Object><Key>c</Key><VersionId>2<", asked[^2]);
+    }
+
+    [Theory]
+    [InlineData(8, "but no whole cluster")]
+    [InlineData(15, "but no whole cluster")]
+    [InlineData(17, "was destroyed. Destroy kept 9 resources")]
+    public async Task Outputs_WithoutTheirResources_AreNoCluster(int answer, string said)
+    {
+        pulumi.State = Recorded.Text(answer, "state");
+        Assert.Contains(said, (await Assert.ThrowsAsync<StageException>(() => Stage.ReadOutputsAsync(Settings, default))).Message);
+    }
+
+    [Fact]
+    public void Outputs_NewerThanAFailedUpdate_ListOnlyTheSlotsThatExist()
+    {
+        var slots = StackSlots.Of(StateOf(8).Graph with { Outputs = StateOf(9).Graph.Outputs })!;
+        Assert.Equal(["es-a1", "es-c1"], slots.Slots.Select(slot => slot.Name));
+        Assert.Equal("es-b1", slots.KeptVolumes.Single().Name);
+    }
+
+    [Fact]
+    public async Task Ids_ThatFollowFromTheInputs_AreThoseOfTheProvider()
+    {
+        var lookup = new Lookup(_ => throw new NotSupportedException(), Recorded.Account, Recorded.Region, default);
+        var differing = new SortedSet<string>();
+        foreach (var resource in StateOf(9).Graph.Resources.Concat(StateOf(20).Graph.Resources).Where(each => each.Custom))
+        {
+            var finding = lookup.FindAsync(resource);
+            if (await Record.ExceptionAsync(() => finding) is NotSupportedException) continue;
+            if ((await finding).Ids is not [var id] || id != resource.Id) differing.Add(resource.Type.Split(':')[^1]);
+        }
+
+        // These two are imported by another id than the one that they get.
+        Assert.Equal(["Cluster", "Route"], differing);
+    }
+
+    [Fact]
+    public async Task Type_OfAnyGraph_SaysHowItIsFoundAgain()
+    {
+        var graphs = await Task.WhenAll(Configs.Tiered.GraphAsync(), (Configs.Given with { Kibana = true }).GraphAsync());
+        var types = graphs.SelectMany(graph => graph.Resources).Where(resource => resource.Custom).Select(resource => resource.Type);
+        Assert.Equal(types.Distinct().Order(), Finders.ByType.Keys.Order());
+    }
+
+    private static StackState StateOf(int answer) => PulumiExport.Read(JsonElement.Parse(Recorded.Text(answer, "state")));
+
+    /// <summary>Answers from the resources of the repaired state, and with a deleted endpoint that has the same tags.</summary>
+    private static string AccountAfterTheKill(string asked)
+    {
+        var resources = StateOf(6).Graph.Resources;
+        if (asked.Contains("hostedzonesbyvpc"))
+            return $"<HostedZoneSummaries><a><HostedZoneId>{IdOf("dns-zone")}</HostedZoneId><Name>{Recorded.Cluster}.internal.</Name></a>"
+                + "<a><HostedZoneId>other</HostedZoneId><Name>other.</Name></a></HostedZoneSummaries>";
+
+        var call = asked.Split('=', '&')[1];
+        var items = call switch
+        {
+            "DescribeVolumes" => [$"<volumeId>{IdOf("es-a1-data")}</volumeId>"],
+            "DescribeVpcEndpoints" =>
+                [$"<vpcEndpointId>{IdOf("endpoint-s3")}</vpcEndpointId>", "<vpcEndpointId>old</vpcEndpointId><state>Deleted</state>"],
+            _ => resources.Where(rule => rule.Text("securityGroupId") is { } group && asked.Contains(group)).Select(Rule),
+        };
+        return $"<{call}Response><set>{string.Concat(items.Select(item => $"<item>{item}</item>"))}</set></{call}Response>";
+
+        string? IdOf(string name) => resources.Single(resource => resource.Name == name).Id;
+
+        static string Rule(GraphResource rule) =>
+            $"<securityGroupRuleId>{rule.Id}</securityGroupRuleId><isEgress>{(rule.Type.Contains("Egress") ? "true" : "false")}</isEgress>"
+            + $"<referencedGroupInfo><groupId>{rule.Text("referencedSecurityGroupId")}</groupId></referencedGroupInfo>"
+            + string.Concat("ipProtocol fromPort toPort cidrIpv4".Split(' ').Select(field => $"<{field}>{rule.Input(field)}</{field}>"));
+    }
+}

@@ -1,0 +1,18 @@
+using System.Diagnostics;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+
+namespace Quorum.PulumiDouble;
+
+/// <summary>Kills this process just after the call for the resource that <c>PULUMI_DOUBLE_DIES_AFTER</c> names.</summary>
+internal sealed class Death(LocalAccessKey key)
+    : DelegatingHandler(new SigningHandler(key, Caller.Region, "quorum") { InnerHandler = new SocketsHttpHandler { UseProxy = false } })
+{
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var answer = await base.SendAsync(request, cancellationToken);
+        if (request.RequestUri!.Segments[^1] == Environment.GetEnvironmentVariable("PULUMI_DOUBLE_DIES_AFTER"))
+            Process.GetCurrentProcess().Kill();
+        return answer;
+    }
+}

@@ -1,0 +1,82 @@
+using Quorum.Features.Stacks;
+using Quorum.Features.Stacks.Finding;
+using Quorum.Infra;
+using Quorum.LocalCloud.Ssm;
+using Quorum.Models.Kernel;
+using Quorum.Provisioning;
+
+namespace Quorum.Stories.Stacks;
+
+/// <summary>Plays <see cref="StackTrial"/>. The commit chooses the samples.</summary>
+public sealed class StackLawTests
+{
+    private const int PointsInASample = 6, FailuresShown = 3;
+
+    public static TheoryData<string> Changes => [.. StackChange.All.Select(change => change.Name)];
+
+    public static IEnumerable<TheoryDataRow<string>> Samples => StackChange.All.Select((change, row) =>
+        new TheoryDataRow<string>(change.Name).WithTrait(Tier.Name, Tier.InTurn(Tier.Test, row, StackChange.All.Length, Tier.Ci)));
+
+    [Theory]
+    [MemberData(nameof(Changes))]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public Task Change_BrokenAtEachResource_IsFinishedByThePrintedCommand(string change) => PlayAsync(change, int.MaxValue);
+
+    [Theory]
+    [MemberData(nameof(Samples))]
+    public Task Change_BrokenAtSomeResources_IsFinishedByThePrintedCommand(string change) => PlayAsync(change, PointsInASample);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Law_WithPlantedBugs_Fails()
+    {
+        await using var lab = await Lab.OpenAsync(StackChange.All[0].Shape);
+        var trial = await StackTrial.BeginAsync(lab, StackChange.All[0]);
+        var journal = Path.Combine(lab.Copy.LocalFolder, "stack.journal");
+
+        Assert.Contains("too much: the account has es-a1-data", await FailureAsync("es-a1-data", DropThePendingCreate));
+        Assert.Contains("already exists", await FailureAsync("bastion-https", DropThePendingCreate));
+        Assert.Contains("is locked by", await FailureAsync("vpc", DropTheNote));
+
+        void DropThePendingCreate() => File.WriteAllLines(journal, File.ReadAllLines(journal)[..^1]);
+
+        void DropTheNote() => lab.World.Do(() => lab.World.Get<ParameterStore>().Delete(StackRecord.ParameterOf(lab.Settings)));
+
+        async Task<string> FailureAsync(string resource, Action bug)
+        {
+            var point = trial.Points.Single(each => each.Resource == resource && each.Mishap == Mishap.DeadAfter);
+            return (await Assert.ThrowsAsync<PromiseBrokenException>(() => trial.PlayAsync(point, bug))).Message;
+        }
+    }
+
+    [Fact]
+    public async Task FirstRun_OfTheLaw_HasEachTypeThatCanBeFoundAgain()
+    {
+        await using var lab = await Lab.OpenAsync(StackChange.All[0].Shape);
+        var graph = ResourceGraph.Parse(await GraphExport.ExportAsync(lab.Settings.Infra, lab.Profile));
+
+        Assert.Equal(Finders.ByType.Keys.Order(), graph.Resources.Where(each => each.Custom).Select(each => each.Type).Distinct().Order());
+    }
+
+    private static async Task PlayAsync(string name, int most)
+    {
+        var change = StackChange.All.Single(each => each.Name == name);
+        await using var lab = await Lab.OpenAsync(change.Shape);
+        var trial = await StackTrial.BeginAsync(lab, change);
+        var chance = new SeededRandom(CommitSeed.Value).Fork(name);
+        var points = trial.Points.OrderBy(_ => chance.NextUInt64()).Take(most).ToList();
+        Assert.NotEmpty(points);
+
+        var failures = new List<string>();
+        foreach (var point in points)
+        {
+            if (await Record.ExceptionAsync(() => trial.PlayAsync(point)) is not { } failure) continue;
+
+            var details = failures.Count < FailuresShown ? $"{failure}\n{lab.Printed}" : failure.Message.Split('\n')[0];
+            failures.Add($"{point.Mishap} at {point.Resource}: {details}");
+        }
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {points.Count} points of the law of the stack");
+        Assert.True(failures is [], $"{failures.Count} of {points.Count} points failed.\n{string.Join('\n', failures)}");
+    }
+}
