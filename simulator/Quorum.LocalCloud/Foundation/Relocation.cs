@@ -20,11 +20,12 @@ internal sealed partial class Relocation
     {
         _here = here;
         var specs = kept.Of(Ecs).Select(entry => Member(entry.Value, "Spec")).ToList();
-        FormerFolders =
-        [
-            .. specs.Select(spec => VolumePath.Match($"{Member(spec, "VolumePath")}")).Where(match => match.Success)
-                .Select(match => match.Groups["folder"].Value).Except([here.Folder]),
-        ];
+        var paths = specs.Select(spec => $"{Member(spec, "VolumePath")}").Where(path => path.Length > 0).ToList();
+
+        // A destroyed cluster has no instances, but its task definitions still mount the snapshots.
+        if (paths.Count == 0) paths = [.. specs.SelectMany(SnapshotFoldersOf)];
+        var matches = paths.Select(path => OwnPath.Match(path)).Where(match => match.Success);
+        FormerFolders = [.. matches.Select(match => match.Groups["folder"].Value).Except([here.Folder])];
         _otherPort = specs.Select(spec => $"{Member(spec, "Containers")}").Any(containers => WithPort(containers) != containers);
     }
 
@@ -69,11 +70,20 @@ internal sealed partial class Relocation
     // Port 0 stands for one that is not known yet.
     private string WithPort(string text) => _here.Port == 0 ? text : RegistryPort.Replace(text, $"{_here.Port}");
 
+    private static IEnumerable<string> SnapshotFoldersOf(JsonElement spec) =>
+        from container in Items(spec, "Containers")
+        from mount in Items(container, "Mounts")
+        where $"{Member(mount, "ContainerPath")}" == "/usr/share/elasticsearch/snapshots"
+        select $"{Member(mount, "SourcePath")}";
+
+    private static JsonElement[] Items(JsonElement value, string name) =>
+        Member(value, name) is { ValueKind: JsonValueKind.Array } list ? [.. list.EnumerateArray()] : [];
+
     private static JsonElement Member(JsonElement value, string name) =>
         value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out var member) ? member : default;
 
-    [GeneratedRegex(@"^(?<folder>.+)[/\\]volumes[/\\][^/\\]+\z")]
-    private static partial Regex VolumePath { get; }
+    [GeneratedRegex(@"^(?<folder>.+)[/\\](volumes[/\\][^/\\]+|snapshots)\z")]
+    private static partial Regex OwnPath { get; }
 
     [GeneratedRegex(@"(?<=127\.0\.0\.1:)\d+(?=/[\w./-]+@sha256:)")]
     private static partial Regex RegistryPort { get; }

@@ -86,12 +86,17 @@ public sealed partial class EcsModel
 
     private void Add(EcsTask task)
     {
-        var cluster = ClusterOf(task.Arn)!;
+        // A stopped task is stored for a while after its cluster was deleted.
+        if (ClusterOf(task.Arn) is not { } cluster) return;
+
         task.Definition = TaskDefinition(task.DefinitionArn);
         // the instance of a stopped task may be long gone
         task.Instance = cluster.Instances.Find(i => i.Arn == task.InstanceArn) ?? new EcsInstance
         {
-            Arn = task.InstanceArn, Spec = task.InstanceSpec, RegisteredAt = task.CreatedAt, Cluster = cluster,
+            Arn = task.InstanceArn,
+            Spec = task.InstanceSpec,
+            RegisteredAt = task.CreatedAt,
+            Cluster = cluster,
             Status = EcsInstanceStatus.Inactive,
         };
         task.Service = cluster.Services.Find(s => GroupOf(s) == task.Group);

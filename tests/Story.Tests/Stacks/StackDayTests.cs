@@ -133,6 +133,22 @@ public sealed class EmbeddedDayTests : StackDays
     }
 
     [Fact]
+    public async Task State_DestroyedThenOpenedInAnotherFolder_GoesOnWithItsData()
+    {
+        await Lab.MustAsync("Deploy");
+        await Lab.CreateIndexAsync("kept");
+        await Lab.MustAsync(Destroy);
+        var saved = await Lab.SaveAsync();
+        await Lab.DisposeAsync();
+
+        Lab = await Lab.OpenAsync(Shape.Empty);
+        await Lab.RestoreAsync(saved);
+        await Lab.MustAsync("Deploy");
+
+        Assert.Equal(2, await Lab.StartedCopiesAsync("kept"));
+    }
+
+    [Fact]
     public async Task Destroy_WhileAPersonHasTheLock_StopsNoNode()
     {
         await Lab.MustAsync("Deploy");
