@@ -29,7 +29,7 @@ internal sealed class LookupArea(ResourceStore store)
 
     private static readonly HashSet<string> Listed =
     [
-        .. Tagged.Select(kind => kind.Type), Association, RouteTable, Ingress, Egress, ResourceTypes.Address,
+        .. Tagged.Select(kind => kind.Type), RouteTable, Ingress, Egress, ResourceTypes.Address,
         ResourceTypes.Balancer, ResourceTypes.Targets, ResourceTypes.Listener, ResourceTypes.Key, ResourceTypes.Zone,
     ];
 
@@ -44,11 +44,12 @@ internal sealed class LookupArea(ResourceStore store)
         operations.Add(RestCall.Route53, "ListHostedZonesByVPC", area.Zones);
     }
 
-    /// <summary>Returns the id under which a call lists the resource, or null when its id follows from its name.</summary>
+    /// <summary>Returns the id by which the provider imports the resource, or null when that follows from its name.</summary>
     public static string? IdOf(GraphResource resource, Inventory inventory) => resource.Type switch
     {
         ResourceTypes.Volume => inventory.Volumes.Find(volume => volume.Slot == resource.Slot)?.Id,
         ResourceTypes.Template => inventory.IdFor("lt", resource.Id),
+        Association => $"{resource.Text("subnetId")}/{resource.Text("routeTableId")}",
         _ => Listed.Contains(resource.Type) ? resource.Id : null,
     };
 

@@ -10,7 +10,7 @@ internal sealed record Found(IReadOnlyList<string> Ids, string? Doubt = null)
 {
     public static Found Unknown { get; } = new([], "Quorum cannot look it up");
 
-    /// <summary>The id was made from the inputs, and AWS was not asked.</summary>
+    /// <summary>The id was made from the inputs, so the account has at most one such thing.</summary>
     public bool IsAName { get; init; }
 }
 

@@ -47,7 +47,8 @@ internal sealed class Lookup(Func<string, HttpClient> clientOf, string account, 
         if (name is null || cluster is null) return Found.Unknown;
 
         var items = await Ec2Async(call, ("tag:Name", name), ($"tag:{TaggedInstances.ClusterTag}", cluster));
-        items.RemoveAll(item => HasEnded(item) || Differs(item, "vpcId") || Differs(item, "availabilityZone"));
+        string[] place = ["vpcId", "subnetId", "availabilityZone"];
+        items.RemoveAll(item => HasEnded(item) || place.Any(field => Differs(item, field)));
 
         // The provider removes a new security group's rule for all traffic in a second call, which no later update makes.
         var outgoing = items.SelectMany(item => Find(item, "ipPermissionsEgress")?.Elements() ?? []);
@@ -64,7 +65,9 @@ internal sealed class Lookup(Func<string, HttpClient> clientOf, string account, 
 
         var tables = await Ec2Async("DescribeRouteTables", ("route-table-id", table));
         var all = tables.SelectMany(each => Find(each, "associationSet")?.Elements() ?? []);
-        return IdsOf(all.Where(each => Text(each, "subnetId") == subnet), "routeTableAssociationId");
+
+        // The provider imports it by this pair, not by its id, and fails if it is not there.
+        return new(all.Any(each => Text(each, "subnetId") == subnet) ? [$"{subnet}/{table}"] : []) { IsAName = true };
     }
 
     public async Task<Found> RuleAsync(GraphResource rule, bool isEgress)
