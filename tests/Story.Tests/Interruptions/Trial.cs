@@ -118,10 +118,12 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
             Require(await CanSucceedAsync(other!), $"{other} fails before and after the command, so it shows nothing\n\n{printed}");
         }
 
+        // A Destroy that is dropped halfway has ended some instances, and the others are as if it had never begun.
+        var unbegun = other is not null && other == situation.DroppedBy ? await EndOfAsync([other], other) : null;
         List<string>? differences = null;
         foreach (var commands in FairOrders(other, hasBegun))
         {
-            var found = end.DifferencesFrom(await EndOfAsync(commands, other));
+            var found = end.DifferencesFrom(await EndOfAsync(commands, other), unbegun);
             if (found.Count == 0) return;
 
             differences ??= found;

@@ -31,6 +31,8 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         await stack.RepairAsync(run.Cancellation);
 
         var teardown = new Teardown(stack, Named, run.Progress) { AreNamesChecked = run.Work.Resumed?.Is(Finish) == true };
+        if (teardown.WithoutAStack is { } nothing) return nothing;
+
         var plan = await teardown.PlanAsync(run.Cancellation);
         await RequireOneShapeAsync(context, stack.State.Graph, plan, run.Cancellation);
 

@@ -44,6 +44,8 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
         await stack.RepairAsync(cancellation);
 
         var teardown = new Teardown(stack, named, progress);
+        if (teardown.WithoutAStack is { } nothing) return nothing;
+
         var plan = await teardown.PlanAsync(cancellation);
         await teardown.PrepareAsync(plan, cancellation);
         await teardown.EmptyBucketsAsync(plan, cancellation);

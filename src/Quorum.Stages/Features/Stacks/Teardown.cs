@@ -17,6 +17,11 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
     /// <summary>An earlier run has accepted the names, so one that the stack lacks is deleted already.</summary>
     public bool AreNamesChecked { get; init; }
 
+    /// <summary>The outcome when AWS has no such stack, and else null. The guard has seen that it has no such cluster either.</summary>
+    public StageOutcome? WithoutAStack => stack.State.Exists || Settings.Cloud != CloudKind.Aws
+        ? null
+        : StageOutcome.Unchanged(DestroyStage.Name, $"there is no stack {Settings.Profile}, so there is nothing to delete");
+
     private ResourceGraph Graph => stack.State.Graph;
 
     private QuorumSettings Settings => stack.Settings;
@@ -25,10 +30,6 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
     /// <exception cref="StageException">This run could not carry it out.</exception>
     public async Task<DestroyPlan> PlanAsync(CancellationToken cancellation)
     {
-        if (!stack.State.Exists && Settings.Cloud == CloudKind.Aws)
-            throw new StageException(
-                $"There is no stack {Settings.Profile}, so nothing was deleted.", "check the profile and its stateBackend");
-
         var plan = DestroyPlan.Of(Graph, [.. named.Where(name => !IsDeletedAlready(name))]);
         if (plan.Kept.Count > 0) stack.Engine.RequirePartialDestroy();
         RequireRights(Settings, Graph, plan);

@@ -43,10 +43,12 @@ internal sealed class Facts
 
     public bool Has(string name) => _values.ContainsKey(name);
 
-    public List<string> DifferencesFrom(Facts whole) =>
+    /// <param name="orInstancesOf">Each instance may also be as it is here.</param>
+    public List<string> DifferencesFrom(Facts whole, Facts? orInstancesOf = null) =>
     [
         .. _values.Keys.Union(whole._values.Keys)
             .Where(name => ValueOf(name) != whole.ValueOf(name))
+            .Where(name => !name.StartsWith("instance of", StringComparison.Ordinal) || ValueOf(name) != orInstancesOf?.ValueOf(name))
             .Select(name => $"{name}: {ValueOf(name)}; without the interruption: {whole.ValueOf(name)}"),
     ];
 
