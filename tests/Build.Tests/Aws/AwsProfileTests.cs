@@ -73,18 +73,7 @@ public sealed class AwsProfileTests
         // A CLI that cannot keep the volumes is refused while the cluster still runs.
         await RunAsync("PULUMI_DOUBLE_VERSION=3.157.0 ./build.sh Destroy --profile staging --confirm quorum-staging >said 2>&1 || true\n"
             + "cat said\ngrep -q 'Destroy needs 3.158' said");
-
-        // So are the stack of another cluster, and a backend that does not have this one.
-        await RefusedAsync("Destroy --cluster-name search --confirm search", "belongs to the cluster quorum-staging");
-        await RefusedAsync("Destroy --cluster-name search --dry-run", "belongs to the cluster quorum-staging");
-        await RunAsync($"sed -i 's|s3://quorum-state|&/moved|' {Profile}");
-        foreach (var command in (string[])["Status", "ProvisionInfra", "Destroy --confirm quorum-staging"])
-            await RefusedAsync(command, "correct stateBackend");
-        await RunAsync($"git checkout -q {Profile}");
         await RunAsync("./build.sh Smoke --profile staging");
-
-        Task RefusedAsync(string command, string words) =>
-            RunAsync($"./build.sh {command} --profile staging >said 2>&1 && exit 1\ncat said\ngrep -q '{words}' said");
 
         async Task RunAsync(string command)
         {

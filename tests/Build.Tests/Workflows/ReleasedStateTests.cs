@@ -7,7 +7,6 @@ using Quorum.Rollout;
 namespace Build.Tests.Workflows;
 
 /// <summary>A team that updates Quorum: its own code and files, and the cluster that a release has stored.</summary>
-[Trait(Tier.Name, Tier.Ci)]
 public sealed class ReleasedStateTests
 {
     private const string Index = "shop-books";
@@ -18,8 +17,11 @@ public sealed class ReleasedStateTests
 
     private static readonly string Folder = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
 
-    public static TheoryData<string> Releases =>
-        [.. Directory.GetDirectories(Folder).Select(folder => Path.GetFileName(folder)).Except([FirstRelease])];
+    private static readonly string[] Names =
+        [.. Directory.GetDirectories(Folder).Select(folder => Path.GetFileName(folder)).Except([FirstRelease]).Order()];
+
+    public static IEnumerable<TheoryDataRow<string>> Releases =>
+        Names.Select((name, row) => new TheoryDataRow<string>(name).WithTrait(Tier.Name, Tier.InTurn(Tier.Ci, row, Names.Length)));
 
     [Theory]
     [MemberData(nameof(Releases))]
@@ -44,6 +46,7 @@ public sealed class ReleasedStateTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Rotation_ThatAReleaseLeftInItsFirstRoll_EndsWithOnlyTheNewCaOnEveryNode()
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), Place.Process);

@@ -7,6 +7,7 @@ using Quorum.Snapshots;
 namespace Quorum.LocalCloud.Tests.Elasticsearch;
 
 /// <summary>The pipeline's snapshots on simulated nodes: the documents travel through files.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class SnapshotTests
 {
     private static readonly RepositoryGoal Goal = new(

@@ -3,11 +3,8 @@ namespace Quorum.Stories.BadDays;
 /// <summary>The table of bad days on simulated nodes. <c>QUORUM_DAYS=a+b</c> chooses rows.</summary>
 public sealed class BadDayTests
 {
-    /// <summary>Test plays one of so many days, and CI all the others.</summary>
-    private const int Turns = 8;
-
-    public static IEnumerable<TheoryDataRow<string>> Days => Chosen.Select((day, row) => new TheoryDataRow<string>(day.Name).WithTrait(
-        Tier.Name, day is { NeedsProcess: null, IsLong: false } ? Tier.InTurn(Tier.Test, row, Turns, Tier.Ci) : Tier.Ci));
+    public static IEnumerable<TheoryDataRow<string>> Days =>
+        Chosen.Select((day, row) => new TheoryDataRow<string>(day.Name).WithTrait(Tier.Name, TierOf(day, row)));
 
     private static IEnumerable<BadDay> Chosen =>
         Environment.GetEnvironmentVariable("QUORUM_DAYS") is { Length: > 0 } names ? names.Split('+').Select(Named) : BadDay.All;
@@ -38,6 +35,13 @@ public sealed class BadDayTests
     [InlineData("./build.sh Deploy stands in no advice", "")]
     public void Advice_AsPrinted_IsReadAsAPersonCopiesIt(string printed, string commands) =>
         Assert.Equal(commands, string.Join('|', PrintedAdvice.First(printed)?.Commands ?? []));
+
+    /// <summary>Each commit plays half of the days, and Test an eighth.</summary>
+    private static string TierOf(BadDay day, int row)
+    {
+        var later = Tier.InTurn(Tier.Ci, row, 2);
+        return day is { NeedsProcess: null, IsLong: false } ? Tier.InTurn(Tier.Test, row, 8, later) : later;
+    }
 
     private static BadDay Named(string name) => BadDay.All.Single(day => day.Name == name);
 }

@@ -13,7 +13,7 @@ internal sealed record Situation(string Name, string Command)
     /// <summary>Its rough share of the law's time. A roll has many writes, and a rotation has three rolls.</summary>
     public int Weight => Command.Split(' ')[0] switch
     {
-        "RotateSecrets" => 40,
+        "RotateSecrets" => 48,
         "Deploy" or "Rollback" or "RefreshInstances" => 8,
         _ => 1,
     };

@@ -1,6 +1,7 @@
 namespace Quorum.Stories.Moving;
 
 /// <summary>Rounds of a move on simulated nodes. Trials play the same cases on real ones.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class MoveInTests : Story
 {
     internal override Shape Shape => Shape.Settled;

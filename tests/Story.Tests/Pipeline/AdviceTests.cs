@@ -12,6 +12,7 @@ using Quorum.Stories;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>A failure prints a command; the test runs it, and the failure is gone.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class AdviceTests : Story
 {
     [Fact]
@@ -103,7 +104,6 @@ public sealed class AdviceTests : Story
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
     public async Task Rollback_HaltedByARule_GoesBackWithThePrintedCommand()
     {
         var (before, good) = (await Lab.TasksAsync(), await File.ReadAllTextAsync(Lab.ConfigPath));
@@ -140,7 +140,6 @@ public sealed class AdviceTests : Story
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
     public async Task RestoreDrill_OfAnIndexThatNoSnapshotHas_PassesAfterThePrintedCommand()
     {
         await Lab.CreateIndexAsync("late");

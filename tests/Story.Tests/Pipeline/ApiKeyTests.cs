@@ -72,7 +72,7 @@ public sealed class ApiKeyTests : Story
     }
 
     [Fact]
-    [NeedsProcess("the bastion's shell")]
+    [NeedsProcess("the bastion's shell", Tier.Scheduled)]
     public async Task Key_ByRunCommand_IsNeverMadeButIsChangedAndEnded()
     {
         string[] shipper = ["Shipper", "--shipper-name", "quiet"];

@@ -22,7 +22,7 @@ public sealed class KibanaTests : Story
     private const string Folder = "/quorum/quorum-test/kibana", Service = "service:kibana";
 
     [Fact]
-    [NeedsProcess("the port of Kibana")]
+    [NeedsProcess("the port of Kibana", Tier.Scheduled)]
     public async Task Kibana_SwitchedOnForARunningCluster_LetsReadersSeeTheirOwnIndicesAndGoesAgain()
     {
         Lab.Copy.Write("cluster/users.yml", "bob:\n  read: [other]\n");

@@ -22,7 +22,7 @@ public sealed class ReshapeTests : Story
     private QuorumSettings Dedicated => Lab.Settings.WithInfraOptions("dedicatedMasters=true");
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Slots_WithDedicatedMastersOnAndOffThenLargerMachines_LoseNothingAndAreNeverRed()
     {
         await Lab.DeployAsync();

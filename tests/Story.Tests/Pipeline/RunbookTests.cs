@@ -19,7 +19,7 @@ public sealed class RunbookTests : Story
 
     /// <summary>A slot that nobody reaches: it is seen, it holds a roll, and the roll continues when it is back.</summary>
     [Fact]
-    [NeedsProcess("SIGINT")]
+    [NeedsProcess("SIGINT", Tier.Scheduled)]
     public async Task ZoneLost_IsSeenAndHoldsARollUntilItIsBack()
     {
         Assert.SkipUnless(ProcessRun.CanInterrupt, "no kill on PATH, or SIGINT is ignored here, as in a shell's background job");
@@ -54,7 +54,7 @@ public sealed class RunbookTests : Story
 
     /// <summary>Each question through Systems Manager goes to the bastion, which was in the lost zone.</summary>
     [Fact]
-    [NeedsProcess("the bastion's shell")]
+    [NeedsProcess("the bastion's shell", Tier.Scheduled)]
     public async Task BastionsZoneLost_ASlotAnswersUntilTheNextBastionDoes()
     {
         var ssm = Lab.Settings with { Access = "ssm" };

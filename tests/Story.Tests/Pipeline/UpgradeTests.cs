@@ -11,6 +11,7 @@ using Quorum.Stories;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>New versions, from end to end.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class UpgradeTests : Story
 {
     /// <summary>
@@ -19,7 +20,6 @@ public sealed class UpgradeTests : Story
     /// </summary>
     [Fact]
     [FromNothing]
-    [Trait(Tier.Name, Tier.Ci)]
     public async Task NewVersion_ThatCannotStart_HaltsAndEachWayOutIsGone()
     {
         var page = new Page("docs/runbooks/failed-upgrade.md");
@@ -121,7 +121,6 @@ public sealed class UpgradeTests : Story
     /// <summary>7.17 → 8.19 → 9.5, with an index that 7.17 made and nobody touched since.</summary>
     [Fact]
     [FromNothing]
-    [Trait(Tier.Name, Tier.Ci)]
     public async Task NewMajor_WithAnIndexTooOldForIt_IsRefusedBeforeAnythingStopsAndRollsOnceTheIndexIsReadOnly()
     {
         await Lab.DeployAsync(To(Lab, "7.17.29"));

@@ -7,24 +7,21 @@ using Quorum.Provisioning;
 
 namespace Quorum.Stories.Stacks;
 
-/// <summary>Plays <see cref="StackTrial"/>. The commit chooses the samples.</summary>
+/// <summary>Plays <see cref="StackTrial"/>. The commit chooses the sample.</summary>
 public sealed class StackLawTests
 {
     private const int PointsInASample = 6, FailuresShown = 3;
 
     public static TheoryData<string> Changes => [.. StackChange.All.Select(change => change.Name)];
 
-    public static IEnumerable<TheoryDataRow<string>> Samples => StackChange.All.Select((change, row) =>
-        new TheoryDataRow<string>(change.Name).WithTrait(Tier.Name, Tier.InTurn(Tier.Test, row, StackChange.All.Length, Tier.Ci)));
-
     [Theory]
     [MemberData(nameof(Changes))]
     [Trait(Tier.Name, Tier.Scheduled)]
     public Task Change_BrokenAtEachResource_IsFinishedByThePrintedCommand(string change) => PlayAsync(change, int.MaxValue);
 
-    [Theory]
-    [MemberData(nameof(Samples))]
-    public Task Change_BrokenAtSomeResources_IsFinishedByThePrintedCommand(string change) => PlayAsync(change, PointsInASample);
+    [Fact]
+    public Task Change_BrokenAtSomeResources_IsFinishedByThePrintedCommand() =>
+        PlayAsync(StackChange.All[CommitSeed.Value % (ulong)StackChange.All.Length].Name, PointsInASample);
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]

@@ -15,7 +15,8 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     private const int FailureLines = 60;
 
     /// <summary>These begin first: one that begins last would run alone at the end.</summary>
-    private static readonly string[] Longest = [Stories, "Build.Tests", "Team.Tests", "Quorum.LocalCloud.Tests", "Quorum.Tests"];
+    private static readonly string[] Longest =
+        [Stories, "Quorum.Tests", "Build.Tests", "Team.Tests", "Quorum.LocalCloud.Tests"];
 
     private readonly ConcurrentQueue<TestResult> _results = new();
 

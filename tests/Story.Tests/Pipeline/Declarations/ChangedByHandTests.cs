@@ -7,6 +7,7 @@ using Quorum.Stories;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>What somebody changes in the cluster is named by Plan and by the smoke test.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class ChangedByHandTests : Story
 {
     private const string Till = "/_security/user/till-a";
