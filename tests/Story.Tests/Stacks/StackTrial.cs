@@ -113,7 +113,9 @@ internal sealed class StackTrial(Lab lab, StackChange change, SavedState start)
 
     private async Task MustAsync(string command)
     {
-        var before = Account.Keys.Count();
+        // SNS lists no id for a subscription that is not confirmed. One that the stack lacks goes with its topic, uncounted.
+        var (stack, _) = await new ProvisionStage(lab.Clock).ReadAsync(lab.Settings, lab.Cancellation);
+        var before = Account.Graph.Resources.Count(each => each.Type != GraphTopics.SubscriptionType || stack.ByUrn(each.Urn) is not null);
         var run = await RunAsync(command);
         Require(run.Succeeded, $"{command} failed: {run.Output}");
         if (!command.StartsWith("Destroy")) return;
