@@ -10,19 +10,17 @@ internal static class StaleClone
 
     public static async Task SetUpAsync(Lab lab)
     {
-        await File.WriteAllTextAsync(lab.At(".gitignore"), ".nuke/temp/\nartifacts/\n");
-        Git(lab, "init");
-        Commit(lab, "Begin");
+        lab.Commit("Begin");
 
         lab.Set("SlotsPerZone", "2");
         lab.Set("Kibana", "true");
         Directory.CreateDirectory(lab.At("cluster/ingest"));
         await File.WriteAllTextAsync(lab.At("cluster/ingest/tidy.json"), """{"processors":[]}""");
         await File.WriteAllTextAsync(lab.At("cluster/users.yml"), "shop:\n  roles: [viewer]\n");
-        Commit(lab, "Grow");
+        lab.Commit("Grow");
         await lab.MustAsync("Deploy");
 
-        Git(lab, "reset", "--hard", "HEAD~1");
+        lab.Git("reset", "--hard", "HEAD~1");
         foreach (var command in (string[])["Deploy", "Deploy --dry-run", "RollService", "Deploy --confirm other"])
             RequireRefusal(await lab.RunAsync(command), [.. Removed, .. Definitions]);
         RequireRefusal(await lab.RunAsync("ProvisionInfra"), Removed);
@@ -65,17 +63,5 @@ internal static class StaleClone
     {
         foreach (var words in expected.Append($"--confirm {Lab.ClusterName}"))
             Require(run.Output.Contains(words, StringComparison.Ordinal), $"{run.Command} does not say: {words}");
-    }
-
-    private static void Commit(Lab lab, string subject)
-    {
-        Git(lab, "add", "--all");
-        Git(lab, "commit", "--no-gpg-sign", "--no-verify", "--message", subject);
-    }
-
-    private static void Git(Lab lab, params string[] arguments)
-    {
-        string[] author = ["-c", "user.name=Day", "-c", "user.email=day@example.com"];
-        ProcessRun.Must("git", ["-C", lab.Root, .. author, .. arguments]);
     }
 }
