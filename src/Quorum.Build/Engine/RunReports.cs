@@ -1,4 +1,5 @@
 using Quorum.Commands;
+using Quorum.Commands.Reporting;
 using Quorum.Foundation;
 using Quorum.Reporting;
 using Quorum.Settings;
@@ -36,7 +37,7 @@ internal sealed class RunReports(QuorumSettings settings, RunResults results, IA
 
         Annotate(github, report, dryRun);
         github.AppendSummary(StepSummary.Render(report));
-        SetOutputs(github, report);
+        new StepOutputs(github, results).Write(report);
     }
 
     private RunReport Report(IReadOnlyList<StageOutcome> outcomes, string failure)
@@ -69,19 +70,5 @@ internal sealed class RunReports(QuorumSettings settings, RunResults results, IA
         var facts = report.Stages.SelectMany(outcome => outcome.Facts);
         var warnings = facts.Where(fact => fact.Key == StageOutcome.Warning);
         foreach (var warning in warnings) github.Annotate(AnnotationLevel.Warning, warning.Value);
-    }
-
-    private void SetOutputs(GitHubActions github, RunReport report)
-    {
-        if (results.Rolled?.Report is { Slots.Count: > 0 } roll)
-        {
-            var digests = roll.Slots.Select(slot => slot.Digest).Where(digest => digest.Length > 0).Distinct();
-            github.SetOutput("digest", string.Join(' ', digests));
-            github.SetOutput("revision", string.Join(' ', roll.Slots.Select(slot => slot.Revision)));
-        }
-
-        if (results.Room is not null) github.SetOutput("room", results.Room.ForTheIssue);
-        if (results.Drift is not null) github.SetOutput("drift", results.Drift.ForTheIssue);
-        github.SetOutput("result", report.Succeeded ? "succeeded" : "failed");
     }
 }

@@ -1,0 +1,21 @@
+using Quorum.Reporting;
+
+namespace Quorum.Commands.Reporting;
+
+/// <summary>Hands what a run has found to the later steps and jobs of a GitHub workflow.</summary>
+internal sealed class StepOutputs(GitHubActions github, RunResults results)
+{
+    public void Write(RunReport report)
+    {
+        if (results.Rolled?.Report is { Slots.Count: > 0 } roll)
+        {
+            var digests = roll.Slots.Select(slot => slot.Digest).Where(digest => digest.Length > 0).Distinct();
+            github.SetOutput("digest", string.Join(' ', digests));
+            github.SetOutput("revision", string.Join(' ', roll.Slots.Select(slot => slot.Revision)));
+        }
+
+        if (results.Room is not null) github.SetOutput("room", results.Room.ForTheIssue);
+        if (results.Drift is not null) github.SetOutput("drift", results.Drift.ForTheIssue);
+        github.SetOutput("result", report.Succeeded ? "succeeded" : "failed");
+    }
+}
