@@ -1,0 +1,219 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Quorum.Features.Declarations;
+using Quorum.Images;
+using Quorum.Infra;
+using Quorum.Infra.Config;
+using Quorum.Input.Settings;
+using Quorum.Provisioning.Pinning;
+using Quorum.Settings;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>What one commit does to the files of a checkout. Deploy may refuse it, but it is no bad input.</summary>
+/// <param name="Name">The setting or the file, and the value where it is not derived.</param>
+internal sealed record Edit(string Name, Action<Lab> Apply)
+{
+    /// <summary>Another edit without which this one has no effect. <see cref="Apply"/> makes both.</summary>
+    public Edit? Needs { get; private init; }
+
+    public Edit After(Edit needed) => new(Name, needed.Apply + Apply) { Needs = needed };
+
+    public override string ToString() => Name;
+}
+
+/// <summary>
+/// Has edits for every setting of the schema, for the image's files and for <c>cluster/</c>. A new setting gets a value
+/// from its type, its range or its choices. Where those give none, <see cref="Uncovered"/> names it.
+/// </summary>
+internal static class Edits
+{
+    private const string Group = "NodeGroups.", Account = "000000000000", Subnet = "subnet-0123456789abcde";
+
+    /// <summary>The cluster that the edits are made for. It has a deploy role.</summary>
+    public static readonly Shape Start = Shape.Empty
+        .With(("InfraOptions", "gitHubRepository=octo-org@1234/octo-repo@5678"))
+        .Then("deployed", lab => lab.MustAsync("Deploy"));
+
+    /// <summary>The settings that have no edit, each with the reason.</summary>
+    public static readonly Dictionary<string, string> LeftOut = new()
+    {
+        ["Cloud"] = "a lab in memory has only the embedded AWS",
+        ["LocalPort"] = "the lab chooses it",
+        ["LocalRuntime"] = "a lab in memory has only simulated nodes",
+        ["ClusterAccess"] = "the bastion's shell needs a process",
+        ["SessionPlugin"] = "the tunnel needs a process",
+        ["ZoneCount"] = "it has one allowed value",
+    };
+
+    /// <summary>Values that cannot be derived. An option's value may bring a second option along.</summary>
+    private static readonly Dictionary<string, string[]> Samples = new()
+    {
+        ["ClusterName"] = ["quorum-other"],
+        ["DeployRegion"] = ["eu-west-1"],
+        ["NewRegion"] = ["eu-central-9"],
+        ["DeployAccount"] = ["111111111111"],
+        ["SlotInstanceType"] = ["m6i.xlarge", "c6i.xlarge"],
+        ["NodeGroups"] = ["""{"data":{}}""", """{"data":{},"cold":{"Roles":"data_cold","Count":1}}"""],
+        ["VpcCidr"] = ["10.43.0.0/16"],
+        ["RepositoryName"] = ["search/elasticsearch"],
+        ["ElasticsearchVersion"] = ["8.17.3", Lab.UsualVersion, "9.5.0", Lab.NextMajor],
+        ["BaseImage"] = ["registry.example.org/elasticsearch:8.17.2"],
+        ["SkipRules"] = ["bastion"],
+        ["AllowVersions"] = ["released-earlier"],
+        ["zoneLetters"] = ["a,b,d"],
+        ["dedicatedMasters"] = ["true"],
+        ["masterInstanceType"] = ["m6i.xlarge"],
+        ["amiId"] = ["ami-0123456789abcdef0"],
+        ["vpcId"] = [$"vpc-0123456789abcdef0;subnetIds={Subnet}f0,{Subnet}f1,{Subnet}f2"],
+        ["subnetIds"] = [$"{Subnet}f3,{Subnet}f4,{Subnet}f5"],
+        ["loadBalancer"] = ["true"],
+        ["clientCidrs"] = ["10.7.0.0/16"],
+        ["endpointPrincipals"] = ["arn:aws:iam::111111111111:root"],
+        ["bastionInstanceType"] = ["t3.small"],
+        ["bastionSshCidr"] = ["203.0.113.7/32"],
+        ["reindexFrom"] = ["10.7.0.15:9200"],
+        ["kmsKey"] = ["own", $"arn:aws:kms:eu-central-1:{Account}:key/company"],
+        ["httpsCertificate"] = [$"/quorum/{Lab.ClusterName}/https"],
+        ["permissionsBoundary"] = ["off", $"arn:aws:iam::{Account}:policy/company"],
+        ["restoreFrom"] = ["my-backups/prod"],
+        ["restoreKeys"] = [$"arn:aws:kms:eu-central-1:{Account}:key/backups"],
+        ["alarmTopicArn"] = [$"arn:aws:sns:eu-central-1:{Account}:pager"],
+        ["alarmEmails"] = ["ops@example.org"],
+        ["gitHubRepository"] = ["octo-org@1234/search@9012"],
+        ["gitHubEnvironment"] = ["live"],
+        ["gitHubBranch"] = ["trunk"],
+        ["stateBackend"] = ["s3://state/search"],
+        ["secretsProvider"] = ["awskms://alias/state"],
+        ["allow"] = ["es-z9-data"],
+        ["refresh"] = ["false"],
+        [$"{Group}Roles"] = ["\"master data ingest\""],
+        [$"{Group}PerZone"] = ["2"],
+        [$"{Group}Count"] = ["4"],
+        [$"{Group}InstanceType"] = ["\"m6i.xlarge\""],
+        [$"{Group}Heap"] = ["\"2g\""],
+        [$"{Group}Attributes"] = ["""{"storage":"fast"}"""],
+        [$"{Group}LoadBalancer"] = ["false"],
+    };
+
+    private static readonly Dictionary<string, string> Needs = new()
+    {
+        ["masterInstanceType"] = "dedicatedMasters",
+        ["masterVolumeSize"] = "dedicatedMasters",
+        ["subnetIds"] = "vpcId",
+        ["clientCidrs"] = "loadBalancer",
+        ["endpointPrincipals"] = "loadBalancer",
+        ["restoreKeys"] = "restoreFrom",
+    };
+
+    /// <summary>One definition of each kind, with a # where a second commit changes a number.</summary>
+    private static readonly Dictionary<string, string> Definitions = new()
+    {
+        ["settings"] = """{"persistent":{"search.max_buckets":2000#}}""",
+        ["slm"] = """{"schedule":"0 # 12 * * ?","name":"<noon-{now/d}>","repository":"quorum"}""",
+        ["ilm"] = """{"policy":{"phases":{"delete":{"min_age":"#0d","actions":{"delete":{}}}}}}""",
+        ["ingest"] = """{"processors":[{"set":{"field":"edition","value":#}}]}""",
+        ["component-templates"] = """{"template":{"settings":{"number_of_shards":#}}}""",
+        ["index-templates"] = """{"index_patterns":["shop-*"],"template":{"settings":{"number_of_shards":#}}}""",
+        ["roles"] = """{"indices":[{"names":["shop-#"],"privileges":["read"]}]}""",
+        ["users"] = """{"ada":{"read":["shop-#"]}}""",
+    };
+
+    public static IReadOnlyList<Edit> All { get; } = [.. Schema.SelectMany(EditsOf), .. OfFiles(), .. OfClusterFolder()];
+
+    /// <summary>The settings and the kinds of definition that have neither an edit nor a reason.</summary>
+    public static IEnumerable<string> Uncovered =>
+    [
+        .. Schema.Where(key => !EditsOf(key).Any()).Select(key => key.Name).Except(LeftOut.Keys),
+        .. Kind.InOrder.Select(kind => kind.Folder).Except(Definitions.Keys),
+    ];
+
+    private static IEnumerable<Key> Schema =>
+    [
+        .. Setting.All.Select(setting => new Key(
+            setting.Parameter, setting.Form, setting.Property.GetValue, (lab, value) => lab.Set(setting.Parameter, value))),
+        .. InfraOptions.Keys.Select(key => new Key(
+            key,
+            InfraOptions.FormOf(key)!,
+            settings => InfraConfigKeys.Find(key)?.Get(settings.Infra),
+            (lab, value) => SetOption(lab, key, value))),
+        .. NodeGroup.Keys.Select(key => new Key(
+            Group + key.Name,
+            ValueForm.Of(key),
+            settings => typeof(SlotSpec).GetProperty(key.Name)?.GetValue(settings.Infra.Slots[0]),
+            (lab, value) => SetInGroup(lab, key.Name, value))),
+    ];
+
+    /// <summary>Returns the first edit of a setting or a file, or the one with this whole name.</summary>
+    public static Edit Named(string name) => All.First(edit => edit.Name == name || edit.Name.Split('=')[0] == name);
+
+    private static IEnumerable<Edit> EditsOf(Key key)
+    {
+        if (LeftOut.ContainsKey(key.Name)) return [];
+
+        var edits = Samples.TryGetValue(key.Name, out var values)
+            ? values.Select(value => new Edit($"{key.Name}={value}", lab => key.Set(lab, value)))
+            : Derived(key);
+        if (!Needs.TryGetValue(key.Name, out var other)) return edits;
+
+        var needed = EditsOf(Schema.Single(each => each.Name == other)).First();
+        return edits.Select(edit => edit.After(needed));
+    }
+
+    private static IEnumerable<Edit> Derived(Key key)
+    {
+        var choices = key.Form.Type == typeof(bool) ? ["false", "true"] : key.Form.Choices;
+        if (choices is not null) return [Next(now => choices.SkipWhile(each => each != now).ElementAtOrDefault(1) ?? choices[0])];
+        if (key.Form.Range is not { } range) return [];
+
+        return [Next(now => $"{(now == "" ? range.Min : int.Parse(now, CultureInfo.InvariantCulture)) + 1}")];
+
+        Edit Next(Func<string, string> after) =>
+            new(key.Name, lab => key.Set(lab, after($"{key.Read(lab.Settings)}".ToLowerInvariant())));
+    }
+
+    private static IEnumerable<Edit> OfFiles()
+    {
+        const string image = "images/elasticsearch";
+        yield return new("elasticsearch.yml", lab => lab.ConfigureRecovery("70mb"));
+        yield return Append($"{image}/config/jvm.options.d/quorum.options", "-XX:MaxGCPauseMillis=300");
+        yield return Append($"{image}/config/analysis/synonyms.txt", "novel, book");
+        yield return Append($"{image}/plugins.txt", "analysis-icu");
+        yield return Append($"{image}/Dockerfile", "LABEL org.example.team=search");
+        yield return Append($"{image}/.dockerignore", "*.bak");
+        yield return Append("README.md", "The search of the shop.");
+        yield return new("base.lock.json", lab =>
+            BaseLock.Write(lab.Root, lab.Settings.BaseImage, $"sha256:{new string('b', 64)}", lab.Clock.Now));
+        yield return new("ami.lock.json", lab =>
+            AmiLock.Write(lab.Root, lab.Profile, new(lab.Settings.Region, "x86_64", "ami-0123456789abcdef1", "2026-12-01")));
+
+        static Edit Append(string file, string line) => new(Path.GetFileName(file), lab =>
+            lab.Copy.Write(file, (File.Exists(lab.At(file)) ? File.ReadAllText(lab.At(file)) : "") + $"{line}\n"));
+    }
+
+    private static IEnumerable<Edit> OfClusterFolder()
+    {
+        foreach (var kind in Kind.InOrder.Where(kind => Definitions.ContainsKey(kind.Folder)))
+        {
+            var file = kind.IsOneFile ? $"cluster/{kind.Folder}.json" : $"cluster/{kind.Folder}/shop.json";
+            var added = new Edit($"cluster/{kind.Folder}", lab => Write(lab, '1'));
+            yield return added;
+            yield return new Edit($"{added.Name}=changed", lab => Write(lab, '2')).After(added);
+
+            void Write(Lab lab, char number) => lab.Copy.Write(file, Definitions[kind.Folder].Replace('#', number));
+        }
+    }
+
+    private static void SetOption(Lab lab, string key, string value) =>
+        lab.Set(InfraOptions.Parameter, InfraOptions.Merge([lab.Copy.Parameter(InfraOptions.Parameter), $"{key}={value}"]));
+
+    private static void SetInGroup(Lab lab, string key, string json)
+    {
+        var groups = JsonNode.Parse(lab.Copy.Parameter("NodeGroups") ?? """{"data":{}}""")!;
+        groups[NodeGroup.Data]![key] = JsonNode.Parse(json);
+        lab.Set("NodeGroups", groups.ToJsonString());
+    }
+
+    /// <summary>A parameter, a key of <c>InfraOptions</c>, or a key of a node group.</summary>
+    private sealed record Key(string Name, ValueForm Form, Func<QuorumSettings, object?> Read, Action<Lab, string> Set);
+}
