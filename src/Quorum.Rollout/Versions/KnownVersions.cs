@@ -74,6 +74,25 @@ public sealed class KnownVersions
             yield return $"Elasticsearch {running} runs, and the list of versions does not know it: read its release notes";
     }
 
+    /// <summary>
+    /// Returns when this minor version came out, and when Elastic's support of it ends. Returns null while no day is named.
+    /// </summary>
+    internal (DateTimeOffset Begin, DateTimeOffset End)? SupportOf(ElasticsearchVersion version)
+    {
+        // A team's own list may be from before the lists had these days.
+        var support = _document.Support ?? Default._document.Support;
+        if (support?.Ends.GetValueOrDefault(version.Major) is not { } end) return null;
+
+        // The list leaves out old minor versions, and does not know those that came out after it.
+        var begin = _released.GetValueOrDefault(version with { Patch = 0 })
+            ?? _released.Where(release => release.Key > version).Min(release => release.Value)
+            ?? AsOf;
+        return (Midnight(begin), Midnight(end));
+
+        static DateTimeOffset Midnight(string day) =>
+            DateTimeOffset.Parse(day, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);
+    }
+
     /// <exception cref="JsonException">Something is missing, or is not a version or a day.</exception>
     public static KnownVersions Parse(string json)
     {
@@ -81,7 +100,8 @@ public sealed class KnownVersions
         if (document.Versions.Contains(null) || document.Steps.Contains(null) || document.Releases.Days.Values.Contains(null))
             throw new JsonException("an entry is null");
         // Days are compared as text.
-        foreach (var day in document.Releases.Days.Values.SelectMany(days => days).Prepend(document.AsOf))
+        var endsOfSupport = document.Support?.Ends.Values ?? [];
+        foreach (var day in document.Releases.Days.Values.SelectMany(days => days).Prepend(document.AsOf).Concat(endsOfSupport))
         {
             if (!DateOnly.TryParseExact(day, "yyyy-MM-dd", out _)) throw new JsonException($"\"{day}\" is not a day like 2026-01-31");
         }
@@ -175,7 +195,11 @@ public sealed class KnownVersions
         return Parse(reader.ReadToEnd());
     }
 
-    private sealed record Document(string AsOf, IReadOnlyList<BadVersion> Versions, IReadOnlyList<BadStep> Steps, Releases Releases);
+    private sealed record Document(
+        string AsOf, IReadOnlyList<BadVersion> Versions, IReadOnlyList<BadStep> Steps, Releases Releases, Support? Support = null);
+
+    /// <param name="Ends">By major version, the day on which Elastic's support ends, yyyy-MM-dd.</param>
+    private sealed record Support(string Source, IReadOnlyDictionary<int, string> Ends);
 
     /// <param name="Days">By minor version, the days on which its patches came out, yyyy-MM-dd.</param>
     private sealed record Releases(string Source, IReadOnlyDictionary<string, IReadOnlyList<string>> Days);

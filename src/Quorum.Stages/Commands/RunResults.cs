@@ -1,5 +1,6 @@
 using Quorum.Cluster;
 using Quorum.Drills;
+using Quorum.Features.Endings;
 using Quorum.Features.Room;
 using Quorum.Foundation;
 using Quorum.Images;
@@ -43,6 +44,8 @@ internal sealed class RunResults
     public RoomReport? Room { get; set; }
 
     public Cluster.Declarations.DriftReport? Drift { get; set; }
+
+    public EndingList? Endings { get; set; }
 
     public VerifyResult? Verified { get; set; }
 

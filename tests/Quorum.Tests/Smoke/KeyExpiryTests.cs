@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Features.Secrets;
-using Quorum.Features.Smoke;
 using Quorum.Secrets;
 
 namespace Quorum.Tests.Smoke;
@@ -12,19 +11,22 @@ public sealed class KeyExpiryTests
 
     [Theory]
     [InlineData(null, 9999, null)]
-    [InlineData(365, 334, null)]
-    [InlineData(365, 335, "expires on 2028-01-01")]
+    [InlineData(365, 243, null)]
+    [InlineData(365, 244, "ends on 2028-01-01")]
     [InlineData(9, 5, null)]
-    [InlineData(9, 6, "expires on 2027-01-10")]
-    [InlineData(9, 9, "has no API key that works")]
+    [InlineData(9, 6, "ends on 2027-01-10")]
+    [InlineData(9, 9, "ended on 2027-01-10")]
     public void Key_OnADayOfItsLife_IsWarnedOfInTime(int? life, int day, string? words)
     {
         var metadata = new JsonObject { [ClusterAccounts.AccountKey] = "shop", [KeyChoice.Field] = "true" };
         var expiration = life is null ? (long?)null : Made.AddDays(life.Value).ToUnixTimeMilliseconds();
         var key = new ApiKeyInfo("id", "elastic", Made.ToUnixTimeMilliseconds(), Invalidated: false, "shop-a", expiration, metadata);
 
-        var warning = KeyExpiry.Warnings([new("shop-a", [], metadata)], [key], Made.AddDays(day)).SingleOrDefault();
+        var now = Made.AddDays(day);
 
+        var endings = KeyEndings.Of([new("shop-a", [], metadata)], [key], now);
+
+        var warning = endings.SingleOrDefault(ending => ending.IsDue(now))?.Describe(now);
         if (words is null) Assert.Null(warning);
         else Assert.Contains(words, warning);
     }

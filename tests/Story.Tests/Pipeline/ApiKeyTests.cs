@@ -1,6 +1,7 @@
 using Quorum.Commands.Inspect;
 using Quorum.Commands.Operate;
-using Quorum.Features.Smoke;
+using Quorum.Features.Endings;
+using Quorum.Features.Secrets;
 using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Secrets;
@@ -137,11 +138,12 @@ public sealed class ApiKeyTests : Story
 
         var later = Lab.Clock.Now.AddDays(70);
         var smoke = await Lab.OnClusterAsync(async (_, found) =>
-            await KeyExpiry.WarningsAsync(await found.ClientAsync(ClusterUse.Smoke, default), later, default));
-        Assert.Matches("the API key of news expires on .*Application --application-name news --login-action rotate", Assert.Single(smoke));
+            await KeyEndings.ReadAsync(await found.ClientAsync(ClusterUse.Smoke, default), later, default));
+        var list = new EndingList(later, smoke, Unread: []);
+        Assert.Matches("^the API key of news ends on .*Application --application-name news --login-action rotate", list.ForTheIssue);
 
         await logins.StatusAsync(await logins.SuperuserAsync(), "DELETE /_security/api_key", new { name = "news-a" });
-        Assert.Contains("news has no API key that works", Logins.Warnings((await Lab.SmokeAsync()).Outcome));
+        Assert.Contains("the API key of news has ended (it was invalidated)", Logins.Warnings((await Lab.SmokeAsync()).Outcome));
 
         Assert.Contains("the API key of news was invalidated", Logins.Warnings(await logins.DeployAsync()));
         Assert.Equal(200, await logins.StatusAsync(await logins.KeyAsync("news")));

@@ -1,8 +1,7 @@
 using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
-using Quorum.Elasticsearch;
+using Quorum.Cluster.Endings;
 using Quorum.Features.Room;
-using Quorum.Features.Smoke;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
@@ -67,8 +66,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
             ? cluster.Connect(await cluster.LoginAsync(ClusterUse.Deploy, run.Cancellation), client.Nodes)
             : null;
 
-        // The keys are read together with the checks, so that both share one command of the bastion.
-        var keyWarnings = KeyWarningsAsync(run, cluster, client);
+        // The list is read together with the checks, so that both share one command of the bastion.
+        var endings = new EndingsReader(cluster).ReadAsync(run.Cancellation);
         var stage = new SmokeStage(client, run.Context.Clock, writer) { LooksOnce = LeavingSlots.AreIn(cluster.Infra) };
         var result = await stage.TestAsync(expected, ExpectAgainAsync, run.Progress, run.Cancellation);
         if (cluster.Kibana is { } kibana)
@@ -78,9 +77,11 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         var alarms = digest is null ? await cluster.Status.AlarmsAsync(run.Cancellation) : [];
         var doubts = run.Settings.KnownVersions.Doubts(run.Settings.ElasticsearchVersion, run.Context.Clock.Now);
 
+        run.Results.Endings = await endings;
         var outcome = await JudgeAsync(run, cluster, result, earlier);
-        string[] warnings = [.. doubts, .. alarms.Select(alarm => $"alarm: {alarm}"), .. await keyWarnings];
+        string[] warnings = [.. doubts, .. alarms.Select(alarm => $"alarm: {alarm}")];
         foreach (var warning in warnings) outcome = outcome.With(StageOutcome.Warning, warning);
+        outcome = outcome.With([.. run.Results.Endings.Facts]);
         if (alarms.Count > 0)
             outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
 
@@ -92,13 +93,6 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
             var (_, now) = await cluster.Status.ExpectationAsync(digest, run.Cancellation);
             return now;
         }
-    }
-
-    private static async Task<IEnumerable<string>> KeyWarningsAsync(
-        CommandRun run, ProvisionedCluster cluster, ElasticsearchClient client)
-    {
-        var hasSecurity = await cluster.LoginAsync(ClusterUse.Smoke, run.Cancellation) is not null;
-        return hasSecurity ? await KeyExpiry.WarningsAsync(client, run.Context.Clock.Now, run.Cancellation) : [];
     }
 
     private static async Task<StageOutcome> JudgeAsync(

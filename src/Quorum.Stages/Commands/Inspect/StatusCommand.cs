@@ -1,5 +1,6 @@
 using Quorum.Clients.Aws;
 using Quorum.Cluster;
+using Quorum.Cluster.Endings;
 using Quorum.Cluster.Losses;
 using Quorum.Elasticsearch;
 using Quorum.Features.Room;
@@ -8,6 +9,7 @@ using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Reporting;
+using Quorum.Rollout;
 using Quorum.Smoke;
 
 namespace Quorum.Commands.Inspect;
@@ -62,6 +64,15 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         });
     }
 
+    private static async Task<ClusterStatus> WithEndingsAsync(
+        ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        // In a red cluster the security index may be away, and a question about keys would then wait for it.
+        var reader = new EndingsReader(cluster) { AsksCluster = status.Health is HealthStatus.Green or HealthStatus.Yellow };
+        var endings = await reader.ReadAsync(cancellation);
+        return status with { Endings = endings.All, Errors = [.. status.Errors, .. endings.Unread] };
+    }
+
     private async Task ShowClusterAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
@@ -87,6 +98,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             try
             {
                 var status = await cluster.Status.ReadAsync(run.Cancellation, room: room);
+                status = await WithEndingsAsync(status, cluster, run.Cancellation);
                 return await LossAdvice.AddAsync(status, run.Context, run.Cancellation);
             }
             catch (NoInstanceException none)

@@ -79,13 +79,21 @@ public static class StatusView
 
     private static List<string> Ending(ClusterStatus status)
     {
-        if (status.Problem is not { } problem) return [.. status.Room.SelectMany(tier => tier.Lines)];
-
-        List<string> lines = [$"problem: {problem.What}", $"why: {problem.Why}", .. problem.Remedy.Select(Step)];
+        List<string> lines = status.Problem is { } problem
+            ? [$"problem: {problem.What}", $"why: {problem.Why}", .. problem.Remedy.Select(Step)]
+            : [.. status.Room.SelectMany(tier => tier.Lines)];
         foreach (var other in status.OtherProblems)
         {
             lines.Add($"also: {other}");
             lines.AddRange([.. other.Next.Select(Step).Except(lines)]);
+        }
+
+        foreach (var due in status.Endings.Where(ending => ending.IsDue(status.At)))
+        {
+            lines.Add($"due: {due.Describe(status.At)}");
+
+            // A renewal needs a cluster that works, and its command would compete with the problem's.
+            if (status.Problem is null) lines.AddRange(due.Renewal.Select(Step));
         }
 
         return lines;
@@ -124,6 +132,8 @@ public static class StatusView
                 yield return new Text($"{list.What}: {line}\n", new Style(list.Colour));
         if (status.KeptVolumes.Count > 0) yield return new Text($"volumes of removed slots: {string.Join(", ", status.KeptVolumes)}\n");
         if (status.Kibana is { } kibana) yield return new Text($"Kibana: {kibana}\n");
+        if (status.Endings.FirstOrDefault(ending => !ending.IsDue(status.At)) is { } next)
+            yield return new Text($"not due yet: {next.Describe(status.At)}\n");
         if (status.LastRoll.Length > 0) yield return new Text($"last roll: {status.LastRoll}\n");
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Quorum.Elasticsearch;
+using Quorum.Features.Endings;
 using Quorum.Features.Room;
 using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Features.UnderWay;
@@ -52,6 +53,10 @@ public sealed record ClusterStatus(
     /// <summary>How long the disks of each tier last. Only <c>Status</c> reads it, and not beside a problem.</summary>
     [JsonInclude]
     internal IReadOnlyList<TierRoom> Room { get; init; } = [];
+
+    /// <summary>All that ends, with the first at the top. Only <c>Status</c> reads it.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<Ending> Endings { get; init; } = [];
 
     /// <summary>Its version and health, or what is wrong with it; null when the cluster has none.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

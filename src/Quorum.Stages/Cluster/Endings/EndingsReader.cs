@@ -1,0 +1,62 @@
+using Quorum.Elasticsearch;
+using Quorum.Features.Endings;
+using Quorum.Features.Secrets;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Secrets;
+
+namespace Quorum.Cluster.Endings;
+
+/// <summary>
+/// Reads the list of all that ends, with the rights of the nightly's role. It changes nothing, and a part that cannot
+/// be read is named in the list.
+/// </summary>
+internal sealed class EndingsReader(ProvisionedCluster cluster)
+{
+    private readonly StageContext _context = cluster.Context;
+
+    /// <summary>False when the cluster is known not to answer. What only it knows is then left out.</summary>
+    public bool AsksCluster { get; init; } = true;
+
+    public async Task<EndingList> ReadAsync(CancellationToken cancellation)
+    {
+        var parts = await Task.WhenAll(
+            TryAsync("the API keys", () => KeysAsync(cancellation)),
+            TryAsync("the version's support", () => VersionAsync(cancellation)));
+
+        var all = parts.SelectMany(part => part.Found).OrderBy(ending => ending.At);
+        var unread = parts.Select(part => part.Unread).OfType<string>();
+        return new(_context.Clock.Now, [.. all], [.. unread]);
+    }
+
+    private static async Task<(IReadOnlyList<Ending> Found, string? Unread)> TryAsync(
+        string what, Func<Task<IReadOnlyList<Ending>>> read)
+    {
+        try
+        {
+            return (await read(), null);
+        }
+        catch (Exception failure)
+            when (failure is StageException or ElasticsearchException or TransientPortException or RefusedPortException)
+        {
+            return ([], $"{what} could not be checked: {failure.Message}");
+        }
+    }
+
+    private async Task<IReadOnlyList<Ending>> KeysAsync(CancellationToken cancellation)
+    {
+        if (!AsksCluster || await cluster.LoginAsync(ClusterUse.Smoke, cancellation) is null) return [];
+
+        var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+        return await KeyEndings.ReadAsync(client, _context.Clock.Now, cancellation);
+    }
+
+    /// <summary>The version is read from ECS, because the checkout may name one that is not deployed yet.</summary>
+    private async Task<IReadOnlyList<Ending>> VersionAsync(CancellationToken cancellation)
+    {
+        var services = await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, cancellation);
+        var oldest = services.Slots.Select(slot => slot.Version).Where(version => version.IsKnown).DefaultIfEmpty().Min();
+        return VersionEnding.Of(oldest, _context.Settings.KnownVersions) is { } support ? [support] : [];
+    }
+}
