@@ -25,6 +25,7 @@ public static class Areas
         Apply.ApplyArea.Map(app, world);
         Network.PublishedPort.Map(app, world);
         Ec2.Ec2Area.Map(world, operations);
+        Ec2.ScheduledEvents.Map(app, world, operations);
         Ec2.AutoScalingArea.Map(world, operations);
         Apply.LookupArea.Map(world, operations);
         Apply.BucketArea.Map(world, operations);

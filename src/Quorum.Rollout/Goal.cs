@@ -26,6 +26,9 @@ public sealed record RollSlot(
     /// </summary>
     public LaunchVersion? Launch { get; init; }
 
+    /// <summary>An instance that must go even if it is of <see cref="Launch"/>.</summary>
+    internal UnwantedInstance? Unwanted { get; init; }
+
     /// <summary>A load balancer, if there is one, sends it clients even though it holds no data.</summary>
     public bool IsBalanced { get; init; }
 
@@ -34,6 +37,9 @@ public sealed record RollSlot(
 
     public RollPhase Phase { get; } = Roles.Phase();
 }
+
+/// <param name="Why">Follows the id in a sentence, e.g. <c>was asked for</c>.</param>
+internal sealed record UnwantedInstance(string Id, string Why);
 
 /// <summary>Where the roll shall arrive. Slots are in a fixed order (by name); every index elsewhere means this order.</summary>
 public sealed class Goal

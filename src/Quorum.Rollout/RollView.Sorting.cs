@@ -76,6 +76,8 @@ public sealed partial class RollView
     {
         if (Observation.Instances?.BehindOf(slot, Goal) is not { } behind) return null;
         if (Record.ReplacedOf(slot) is not { } replaced || replaced == behind.Id) return behind;
+        // EC2 may schedule an event for the new instance before an interrupted roll is resumed.
+        if (behind.Id == Goal.Slots[slot].Unwanted?.Id) return behind;
         CameBehind = slot;
         return null;
     }

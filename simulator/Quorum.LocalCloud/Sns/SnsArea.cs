@@ -5,10 +5,10 @@ using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.Sns;
 
-/// <summary>SNS, as far as alarms need it: the list of subscriptions, and the link that confirms one.</summary>
+/// <summary>SNS, as far as alarms need it: the list of subscriptions, and the links that confirm and end one.</summary>
 internal static class SnsArea
 {
-    public const string ConfirmationPath = "/sns/confirmation";
+    public const string ConfirmationPath = "/sns/confirmation", UnsubscribePath = "/sns/unsubscribe";
 
     private const int PageSize = 100;
     private const string Invalid = "InvalidParameter";
@@ -23,14 +23,17 @@ internal static class SnsArea
         operations.AddService(AwsXml.Sns, "sns", call => [new($"sns:{call.Operation}", call.Text("TopicArn") ?? Right.Any)]);
         operations.Add(AwsXml.Sns, "ListSubscriptionsByTopic", call => List(store, call));
 
-        // As on AWS, the token alone is the proof. Whoever reads the mail has no key to sign with.
-        app.MapGet(ConfirmationPath, async context =>
+        MapLink(ConfirmationPath, "Token", store.Confirm, "The subscription is confirmed.");
+        MapLink(UnsubscribePath, "SubscriptionArn", store.Unsubscribe, "The subscription has ended.");
+
+        // As on AWS, the link alone is the proof. Whoever reads the mail has no key to sign with.
+        void MapLink(string path, string field, Func<string, bool> act, string done) => app.MapGet(path, async context =>
         {
-            var isConfirmed = world.Do(() => store.Confirm($"{context.Request.Query["Token"]}"));
+            var isDone = world.Do(() => act($"{context.Request.Query[field]}"));
             await world.State.SavedAsync();
-            context.Response.StatusCode = isConfirmed ? StatusCodes.Status200OK : StatusCodes.Status400BadRequest;
-            var text = isConfirmed ? "The subscription is confirmed.\n" : "This link is wrong, used or too old.\n";
-            await context.Response.WriteAsync(text, context.RequestAborted);
+            context.Response.StatusCode = isDone ? StatusCodes.Status200OK : StatusCodes.Status400BadRequest;
+            var text = isDone ? done : "This link is wrong, used or too old.";
+            await context.Response.WriteAsync($"{text}\n", context.RequestAborted);
         });
     }
 

@@ -54,6 +54,15 @@ internal sealed class TopicStore(World world) : IStatePart
         return true;
     }
 
+    /// <returns>False when there is no such subscription.</returns>
+    public bool Unsubscribe(string arn)
+    {
+        if (_subscriptions.RemoveAll(each => each.Arn == arn && each.Token is null) == 0) return false;
+
+        world.State.Changed(Name);
+        return true;
+    }
+
     /// <returns>Why the topic refused, or null. A message that nobody gets is no failure to SNS.</returns>
     public string? PublishAlarm(string topicArn, string alarmArn, string subject, string text)
     {
@@ -61,7 +70,11 @@ internal sealed class TopicStore(World world) : IStatePart
         if (topic.Refusal(alarmArn) is { } refusal) return refusal;
 
         foreach (var confirmed in SubscriptionsOf(topicArn).Where(each => each.Token is null))
-            Mailboxes.Deliver(world, confirmed.To, subject, text);
+        {
+            var link = $"http://127.0.0.1:{world.Port}{SnsArea.UnsubscribePath}?SubscriptionArn={confirmed.Arn}";
+            Mailboxes.Deliver(world, confirmed.To, subject, $"{text}\n\nTo unsubscribe, open {link}");
+        }
+
         return null;
     }
 

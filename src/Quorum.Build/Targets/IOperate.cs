@@ -18,6 +18,9 @@ public interface IOperate : ISmokeTestCluster
         + "use it only if the cluster is down")]
     sealed bool EcsAlone => TryGetValue<bool?>(() => EcsAlone) ?? false;
 
+    [Parameter("RefreshInstances: replaces this slot's instance, outdated or not, and no other, e.g. es-a1")]
+    sealed string? SlotToRefresh => TryGetValue(() => SlotToRefresh);
+
     Target RotateSecrets => _ => _
         .Description("Replaces the passwords, the CA and the certificates, in three rolling restarts")
         .Executes(() => Session.RunAsync(Session.Commands.RotateSecrets));
@@ -31,7 +34,7 @@ public interface IOperate : ISmokeTestCluster
         .Executes(() => Session.RunAsync(Session.Commands.Connect));
 
     Target RefreshInstances => _ => _
-        .Description("Replaces instances with an outdated AMI, type or start-up script, in a rolling restart")
+        .Description("Replaces instances that are outdated or that EC2 will retire, in a rolling restart")
         .Executes(() => Session.RunAsync(Session.Commands.RefreshInstances));
 
     Target Rollback => _ => _

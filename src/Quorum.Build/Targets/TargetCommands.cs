@@ -80,7 +80,7 @@ internal sealed class TargetCommands(BuildInput input)
 
     public RotateSecretsCommand RotateSecrets => new();
 
-    public RefreshInstancesCommand RefreshInstances => new();
+    public RefreshInstancesCommand RefreshInstances => new(SlotToRefresh: Text(nameof(IOperate.SlotToRefresh)));
 
     public StartSlotsCommand StartSlots => new();
 

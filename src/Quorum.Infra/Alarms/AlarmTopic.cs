@@ -49,6 +49,10 @@ internal sealed class AlarmTopic : Part
         Allow("OnlyTheTestAlarm", "cloudwatch:DescribeAlarmHistory SetAlarmState",
             [config.Arn("cloudwatch", $"alarm:{Observability.TestAlarmName(config)}")]));
 
+    /// <summary>Returns what the nightly role needs to notice that an address has unsubscribed.</summary>
+    public static Statement[] NightlyRights(InfraConfig config) => When(config.AlarmEmails.Count > 0,
+        Allow("WhoGetsTheAlarms", "sns:ListSubscriptionsByTopic", [Arn(config)]));
+
     // CreateTopic takes over a topic of the same name, and a team may well have called its own CLUSTER-alarms.
     private static string NameOf(InfraConfig config) => $"{config.ClusterName}_alarm-mails";
 

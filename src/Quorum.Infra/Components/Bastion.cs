@@ -37,13 +37,19 @@ public sealed class Bastion : Part
     private LaunchTemplate AddTemplate(SlotContext context)
     {
         var type = Config.BastionInstanceType;
-        var machine = Machine(GroupName(Config), type, context.AmiOf(type), context.Access.BastionProfile!, hops: 1);
+        var hasOwnAmi = Config.BastionAmiId.Length > 0;
+        var ami = hasOwnAmi ? Config.BastionAmiId : context.AmiOf(type);
+        var machine = Machine(GroupName(Config), type, ami, context.Access.BastionProfile!, hops: 1);
         var script = InstallsTheCli.ReplaceLineEndings("\n");
         machine.UserData = Convert.ToBase64String(Encoding.UTF8.GetBytes(script));
         machine.VpcSecurityGroupIds = context.Firewall.Bastion!.Id;
         machine.Tags = Tags("bastion-template");
 
-        return new("bastion-template", machine, new() { Parent = this, IgnoreChanges = { "imageId" } });
+        // Without a pin the image is ignored, or each AMI that AWS recommends would be a change that nobody has made.
+        var options = Child;
+        if (!hasOwnAmi && !Config.PinsAmiOf(type)) options.IgnoreChanges.Add("imageId");
+
+        return new("bastion-template", machine, options);
     }
 
     private void AddGroup(SlotContext context, LaunchTemplate template)

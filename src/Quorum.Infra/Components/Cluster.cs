@@ -71,6 +71,8 @@ public sealed class Cluster : ComponentResource
             ["mastersInParameters"] = true,
         };
 
+        if (config.AlarmEmails.Count > 0) Outputs["alarmEmails"] = string.Join(',', config.AlarmEmails);
+
         if (config.Kibana)
         {
             var kibana = new KibanaComponent(config, Network, Firewall, access, this);

@@ -118,6 +118,7 @@ internal static class DeployPolicies
         DenyDecryptingSecureSettings(config),
         .. When(config.Kibana,
             Allow("APlanLooksUpKibanasImage", "ecr:DescribeImages", [KibanaComponent.RepositoryArn(config)])),
+        .. AlarmTopic.NightlyRights(config),
         Allow("TheRecommendedAmiToPin", "ssm:GetParameter", EcsAmi.ParameterArns(config.Region)),
         .. When(made.Key.Length > 0,
             Allow("ParametersAreEncrypted", "kms:Decrypt", [made.Key],
@@ -153,7 +154,7 @@ internal static class DeployPolicies
         Allow("DescribeHasNoResourceLevel",
             """
             autoscaling:DescribeAutoScalingGroups DescribeScalingActivities cloudwatch:DescribeAlarms GetMetricData
-            ec2:DescribeInstances DescribeLaunchTemplates DescribeVolumes
+            ec2:DescribeInstances DescribeInstanceStatus DescribeLaunchTemplates DescribeVolumes
             ecr:GetAuthorizationToken ecs:DescribeTaskDefinition ListClusters ListTaskDefinitions elasticloadbalancing:DescribeTargetHealth
             pricing:GetProducts ssm:DescribeInstanceInformation GetCommandInvocation sts:GetCallerIdentity
             """,

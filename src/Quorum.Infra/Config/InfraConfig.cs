@@ -47,6 +47,7 @@ public sealed record InfraConfig
     public IReadOnlyList<string> EndpointPrincipals { get; init; } = [];
     public bool Bastion { get; init; } = true;
     public string BastionInstanceType { get; init; } = "t3.micro";
+    public string BastionAmiId { get; init; } = "";
     public string BastionSshCidr { get; init; } = "";
     public string ReindexFrom { get; init; } = "";
 

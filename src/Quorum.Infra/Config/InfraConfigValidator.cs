@@ -129,6 +129,10 @@ internal static class InfraConfigValidator
             "amiId", config.AmiId,
             "an AMI id, e.g. ami-0123456789abcdef0, or nothing");
         yield return new(
+            config.BastionAmiId == "" || EcsAmi.IsId(config.BastionAmiId),
+            "bastionAmiId", config.BastionAmiId,
+            "an AMI id, e.g. ami-0123456789abcdef0, or nothing");
+        yield return new(
             KeptSlots.Read(config.KeptSlots) is not null,
             "keptSlots", "(unreadable)",
             "what ./build.sh ProvisionInfra writes");

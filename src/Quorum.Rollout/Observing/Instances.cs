@@ -26,10 +26,20 @@ public sealed record InstanceSnapshot(DateTimeOffset At, ImmutableArray<Immutabl
     public static InstanceSnapshot Unreadable(string why, int slots) =>
         new(DateTimeOffset.MinValue, [.. Enumerable.Repeat(ImmutableArray<InstanceView>.Empty, slots)], why);
 
-    /// <summary>The slot's instance that was started from something else than the goal names; null when there is none.</summary>
+    /// <summary>The slot's instance that is unwanted, or of something else than the goal names; null when there is none.</summary>
     public InstanceView? BehindOf(int slot, Goal goal) => goal.Slots[slot].Launch is { } wanted
-        ? Slots[slot].FirstOrDefault(instance => instance.From?.IsBehind(wanted) == true)
+        ? Slots[slot].FirstOrDefault(instance =>
+            instance.From is { } from && (from.IsBehind(wanted) || instance.Id == goal.Slots[slot].Unwanted?.Id))
         : null;
+
+    /// <summary>Says which instance <see cref="BehindOf"/> has found, and why it must go.</summary>
+    internal string WhyBehind(int slot, Goal goal)
+    {
+        var instance = BehindOf(slot, goal);
+        return goal.Slots[slot].Unwanted is { } unwanted && unwanted.Id == instance?.Id
+            ? $"{unwanted.Id} {unwanted.Why}"
+            : $"{instance?.Id} is of {instance?.From}";
+    }
 
     /// <summary>The slot's only instance; null when there is none, or several.</summary>
     public InstanceView? OnlyOf(int slot) => Slots[slot] is [var only] ? only : null;

@@ -56,10 +56,7 @@ internal static class DecisionText
     {
         var parts = new List<string>(slots.Count);
         foreach (var slot in slots)
-        {
-            var instance = observation.Instances?.BehindOf(slot, goal);
-            parts.Add($"the instance of {goal.Slots[slot].Name} ({instance?.Id} is of {instance?.From})");
-        }
+            parts.Add($"the instance of {goal.Slots[slot].Name} ({observation.Instances?.WhyBehind(slot, goal)})");
         return string.Join(", ", parts);
     }
 

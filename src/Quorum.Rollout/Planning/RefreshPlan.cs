@@ -11,9 +11,11 @@ public sealed record RefreshPlan(ImmutableArray<string> Outdated, ImmutableArray
     public static RefreshPlan Of(Observation observation, Goal goal, Policy policy)
     {
         var instances = observation.Instances!;
-        var outdated = from slot in goal.Slots.Select((slot, index) => (slot.Name, slot.Launch, Behind: instances.BehindOf(index, goal)))
-                       where slot.Behind is not null
-                       select $"{slot.Name}: {slot.Behind.Id} is of {slot.Behind.From}, version {slot.Launch!.Number} is current";
+        var outdated = from slot in goal.Slots.Index()
+                       let behind = instances.BehindOf(slot.Index, goal)
+                       where behind is not null
+                       let current = behind.Id == slot.Item.Unwanted?.Id ? "" : $", version {slot.Item.Launch!.Number} is current"
+                       select $"{slot.Item.Name}: {instances.WhyBehind(slot.Index, goal)}{current}";
         var unknown = from slot in instances.Slots.Select((running, index) => (goal.Slots[index].Name, running))
                       from instance in slot.running
                       where instance.From is null

@@ -55,6 +55,7 @@ public sealed class SecurityClaimsTests
         clientCidrs=10.9.0.0/16 endpointPrincipals=arn:aws:iam::222222222222:root alarmEmails= reindexFrom=10.7.0.15:9200
         restoreFrom=other-snapshots restoreKeys=arn:aws:kms:us-west-2:222222222222:key/other
         stateBackend=s3://other secretsProvider=awskms://alias/other httpsCertificate=/team/https kibana=true
+        bastionAmiId=ami-0123456789abcdef1
         nodeGroups={"master":{},"hot":{"Roles":"data","InstanceType":"r7g.large"}}
         keptSlots={"leaving":[],"volumes":[],"seeds":["es-a1"],"targets":[],"newProcessor":[]}
         """;

@@ -32,6 +32,9 @@ public sealed class ClusterFolderTests
     [InlineData("users.yml", "shop:\n application: true\n rights: wide", " line 3: wide is no kind of rights")]
     [InlineData("users.yml", "shop:\n application: true\n api_key: hunter2", " line 3: api_key only says whether")]
     [InlineData("users.yml", "shop:\n application: true\n append: [logs]", " line 3: append does not go with")]
+    [InlineData("users.yml", "shop: {application: true, api_key: }", " line 1: api_key of the user shop has no value")]
+    [InlineData("users.yml", "shop: {application: true, rights: ~}", " line 1: rights of the user shop has no value")]
+    [InlineData("users.yml", "shop: {application: , roles: [a]}", " line 1: application of the user shop has no value")]
     [InlineData("users.yml", "beat: {append: []}", " line 1: user beat has no rights")]
     [InlineData("users.yml", "ada: {}", " line 1: user ada has no rights")]
     public void File_Wrong_IsRefusedWithItsPlace(string path, string text, string problem)

@@ -25,8 +25,24 @@ public sealed class AmiPinnerTests : IDisposable
     public async Task Pin_AnInstanceType_AsksForTheImageOfItsArchitecture(string type, string parameter)
     {
         using var ssm = new Ssm();
-        await PinAsync(ssm, Settings() with { InstanceType = type });
+        await PinAsync(ssm, (Settings() with { InstanceType = type }).WithInfraOptions("bastion=false"));
         Assert.Equal([parameter], ssm.Asked);
+    }
+
+    [Fact]
+    public async Task Pin_BastionOfAnotherArchitecture_GetsItsOwnAmi()
+    {
+        using var ssm = new Ssm();
+        var settings = (Settings() with { InstanceType = "m7g.large" }).WithInfraOptions("bastion=true");
+        AmiLock.Write(_folder.Path, "staging", new("eu-central-1", "arm64", New, "2026-01-01"));
+
+        var outcome = await PinAsync(ssm, settings);
+
+        Assert.StartsWith($"wrote {New} for the bastion", outcome.Summary);
+        Assert.Equal([EcsAmi.Parameter(arm: true), EcsAmi.Parameter(arm: false)], ssm.Asked);
+        Assert.Equal(New, AmiLock.Pinned(settings).BastionAmiId);
+        Assert.Equal("", AmiLock.Pinned(settings.WithInfraOptions("bastionInstanceType=t4g.micro")).BastionAmiId);
+        Assert.Equal(StageResult.Unchanged, (await PinAsync(ssm, settings)).Result);
     }
 
     [Theory]

@@ -71,6 +71,7 @@ internal static class Edits
         ["clientCidrs"] = ["10.7.0.0/16"],
         ["endpointPrincipals"] = ["arn:aws:iam::111111111111:root"],
         ["bastionInstanceType"] = ["t3.small"],
+        ["bastionAmiId"] = ["ami-0123456789abcdef1"],
         ["bastionSshCidr"] = ["203.0.113.7/32"],
         ["reindexFrom"] = ["10.7.0.15:9200"],
         ["kmsKey"] = ["own", $"arn:aws:kms:eu-central-1:{Account}:key/company"],

@@ -143,7 +143,7 @@ public sealed class ApiKeyTests : Story
         Assert.Matches("^the API key of news ends on .*Application --application-name news --login-action rotate", list.ForTheIssue);
 
         await logins.StatusAsync(await logins.SuperuserAsync(), "DELETE /_security/api_key", new { name = "news-a" });
-        Assert.Contains("the API key of news has ended (it was invalidated)", Logins.Warnings((await Lab.SmokeAsync()).Outcome));
+        Assert.Contains("the API key of news does not work (it was invalidated)", Logins.Warnings((await Lab.SmokeAsync()).Outcome));
 
         Assert.Contains("the API key of news was invalidated", Logins.Warnings(await logins.DeployAsync()));
         Assert.Equal(200, await logins.StatusAsync(await logins.KeyAsync("news")));

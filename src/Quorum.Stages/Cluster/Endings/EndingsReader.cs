@@ -1,7 +1,10 @@
+using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
+using Quorum.Features.Alarms;
 using Quorum.Features.Endings;
 using Quorum.Features.Secrets;
 using Quorum.Foundation;
+using Quorum.Infra.Alarms;
 using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Secrets;
@@ -23,6 +26,8 @@ internal sealed class EndingsReader(ProvisionedCluster cluster)
     {
         var parts = await Task.WhenAll(
             TryAsync("the API keys", () => KeysAsync(cancellation)),
+            TryAsync("EC2's scheduled events", () => InstancesAsync(cancellation)),
+            TryAsync("the alarms' mail", () => MailAsync(cancellation)),
             TryAsync("the version's support", () => VersionAsync(cancellation)));
 
         var all = parts.SelectMany(part => part.Found).OrderBy(ending => ending.At);
@@ -49,7 +54,26 @@ internal sealed class EndingsReader(ProvisionedCluster cluster)
         if (!AsksCluster || await cluster.LoginAsync(ClusterUse.Smoke, cancellation) is null) return [];
 
         var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
-        return await KeyEndings.ReadAsync(client, _context.Clock.Now, cancellation);
+        var keys = await KeyEndings.ReadAsync(client, _context.Clock.Now, cancellation);
+
+        // A deployment makes no key by RunCommand, which would keep it in its history.
+        return client.ByCommands ? [.. keys.Select(key => key with { ByDeploy = false })] : keys;
+    }
+
+    private async Task<IReadOnlyList<Ending>> InstancesAsync(CancellationToken cancellation)
+    {
+        var events = await ScheduledEvents.ReadAsync(_context.Aws.Ec2, cluster.Infra.ClusterName, cancellation);
+        return [.. events.Select(InstanceEnding.Of)];
+    }
+
+    /// <summary>The addresses are the stack's, because one that the checkout has added was never subscribed.</summary>
+    private async Task<IReadOnlyList<Ending>> MailAsync(CancellationToken cancellation)
+    {
+        if (cluster.Infra.AlarmEmails is not { } addresses) return [];
+
+        var topic = AlarmTopic.Arn(_context.Settings.Infra);
+        var subscribers = await TopicSubscribers.ReadAsync(_context.Aws, topic, cancellation);
+        return new AlarmAudience(addresses.Split(','), subscribers).Endings;
     }
 
     /// <summary>The version is read from ECS, because the checkout may name one that is not deployed yet.</summary>

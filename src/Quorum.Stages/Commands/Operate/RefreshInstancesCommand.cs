@@ -1,5 +1,7 @@
+using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Cluster.Losses;
+using Quorum.Features.Endings;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Roll;
@@ -9,10 +11,11 @@ using Quorum.Secrets;
 namespace Quorum.Commands.Operate;
 
 /// <summary>
-/// Puts every slot on an instance of its launch template's newest version. It has the order, the rules and the write
-/// proof of a roll, and the revisions stay.
+/// Replaces each instance that is older than its launch template, or for which EC2 has scheduled an event. It has the
+/// order, the rules and the write proof of a roll, and the revisions stay.
 /// </summary>
-internal sealed record RefreshInstancesCommand : Command
+/// <param name="SlotToRefresh">Replaces this slot's instance, even if nothing is wrong with it, and no other.</param>
+internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
@@ -20,14 +23,23 @@ internal sealed record RefreshInstancesCommand : Command
     {
         var cluster = await run.ClusterAsync();
         await LossAdvice.RequireNoneOfSlotsAsync(run.Context, run.Cancellation);
-        var goal = await GoalAsync(run, cluster);
+        var chosen = await ChooseAsync(run, cluster);
 
         var roll = new ProvedRoll(run.Context, cluster);
         var policies = RollPolicies.For(run.Settings);
-        var (outcome, rolled) = await roll.RunAsync(Name, goal, policies, run.Progress, run.Cancellation);
-
-        var larger = await cluster.Site.WithSpareMemoryAsync(run.Cancellation);
+        var (outcome, rolled) = await roll.RunAsync(Name, chosen.Goal, policies, run.Progress, run.Cancellation);
         run.Results.Rolled = rolled;
+
+        // The bastion comes last, because the roll asks the cluster through it.
+        if (chosen.Bastion is { } bastion)
+        {
+            await new BastionRefresh(run, cluster).ReplaceAsync(bastion);
+            var slots = outcome.Result == StageResult.Changed ? $"{outcome.Summary}; " : "";
+            outcome = outcome with { Result = StageResult.Changed, Summary = $"{slots}replaced the bastion" };
+        }
+
+        outcome = chosen.Warn(outcome);
+        var larger = await cluster.Site.WithSpareMemoryAsync(run.Cancellation);
         if (larger.Count == 0) return outcome;
 
         Remedy remedy = $"{Advice.Deploy} gives {Words.List(larger)} the memory of the larger instances";
@@ -37,17 +49,76 @@ internal sealed record RefreshInstancesCommand : Command
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var goal = await GoalAsync(run, cluster);
-        var seen = await cluster.ObserveAsync(goal, ClusterUse.Deploy, run.Cancellation);
+        var chosen = await ChooseAsync(run, cluster);
+        var seen = await cluster.ObserveAsync(chosen.Goal, ClusterUse.Deploy, run.Cancellation);
 
-        var plan = RefreshPlan.Of(seen, goal, RollPolicies.For(run.Settings));
+        var plan = RefreshPlan.Of(seen, chosen.Goal, RollPolicies.For(run.Settings));
         var text = $"{plan}".TrimEnd();
-        return plan.Roll.NothingToDo ? StageOutcome.Unchanged(Name, text) : StageOutcome.Planned(Name, text);
+        if (chosen.Bastion is not null)
+        {
+            var slots = plan.Roll.NothingToDo ? "" : $"{text}\n";
+            return chosen.Warn(StageOutcome.Planned(Name, $"{slots}would replace the bastion, {chosen.Bastion}"));
+        }
+
+        return chosen.Warn(plan.Roll.NothingToDo ? StageOutcome.Unchanged(Name, text) : StageOutcome.Planned(Name, text));
     }
 
-    private static async Task<Goal> GoalAsync(CommandRun run, ProvisionedCluster cluster)
+    private async Task<Choice> ChooseAsync(CommandRun run, ProvisionedCluster cluster)
     {
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
-        return await cluster.Site.RefreshGoalAsync(run.Cancellation);
+        var all = await cluster.Site.RefreshGoalAsync(run.Cancellation);
+        if (SlotToRefresh is not null) return new(await OnlyTheSlotAsync(run, cluster, all));
+
+        // A role from before this call must still be able to bring a new AMI out.
+        (IReadOnlyList<ScheduledEvent> Events, string? WhyUnread) read = await AwsFailures.OrElse(
+            unread => ([], unread.Message),
+            async () => (await ScheduledEvents.ReadAsync(run.Context.Aws.Ec2, all.ClusterName, run.Cancellation), (string?)null));
+
+        var slots = all.Slots.Select(slot => slot with { Unwanted = UnwantedOf(slot) });
+        var bastion = await new BastionRefresh(run, cluster).FindAsync(read.Events);
+        return new(new(all.ClusterName, slots), bastion, read.WhyUnread);
+
+        UnwantedInstance? UnwantedOf(RollSlot slot) =>
+            read.Events.FirstOrDefault(scheduled => scheduled.Slot == slot.Name) is { } found
+                ? new(found.InstanceId, $"has {found.Code} scheduled for {Ending.Day(found.At)}")
+                : null;
+    }
+
+    /// <summary>The instance is noted in the record, so that a resumed run does not replace its successor too.</summary>
+    private async Task<Goal> OnlyTheSlotAsync(CommandRun run, ProvisionedCluster cluster, Goal all)
+    {
+        var index = all.IndexOf(SlotToRefresh!);
+        if (index < 0)
+            throw new InputException([new(nameof(SlotToRefresh), SlotToRefresh!, $"expected one of {all.Names(all.All)}")]);
+
+        var instance = run.Work.Resumed?.Goal ?? await InstanceOfAsync(run, cluster, all, index);
+        await run.Work.AimAsync(instance);
+
+        var slots = all.Slots.Select(slot => slot.Name == SlotToRefresh
+            ? slot with { Unwanted = new(instance, "was asked for") }
+            : slot with { Launch = null });
+        return new(all.ClusterName, slots);
+    }
+
+    private async Task<string> InstanceOfAsync(CommandRun run, ProvisionedCluster cluster, Goal all, int slot)
+    {
+        var seen = await AwsFailures.Explain(
+            "The slots' instances could not be read",
+            "ec2:DescribeInstances",
+            () => cluster.Site.Instances.ReadAsync(all, run.Cancellation).AsTask());
+        if (seen.OnlyOf(slot) is { From: not null } only) return only.Id;
+
+        throw new StageException(
+            $"Nothing was changed: {SlotToRefresh} does not have exactly one instance that its Auto Scaling group started.",
+            Advice.Status);
+    }
+
+    /// <param name="Bastion">The bastion's instance, when it is to be replaced.</param>
+    /// <param name="WhyEventsAreUnread">Null when EC2 has told its events, or was not asked.</param>
+    private sealed record Choice(Goal Goal, string? Bastion = null, string? WhyEventsAreUnread = null)
+    {
+        public StageOutcome Warn(StageOutcome outcome) => WhyEventsAreUnread is null
+            ? outcome
+            : outcome.With(StageOutcome.Warning, $"EC2's scheduled events could not be checked: {WhyEventsAreUnread}");
     }
 }

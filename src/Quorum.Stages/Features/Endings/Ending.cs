@@ -6,7 +6,7 @@ namespace Quorum.Features.Endings;
 /// <summary>Something that the cluster needs and that ends: a certificate, a key, an instance.</summary>
 /// <param name="Kind">For programs, e.g. <c>api-key</c>.</param>
 /// <param name="What">A subject in the singular, e.g. <c>the API key of shop</c>.</param>
-/// <param name="At">Null when it has ended, and nobody knows when.</param>
+/// <param name="At">Null when it does not work, and nobody knows since when.</param>
 /// <param name="Renewal">One line with the command that renews it.</param>
 internal sealed record Ending(string Kind, string What, DateTimeOffset? At, Remedy Renewal)
 {
@@ -37,7 +37,7 @@ internal sealed record Ending(string Kind, string What, DateTimeOffset? At, Reme
     {
         var when = At switch
         {
-            null => "has ended",
+            null => "does not work",
             { } at when at <= now => $"ended on {Day(at)}",
             { } at => $"ends on {Day(at)}",
         };

@@ -66,6 +66,10 @@ public sealed record InfraOutputs
     /// <summary>The load balancer's address where it is known beforehand (embedded AWS); null on AWS.</summary>
     public string? BalancerAddress { get; init; }
 
+    /// <summary>The addresses that were subscribed to the alarms, with commas between them; null when there are none.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? AlarmEmails { get; init; }
+
     /// <summary>Null when the cluster has no Kibana.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal KibanaOutputs? Kibana { get; init; }

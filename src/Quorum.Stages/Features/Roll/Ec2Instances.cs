@@ -55,14 +55,32 @@ public sealed class Ec2Instances(IAmazonEC2 ec2, string cluster, IClock clock) :
     public async Task<IReadOnlyDictionary<string, LaunchVersion>> TemplatesAsync(CancellationToken cancellation)
     {
         var templates = new Dictionary<string, LaunchVersion>(StringComparer.Ordinal);
+        foreach (var template in await AllTemplatesAsync(cancellation))
+            if (template.Tags.Value(SlotTag) is { } slot && template.LatestVersionNumber is { } latest)
+                templates[slot] = new LaunchVersion(template.LaunchTemplateId, latest);
+        return templates;
+    }
+
+    /// <summary>Returns the bastion's instance if it is older than its launch template, and else null.</summary>
+    internal async Task<string?> OldBastionAsync(CancellationToken cancellation)
+    {
+        var bastions = await AwsFailures.Classify(
+            "ec2:DescribeInstances", () => ec2.TaggedAsync(cluster, RoleTag, ["bastion"], [Running], cancellation), cancellation);
+        if (bastions is not [var bastion] || From(bastion.Tags) is not { } from) return null;
+
+        var template = (await AllTemplatesAsync(cancellation)).Find(each => each.LaunchTemplateId == from.Template);
+        return from.Number < template?.LatestVersionNumber ? bastion.InstanceId : null;
+    }
+
+    private async Task<List<LaunchTemplate>> AllTemplatesAsync(CancellationToken cancellation)
+    {
+        var templates = new List<LaunchTemplate>();
         var request = new DescribeLaunchTemplatesRequest { Filters = [new Filter($"tag:{ClusterTag}", [cluster])] };
         do
         {
             var answer = await AwsFailures.Classify(
                 "ec2:DescribeLaunchTemplates", () => ec2.DescribeLaunchTemplatesAsync(request, cancellation), cancellation);
-            foreach (var template in answer.LaunchTemplates ?? [])
-                if (template.Tags.Value(SlotTag) is { } slot && template.LatestVersionNumber is { } latest)
-                    templates[slot] = new LaunchVersion(template.LaunchTemplateId, latest);
+            templates.AddRange(answer.LaunchTemplates ?? []);
             request.NextToken = answer.NextToken;
         }
         while (request.NextToken is { Length: > 0 });

@@ -174,9 +174,12 @@ internal sealed class RollSite(
         var goal = new Goal(infra.ClusterName, Present.Slots.Select(slot => slot with { Launch = templates.GetValueOrDefault(slot.Name) }));
         var seen = await Instances.ReadAsync(goal, cancellation);
         var behind = goal.All.Where(slot => seen.BehindOf(slot, goal) is not null);
-        return behind.IsEmpty ? ""
-            : $"{Words.Count(behind.Count, "slot")} on an instance from before the last change of AMI, type or user data "
-                + $"({goal.Names(behind)}); {Advice.RefreshInstances} replaces them";
+        const string old = "on an instance from before the last change of AMI, type or user data";
+        var hasOldBastion = await Instances.OldBastionAsync(cancellation) is not null;
+        if (behind.IsEmpty) return hasOldBastion ? $"the bastion is {old}; {Advice.RefreshInstances} replaces it" : "";
+
+        var bastion = hasOldBastion ? ", and the bastion too" : "";
+        return $"{Words.Count(behind.Count, "slot")} {old} ({goal.Names(behind)}){bastion}; {Advice.RefreshInstances} replaces them";
     });
 
     private async Task RequireSameRolesAsync(string slot, SlotService now, PreviousRevision? previous, CancellationToken cancellation)

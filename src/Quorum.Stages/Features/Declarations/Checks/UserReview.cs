@@ -49,6 +49,13 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
                 application, "application must be true, and does not go with read", "give further rights with roles");
         }
 
+        // An empty field must not be read as a missing one: a missing api_key ends the key that applications use.
+        foreach (var (field, _) in body.AsObject().Where(entry => entry.Value is null))
+        {
+            var values = field == DeclaredUsers.KeyField ? KeyChoice.Choices : "one, or delete the line";
+            file.Refuse(body, $"{field} of the user {name} has no value", $"write {values}");
+        }
+
         var reference = body["initial_password"];
         if (reference is not null && !PasswordReference().IsMatch($"{reference}"))
             file.Refuse(reference, "initial_password is not a reference to SSM", $"write ssm:secrets/{name}");

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Input.Settings;
@@ -15,15 +16,27 @@ public static class AmiLock
 
     /// <returns>Null when nothing is pinned for the profile in its present region and architecture.</returns>
     /// <exception cref="Foundation.StageException">The file cannot be used.</exception>
-    public static string? AmiFor(QuorumSettings settings)
+    public static string? AmiFor(QuorumSettings settings) => PinFor(settings)?.Ami;
+
+    /// <summary>The infrastructure with the pinned AMIs, unless it names its own. Read late: PinAmi may be part of the same run.</summary>
+    public static InfraConfig Pinned(QuorumSettings settings)
     {
-        var pin = Read(settings.Root).GetValueOrDefault(settings.Profile);
-        return pin?.Region == settings.Region && pin.Architecture == ArchitectureOf(settings.Infra.AmiInstanceType) ? pin.Ami : null;
+        var infra = settings.Infra;
+        if (infra.AmiId != "" || PinFor(settings) is not { } pin) return infra;
+
+        var pinsBastion = infra.BastionAmiId == "" && BastionNeedsItsOwn(infra);
+        return infra with { AmiId = pin.Ami, BastionAmiId = pinsBastion ? pin.BastionAmi ?? "" : infra.BastionAmiId };
     }
 
-    /// <summary>The infrastructure with the pinned AMI, unless it names one. Read late: PinAmi may be part of the same run.</summary>
-    public static InfraConfig Pinned(QuorumSettings settings) =>
-        settings.Infra.AmiId == "" && AmiFor(settings) is { } ami ? settings.Infra with { AmiId = ami } : settings.Infra;
+    internal static PinnedAmi? PinFor(QuorumSettings settings)
+    {
+        var pin = Read(settings.Root).GetValueOrDefault(settings.Profile);
+        return pin?.Region == settings.Region && pin.Architecture == ArchitectureOf(settings.Infra.AmiInstanceType) ? pin : null;
+    }
+
+    /// <summary>True when the bastion has another architecture than the slots, so that it cannot start their AMI.</summary>
+    internal static bool BastionNeedsItsOwn(InfraConfig infra) =>
+        infra.Bastion && ArchitectureOf(infra.BastionInstanceType) != ArchitectureOf(infra.AmiInstanceType);
 
     /// <summary>Says why the profile's pin is not used; null when it is, or when there is none.</summary>
     public static string? WhyUnused(QuorumSettings settings) =>
@@ -50,6 +63,7 @@ public static class AmiLock
 
     private static string? Lacks(PinnedAmi? pin) =>
         pin is null || !EcsAmi.IsId(pin.Ami ?? "") ? "AMI id"
+        : pin.BastionAmi is not null && !EcsAmi.IsId(pin.BastionAmi) ? "AMI id in \"bastionAmi\""
         : string.IsNullOrWhiteSpace(pin.Region) ? "\"region\""
         : pin.Architecture is not ("x86_64" or "arm64") ? "\"architecture\" (x86_64 or arm64)"
         : null;
@@ -58,4 +72,9 @@ public static class AmiLock
 /// <param name="Region">AMI ids are a region's own.</param>
 /// <param name="Architecture"><c>x86_64</c> or <c>arm64</c>.</param>
 /// <param name="Pinned">Day of the lookup, yyyy-MM-dd.</param>
-public sealed record PinnedAmi(string Region, string Architecture, string Ami, string Pinned);
+public sealed record PinnedAmi(string Region, string Architecture, string Ami, string Pinned)
+{
+    /// <summary>The AMI of the other architecture. Null when the bastion has that of the slots.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? BastionAmi { get; init; }
+}

@@ -30,9 +30,13 @@ public sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock)
         var architecture = AmiLock.ArchitectureOf(settings.Infra.AmiInstanceType)
             ?? throw new InputException([new("SlotInstanceType", settings.InstanceType, InstanceTypes.Instead(settings.InstanceType))]);
         var chosen = settings.Infra.AmiId;
-        var before = AmiLock.AmiFor(settings);
+        var pinned = AmiLock.PinFor(settings);
+        var before = pinned?.Ami;
 
         var ami = await RecommendedAsync(settings.Region, architecture == "arm64", cancellation);
+        var bastionAmi = AmiLock.BastionNeedsItsOwn(settings.Infra)
+            ? await RecommendedAsync(settings.Region, architecture != "arm64", cancellation)
+            : null;
 
         (string, string)[] facts =
             [
@@ -47,10 +51,14 @@ public sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock)
         StageOutcome Outcome()
         {
             var note = chosen == "" ? "" : $"; {InfraOptions.Parameter} has amiId={chosen}, which is used instead";
-            if (before == ami) return StageOutcome.Unchanged(Stage, $"{ami} is pinned and recommended{note}", facts);
-            var change = $"{ami} instead of {before ?? "none"} into {AmiLock.FileName}";
+            var changes = new List<string>();
+            if (before != ami) changes.Add($"{ami} instead of {before ?? "none"}");
+            if (bastionAmi is not null && pinned?.BastionAmi != bastionAmi) changes.Add($"{bastionAmi} for the bastion");
+            if (changes.Count == 0) return StageOutcome.Unchanged(Stage, $"{ami} is pinned and recommended{note}", facts);
+            var change = $"{string.Join(" and ", changes)} into {AmiLock.FileName}";
             if (!write) return StageOutcome.Planned(Stage, $"would write {change}{note}", facts);
-            AmiLock.Write(settings.Root, settings.Profile, new(settings.Region, architecture, ami, $"{started:yyyy-MM-dd}"));
+            var pin = new PinnedAmi(settings.Region, architecture, ami, $"{started:yyyy-MM-dd}") { BastionAmi = bastionAmi };
+            AmiLock.Write(settings.Root, settings.Profile, pin);
             // The embedded AWS's AMI means nothing to anybody else.
             var next = settings.Cloud == CloudKind.Local ? "" : "; commit it";
             return StageOutcome.Changed(Stage, $"wrote {change}{next}{note}", facts);

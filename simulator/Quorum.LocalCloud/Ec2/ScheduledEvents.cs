@@ -1,0 +1,114 @@
+using System.Globalization;
+using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Protocol;
+using Quorum.LocalCloud.Resources;
+
+namespace Quorum.LocalCloud.Ec2;
+
+/// <summary>
+/// The retirements that EC2 has scheduled. On its day the instance ends without a warning to its node.
+/// <c>PUT /_quorum/retirements/{instance}/{days}</c> schedules one, and <c>DELETE</c> on the instance cancels it.
+/// </summary>
+internal sealed class ScheduledEvents(World world, Inventory inventory) : IStatePart
+{
+    private const int MostIds = 100;
+    private const string Reason = "The instance is running on degraded hardware";
+
+    private Dictionary<string, Retirement> _byInstance = [];
+
+    public string Name => "scheduled-events";
+
+    public static void Map(WebApplication app, World world, AwsOperations operations)
+    {
+        var events = new ScheduledEvents(world, world.Get<Inventory>());
+        world.State.Add(events);
+        operations.Add(AwsXml.Ec2, "DescribeInstanceStatus", events.Describe);
+        app.MapOwn("PUT", "retirements/{instance}/{days}", context => Change(context, instance =>
+        {
+            var days = int.Parse($"{context.Request.RouteValues["days"]}", CultureInfo.InvariantCulture);
+            events.Schedule(instance, new(world.UtcNow.AddDays(days)));
+        }));
+        app.MapOwn("DELETE", "retirements/{instance}", context => Change(context, events.Cancel));
+
+        Task<object> Change(HttpContext context, Action<string> change)
+        {
+            var instance = $"{context.Request.RouteValues["instance"]}";
+            world.Do(() => change(instance));
+            return Task.FromResult<object>(new { instance });
+        }
+    }
+
+    public void Write(Utf8JsonWriter writer) => JsonSerializer.Serialize(writer, _byInstance);
+
+    public void Read(JsonElement json)
+    {
+        _byInstance = json.Deserialize<Dictionary<string, Retirement>>() ?? [];
+        foreach (var (instance, retirement) in _byInstance) Await(instance, retirement);
+    }
+
+    private void Schedule(string instance, Retirement retirement)
+    {
+        if (Running(instance) is null) throw new RefusedException($"{instance} does not run");
+
+        _byInstance[instance] = retirement;
+        world.State.Changed(Name);
+        Await(instance, retirement);
+    }
+
+    private void Cancel(string instance)
+    {
+        var retirement = _byInstance.GetValueOrDefault(instance) ?? throw new RefusedException($"{instance} has no event");
+        Schedule(instance, retirement with { IsCancelled = true });
+    }
+
+    private void Await(string instance, Retirement retirement)
+    {
+        if (retirement.IsCancelled) return;
+
+        var left = retirement.At - world.UtcNow;
+        world.Queue.After(left > TimeSpan.Zero ? left : TimeSpan.Zero, () =>
+        {
+            if (_byInstance[instance] == retirement && Running(instance) is { } running)
+                GroupInstances.Terminate(world, inventory, running);
+        });
+    }
+
+    private InventoryInstance? Running(string id) => inventory.Instances.Find(instance => instance.Id == id && instance.Runs);
+
+    private object Describe(AwsRequest request)
+    {
+        // EC2 has no filter by tag for this call, and the others are not needed.
+        if (request.Items("Filter").Any() || request.Text("IncludeAllInstances") == "true")
+            throw AwsException.NotModelled("A filter of DescribeInstanceStatus", "InvalidParameterValue");
+
+        var ids = request.Texts("InstanceId");
+        if (ids.Count > MostIds)
+            throw new AwsException("InvalidInstanceID", $"{ids.Count} exceeds the maximum number of instance IDs ({MostIds})");
+        if (ids.FirstOrDefault(id => !inventory.Instances.Exists(instance => instance.Id == id)) is { } unknown)
+            throw new AwsException("InvalidInstanceID.NotFound", $"The instance ID '{unknown}' does not exist");
+
+        var asked = inventory.Instances.Where(instance => instance.Runs && (ids.Count == 0 || ids.Contains(instance.Id)));
+        return new
+        {
+            instanceStatusSet = asked.Select(instance => new
+            {
+                instanceId = instance.Id,
+                availabilityZone = instance.Zone,
+                eventsSet = _byInstance.TryGetValue(instance.Id, out var retirement) ? new[] { Event(retirement) } : null,
+            }),
+        };
+    }
+
+    /// <summary>EC2 goes on listing an event that was cancelled, and marks only its description.</summary>
+    private static object Event(Retirement retirement) => new
+    {
+        code = "instance-retirement",
+        description = retirement.IsCancelled ? $"[Canceled] {Reason}" : Reason,
+        notBefore = $"{retirement.At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}",
+    };
+
+    private sealed record Retirement(DateTimeOffset At, bool IsCancelled = false);
+}
