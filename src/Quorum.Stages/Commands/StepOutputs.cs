@@ -1,6 +1,6 @@
 using Quorum.Reporting;
 
-namespace Quorum.Commands.Reporting;
+namespace Quorum.Commands;
 
 /// <summary>Hands what a run has found to the later steps and jobs of a GitHub workflow.</summary>
 internal sealed class StepOutputs(GitHubActions github, RunResults results)
