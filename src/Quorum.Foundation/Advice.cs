@@ -31,6 +31,13 @@ internal sealed record Advice(string Target, string? Argument = null)
     /// <summary>A switch has no value.</summary>
     public IReadOnlyList<(string Name, string? Value)> Options { get; private init; } = [];
 
+    /// <summary>The command is meant to deploy what this checkout has, also where the cluster has another commit.</summary>
+    public bool OfThisCheckout { get; init; }
+
+    /// <summary>The command brings the files of its checkout to the cluster.</summary>
+    public bool Deploys => Target.Split(' ').Any(
+        target => target is nameof(Deploy) or nameof(ProvisionInfra) or nameof(RollService) or "SmokeTestCluster");
+
     public static Advice To(string target, string? argument = null) => new(target, argument);
 
     public static Advice Docs(string? page = null) => new(nameof(Docs), page);

@@ -30,23 +30,32 @@ internal sealed class Invocation(
         set => Running.Value = value;
     }
 
+    /// <summary>
+    /// The commit that the cluster has, where the reader's checkout may have another. Advice to deploy then switches
+    /// to it first, so that it mends the cluster and brings nothing new.
+    /// </summary>
+    public string? DeployedCommit { get; set; }
+
+    /// <summary>Reads an environment variable of the run.</summary>
+    public Func<string, string?> Variable { get; set; } = Environment.GetEnvironmentVariable;
+
     public string Write(Advice advice)
     {
         if (advice.Target == Advice.Again.Target) return CommandLine(Repeated(advice).Select(Quoted));
 
         var target = $"{advice.Target} {advice.Argument}".TrimEnd();
-        return CommandLine([target, .. Carried(advice), .. advice.Words().Select(Quoted)]);
+        var command = CommandLine([target, .. Carried(advice), .. advice.Words().Select(Quoted)]);
+
+        var switches = DeployedCommit is not null && advice is { Deploys: true, OfThisCheckout: false };
+        return switches && !IsOfAnotherCluster(advice) ? $"git switch --detach {DeployedCommit} && {command}" : command;
     }
 
     /// <summary>Returns the words of this run that the advice needs and lacks, quoted for a shell.</summary>
     public IEnumerable<string> Carried(Advice advice)
     {
-        if (!advice.Needs(Carry.Address)) return [];
+        if (!advice.Needs(Carry.Address) || IsOfAnotherCluster(advice)) return [];
 
-        // A command that names another profile means another cluster.
         var own = advice.Options.ToLookup(option => option.Name, option => option.Value);
-        if (own[Profile].Any(other => other != profile)) return [];
-
         var words = options
             .Where(option => advice.Needs(option.Carry) && !own.Contains(option.Name))
             .SelectMany(option => AsTyped(option.Name));
@@ -75,6 +84,9 @@ internal sealed class Invocation(
 
     /// <summary>Returns the form in which names are compared, so that <c>--dry-run</c> equals <c>DryRun</c>.</summary>
     public static string Bare(string option) => option.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
+
+    private bool IsOfAnotherCluster(Advice advice) =>
+        advice.Options.Any(option => option.Name == Profile && option.Value != profile);
 
     private static string CommandLine(IEnumerable<string> words) => string.Join(' ', words.Prepend(Script));
 

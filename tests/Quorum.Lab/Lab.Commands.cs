@@ -106,6 +106,7 @@ internal sealed partial class Lab
         else if (Profile != DefaultProfile) words = [.. words, "--profile", Profile];
 
         Invocation.Current = Setting.Run(Profile, words);
+        Invocation.Current.Variable = name => watch?.Variables.GetValueOrDefault(name);
         using var screen = new Screen(watch?.Printed);
         var succeeded = await RunAsync(Read(words, watch?.Variables), screen, watch ?? new());
         var run = new LabRun(string.Join(' ', words), succeeded, screen.ToString());

@@ -24,9 +24,10 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     /// <summary>As a shell splits them.</summary>
     public static string[] Words(string command) => [.. Word.Matches(command).Select(match => match.Value.Trim('\''))];
 
-    /// <summary>Does what "copy A to B" and "set NAME to VALUE in FILE" say.</summary>
+    /// <summary>Does what "git switch", "copy A to B" and "set NAME to VALUE in FILE" say.</summary>
     public void Edit(Lab lab)
     {
+        if (Switch.Match(Line) is { Success: true } switched) lab.Git("switch", "--detach", switched.Groups["commit"].Value);
         foreach (Match copy in Copy.Matches(Line)) File.Copy(lab.At(copy.Groups["from"].Value), lab.At(copy.Groups["to"].Value));
         foreach (Match set in Set.Matches(Line)) lab.Set(set.Groups["name"].Value, set.Groups["value"].Value, set.Groups["file"].Value);
     }
@@ -34,12 +35,15 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     private static string Typed(Match command) => command.Groups["words"].Value.Trim().TrimEnd('.', ':');
 
     [GeneratedRegex(
-        @"(?<then>then:? )?\./build\.sh(?! Docs)(?<words>( ([A-Z][A-Za-z]+\b|'?/[^\s,;]+"
+        @"(?<then>then:? )?(git switch --detach \w+ && )?\./build\.sh(?! Docs)(?<words>( ([A-Z][A-Za-z]+\b|'?/[^\s,;]+"
         + @"|--[a-z-]+( (?!finishes it)('[^']*'|[^\s,;'-][^\s,;)]*(?<!:)))?))+)")]
     private static partial Regex Command { get; }
 
     [GeneratedRegex(@"'[^']*'|\S+")]
     private static partial Regex Word { get; }
+
+    [GeneratedRegex(@"git switch --detach (?<commit>[0-9a-f]+) && ")]
+    private static partial Regex Switch { get; }
 
     [GeneratedRegex(@"copy (?<from>\.nuke/\S+\.json) to (?<to>\.nuke/\S+\.json)")]
     private static partial Regex Copy { get; }

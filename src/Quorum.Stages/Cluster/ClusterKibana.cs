@@ -143,10 +143,11 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         return seen.Trouble is null ? $"{seen}" : $"{seen}: {KibanaService.Logs}";
     }
 
-    public async Task<CheckResult> CheckAsync(CancellationToken cancellation)
+    /// <param name="version">The version that the nodes should have.</param>
+    public async Task<CheckResult> CheckAsync(string version, CancellationToken cancellation)
     {
         var seen = await Service.ReadAsync(cancellation);
-        var finding = Judge(seen, context.Settings.ElasticsearchVersion);
+        var finding = Judge(seen, version);
         return SmokeStage.Result(
             KibanaComponent.Name, $"{KibanaService.Logs} tells why; {Advice.Deploy} starts it again", [finding]);
     }

@@ -34,6 +34,8 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     /// </summary>
     public CancellationToken Lost => _lost.Token;
 
+    public bool IsHeld => _holds > 0;
+
     /// <summary>Names the run that has taken the lock. It is null while the lock is ours.</summary>
     public string? LostTo { get; private set; }
 

@@ -1,4 +1,6 @@
+using Quorum.Clients.Git;
 using Quorum.Cluster;
+using Quorum.Cluster.History;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Settings;
@@ -26,5 +28,29 @@ internal sealed record CommandRun(
         if (provisioned is not null) return provisioned;
 
         return Results.Found ??= await Context.ReadClusterAsync(Cancellation);
+    }
+
+    /// <summary>
+    /// Returns the cluster for a command that only looks. From here on, advice to deploy means the commit that the
+    /// cluster has.
+    /// </summary>
+    public async Task<ProvisionedCluster> DeployedClusterAsync()
+    {
+        Results.Standing = await Standing.ReadAsync(Context, Cancellation);
+        var commit = Results.Standing?.Commit;
+
+        // A job's advice is read later, in a checkout of which nothing is known.
+        var isJob = MainBranch.Of(Settings).IsWorkflowsCheckout;
+        var needsSwitch = commit is not null && (isJob || new Checkout(Settings.Root).Head() != commit);
+        Invocation.Current?.DeployedCommit = needsSwitch ? Checkout.Short(commit!) : null;
+        return await ClusterAsync();
+    }
+
+    /// <summary>Says which commit the cluster has, and how far the repository has moved on.</summary>
+    public async Task<ProvisionedCluster> AnnounceDeployedClusterAsync()
+    {
+        var cluster = await DeployedClusterAsync();
+        if (Results.Standing is { } standing) Output.Say($"{Standing.Fact}: {standing.Text}");
+        return cluster;
     }
 }

@@ -1,4 +1,5 @@
 using Quorum.Cluster;
+using Quorum.Cluster.History;
 using Quorum.Drills;
 using Quorum.Features.Endings;
 using Quorum.Features.Room;
@@ -35,6 +36,9 @@ internal sealed class RunResults
     /// <summary>The cluster that an earlier run has provisioned, once a command has read it.</summary>
     public ProvisionedCluster? Found { get; set; }
 
+    /// <summary>Which commit the cluster has, once a command that only looks has read it.</summary>
+    public Standing? Standing { get; set; }
+
     public RolledCluster? Rolled { get; set; }
 
     public ClusterStatus? StatusAfterRoll { get; set; }
@@ -50,6 +54,9 @@ internal sealed class RunResults
     public VerifyResult? Verified { get; set; }
 
     public DrillResult? Drill { get; set; }
+
+    /// <summary>Says which other run is changing the cluster, when this one could do or judge nothing for that reason.</summary>
+    public string? Busy { get; set; }
 
     /// <summary>Keeps what a failed command had found out, because the report shows it.</summary>
     public void KeepEvidenceOf(Exception failure)

@@ -26,7 +26,7 @@ public sealed class SmokeTestCluster(
 
         public override Effect Effect => Effect.Reads;
 
-        protected override bool ForecastsRoom => false;
+        protected override bool TestsTheCheckout => true;
 
         protected override string? ExpectedDigest(CommandRun run) => Digest;
 

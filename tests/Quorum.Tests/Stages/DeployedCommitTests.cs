@@ -1,5 +1,6 @@
-using Quorum.Commands.Deploy.Consent;
+using Quorum.Cluster.History;
 using Quorum.Commands.Repository;
+using Quorum.Foundation;
 using Quorum.Tests.Images;
 
 namespace Quorum.Tests.Stages;
@@ -37,7 +38,7 @@ public sealed class DeployedCommitTests : IDisposable
         Commit(Theirs, "third");
         _folder.Write("theirs/edit", "");
 
-        Assert.Null(deployed.WhyUnknownIn(Theirs));
+        Assert.Null(WhyUnknown(deployed, Theirs));
     }
 
     [Fact]
@@ -47,10 +48,10 @@ public sealed class DeployedCommitTests : IDisposable
         Clone();
 
         Run(Theirs, "reset", "--quiet", "--hard", "HEAD~1");
-        Assert.Contains("does not contain", deployed.WhyUnknownIn(Theirs), StringComparison.Ordinal);
+        Assert.Contains("is older than", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
 
         Commit(Theirs, "second, squashed");
-        Assert.Contains("does not contain", deployed.WhyUnknownIn(Theirs), StringComparison.Ordinal);
+        Assert.Contains("does not contain", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -60,8 +61,8 @@ public sealed class DeployedCommitTests : IDisposable
         Commit(Ours, "third");
         Clone("--depth", "1");
 
-        Assert.Contains("shallow", deployed.WhyUnknownIn(Theirs), StringComparison.Ordinal);
-        Assert.Contains("without git", deployed.WhyUnknownIn(_folder.Path), StringComparison.Ordinal);
+        Assert.Contains("shallow", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
+        Assert.Contains("without git", WhyUnknown(deployed, _folder.Path), StringComparison.Ordinal);
         Assert.Null(DeployedCommit.Of(_folder.Path, ignoresEdits: false));
     }
 
@@ -72,8 +73,8 @@ public sealed class DeployedCommitTests : IDisposable
         _folder.Write("ours/edit", "");
         var deployed = Deploy();
 
-        Assert.Null(deployed.WhyUnknownIn(Ours));
-        Assert.Contains("uncommitted", deployed.WhyUnknownIn(Theirs), StringComparison.Ordinal);
+        Assert.Null(WhyUnknown(deployed, Ours));
+        Assert.Contains("uncommitted", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -100,16 +101,21 @@ public sealed class DeployedCommitTests : IDisposable
     [Fact]
     public void Parse_AnyText_GivesOnlyAnIdThatGitCannotTakeForAnOption()
     {
-        string[] words = [new('a', 40), new('-', 40), "edited-in", "--all", "", "\n", "é", "0f"];
+        string[] words = [new('a', 40), new('-', 40), "edited-in", "made", "after", "7", "--all", "", "\n", "é", "0f"];
         var random = new Random(56);
-        var texts = Enumerable.Range(0, 2000).Select(_ => string.Join(' ', random.GetItems(words, random.Next(5))));
+        var texts = Enumerable.Range(0, 20_000).Select(_ => string.Join(' ', random.GetItems(words, random.Next(9))));
 
         var parsed = texts.Select(DeployedCommit.Parse).OfType<DeployedCommit>().ToList();
 
         Assert.NotEmpty(parsed);
         Assert.All(parsed, commit => Assert.Matches("^[0-9a-f]{40}$", commit.Id));
+        Assert.Contains(parsed, commit => commit.WentBackFrom is not null);
+        Assert.All(parsed, commit => Assert.Matches("^[0-9a-f]{40}$", commit.Newest.Id));
         Assert.All(parsed, commit => Assert.Equal(commit, DeployedCommit.Parse($"{commit}")));
     }
+
+    private static string? WhyUnknown(DeployedCommit deployed, string root) =>
+        Gap.Between(deployed, root, isMainsWorkflow: false, Advice.Deploy)?.Why;
 
     private static void Run(string folder, params string[] arguments) => Assert.Equal(0, Git.Run(folder, arguments));
 

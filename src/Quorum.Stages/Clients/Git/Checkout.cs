@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Globalization;
 
 namespace Quorum.Clients.Git;
 
@@ -18,11 +19,41 @@ internal sealed class Checkout(string root)
     /// <summary>
     /// Says whether HEAD is this commit or follows it. It is false for a commit that the clone lacks.
     /// </summary>
-    public bool Contains(string commit) =>
-        commit.All(char.IsAsciiHexDigit) && Ask("merge-base", "--is-ancestor", commit, "HEAD") is not null;
+    public bool Contains(string commit) => IsId(commit) && IsAncestor(commit, "HEAD");
+
+    /// <summary>Says whether this commit is HEAD or follows it. It is false for a commit that the clone lacks.</summary>
+    public bool LeadsTo(string commit) => IsId(commit) && IsAncestor("HEAD", commit);
+
+    public bool IsOnABranch() => Ask("symbolic-ref", "--quiet", "HEAD") is not null;
+
+    /// <summary>Returns the committer's time in seconds since 1970, or null for a commit that the clone lacks.</summary>
+    public long? TimeOf(string commit) =>
+        IsId(commit) ? Number(Ask("log", "-1", "--no-show-signature", "--format=%ct", commit, "--")) : null;
+
+    /// <summary>Counts the commits that <paramref name="to"/> has and <paramref name="from"/> lacks.</summary>
+    public int Count(string from, string to) => (int)(Number(Ask("rev-list", "--count", $"{from}..{to}", "--")) ?? 0);
+
+    /// <summary>Returns the id of a branch's last commit: on origin, unless the local branch has that and more.</summary>
+    public string? TipOf(string branch)
+    {
+        var local = Ask("rev-parse", "--verify", "--quiet", $"refs/heads/{branch}");
+        var remote = Ask("rev-parse", "--verify", "--quiet", $"refs/remotes/origin/{branch}");
+        if (local is null || remote is null) return local ?? remote;
+
+        return IsAncestor(remote, local) ? local : remote;
+    }
 
     /// <summary>Returns the beginning of a commit's id, as people read it.</summary>
     public static string Short(string commit) => commit[..Math.Min(commit.Length, 8)];
+
+    /// <summary>Anything else could be taken for an option.</summary>
+    private static bool IsId(string text) => text.All(char.IsAsciiHexDigit);
+
+    private static long? Number(string? text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    private bool IsAncestor(string earlier, string later) =>
+        Ask("merge-base", "--is-ancestor", earlier, later) is not null;
 
     /// <returns>What git has printed, or null when it failed or is not installed.</returns>
     private string? Ask(params string[] arguments)

@@ -71,6 +71,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
         if (set is null) return outcome;
 
+        await NoteMissingFilesAsync(cluster, set, cancellation);
+
         IEnumerable<string> warnings = [];
         if (set.Acts)
         {
@@ -105,6 +107,22 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         }
 
         return keys.AddTo(outcome);
+    }
+
+    /// <summary>
+    /// Marks the receipts of definitions that stay without a file. No deployment puts them back, so a change by hand
+    /// is not reported for them.
+    /// </summary>
+    private static async Task NoteMissingFilesAsync(ProvisionedCluster cluster, ChangeSet set, CancellationToken cancellation)
+    {
+        var marked = set.Changes
+            .Where(change => change is { Verb: Verb.Keep, Receipt.Declared: not Receipt.NoFile })
+            .Select(change => change.Receipt! with { Declared = Receipt.NoFile })
+            .ToDictionary(receipt => Receipt.SettingOf(receipt.Id), string? (receipt) => receipt.Text);
+        if (marked.Count == 0) return;
+
+        var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        await deploy.PutSettingsAsync(marked, cancellation);
     }
 
     private static async Task<Applier> ApplierAsync(ProvisionedCluster cluster, CancellationToken cancellation)

@@ -6,7 +6,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Cluster.Declarations;
 
-/// <summary>What a smoke test finds changed by hand, of the things that <c>cluster/</c> declares.</summary>
+/// <summary>What a smoke test finds changed by hand, of the things that were deployed from <c>cluster/</c>.</summary>
 internal sealed record DriftReport(IReadOnlyList<string> Changes)
 {
     private string? WhyUnread { get; init; }
@@ -35,17 +35,16 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
         }
     }
 
-    /// <summary>Reads as the smoke user. A failure is only reported, because the smoke test has passed.</summary>
+    /// <summary>Reads as the smoke user. A failure is only reported, because the smoke test has its own verdict.</summary>
     public static async Task<DriftReport> ReadAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         try
         {
-            var declared = ClusterDeclarations.Read(cluster.Context.Settings);
-            if (declared.Count == 0) return new([]);
-
-            var content = (await DeclarationsReader.ReadAsync(cluster, ClusterUse.Smoke, declared, cancellation))!;
-            var triedLogins = await LoginProbe.TryAsync(cluster, content, declared, cancellation);
-            return new([.. Drift.SinceDeploy(content, declared)]) { TriedLogins = triedLogins };
+            var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            var content = await ClusterContent.ReadAppliedAsync(client, cancellation);
+            var applied = content.Applied;
+            var triedLogins = await LoginProbe.TryAsync(cluster, content, applied, cancellation);
+            return new([.. Drift.SinceDeploy(content, applied)]) { TriedLogins = triedLogins };
         }
         catch (Exception unread) when (unread is StageException or ElasticsearchException)
         {

@@ -39,7 +39,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var declarations = new ClusterDeclarations(run.Context);
         await run.Context.RequireAccountOnAwsAsync(run.Progress, run.Cancellation);
         var upgrade = await run.Context.Upgrade.RequireAsync(run.Cancellation);
-        if (LeadsToTheCluster) await new RemovalGuard(run.Context, Confirm).RequireAsync(run.Cancellation);
+        if (LeadsToTheCluster) await RequireNoLossAsync(run);
         await RequireKibanaAsync(run, run.Image);
 
         var (outcome, image) = await BuildAsync(
@@ -75,6 +75,16 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
             : StageOutcome.Unchanged(Name, InRegistry, ("tag", tag), ("digest", digest));
         var kibana = planned.Kibana is null ? null : await PreviewAsync(run, planned.Kibana);
         return outcome.With([upgrade, .. found]).WithKibana(kibana);
+    }
+
+    /// <summary>A person hears at once that a deployment goes back, while there is still time to stop it.</summary>
+    private async Task RequireNoLossAsync(CommandRun run)
+    {
+        var guard = new RemovalGuard(run.Context, Confirm);
+        await guard.RequireAsync(run.Cancellation);
+
+        var wayBack = await guard.WayBackAsync(run.Cancellation);
+        if (wayBack is not null) run.Output.Say($"This deployment {RemovalGuard.GoesBack} {wayBack}.");
     }
 
     /// <summary>Checks Kibana's file, its pin and its repository before anything is built.</summary>

@@ -39,6 +39,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         // Refuse what can be known before a slot is touched.
         await run.Context.Upgrade.RequireAsync(run.Cancellation);
         await removals.RequireAsync(run.Cancellation);
+        var wayBack = await removals.WayBackAsync(run.Cancellation);
         var conditions = await RequireConditionsAsync(run, cluster, image);
         await cluster.Status.RequireOwnDataAsync(run.Cancellation);
         await PrepareClusterAsync(run, cluster, users, declarations);
@@ -62,7 +63,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         await removals.NoteAsync(run.Cancellation);
 
         run.Results.Rolled = rolled with { After = after };
-        return outcome;
+        return GoingBack(outcome, wayBack);
 
         async Task<StageOutcome> ApplyDeclarationsAsync(StageOutcome soFar)
         {
@@ -89,9 +90,19 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var kibana = await ClusterKibana.PlanAsync(context, cluster, run.Image, run.Cancellation);
         if (kibana is not null) text = $"{text.TrimEnd()}\nKibana: {kibana}";
 
-        return rolls || changes || kibana is not null
+        var outcome = rolls || changes || kibana is not null
             ? StageOutcome.Planned(Name, text.TrimEnd())
             : StageOutcome.Unchanged(Name, text.TrimEnd());
+        var removals = new RemovalGuard(context, Confirm) { IsPreview = true };
+        return GoingBack(outcome, await removals.WayBackAsync(run.Cancellation));
+    }
+
+    private static StageOutcome GoingBack(StageOutcome outcome, string? wayBack)
+    {
+        if (wayBack is null) return outcome;
+
+        var summary = $"{RemovalGuard.GoesBack} {wayBack}; {outcome.Summary}";
+        return (outcome with { Summary = summary }).With(RemovalGuard.GoesBack, wayBack);
     }
 
     /// <summary>Checks what the slots' tasks need, with the rights of the task execution role.</summary>

@@ -1,7 +1,5 @@
 using Quorum.Cluster;
-using Quorum.Cluster.Declarations;
 using Quorum.Cluster.Endings;
-using Quorum.Features.Room;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
@@ -18,7 +16,11 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     /// <summary>Only a test with the write probe is recorded, and only that removes a probe's index.</summary>
     public override Advice Finish => Advice.To("Smoke").With("--write-probe", "true");
 
-    protected virtual bool ForecastsRoom => true;
+    /// <summary>
+    /// A deployment's test expects what this checkout has, and waits neither for a forecast nor for the drift. Any other
+    /// expects what was deployed.
+    /// </summary>
+    protected virtual bool TestsTheCheckout => false;
 
     public override void Check() => EarlierResult.OfSmoke(Root, Since);
 
@@ -38,16 +40,14 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
 
     private async Task<StageOutcome> TestAndReportAsync(CommandRun run, bool writes)
     {
-        var cluster = await run.ClusterAsync();
+        var cluster = TestsTheCheckout ? await run.ClusterAsync() : await run.DeployedClusterAsync();
         var earlier = Earlier();
         try
         {
-            var outcome = await TestAsync(run, cluster, earlier, writes);
-            if (!ForecastsRoom) return outcome;
+            if (TestsTheCheckout) return await TestAsync(run, cluster, run.Settings.ElasticsearchVersion, earlier, writes);
 
-            run.Results.Room = new RoomReport(await cluster.Status.RoomAsync(run.Cancellation));
-            run.Results.Drift = await DriftReport.ReadAsync(cluster, run.Cancellation);
-            return outcome.With([.. run.Results.Room.Facts, .. run.Results.Drift.Facts]);
+            var look = new SmokeLook(run, (deployed, version) => TestAsync(run, deployed, version, earlier, writes));
+            return await look.RunAsync(cluster);
         }
         finally
         {
@@ -58,7 +58,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     }
 
     private async Task<StageOutcome> TestAsync(
-        CommandRun run, ProvisionedCluster cluster, SmokeResult? earlier, bool writes)
+        CommandRun run, ProvisionedCluster cluster, string version, SmokeResult? earlier, bool writes)
     {
         var digest = ExpectedDigest(run);
         var (client, expected) = await cluster.Status.ExpectationAsync(digest, run.Cancellation);
@@ -69,13 +69,13 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         // The list is read together with the checks, so that both share one command of the bastion.
         var endings = new EndingsReader(cluster).ReadAsync(run.Cancellation);
         var stage = new SmokeStage(client, run.Context.Clock, writer) { LooksOnce = LeavingSlots.AreIn(cluster.Infra) };
-        var result = await stage.TestAsync(expected, ExpectAgainAsync, run.Progress, run.Cancellation);
+        var result = await stage.TestAsync(expected with { Version = version }, ExpectAgainAsync, run.Progress, run.Cancellation);
         if (cluster.Kibana is { } kibana)
-            result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(run.Cancellation)] };
+            result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(version, run.Cancellation)] };
 
         // An alarm speaks of the minutes before. So it is only a warning, and is not read after a roll.
         var alarms = digest is null ? await cluster.Status.AlarmsAsync(run.Cancellation) : [];
-        var doubts = run.Settings.KnownVersions.Doubts(run.Settings.ElasticsearchVersion, run.Context.Clock.Now);
+        var doubts = run.Settings.KnownVersions.Doubts(version, run.Context.Clock.Now);
 
         run.Results.Endings = await endings;
         var outcome = await JudgeAsync(run, cluster, result, earlier);
@@ -91,7 +91,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         async Task<SmokeExpectation> ExpectAgainAsync()
         {
             var (_, now) = await cluster.Status.ExpectationAsync(digest, run.Cancellation);
-            return now;
+            return now with { Version = version };
         }
     }
 

@@ -11,8 +11,7 @@ internal sealed record SmokeTestClusterCommand(string Root, string? Since, bool 
 
     public override string DeploysAs => Advice.Deploy.Target;
 
-    /// <summary>A deployment does not wait for the forecast of the room.</summary>
-    protected override bool ForecastsRoom => false;
+    protected override bool TestsTheCheckout => true;
 
     /// <summary>The roll has changed the cluster, so it is tested although a later step has failed.</summary>
     public override bool RunsAfter(Exception failure) => failure is AfterRollException;

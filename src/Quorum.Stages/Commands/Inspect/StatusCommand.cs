@@ -75,7 +75,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
 
     private async Task ShowClusterAsync(CommandRun run)
     {
-        var cluster = await run.ClusterAsync();
+        var cluster = await run.DeployedClusterAsync();
         var room = new RoomReader(run.Settings, run.Context.Clock, cluster.Infra);
 
         if (Json)
@@ -98,6 +98,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             try
             {
                 var status = await cluster.Status.ReadAsync(run.Cancellation, room: room);
+                status = status with { Deployed = run.Results.Standing?.Text };
                 status = await WithEndingsAsync(status, cluster, run.Cancellation);
                 return await LossAdvice.AddAsync(status, run.Context, run.Cancellation);
             }

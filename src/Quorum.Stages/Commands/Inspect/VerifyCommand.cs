@@ -28,7 +28,7 @@ internal sealed record VerifyCommand : Command
     private async Task<StageOutcome> VerifyAsync(CommandRun run, bool writes)
     {
         var context = run.Context;
-        var cluster = await run.ClusterAsync();
+        var cluster = await run.AnnounceDeployedClusterAsync();
         run.Progress.Report(new("conditions", "reading"));
         var started = context.Clock.Now;
 

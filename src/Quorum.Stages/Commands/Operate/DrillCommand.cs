@@ -32,7 +32,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var kind = ReadKind();
-        var cluster = await run.ClusterAsync();
+        var cluster = await run.AnnounceDeployedClusterAsync();
         var strikes = new Strikes(run.Context.Aws.Ec2, run.Settings)
         {
             RequireLock = run.Context.Lock.RequireTermAsync,

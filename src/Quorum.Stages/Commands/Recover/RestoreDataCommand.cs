@@ -90,12 +90,12 @@ internal sealed record RestoreDataCommand(
     {
         try
         {
-            await new RemovalGuard(run.Context, confirm: null).RequireForDefinitionsAsync(cluster, run.Cancellation);
+            var guard = new RemovalGuard(run.Context, confirm: null) { Command = Advice.Deploy };
+            await guard.RequireForDefinitionsAsync(cluster, run.Cancellation);
         }
         catch (StageException behind)
         {
-            return outcome.With(StageOutcome.Warning, behind.Message)
-                .Advising($"get the newer commits (git pull), then {Advice.Deploy} applies cluster/");
+            return outcome.With(StageOutcome.Warning, behind.Message).Advising(behind.Remedy);
         }
 
         return await declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation);

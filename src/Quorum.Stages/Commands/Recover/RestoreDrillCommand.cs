@@ -18,7 +18,7 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
-        var cluster = await run.ClusterAsync();
+        var cluster = await run.AnnounceDeployedClusterAsync();
         var deployed = await cluster.SnapshotsAsync(ClusterUse.Deploy, run.Cancellation);
         var repository = await deployed.EnsureAsync(run.Progress, run.Cancellation);
 

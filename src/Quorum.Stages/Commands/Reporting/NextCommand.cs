@@ -54,7 +54,8 @@ public static partial class NextCommand
 
     // Targets, parameters with their values, the page of Docs and the path of Curl.
     [GeneratedRegex(
-        @"\./build\.sh(?: (?:Docs [a-z][a-z-]*|[A-Z][A-Za-z]+\b|'?/[^\s,;]+|--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;']*))?))*"
+        @"(?:git switch --detach [0-9a-f]+ && )?"
+        + @"\./build\.sh(?: (?:Docs [a-z][a-z-]*|[A-Z][A-Za-z]+\b|'?/[^\s,;]+|--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;']*))?))*"
         + @"|(?<=^|\s)(?:docker pull|curl) \S.*")]
     private static partial Regex Command();
 }

@@ -134,6 +134,7 @@ public static class StatusView
         if (status.Kibana is { } kibana) yield return new Text($"Kibana: {kibana}\n");
         if (status.Endings.FirstOrDefault(ending => !ending.IsDue(status.At)) is { } next)
             yield return new Text($"not due yet: {next.Describe(status.At)}\n");
+        if (status.Deployed is { } deployed) yield return new Text($"deployed: {deployed}\n");
         if (status.LastRoll.Length > 0) yield return new Text($"last roll: {status.LastRoll}\n");
     }
 

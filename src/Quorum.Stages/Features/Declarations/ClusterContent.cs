@@ -35,6 +35,17 @@ internal sealed partial class ClusterContent
     /// <summary>Returns why a definition is too large for the connection to the cluster, or null if it fits.</summary>
     public Func<Definition, string?> TooLarge { get; set; } = _ => null;
 
+    /// <summary>
+    /// The definitions that the last deployment had files for, as the cluster stores them. One that is gone is empty.
+    /// </summary>
+    public IReadOnlyList<Definition> Applied =>
+    [
+        .. from receipt in Receipts.Values
+           where receipt.Declared != Receipt.NoFile
+           orderby Array.IndexOf(Kind.InOrder, receipt.Id.Kind), receipt.Id.Name
+           select Stored.GetValueOrDefault(receipt.Id) ?? new Definition(receipt.Id, new JsonObject()),
+    ];
+
     /// <summary>Whether exactly this definition was applied, and nobody has changed it in the cluster since.</summary>
     public bool Has(Definition wanted)
     {
@@ -42,6 +53,15 @@ internal sealed partial class ClusterContent
         if (receipt is null || receipt.Declared != wanted.Hash) return false;
 
         return receipt.Stored == Stored.GetValueOrDefault(wanted.Id)?.Hash;
+    }
+
+    /// <summary>Reads what tells a change by hand. No file of the checkout has a part in it.</summary>
+    public static async Task<ClusterContent> ReadAppliedAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        var content = new ClusterContent();
+        await content.ReadSettingsAndReceiptsAsync(client, cancellation);
+        if (content.Receipts.Count > 0) await content.ReadDefinitionsAsync(client, cancellation);
+        return content;
     }
 
     /// <returns>Null if nothing is declared and no earlier run left a receipt.</returns>
@@ -55,8 +75,7 @@ internal sealed partial class ClusterContent
         await content.ReadSettingsAndReceiptsAsync(client, cancellation);
         if (declared.Count == 0 && content.Receipts.Count == 0 && !always) return null;
 
-        foreach (var kind in Kind.InOrder.Except([Kind.Setting]))
-            await content.ReadDefinitionsAsync(client, kind, cancellation);
+        await content.ReadDefinitionsAsync(client, cancellation);
 
         var mayRemove = content.Receipts.Keys.Except(declared.Select(definition => definition.Id)).Any();
         var concernsIndices =
@@ -110,6 +129,11 @@ internal sealed partial class ClusterContent
             if (!name.StartsWith(Receipt.Prefix, StringComparison.Ordinal)) Stored[setting.Id] = setting;
             else if (Receipt.Parse($"{setting.Body}") is { } receipt) Receipts[receipt.Id] = receipt;
         }
+    }
+
+    private async Task ReadDefinitionsAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        foreach (var kind in Kind.InOrder.Except([Kind.Setting])) await ReadDefinitionsAsync(client, kind, cancellation);
     }
 
     private async Task ReadDefinitionsAsync(ElasticsearchClient client, Kind kind, CancellationToken cancellation)

@@ -11,6 +11,9 @@ internal sealed record Receipt(Id Id, bool Made, string Declared = Receipt.Pendi
 {
     public const string Prefix = "cluster.metadata.quorum.", Pending = "-";
 
+    /// <summary>Stands in the place of the file's hash when the file is gone, and its definition had to stay.</summary>
+    public const string NoFile = "no-file";
+
     public string Text => $"{Id.Kind.Folder} {(Made ? "made" : "adopted")} {Declared} {Stored} {Id.Name}";
 
     /// <summary>

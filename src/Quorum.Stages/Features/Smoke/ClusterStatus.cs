@@ -58,6 +58,10 @@ public sealed record ClusterStatus(
     [JsonInclude]
     internal IReadOnlyList<Ending> Endings { get; init; } = [];
 
+    /// <summary>Which commit the cluster has. Only <c>Status</c> reads it.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Deployed { get; init; }
+
     /// <summary>Its version and health, or what is wrong with it; null when the cluster has none.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? Kibana { get; init; }

@@ -24,15 +24,17 @@ public static class SmokeChecks
 {
     public const string WriteProbe = "write-probe";
 
-    public static IReadOnlyList<SmokeCheck> All { get; } =
+    /// <summary>The list is made for each use, because the commands in its remedies depend on the run.</summary>
+    public static IReadOnlyList<SmokeCheck> All =>
         [.. MembershipChecks.All, .. CoordinationChecks.All, .. DataChecks.All, .. HostChecks.All];
 
     /// <summary>One finding for each check. When no node answers, only the first check fails and the others are skipped.</summary>
     public static IEnumerable<(SmokeCheck Check, Finding Finding)> Judge(SmokeObservation seen, SmokeExpectation expected)
     {
-        var reached = All[0].Judge(seen, expected);
-        return All.Select(check => (check,
-            check == All[0] ? reached
+        var all = All;
+        var reached = all[0].Judge(seen, expected);
+        return all.Select(check => (check,
+            check == all[0] ? reached
             : reached.Verdict == Verdict.Fail ? Finding.Skip("no node answers")
             : check.Judge(seen, expected)));
     }

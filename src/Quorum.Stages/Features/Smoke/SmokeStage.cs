@@ -93,7 +93,8 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
         SmokeExpectation expected, Func<Task<SmokeExpectation>> again, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var started = clock.Now;
-        var findings = SmokeChecks.All.ToDictionary(check => check, _ => new List<Finding>());
+        var checks = SmokeChecks.All;
+        var findings = checks.ToDictionary(check => check.Name, _ => new List<Finding>());
         (SmokeObservation seen, var attempt, var why) = (null!, 0, "");
         await foreach (var _ in new Wait("the checks to pass", Deadline, Pause, clock).LooksAsync(cancellation))
         {
@@ -102,14 +103,14 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
             seen = await SmokeObservation.ReadAsync(client, expected.Tls, clock.Now, cancellation);
             // Repeats all checks, because the result must describe one moment.
             var judged = SmokeChecks.Judge(seen, expected).ToList();
-            foreach (var (check, finding) in judged) findings[check].Add(finding);
+            foreach (var (check, finding) in judged) findings[check.Name].Add(finding);
             if (LooksOnce || !SmokeChecks.MayPass(judged, seen)) break;
             var failed = judged.Where(each => each.Finding.Verdict == Verdict.Fail);
             why = string.Join("; ", failed.Select(each => $"{each.Check.Name}: {each.Finding.Evidence}"));
         }
         List<CheckResult> results =
         [
-            .. findings.Select(found => Result(found.Key.Name, found.Key.RemedyFor(seen, expected), found.Value)),
+            .. checks.Select(check => Result(check.Name, check.RemedyFor(seen, expected), findings[check.Name])),
             Result(SmokeChecks.WriteProbe, WriteProbe.Remedy, [await ProbeAsync(seen, cancellation)]),
         ];
         foreach (var result in results)

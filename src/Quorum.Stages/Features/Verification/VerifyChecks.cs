@@ -18,7 +18,7 @@ public static class VerifyChecks
     /// <summary>Service Quotas' code of "Running On-Demand Standard (A, C, D, H, I, M, R, T, Z) instances", counted in vCPU.</summary>
     private const string StandardInstances = "L-1216C47A";
 
-    public static IReadOnlyList<VerifyCheck> All { get; } =
+    public static IReadOnlyList<VerifyCheck> All =>
     [
         new("account", Account,
             "Use credentials of the account in DeployAccount (aws sso login, AWS_PROFILE or AWS_ACCESS_KEY_ID; aws sts get-caller-identity "

@@ -1,8 +1,11 @@
+using System.Text.Json;
 using Quorum.Cluster.Declarations;
 using Quorum.Elasticsearch;
 using Quorum.Features.Declarations;
+using Quorum.Features.Provisioning;
 using Quorum.Foundation;
 using Quorum.Pipeline;
+using Quorum.Provisioning;
 using Quorum.Secrets;
 
 namespace Quorum.Commands.Deploy.Consent;
@@ -14,7 +17,8 @@ internal sealed class Removals(StageContext context)
 
     public async Task<List<string>> OfInfraAsync(CancellationToken cancellation)
     {
-        var present = await context.Provisioning().FindOutputsAsync(context.Settings, cancellation);
+        var stack = await context.Provisioning().ReadAsync(context.Settings, cancellation);
+        var present = StackSlots.ClusterOf(stack.Graph);
         if (present is null) return [];
 
         var wanted = context.Settings.Infra;
@@ -24,6 +28,9 @@ internal sealed class Removals(StageContext context)
         if (slots.Count > 0) lines.Add($"remove {Words.Count(slots.Count, "slot")}: {Words.List(slots, Shown)}");
         if (present.Kibana is not null && !wanted.Kibana) lines.Add("remove Kibana");
         if (present.LoadBalancerDnsName is not null && !wanted.LoadBalancer) lines.Add("remove the load balancer");
+
+        lines.AddRange(Cut("the logs", LogDays(stack.Graph), wanted.LogRetentionDays));
+        lines.AddRange(Cut("deleted files of snapshots", VersionDays(stack.Graph), wanted.SnapshotVersionDays));
         return lines;
     }
 
@@ -42,7 +49,13 @@ internal sealed class Removals(StageContext context)
             if (content is null) return [];
 
             var changes = ChangeSet.Between(content, declared, ProfileNames.Of(context.Settings)).Changes;
-            return [.. Line("disable", changes, Verb.Disable), .. Line("remove", changes, Verb.Remove)];
+            return
+            [
+                .. Line("disable", changes, change => change.Verb == Verb.Disable),
+                .. Line("remove", changes, change => change.Verb == Verb.Remove),
+                .. Line("end the API key of", changes, EndsAKey),
+                .. changes.SelectMany(Retention.Cuts),
+            ];
         }
         catch (Exception unread) when (unread is ElasticsearchException or StageException)
         {
@@ -50,9 +63,29 @@ internal sealed class Removals(StageContext context)
         }
     }
 
-    private static string[] Line(string word, IReadOnlyList<Change> changes, Verb verb)
+    private static bool EndsAKey(Change change) =>
+        change.Verb == Verb.Update && DeclaredUsers.HasKey(change.Stored) && !DeclaredUsers.HasKey(change.Wanted);
+
+    private static int? LogDays(ResourceGraph stack) =>
+        stack.OfType("aws:cloudwatch/logGroup:LogGroup").Max(group => group.Number("retentionInDays"));
+
+    private static int? VersionDays(ResourceGraph stack)
     {
-        var names = changes.Where(change => change.Verb == verb).Select(change => $"{change.Id}").ToList();
+        var days =
+            from lifecycle in stack.OfType("aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration")
+            let rules = lifecycle.Input("rules")
+            where rules is { ValueKind: JsonValueKind.Array }
+            from rule in rules.GetValueOrDefault().EnumerateArray()
+            select (lifecycle with { Inputs = rule }).Number("noncurrentVersionExpiration", "noncurrentDays");
+        return days.Max();
+    }
+
+    private static string[] Cut(string what, int? present, int wanted) =>
+        wanted < present ? [$"shorten the retention of {what}: {present} → {Words.Count(wanted, "day")}"] : [];
+
+    private static string[] Line(string word, IReadOnlyList<Change> changes, Func<Change, bool> counts)
+    {
+        var names = changes.Where(counts).Select(change => $"{change.Id}").ToList();
         return names.Count == 0 ? [] : [$"{word} {Words.List(names, Shown)}"];
     }
 }

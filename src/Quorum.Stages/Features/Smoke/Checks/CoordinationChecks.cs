@@ -11,12 +11,12 @@ internal static class CoordinationChecks
 {
     private const string Enable = "cluster.routing.allocation.enable";
 
-    private static readonly string DeployClearsIt = $"An interrupted run has left it: {Advice.Deploy} clears it";
+    private static string DeployClearsIt => $"An interrupted run has left it: {Advice.Deploy} clears it";
 
     /// <summary>A task that waits longer than this in the master's queue fails the check.</summary>
     private static readonly TimeSpan MaxPendingTask = TimeSpan.FromSeconds(30);
 
-    public static readonly SmokeCheck[] All =
+    public static SmokeCheck[] All =>
     [
         new("master-elected",
             "Without a master nothing can be changed. More than half of the voting nodes must run and reach each other on the transport "

@@ -15,7 +15,7 @@ internal static class DataChecks
     private const string Forced = "cluster.routing.allocation.awareness.force.zone.values";
     private const int ShardsShown = 5;
 
-    public static readonly SmokeCheck[] All =
+    public static SmokeCheck[] All =>
     [
         new("health-green",
             "GET /_cluster/allocation/explain says why a copy is not assigned; red: a primary is missing, see the runbook \"red\"; yellow "

@@ -24,7 +24,7 @@ internal static class HostChecks
 
     private static readonly TimeSpan MaxSnapshotAge = TimeSpan.FromHours(26), MinCertificateLeft = TimeSpan.FromDays(30);
 
-    public static readonly SmokeCheck[] All =
+    public static SmokeCheck[] All =>
     [
         new("memory-locked",
             "bootstrap.memory_lock needs the ulimit memlock -1:-1 in the task definition (key ulimits)",

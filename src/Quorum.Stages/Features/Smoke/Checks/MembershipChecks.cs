@@ -8,7 +8,7 @@ namespace Quorum.Features.Smoke.Checks;
 /// <summary>Which nodes are in the cluster, and what they run.</summary>
 internal static class MembershipChecks
 {
-    public static readonly SmokeCheck[] All =
+    public static SmokeCheck[] All =>
     [
         new("cluster-answers",
             $"refused or unresolved: use ClusterAccess = ssm outside the VPC, and {Advice.Verify} checks the bastion; a certificate: the "

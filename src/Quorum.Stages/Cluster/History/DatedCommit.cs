@@ -1,0 +1,19 @@
+using Quorum.Clients.Git;
+
+namespace Quorum.Cluster.History;
+
+/// <summary>A commit with its time, so that a clone which lacks it can still tell whether it is the newer one.</summary>
+/// <param name="Time">The committer's time in seconds since 1970. Earlier releases did not note it.</param>
+internal sealed record DatedCommit(string Id, long? Time)
+{
+    /// <summary>The history decides where the clone has it. Otherwise the times of the two commits do.</summary>
+    public bool IsNewerThan(Checkout checkout)
+    {
+        var head = checkout.Head();
+        if (head is null || checkout.Contains(Id)) return false;
+
+        return checkout.LeadsTo(Id) || checkout.TimeOf(head) < (Time ?? checkout.TimeOf(Id));
+    }
+
+    public override string ToString() => Checkout.Short(Id);
+}

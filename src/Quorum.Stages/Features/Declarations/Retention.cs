@@ -1,0 +1,71 @@
+using System.Text.Json.Nodes;
+using Quorum.Features.Declarations.Known;
+
+namespace Quorum.Features.Declarations;
+
+/// <summary>Finds the changes after which the cluster deletes documents or snapshots sooner.</summary>
+internal static class Retention
+{
+    private const double ForEver = double.PositiveInfinity;
+    private const string DeleteAction = "policy.phases.delete.actions.delete";
+    private const string DeleteAge = "policy.phases.delete.min_age";
+    private const string PolicyName = "template.settings.lifecycle.name";
+
+    /// <summary>The values of which a smaller one keeps less, each with what holds when it is left out.</summary>
+    private static readonly Dictionary<string, double> Limits = new()
+    {
+        [DeleteAge] = 0,
+
+        // The delete phase counts from the rollover.
+        ["policy.phases.hot.actions.rollover.max_age"] = 0,
+        ["retention.expire_after"] = ForEver,
+        ["retention.max_count"] = ForEver,
+        ["retention.min_count"] = 0,
+        ["template.lifecycle.data_retention"] = ForEver,
+        ["template.data_stream_options.failure_store.lifecycle.data_retention"] = ForEver,
+        ["data_streams.lifecycle.retention.default"] = ForEver,
+        ["data_streams.lifecycle.retention.failures_default"] = ForEver,
+        ["data_streams.lifecycle.retention.max"] = ForEver,
+    };
+
+    /// <returns>A line for each value that would keep less. It completes "a deployment would".</returns>
+    public static IEnumerable<string> Cuts(Change change)
+    {
+        if (!change.Acts || change.Wanted is null) return [];
+
+        var before = ValuesOf(change.Stored);
+        var after = ValuesOf(change.Wanted);
+        if (change.Id.Kind == Kind.Ilm && !Deletes(after)) return [];
+        if (change.Id.Kind == Kind.Ilm && !Deletes(before))
+            return [$"let {change.Id} delete indices after {after.GetValueOrDefault(DeleteAge, "0d")}"];
+
+        return
+            from path in Limits.Keys.Append(PolicyName)
+            let old = before.GetValueOrDefault(path)
+            let next = after.GetValueOrDefault(path)
+            where KeepsLess(path, old, next)
+            select $"shorten a retention of {change.Id}: {path} {old ?? "(none)"} → {next ?? "(none)"}";
+    }
+
+    private static Dictionary<string, string> ValuesOf(Definition? definition)
+    {
+        if (definition is null) return [];
+
+        var isSetting = definition.Id.Kind == Kind.Setting;
+        return JsonTree.Flat(isSetting ? new JsonObject { [definition.Id.Name] = definition.Body.DeepClone() } : definition.Body);
+    }
+
+    private static bool Deletes(Dictionary<string, string> policy) =>
+        policy.Keys.Any(path => path.StartsWith(DeleteAction, StringComparison.Ordinal));
+
+    /// <summary>Any other lifecycle policy counts, because its name does not tell how long it keeps an index.</summary>
+    private static bool KeepsLess(string path, string? old, string? next) => path == PolicyName
+        ? next is { Length: > 0 } && next != old
+        : Amount(next, Limits[path]) < Amount(old, Limits[path]);
+
+    private static double Amount(string? text, double withoutIt)
+    {
+        var amount = text is null ? null : EsValue.Whole(text) ?? EsValue.Milliseconds(text);
+        return amount is null or < 0 ? withoutIt : amount.Value;
+    }
+}
