@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fails unless FOLDER has the caller's cluster. One exception, with the output found=none: the caller names no folder and has no cluster.
+# Fails unless FOLDER has the caller's cluster. One exception, with the output found=none: the caller names no folder and no COMMIT, and has no cluster.
 set -euo pipefail
 : "${FOLDER:?}"
 
@@ -20,6 +20,8 @@ if [ -n "$others" ]; then
   remedy="In the calling workflow, add the cluster's folder under 'with:'. This repository has:$others."
 elif [ "$FOLDER" != . ]; then
   remedy="In the calling workflow, correct 'folder:'. A cluster's folder has .nuke/parameters.json and images/elasticsearch."
+elif [ -n "${COMMIT:-}" ]; then
+  remedy="Name a commit that has the cluster."
 else
   echo found=none >>"$GITHUB_OUTPUT"
   exit

@@ -1,57 +1,92 @@
 #!/usr/bin/env bash
-# One open issue while the nightly fails, one while the disks last under 14 days, and one while something of cluster/ is changed by hand:
-# opened on the first night, a comment on each further one, closed on recovery.
-# RESULT: success, or what failed; ROOM: enough, the forecast, or empty when it is not known;
-# DRIFT: none, the changes, or empty when it is not known; RUN_URL; GH_TOKEN with issues: write.
+# Keeps one issue open for each thing that the nightly finds wrong: it is opened on the first night, gets a comment on each further one,
+# and is closed on recovery. A night that does not know leaves it as it is.
+# JOBS: the result and the outputs of the jobs smoke and restore, as JSON; RUN_URL; GH_TOKEN with issues: write.
 set -euo pipefail
+: "${JOBS:?}" "${RUN_URL:?}"
 
-# Title, a new issue's body (empty when all is well), and the comment for an open one.
-keep_issue() {
-  local title=$1 body=$2 comment=$3 number
-  number=$(gh issue list --state open --limit 200 --json number,title --jq "[.[] | select(.title == \"$title\")][0].number // empty")
-  if [ -z "$body" ]; then
-    if [ -n "$number" ]; then gh issue close "$number" --comment "$comment"; fi
-  elif [ -n "$number" ]; then
-    gh issue comment "$number" --body "$comment"
+# Earlier releases had this one issue for both checks.
+readonly both='The nightly checks fail'
+readonly longest=20000 # GitHub takes 65536 characters in a body
+
+output() { jq --raw-output --arg job "$1" --arg name "$2" '.[$job].outputs[$name] // ""' <<<"$JOBS"; }
+ending() { jq --raw-output --arg job "$1" '.[$job].result' <<<"$JOBS"; }
+
+# Indented, a text stays text: nothing in it mentions a person or ends the block.
+as_code() { printf '%s\n' "${1:0:$longest}" | tr -d '\r' | sed 's/^/    /'; }
+
+issues=$(gh issue list --state open --limit 1000 --json number,title)
+
+# A title may end with the cluster's name in brackets. A job that fails before the build does not know that name.
+number_of() { # title
+  jq --raw-output --arg title "$1" \
+    'map(select(.title == $title or (.title | startswith($title + " ("))))[0].number // empty' <<<"$issues"
+}
+
+close_issue() { # title, comment
+  local number
+  number=$(number_of "$1")
+  [ -z "$number" ] || gh issue close "$number" --comment "$2: $RUN_URL"
+}
+
+report() { # title, cluster, what was found, what only a new issue says
+  local number found=$3$'\n\n'$RUN_URL
+  number=$(number_of "$1")
+  if [ -n "$number" ]; then
+    gh issue comment "$number" --body "$found"
   else
-    gh issue create --title "$title" --body "$body"
+    gh issue create --title "$1${2:+ ($2)}" --body "$found"$'\n\n'"$4"
   fi
 }
 
-readonly failing='The nightly checks fail' filling='The disks of prod last less than 14 days'
-readonly drifting='Something in prod was changed by hand'
+# Prints passed, failed, or unknown: the job had no role, or met a run that changes the cluster.
+verdict_of() { # job
+  if [ -n "$(output "$1" busy)" ]; then echo unknown
+  elif [ "$(ending "$1")" != success ]; then echo failed
+  elif [ -z "$(output "$1" result)" ]; then echo unknown
+  else echo passed
+  fi
+}
 
-if [ "$RESULT" = success ]; then
-  keep_issue "$failing" '' "The nightly checks pass again: $RUN_URL"
-else
-  keep_issue "$failing" "The run ended with: $RESULT. $RUN_URL
+follow_check() { # job, what it is
+  local title="The nightly $2 fails" cluster failure found
+  case $(verdict_of "$1") in
+    passed) close_issue "$title" "The $2 passes again" ;;
+    failed)
+      cluster=$(output "$1" cluster)
+      failure=$(output "$1" failure)
+      found="The $2${cluster:+ ($cluster)} ended with: $(ending "$1")."
+      if [ -n "$failure" ]; then found=$found$'\n\n'$(as_code "$failure"); else found="$found The run's summary or log says why."; fi
+      if [ -z "$(number_of "$title")" ] && [ -n "$(number_of "$both")" ]; then title=$both; fi
+      report "$title" "$cluster" "$found" "\`./build.sh Docs runbooks\` has a page for each kind of bad day.
+This issue is closed by the first nightly in which this check passes."
+      ;;
+  esac
+}
 
-Its summary names the checks that failed, what was seen, and the next command; \`./build.sh Docs runbooks\` has a page for each kind of bad day.
-This issue is closed by the first nightly that passes." "Still ($RESULT): $RUN_URL"
-fi
+# An output of the smoke test has a finding, or a word that says that all is well. It is empty when nothing was read.
+follow_output() { # output, its word for "all is well", title, comment that closes, what to do
+  local found
+  found=$(output smoke "$1")
+  if [ "$found" = "$2" ]; then
+    close_issue "$3" "$4"
+  elif [ -n "$found" ]; then
+    report "$3" "$(output smoke cluster)" "$(as_code "$found")" "$5"
+  fi
+}
 
-if [ "${ROOM:-}" = enough ]; then
-  keep_issue "$filling" '' "The disks last long enough again: $RUN_URL"
-elif [ -n "${ROOM:-}" ]; then
-  forecast="\`\`\`
-$ROOM
-\`\`\`
-$RUN_URL"
-  keep_issue "$filling" "$forecast
+follow_check smoke 'smoke test of prod'
+follow_check restore 'restore drill of staging'
+if [ "$(verdict_of smoke) $(verdict_of restore)" = 'passed passed' ]; then close_issue "$both" 'The nightly checks pass again'; fi
 
-At the low watermark, nodes take no new copies. Make the change in \`.nuke/parameters.prod.json\` and deploy it, or delete old data.
-This issue is closed by the first nightly that finds enough room." "$forecast"
-fi
+follow_output room enough 'The disks of prod last less than 14 days' 'The disks last long enough again' \
+  "At the low watermark, nodes take no new copies. Make the change in \`.nuke/parameters.prod.json\` and deploy it, or delete old data.
+This issue is closed by the first nightly that finds enough room."
 
-if [ "${DRIFT:-}" = none ]; then
-  keep_issue "$drifting" '' "Prod is as it was deployed again: $RUN_URL"
-elif [ -n "${DRIFT:-}" ]; then
-  changes="\`\`\`
-$DRIFT
-\`\`\`
-$RUN_URL"
-  keep_issue "$drifting" "$changes
+follow_output drift none 'Something in prod was changed by hand' 'Prod is as it was deployed again' \
+  "To keep a change, write it into \`cluster/\` before the next deployment. \`./build.sh Plan --profile prod\` shows the values.
+This issue is closed by the first nightly that finds no such change."
 
-To keep a change, write it into \`cluster/\` before the next deployment. \`./build.sh Plan --profile prod\` shows the values.
-This issue is closed by the first nightly that finds no such change." "$changes"
-fi
+follow_output endings none 'Something in prod ends soon' 'Nothing is due any more' \
+  "Each line says what renews it. \`./build.sh Docs what-ends\` has the whole list.
+This issue is closed by the first nightly that finds nothing due."

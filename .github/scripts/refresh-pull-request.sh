@@ -11,6 +11,11 @@ if [ -z "$(git status --porcelain -- "${paths[@]}")" ]; then
   exit 0
 fi
 
+version() { sed -n 's/.*"ElasticsearchVersion": *"\([^"]*\)".*/\1/p'; }
+if ! git diff --quiet -- .nuke/parameters.json; then
+  TITLE="$TITLE, $(git show HEAD:./.nuke/parameters.json | version) to $(version <.nuke/parameters.json)"
+fi
+
 git config user.name 'github-actions[bot]'
 git config user.email '41898282+github-actions[bot]@users.noreply.github.com'
 git switch -c "$BRANCH"
@@ -18,7 +23,10 @@ git add -- "${paths[@]}"
 git commit -m "$TITLE"
 gh auth setup-git # the token reaches git from the environment, not from its command line
 git push --force origin "$BRANCH"
-if [ -z "$(gh pr list --head "$BRANCH" --state open --json number --jq '.[].number')" ]; then
+open=$(gh pr list --head "$BRANCH" --state open --json number --jq '.[0].number // empty')
+if [ -n "$open" ]; then
+  gh pr edit "$open" --title "$TITLE" # its branch may now have a later version
+else
   gh pr create --base "$BASE" --head "$BRANCH" --title "$TITLE" --body "$BODY
 
 Runs of this token start no checks by themselves: close and reopen the pull request to start them."

@@ -23,12 +23,18 @@ jobs:
       contents: read # to check the code out
       id-token: write # to assume the read-only role by OIDC
     outputs:
+      result: ${{ steps.smoke.outputs.result }}
+      cluster: ${{ steps.smoke.outputs.cluster }}
+      failure: ${{ steps.smoke.outputs.failure }}
+      busy: ${{ steps.smoke.outputs.busy }}
       room: ${{ steps.smoke.outputs.room }}
       drift: ${{ steps.smoke.outputs.drift }}
+      endings: ${{ steps.smoke.outputs.endings }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          fetch-depth: 0 # the build says how far this commit is ahead of the deployed one
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
@@ -46,7 +52,7 @@ jobs:
           account: ${{ vars.AWS_ACCOUNT_ID }}
       - if: vars.NIGHTLY_ROLE_ARN != ''
         id: smoke
-        run: bash build.sh Smoke --profile prod
+        run: exec "$GITHUB_WORKSPACE"/.quorum/.github/scripts/pass-if-busy.sh bash build.sh Smoke --profile prod
         working-directory: ${{ inputs.folder }}
         env:
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
@@ -70,10 +76,16 @@ jobs:
     permissions:
       contents: read # to check the code out
       id-token: write # to assume staging's deploy role by OIDC
+    outputs:
+      result: ${{ steps.drill.outputs.result }}
+      cluster: ${{ steps.drill.outputs.cluster }}
+      failure: ${{ steps.drill.outputs.failure }}
+      busy: ${{ steps.drill.outputs.busy }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          fetch-depth: 0 # the build says how far this commit is ahead of the deployed one
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
@@ -90,7 +102,8 @@ jobs:
           region: ${{ vars.AWS_REGION }}
           account: ${{ vars.AWS_ACCOUNT_ID }}
       - if: vars.DEPLOY_ROLE_ARN != ''
-        run: bash build.sh RestoreDrill --profile staging
+        id: drill
+        run: exec "$GITHUB_WORKSPACE"/.quorum/.github/scripts/pass-if-busy.sh bash build.sh RestoreDrill --profile staging
         working-directory: ${{ inputs.folder }}
         env:
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
@@ -110,7 +123,7 @@ jobs:
     timeout-minutes: 5
     permissions:
       contents: read # to check the code out
-      issues: write # one issue while a check fails, one while the disks fill up, one for changes by hand
+      issues: write # to keep an issue open for each thing that is wrong
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -124,7 +137,5 @@ jobs:
       - run: .quorum/.github/scripts/nightly-issue.sh
         env:
           GH_TOKEN: ${{ github.token }}
-          RESULT: ${{ needs.smoke.result == 'success' && needs.restore.result == 'success' && 'success' || format('smoke test {0}, restore drill {1}', needs.smoke.result, needs.restore.result) }}
-          ROOM: ${{ needs.smoke.outputs.room }}
-          DRIFT: ${{ needs.smoke.outputs.drift }}
+          JOBS: ${{ toJSON(needs) }}
           RUN_URL: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}

@@ -39,18 +39,18 @@ jobs:
           fetch-depth: 0 # the upgrade test and the format check start from the first release
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
       - run: .github/scripts/install-test-tools.sh
-      - run: ./build.sh Test
+      - run: exec ./build.sh Test
         env:
           QUORUM_PACKAGES: ${{ matrix.packages }}
-      - run: ./build.sh TestScenarios
+      - run: exec ./build.sh TestScenarios
         env:
           QUORUM_PACKAGES: ${{ matrix.packages }}
-      - run: ./build.sh Rehearse --interruptions all
+      - run: exec ./build.sh Rehearse --interruptions all
         env:
           QUORUM_PACKAGES: ${{ matrix.packages }}
       - run: .github/scripts/check-schema.sh
       - if: matrix.packages == 'real'
-        run: ./build.sh TestFormat
+        run: exec ./build.sh TestFormat
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()
         with:
@@ -69,7 +69,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
       - run: .github/scripts/pull-official-images.sh 8.19.21 9.5.3
-      - run: ./build.sh TestContainers --trials ci
+      - run: exec ./build.sh TestContainers --trials ci
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()
         with:

@@ -34,13 +34,41 @@ on:
         description: After the deployment, replace instances of an earlier AMI, instance type or user data
         type: boolean
         default: false
+      commit:
+        description: An earlier commit of the run's branch to deploy, in the place of the run's own
+        type: string
+        default: ""
+      options-for:
+        description: The environment that gets the options below; when empty, this one
+        type: string
+        default: ""
+      confirm:
+        description: The build's --confirm
+        type: string
+        default: ""
+      allow:
+        description: The build's --allow
+        type: string
+        default: ""
+      allow-versions:
+        description: The build's --allow-versions
+        type: string
+        default: ""
+      skip-rules:
+        description: The build's --skip-rules
+        type: string
+        default: ""
+      clients-restarted:
+        description: The build's --clients-restarted
+        type: boolean
+        default: false
     secrets:
       PULUMI_ACCESS_TOKEN:
         description: Only where Pulumi's own service keeps the state
         required: false
     outputs:
       result:
-        description: succeeded or failed; empty when the environment is not set up
+        description: succeeded or failed, also after a cancel; empty when the environment is not set up
         value: ${{ jobs.deploy.outputs.result }}
       digest:
         description: Digest of the image that runs; several, separated by spaces, when a roll was halted
@@ -63,24 +91,39 @@ jobs:
       contents: read # to check the code out
       id-token: write # to assume the deploy role by OIDC
     outputs:
-      result: ${{ steps.deploy.outputs.result }}
+      result: ${{ steps.deploy.outputs.result || steps.unreported.outputs.result }}
       digest: ${{ steps.deploy.outputs.digest }}
       revision: ${{ steps.deploy.outputs.revision }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          fetch-depth: 0 # a tag or another branch may remove things only if it contains the last deployed commit
+          fetch-depth: 0 # a commit may remove things only if it contains the last deployed one
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
           repository: ${{ job.workflow_repository }}
           ref: ${{ job.workflow_sha }}
           path: .quorum
+      - id: options
+        run: .quorum/.github/scripts/read-options.sh
+        env:
+          ENVIRONMENT: ${{ inputs.environment }}
+          OPTIONS_FOR: ${{ inputs.options-for }}
+          CONFIRM: ${{ inputs.confirm }}
+          ALLOW: ${{ inputs.allow }}
+          ALLOW_VERSIONS: ${{ inputs.allow-versions }}
+          SKIP_RULES: ${{ inputs.skip-rules }}
+          CLIENTS_RESTARTED: ${{ inputs.clients-restarted }}
+      - if: inputs.commit != ''
+        run: .quorum/.github/scripts/switch-commit.sh
+        env:
+          COMMIT: ${{ inputs.commit }}
       - id: cluster
         run: .quorum/.github/scripts/find-cluster.sh
         env:
           FOLDER: ${{ inputs.folder }}
+          COMMIT: ${{ inputs.commit }}
       - name: The caller holds no cluster, so take the one beside this workflow
         if: steps.cluster.outputs.found == 'none'
         uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -106,25 +149,42 @@ jobs:
           region: ${{ vars.AWS_REGION }}
           account: ${{ vars.AWS_ACCOUNT_ID }}
           seconds: "21600" # must outlast the job, or the credentials end mid-roll
+      # GitHub signals only a step's shell. With exec, the build takes its place, and so learns of a cancel.
       - id: deploy
         if: vars.DEPLOY_ROLE_ARN != ''
-        run: bash build.sh Deploy --profile "$PROFILE"
+        run: exec "$GITHUB_WORKSPACE"/.quorum/.github/scripts/with-options.sh bash build.sh Deploy --profile "$PROFILE"
         working-directory: ${{ inputs.folder }}
         env:
           PROFILE: ${{ inputs.profile }}
+          OPTIONS: ${{ steps.options.outputs.words }}
+          QUORUM_WORKFLOW_ENVIRONMENT: ${{ inputs.environment }}
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
-      - if: inputs.refresh-instances && vars.DEPLOY_ROLE_ARN != ''
-        run: bash build.sh RefreshInstances --profile "$PROFILE"
-        working-directory: ${{ inputs.folder }}
+      - id: unreported
+        if: cancelled() && vars.DEPLOY_ROLE_ARN != '' && steps.deploy.outputs.result == ''
+        run: .quorum/.github/scripts/say-cancelled.sh
         env:
-          PROFILE: ${{ inputs.profile }}
-          DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
-          DEPLOY_REGION: ${{ vars.AWS_REGION }}
-          PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+          WHAT: Deployment of ${{ inputs.profile }}
+      # This comes before the next build, which writes its own report.html.
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always() && vars.DEPLOY_ROLE_ARN != ''
         with:
           name: deploy-${{ inputs.environment }}
+          path: ${{ inputs.folder }}/artifacts
+      - id: refresh
+        if: inputs.refresh-instances && vars.DEPLOY_ROLE_ARN != ''
+        run: exec "$GITHUB_WORKSPACE"/.quorum/.github/scripts/with-options.sh bash build.sh RefreshInstances --profile "$PROFILE"
+        working-directory: ${{ inputs.folder }}
+        env:
+          PROFILE: ${{ inputs.profile }}
+          OPTIONS: ${{ steps.options.outputs.words }}
+          QUORUM_WORKFLOW_ENVIRONMENT: ${{ inputs.environment }}
+          DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
+          DEPLOY_REGION: ${{ vars.AWS_REGION }}
+          PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        if: always() && steps.refresh.outcome != 'skipped'
+        with:
+          name: refresh-instances-${{ inputs.environment }}
           path: ${{ inputs.folder }}/artifacts

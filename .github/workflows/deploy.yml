@@ -10,6 +10,30 @@ on:
         description: Also replace instances of an earlier AMI, instance type or user data
         type: boolean
         default: false
+      commit:
+        description: An earlier commit of this branch to deploy, in the place of the newest
+        type: string
+      options-for:
+        description: The environment that gets the options below. A job's summary says which it needs
+        type: choice
+        options: [neither, staging, production]
+        default: neither
+      confirm:
+        description: --confirm, the cluster's name
+        type: string
+      allow:
+        description: --allow, resources that may be replaced or deleted, joined by +
+        type: string
+      allow-versions:
+        description: --allow-versions, known problems to accept, joined by +
+        type: string
+      skip-rules:
+        description: --skip-rules, safety rules to skip, joined by +
+        type: string
+      clients-restarted:
+        description: --clients-restarted, the applications trust the new CA
+        type: boolean
+        default: false
 
 permissions: {}
 
@@ -32,6 +56,13 @@ jobs:
       environment: staging
       profile: staging
       refresh-instances: ${{ inputs.refresh-instances == true }}
+      commit: ${{ inputs.commit }}
+      options-for: ${{ inputs.options-for }}
+      confirm: ${{ inputs.confirm }}
+      allow: ${{ inputs.allow }}
+      allow-versions: ${{ inputs.allow-versions }}
+      skip-rules: ${{ inputs.skip-rules }}
+      clients-restarted: ${{ inputs.clients-restarted == true }}
 
   production:
     needs: staging
@@ -47,3 +78,10 @@ jobs:
       profile: prod
       runner: ubuntu-24.04-arm # of the profile's ImagePlatform, so that a RUN in the Dockerfile works
       refresh-instances: ${{ inputs.refresh-instances == true }}
+      commit: ${{ inputs.commit }}
+      options-for: ${{ inputs.options-for }}
+      confirm: ${{ inputs.confirm }}
+      allow: ${{ inputs.allow }}
+      allow-versions: ${{ inputs.allow-versions }}
+      skip-rules: ${{ inputs.skip-rules }}
+      clients-restarted: ${{ inputs.clients-restarted == true }}

@@ -39,7 +39,7 @@ jobs:
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
           global-json-file: ${{ inputs.folder }}/global.json
-      - run: .quorum/.github/scripts/plan-change.sh
+      - run: exec .quorum/.github/scripts/plan-change.sh
         env:
           FOLDER: ${{ inputs.folder }}
           PROFILE: ${{ matrix.profile }}
@@ -74,7 +74,7 @@ jobs:
           region: ${{ vars.AWS_REGION }}
           account: ${{ vars.AWS_ACCOUNT_ID }}
       - if: vars.NIGHTLY_ROLE_ARN != ''
-        run: bash build.sh Plan --profile staging
+        run: exec bash build.sh Plan --profile staging
         working-directory: ${{ inputs.folder }}
         env:
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}

@@ -24,7 +24,7 @@ jobs:
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
           global-json-file: ${{ inputs.folder }}/global.json
-      - run: bash build.sh PinBaseImage
+      - run: exec bash build.sh PinBaseImage
         working-directory: ${{ inputs.folder }}
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
@@ -45,7 +45,7 @@ jobs:
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
           global-json-file: ${{ inputs.folder }}/global.json
-      - run: bash build.sh NextPatch
+      - run: exec bash build.sh NextPatch
         working-directory: ${{ inputs.folder }}
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
@@ -120,7 +120,7 @@ jobs:
           region: ${{ vars.AWS_REGION }}
           account: ${{ vars.AWS_ACCOUNT_ID }}
       - if: vars.NIGHTLY_ROLE_ARN != ''
-        run: bash build.sh PinAmi --profile "$PROFILE"
+        run: exec bash build.sh PinAmi --profile "$PROFILE"
         working-directory: ${{ inputs.folder }}
         env:
           PROFILE: ${{ matrix.profile }}

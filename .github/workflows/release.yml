@@ -28,7 +28,7 @@ jobs:
       - run: .github/scripts/last-packages.sh
         env:
           GH_TOKEN: ${{ github.token }}
-      - run: ./build.sh Pack --pack-version "$GITHUB_REF_NAME"
+      - run: exec ./build.sh Pack --pack-version "$GITHUB_REF_NAME"
         env:
           QUORUM_PACKAGES: real
           RestoreAdditionalProjectSources: ${{ github.workspace }}/artifacts/last

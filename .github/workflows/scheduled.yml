@@ -21,9 +21,9 @@ jobs:
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
       - run: .github/scripts/install-test-tools.sh
       - run: .github/scripts/pull-official-images.sh
-      - run: ./build.sh TestScheduled
+      - run: exec ./build.sh TestScheduled
       - if: ${{ !cancelled() }}
-        run: ./build.sh TestContainers --trials scheduled
+        run: exec ./build.sh TestContainers --trials scheduled
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()
         with:

@@ -37,6 +37,15 @@ runs:
         ENVIRONMENT: ${{ inputs.environment }}
         VARIABLE: ${{ inputs.variable }}
     - if: inputs.role != ''
+      run: '"$GITHUB_ACTION_PATH"/../../scripts/check-variables.sh'
+      shell: bash
+      env:
+        ENVIRONMENT: ${{ inputs.environment }}
+        VARIABLE: ${{ inputs.variable }}
+        ROLE_ARN: ${{ inputs.role }}
+        REGION: ${{ inputs.region }}
+        ACCOUNT: ${{ inputs.account }}
+    - if: inputs.role != ''
       uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
       with:
         global-json-file: ${{ inputs.folder }}/global.json

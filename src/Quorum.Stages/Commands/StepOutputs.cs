@@ -16,6 +16,9 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
 
         if (results.Room is not null) github.SetOutput("room", results.Room.ForTheIssue);
         if (results.Drift is not null) github.SetOutput("drift", results.Drift.ForTheIssue);
+        if (results.Endings is not null) github.SetOutput("endings", results.Endings.ForTheIssue);
+        if (!report.Succeeded) github.SetOutput("failure", report.Failure);
+        github.SetOutput("cluster", report.ClusterName);
         github.SetOutput("result", report.Succeeded ? "succeeded" : "failed");
     }
 }

@@ -85,7 +85,7 @@ public sealed class AwsProfileTests
         {
             var job = (await repository.PlayAsync(workflow, without: "change")).Single(job => job.Name == name);
             Assert.True(job.Result == "success", $"{name}: {string.Join('\n', job.Steps)}");
-            return job.Steps.Single(step => step.What.StartsWith(command, StringComparison.Ordinal)).Said;
+            return job.Steps.Single(step => step.What.Contains(command, StringComparison.Ordinal)).Said;
         }
     }
 }

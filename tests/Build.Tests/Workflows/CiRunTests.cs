@@ -30,7 +30,7 @@ public sealed class CiRunTests
         var played = run.Lines.Where(line => line.StartsWith("ran ", StringComparison.Ordinal)).Select(line => line[4..]).ToList();
         var steps = File.ReadAllText(Path.Combine(ProcessRun.Repository, ".github", "workflows", workflow));
         Assert.Equal(commands, string.Join(", ", played));
-        Assert.All(played, command => Assert.Contains($"run: ./build.sh {command}\n", steps, StringComparison.Ordinal));
+        Assert.All(played, command => Assert.Contains($"run: exec ./build.sh {command}\n", steps, StringComparison.Ordinal));
     }
 
     private static async Task<ProcessResult> RunAsync(string build, string engine, params string[] arguments)

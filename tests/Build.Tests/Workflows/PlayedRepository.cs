@@ -206,6 +206,7 @@ internal sealed class PlayedRepository : IDisposable
         context["vars"] = Variables(environment);
         using var runner = new PlayedRunner(Outside, Failing, rights.ContainsKey("id-token"), _account, environment);
         context["github"]!["workspace"] = runner.Workspace;
+        context["steps"] = new JsonObject();
         var steps = new List<PlayedStep>();
         var status = name == TimingOut
             ? "cancelled"
@@ -223,7 +224,11 @@ internal sealed class PlayedRepository : IDisposable
         context["steps"] = new JsonObject();
         foreach (var (step, text) in steps!.AsArray().Zip(written!["seq"]!.AsArray()))
         {
-            if (!True(_syntax.Value(step!["if"], context, status))) continue;
+            if (!True(_syntax.Value(step!["if"], context, status)))
+            {
+                context["steps"]![(string)step["id"]!] = new JsonObject { ["outcome"] = "skipped", ["conclusion"] = "skipped" };
+                continue;
+            }
             var what = ((string?)step["uses"])?.Split('@')[0] ?? (string)step["run"]!;
             var with = _syntax.Value(GitHubSyntax.Get(text, "with"), context)?.AsObject() ?? [];
             var (outcome, outputs) = ("", new JsonObject());

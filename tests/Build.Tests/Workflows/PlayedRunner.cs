@@ -125,6 +125,7 @@ internal sealed partial class PlayedRunner(
         Double("bin/docker", $"echo \"docker $*\" >>'{outside}/calls'");
         Double("bin/gh", $$"""
             echo "gh $*" >>'{{outside}}/calls'
+            [ "$1 $2" != 'issue list' ] || cat '{{outside}}/issues' 2>/dev/null || echo '[]'
             [ "$1 $2" != 'variable set' ] || echo "$5 $3 $7" >>'{{outside}}/variables'
             """);
 
@@ -192,6 +193,7 @@ internal sealed partial class PlayedRunner(
     private async Task<string> AssumeRoleAsync(JsonObject with)
     {
         if (!mayHaveToken) return "the job may not ask for a token: id-token: write";
+        if (with["aws-region"]?.ToString() is not { Length: > 0 }) return "Input required and not supplied: aws-region";
         if (with["role-to-assume"]?.ToString() is not { Length: > 0 } role) return "Could not load credentials from any providers";
         if (with["allowed-account-ids"]?.ToString() != role.Split(':')[4]) return $"{role} is of an account that is not allowed";
         _environment["AWS_ROLE"] = role;

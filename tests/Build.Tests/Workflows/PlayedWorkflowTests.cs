@@ -125,7 +125,7 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
         var jobs = await _repository.PlayAsync("nightly.yml");
 
         Assert.All(jobs, job => Assert.Equal("success", job.Result));
-        Assert.Matches("gh issue create.*The disks of prod.*\nhot: 75 % used\nwarm: 9 % used\n", string.Join('\n', _repository.Calls));
+        Assert.Matches("gh issue create.*The disks of prod.* hot: 75 % used\n    warm: 9 % used\n", string.Join('\n', _repository.Calls));
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
         await _repository.PlayAsync("nightly.yml");
 
         Assert.Contains(_repository.Calls, call => call.StartsWith("gh issue create", StringComparison.Ordinal)
-            && call.Contains("restore drill cancelled", StringComparison.Ordinal));
+            && call.Contains("restore drill of staging ended with: cancelled", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -160,6 +160,7 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
     [InlineData("octo/quorum", "dependabot[bot]", "skipped")]
     public async Task PullRequest_OfAForkOrOfDependabot_GetsNoRole(string from, string author, string expected)
     {
+        _repository.Set("plan", "AWS_REGION", "eu-central-1");
         _repository.Set("plan", "AWS_ACCOUNT_ID", "123456789012");
         _repository.Set("plan", "NIGHTLY_ROLE_ARN", "arn:aws:iam::123456789012:role/staging-nightly");
         _repository.EventName = "pull_request";

@@ -16,66 +16,6 @@ public sealed class ScriptTests
         """;
 
     [Theory]
-    [InlineData("failure", "", "issue create [--title] [The nightly checks fail]")]
-    [InlineData("failure", "17\n", "issue comment [17] [--body] [Still (failure): https://run]")]
-    [InlineData("success", "17\n", "issue close [17] [--comment] [The nightly checks pass again: https://run]")]
-    [InlineData("success", "", null)]
-    public async Task NightlyIssue_ForEachState_DoesOneThing(string result, string open, string? expected)
-    {
-        using var folder = Folder();
-        folder.Write("bin/answer", open);
-
-        var run = await RunAsync(folder, "nightly-issue.sh", folder.Path, new() { ["RESULT"] = result, ["RUN_URL"] = "https://run" });
-
-        Assert.True(run.ExitCode == 0, run.All);
-        var calls = await File.ReadAllTextAsync(folder.At("bin/calls"));
-        Assert.StartsWith("issue list [--state] [open]", calls, StringComparison.Ordinal);
-        var second = calls.Split('\n').Skip(1).First();
-        if (expected is null) Assert.Equal("", second);
-        else Assert.StartsWith(expected, second, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("hot: *\n  more", "", "create [--title] [The disks of prod last less than 14 days] [--body] [```\nhot: *\n  more\n")]
-    [InlineData("hot: full", "18\n", "comment [18] [--body] [```\nhot: full\n")]
-    [InlineData("enough", "18\n", "close [18] [--comment] [The disks last long enough again: https://run]")]
-    [InlineData("", "18\n", null)]
-    public async Task NightlyIssue_OfTheRoom_FollowsTheForecast(string room, string open, string? expected)
-    {
-        using var folder = Folder();
-        folder.Write("bin/answer-issue-list", open);
-
-        var run = await RunAsync(
-            folder, "nightly-issue.sh", folder.Path, new() { ["RESULT"] = "success", ["ROOM"] = room, ["RUN_URL"] = "https://run" });
-
-        Assert.True(run.ExitCode == 0, run.All);
-        var calls = await File.ReadAllTextAsync(folder.At("bin/calls"));
-        if (expected is null) Assert.DoesNotContain("disks", calls, StringComparison.Ordinal);
-        else Assert.Contains($"issue {expected}", calls, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("role a", "", "create [--title] [Something in prod was changed by hand] [--body] [```\nrole a\n")]
-    [InlineData("none", "19\n", "close [19] [--comment] [Prod is as it was deployed again: https://run]")]
-    [InlineData("", "19\n", null)]
-    public async Task NightlyIssue_OfChangesByHand_FollowsTheSmokeTest(string drift, string open, string? expected)
-    {
-        using var folder = Folder();
-        folder.Write("bin/answer-issue-list", open);
-
-        var run = await RunAsync(
-            folder,
-            "nightly-issue.sh",
-            folder.Path,
-            new() { ["RESULT"] = "success", ["DRIFT"] = drift, ["RUN_URL"] = "https://run" });
-
-        Assert.True(run.ExitCode == 0, run.All);
-        var calls = await File.ReadAllTextAsync(folder.At("bin/calls"));
-        if (expected is null) Assert.DoesNotContain("by hand", calls, StringComparison.Ordinal);
-        else Assert.Contains($"issue {expected}", calls, StringComparison.Ordinal);
-    }
-
-    [Theory]
     [InlineData(
         "v1.2.0", 0,
         "release create [v1.2.0] [--verify-tag] [--title] [Quorum 1.2.0] [--notes] [* New.] [artifacts/packages/Quorum.Build.1.2.0.nupkg]")]
@@ -124,7 +64,7 @@ public sealed class ScriptTests
     [InlineData("images/elasticsearch/base.lock.json", "refresh/base-image", true, "", "auth setup-git\npr list\npr create")]
     [InlineData("infra/ami.lock.json", "refresh/ami-prod", false, "", "")]
     [InlineData("infra/ami.lock.json", "refresh/ami-prod", true, "", "auth setup-git\npr list\npr create")]
-    [InlineData("infra/ami.lock.json", "refresh/ami-prod", true, "17\n", "auth setup-git\npr list")]
+    [InlineData("infra/ami.lock.json", "refresh/ami-prod", true, "17\n", "auth setup-git\npr list\npr edit")]
     public async Task RefreshPullRequest_OfAChangedFile_PushesItsBranchAndOpensOne(
         string path, string branch, bool changed, string open, string expected)
     {
@@ -163,6 +103,28 @@ public sealed class ScriptTests
                 $"pr create [--base] [main] [--head] [{branch}] [--title] [A title: its words] [--body] [The body.",
                 string.Join('\n', calls),
                 StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "pr create [--base] [main] [--head] [b] [--title] [The next patch, 9.5.7 to 9.5.8]")]
+    [InlineData("17\n", "pr edit [17] [--title] [The next patch, 9.5.7 to 9.5.8]")]
+    public async Task RefreshPullRequest_OfAPatch_NamesBothVersions(string open, string expected)
+    {
+        using var folder = Folder();
+        folder.Write("bin/answer-pr-list", open);
+        folder.Write("work/ops/.nuke/parameters.json", """{ "ElasticsearchVersion": "9.5.7" }""");
+        await SharedCheckout.CommitAsync(folder.At("origin"), folder.At("work"));
+        await GitAsync(folder.Path, "clone", "-q", "origin", "clone");
+        folder.Write("clone/ops/.nuke/parameters.json", """{ "ElasticsearchVersion": "9.5.8" }""");
+
+        var run = await RunAsync(
+            folder,
+            "refresh-pull-request.sh",
+            folder.At("clone"),
+            new() { ["FOLDER"] = "ops", ["BASE"] = "main", ["FILE"] = ".", ["BRANCH"] = "b", ["TITLE"] = "The next patch", ["BODY"] = "-" });
+
+        Assert.True(run.ExitCode == 0, run.All);
+        Assert.Contains(expected, await File.ReadAllTextAsync(folder.At("bin/calls")), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -217,7 +179,7 @@ public sealed class ScriptTests
         Assert.True(run.ExitCode == 0, run.All);
     }
 
-    private static TemporaryFolder Folder()
+    internal static TemporaryFolder Folder()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "The workflows' scripts run on Linux runners only.");
         var folder = new TemporaryFolder();
@@ -226,7 +188,8 @@ public sealed class ScriptTests
         return folder;
     }
 
-    private static Task<ProcessResult> RunAsync(TemporaryFolder folder, string script, string work, Dictionary<string, string?> environment)
+    internal static Task<ProcessResult> RunAsync(
+        TemporaryFolder folder, string script, string work, Dictionary<string, string?> environment)
     {
         environment["PATH"] = folder.At("bin") + Path.PathSeparator + Environment.GetEnvironmentVariable("PATH");
         environment["HOME"] = folder.Path;

@@ -157,6 +157,7 @@ public sealed class TeamWorkflowTests : IDisposable
     private async Task<PlayedRepository> PushAsync()
     {
         var team = await PlayedRepository.OfATeamAsync(_folder.At("search"));
+        team.Set("", "AWS_REGION", "eu-central-1");
         team.Set("", "AWS_ACCOUNT_ID", "123456789012");
         foreach (var environment in (string[])["staging", "production", "nightly", "plan"])
             foreach (var variable in (string[])["DEPLOY_ROLE_ARN", "NIGHTLY_ROLE_ARN"])

@@ -33,7 +33,7 @@ public sealed partial class TestToolTests
         var text = File.ReadAllText(Path.Combine(ProcessRun.Repository, ".github", "workflows", "ci.yml"));
         var runs = Yaml.Parse(text)["jobs"]["test"]["steps"].Items.Select(step => step["run"].Text).OfType<string>();
 
-        Assert.Contains(Script, runs.TakeWhile(run => !run.StartsWith("./build.sh Test", StringComparison.Ordinal)));
+        Assert.Contains(Script, runs.TakeWhile(run => !run.StartsWith("exec ./build.sh Test", StringComparison.Ordinal)));
     }
 
     [GeneratedRegex(@"Assert\.Skip|Tool\.Needs")]

@@ -142,7 +142,7 @@ public sealed partial class WorkflowTests
     [Fact]
     public void Runs_OfEachStep_AreOneCommandWithoutExpressions()
     {
-        var runs = Running.SelectMany(job => job.Runs).Select(run => QuorumsFolder().Replace(run, ".github/"))
+        var runs = Running.SelectMany(job => job.Runs).Select(Command)
             .Select(run => run.Replace("bash build.sh", "./build.sh", StringComparison.Ordinal)).ToList();
         Assert.NotEmpty(runs);
         // An expression would be pasted in before the shell sees it.
@@ -150,6 +150,36 @@ public sealed partial class WorkflowTests
         Assert.All(runs, run => Assert.Matches(@"^(\./build\.sh |\.github/scripts/)[^\n;&|]*$", run));
         Assert.Empty(runs.Select(run => run.Split(' ')[0]).Except([.. Files.Keys, "./build.sh"]));
     }
+
+    /// <summary>GitHub signals only a step's shell. A build that is that shell's child would go on until it is killed.</summary>
+    [Fact]
+    public void Cancel_OfEachStepThatStartsTheBuild_ReachesIt()
+    {
+        // These try Quorum out on an embedded AWS, which ends with the runner.
+        string[] throwAway = [".github/scripts/first-run.sh", ".github/scripts/official-images.sh"];
+        var steps = Running.SelectMany(job => job.Runs).Select(run => (Run: run, Script: Command(run).Split(' ')[0]))
+            .Where(step => !throwAway.Contains(step.Script))
+            .Select(step => (step.Run, Starts: StartsOfTheBuild(step.Run, Files.GetValueOrDefault(step.Script, ""))))
+            .Where(step => step.Starts.Count > 0)
+            .ToList();
+
+        Assert.Contains(steps, step => step.Run.EndsWith("plan-change.sh", StringComparison.Ordinal));
+        Assert.Contains(steps, step => step.Run.Contains(" Deploy ", StringComparison.Ordinal));
+        Assert.All(steps, step => Assert.StartsWith("exec ", step.Run, StringComparison.Ordinal));
+        Assert.All(steps.SelectMany(step => step.Starts), line => Assert.Matches(@"\b(exec|with_signals) ", line));
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {steps.Count} steps that start the build");
+    }
+
+    /// <summary>Returns the lines of a step and its script that start the build. A script may get that command as its arguments.</summary>
+    private static List<string> StartsOfTheBuild(string run, string script)
+    {
+        var isGiven = BuildCall().IsMatch(run);
+        var lines = script.Split('\n').Where(line => !line.TrimStart().StartsWith('#'));
+        var starts = lines.Where(line => BuildCall().IsMatch(line) || (isGiven && line.Contains("\"$@\"", StringComparison.Ordinal)));
+        return isGiven ? [run, .. starts] : [.. starts];
+    }
+
+    private static string Command(string run) => QuorumsFolder().Replace(run.Replace("exec ", "", StringComparison.Ordinal), ".github/");
 
     /// <summary>GitHub cancels a called workflow that waits for a group which its caller holds.</summary>
     [Fact]
@@ -251,8 +281,12 @@ public sealed partial class WorkflowTests
     [GeneratedRegex(@"(?m)^\s*(- )?uses:\s*(?<what>.+?)\s*$")]
     private static partial Regex UsesLine();
 
-    [GeneratedRegex("""^(\.quorum/\.github|"\$GITHUB_ACTION_PATH"/\.\./\.\.)/""")]
+    [GeneratedRegex("""^(("\$GITHUB_WORKSPACE"/)?\.quorum/\.github|"\$GITHUB_ACTION_PATH"/\.\./\.\.)/""")]
     private static partial Regex QuorumsFolder();
+
+    // A message names the build within a sentence. A call has it as its command.
+    [GeneratedRegex(@"\bbash \S*build\.sh|(^\s*|[;&|{] *|\$\(|exec |with_signals )\./build\.sh")]
+    private static partial Regex BuildCall();
 
     [GeneratedRegex(@"^([\w.-]+/[\w./-]+@[0-9a-f]{40}|docker://[\w./-]+@sha256:[0-9a-f]{64}) # v\d+(\.\d+)*$")]
     private static partial Regex Pinned();

@@ -1,0 +1,94 @@
+using System.Text.Json.Nodes;
+
+namespace Build.Tests.Workflows;
+
+/// <summary>What <c>nightly-issue.sh</c> does with the issues after each kind of night.</summary>
+public sealed class NightlyIssueTests
+{
+    private const string Smoke = "The nightly smoke test of prod fails", Drill = "The nightly restore drill of staging fails";
+    private const string Released = "The nightly checks fail", Ends = "Something in prod ends soon";
+    private const string Disks = "The disks of prod last less than 14 days", ByHand = "Something in prod was changed by hand";
+
+    [Theory]
+    [InlineData("passed", "passed", "", "")]
+    [InlineData("failed", "passed", "", $"create [--title] [{Smoke} (search)]")]
+    [InlineData("passed", "no role", "", $"create [--title] [{Drill}]")]
+    [InlineData("failed", "passed", $"{Smoke} (search)", "comment [7]")]
+    [InlineData("no role", "passed", $"{Smoke} (search)", "comment [7]")]
+    [InlineData("passed", "skipped", $"{Smoke} (search)", "close [7]")]
+    [InlineData("skipped", "passed", $"{Smoke} (search)", "")]
+    [InlineData("busy", "passed", $"{Smoke} (search)", "")]
+    [InlineData("busy", "busy", "", "")]
+    [InlineData("passed", "failed", Released, "comment [7]")]
+    [InlineData("passed", "passed", Released, "close [7]")]
+    [InlineData("skipped", "skipped", Released, "")]
+    [InlineData("busy", "passed", Released, "")]
+    public async Task Checks_AfterEachNight_ChangeAnIssueOnlyForAVerdict(string smoke, string drill, string open, string expected)
+    {
+        var calls = await NightAsync(Job(smoke), Job(drill), open);
+
+        Assert.Equal(expected, string.Join(' ', calls.Select(call => call.Split(" [--body]")[0].Split(" [--comment]")[0])));
+    }
+
+    [Fact]
+    public async Task Smoke_ThatFailed_NamesItsChecksAsTextAndStillHandsOverWhatItRead()
+    {
+        var smoke = Job("failed");
+        smoke["outputs"]!["room"] = "hot: full";
+        smoke["outputs"]!["drift"] = "role a";
+
+        var calls = await NightAsync(smoke, Job("passed"), open: "");
+
+        Assert.Collection(
+            calls,
+            call => Assert.Contains("(search) ended with: failure.\n\n    health: red\n    ``` @all\n    → ./build.sh Status\n", call),
+            call => Assert.StartsWith($"create [--title] [{Disks} (search)] [--body] [    hot: full\n", call),
+            call => Assert.StartsWith($"create [--title] [{ByHand} (search)] [--body] [    role a\n", call));
+    }
+
+    [Theory]
+    [InlineData("room", "hot: full", Disks, "comment [7] [--body] [    hot: full\n\nhttps://run]")]
+    [InlineData("room", "enough", Disks, "close [7] [--comment] [The disks last long enough again: https://run]")]
+    [InlineData("room", "", Disks, "")]
+    [InlineData("drift", "none", ByHand, "close [7] [--comment] [Prod is as it was deployed again: https://run]")]
+    [InlineData("drift", "", ByHand, "")]
+    [InlineData("endings", "the key ends", $"{Ends} (search)", "comment [7] [--body] [    the key ends\n\nhttps://run]")]
+    [InlineData("endings", "none", $"{Ends} (search)", "close [7] [--comment] [Nothing is due any more: https://run]")]
+    [InlineData("endings", "", $"{Ends} (search)", "")]
+    public async Task Finding_WithAnOpenIssue_IsFollowedThere(string output, string found, string open, string expected)
+    {
+        var smoke = Job("passed");
+        smoke["outputs"]![output] = found;
+
+        Assert.Equal(expected, string.Concat(await NightAsync(smoke, Job("passed"), open)));
+    }
+
+    private static JsonObject Job(string end)
+    {
+        var outputs = end switch
+        {
+            "passed" => new JsonObject { ["cluster"] = "search", ["result"] = "succeeded" },
+            "failed" => new() { ["cluster"] = "search", ["result"] = "failed", ["failure"] = "health: red\n``` @all\n→ ./build.sh Status" },
+            "busy" => new() { ["cluster"] = "search", ["result"] = "failed", ["busy"] = "GitHub run 2 is changing search" },
+            _ => [],
+        };
+        return new() { ["result"] = end is "failed" or "no role" ? "failure" : "success", ["outputs"] = outputs };
+    }
+
+    /// <param name="open">The title of the open issue, which has the number 7.</param>
+    /// <returns>The calls that change an issue, without <c>gh issue</c>.</returns>
+    private static async Task<string[]> NightAsync(JsonObject smoke, JsonObject restore, string open)
+    {
+        Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
+        using var folder = ScriptTests.Folder();
+        folder.Write("bin/answer-issue-list", $$"""[{ "number": 3, "title": "Another" }, { "number": 7, "title": "{{open}}" }]""");
+        var jobs = new JsonObject { ["smoke"] = smoke, ["restore"] = restore };
+
+        var run = await ScriptTests.RunAsync(
+            folder, "nightly-issue.sh", folder.Path, new() { ["JOBS"] = jobs.ToJsonString(), ["RUN_URL"] = "https://run" });
+
+        Assert.True(run.ExitCode == 0, run.All);
+        var calls = await File.ReadAllTextAsync(folder.At("bin/calls"));
+        return calls.TrimEnd().Split("\nissue ")[1..];
+    }
+}
