@@ -11,7 +11,7 @@ namespace Build.Tests.Workflows;
 /// <summary><c>./build.sh Update</c> in the repositories that the releases made.</summary>
 public sealed class ReleasedUpdateTests : IDisposable
 {
-    private const string Deploy = "team/.github/workflows/deploy.yml";
+    private const string Deploy = "team/.github/workflows/deploy.yml", FirstWorkflows = "first-workflows.lock.json";
 
     private static readonly string Commit = new('b', 40);
 
@@ -27,9 +27,10 @@ public sealed class ReleasedUpdateTests : IDisposable
 
     /// <summary>The law: no line of a new repository's workflows is missing from an updated one.</summary>
     [Theory]
-    [InlineData("3a2204c", "1.1.0 1.2.0")]
-    [InlineData("5d55f744", "1.2.0")]
-    public void Repository_OfARelease_GetsTodaysWorkflowsAndEachStepOnce(string release, string passed)
+    [InlineData("3a2204c", "1.0.0")]
+    [InlineData("5d55f744", "1.1.0")]
+    [InlineData("7851ba21", "1.2.0")]
+    public void Repository_OfARelease_GetsTodaysWorkflowsAndEachStepOnce(string release, string version)
     {
         var update = Unpacked(release);
 
@@ -40,7 +41,8 @@ public sealed class ReleasedUpdateTests : IDisposable
         Assert.All(workflows, file => Assert.Equal(
             WithoutComments(file.Value.Replace("{{repository}}", TemplateLock.NoRepository).Replace("{{commit}}", Commit)),
             WithoutComments(File.ReadAllText(_folder.At($"team/{file.Key}")))));
-        Assert.Equal(passed, string.Join(' ', ReleasesIn(outcome)));
+        var releases = Regex.Matches(Changelog.Packaged.Text, @"(?m)(?<=^## )[0-9.]+").Select(heading => heading.Value);
+        Assert.Equal(releases.Where(each => Version.Parse(each) > Version.Parse(version)).Reverse(), ReleasesIn(outcome));
         Assert.Empty(outcome.Facts);
         Assert.Empty(update.Run(dryRun: false).Next);
     }
@@ -58,6 +60,39 @@ public sealed class ReleasedUpdateTests : IDisposable
 
         Assert.All(before, text => Assert.Contains("8.19.", text));
         Assert.Equal(before, files.Select(File.ReadAllText));
+    }
+
+    [Fact]
+    public async Task Workflows_EditedAndForASubfolder_GetQuorumsChangesAndKeepTheEdits()
+    {
+        var update = Unpacked("7851ba21", "top/ops");
+        await SharedCheckout.GitAsync(_folder.At("top"), "init", "-q");
+        foreach (var edit in new CallerWorkflows(_folder.At("top/ops")).Edits(source: null)) edit.Apply();
+        var deploy = _folder.At("top/.github/workflows/ops-deploy.yml");
+        File.WriteAllText(deploy, File.ReadAllText(deploy).Replace("ubuntu-24.04-arm", "ours").ReplaceLineEndings("\r\n"));
+
+        Assert.Empty(update.Run(dryRun: false).Facts);
+
+        var text = File.ReadAllText(deploy);
+        var with = Yaml.Parse(text)["jobs"]["production"]["with"];
+        Assert.Equal(("ops", "ours", "${{ inputs.confirm }}"), (with["folder"].Text, with["runner"].Text, with["confirm"].Text));
+        Assert.Equal(text.ReplaceLineEndings("\r\n"), text);
+    }
+
+    /// <summary>GitHub would refuse the first file for its marks, and the second for inputs that the tag does not have.</summary>
+    [Theory]
+    [InlineData("inputs.refresh-instances == true", "true", "Resolve the marked lines in .github/workflows/deploy.yml.merge")]
+    [InlineData("@7851ba21cb4a908dca6f9dad0795e1fbb8400c41", "@v1.2.0", "They are in .github/workflows/deploy.yml.merge")]
+    public void Workflow_ThatCannotTakeQuorumsChanges_StaysValidAndIsWarnedOfEachTime(string written, string own, string said)
+    {
+        var update = Unpacked("7851ba21");
+        _folder.Write(Deploy, File.ReadAllText(_folder.At(Deploy)).Replace(written, own));
+
+        StageOutcome[] outcomes = [update.Run(dryRun: false), update.Run(dryRun: false)];
+
+        Assert.DoesNotContain("options-for", File.ReadAllText(_folder.At(Deploy)));
+        Assert.Contains("options-for", File.ReadAllText(_folder.At($"{Deploy}.merge")));
+        Assert.All(outcomes, outcome => Assert.Contains(outcome.Facts, fact => fact.Value.Contains(said, StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -98,16 +133,17 @@ public sealed class ReleasedUpdateTests : IDisposable
 
     private static string WithoutComments(string yaml) => Regex.Replace(yaml.ReplaceLineEndings("\n"), "(?m)^#.*\n", "");
 
-    private Update Unpacked(string release)
+    private Update Unpacked(string release, string folder = "team")
     {
         Assert.SkipWhen(ProcessRun.OnPath("git") is null, "git is not on PATH.");
         var archive = Path.Combine(ProcessRun.Repository, "tests/cases/released", release, "repository.tgz");
         using var files = new GZipStream(File.OpenRead(archive), CompressionMode.Decompress);
-        TarFile.ExtractToDirectory(files, Directory.CreateDirectory(_folder.At("team")).FullName, overwriteFiles: true);
+        TarFile.ExtractToDirectory(files, Directory.CreateDirectory(_folder.At(folder)).FullName, overwriteFiles: true);
 
         var first = File.ReadAllText(Path.Combine(ProcessRun.Repository, "workshop/Template/first.lock.json"));
         _folder.Write("packaged/first.lock.json", first);
         _folder.Write("packaged/template.lock.json", _today[TemplateLock.InRepository].Replace(Template.Version, Present));
-        return new(_folder.At("team"), _folder.At("packaged"));
+        File.Copy(Path.Combine(ProcessRun.Repository, "workshop/Template", FirstWorkflows), _folder.At($"packaged/{FirstWorkflows}"));
+        return new(_folder.At(folder), _folder.At("packaged"));
     }
 }

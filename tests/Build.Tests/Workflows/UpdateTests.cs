@@ -8,6 +8,7 @@ namespace Build.Tests.Workflows;
 public sealed class UpdateTests : IDisposable
 {
     private const string Makers = "makers/quorum", Deploy = ".github/workflows/deploy.yml";
+    private const string FirstWorkflows = "first-workflows.lock.json";
 
     private static readonly string OldCommit = new('a', 40), NewCommit = new('b', 40);
 
@@ -24,6 +25,7 @@ public sealed class UpdateTests : IDisposable
             Write(path, text.Replace(Template.Version, "2.0.0"));
         foreach (var (path, text) in _today.Where(file => file.Key.StartsWith(".github", StringComparison.Ordinal)))
             Write(path, text.Replace("{{repository}}", Makers).Replace("{{commit}}", OldCommit));
+        File.Copy(Path.Combine(ProcessRun.Repository, "workshop/Template", FirstWorkflows), _folder.At($"packaged/{FirstWorkflows}"));
         _update = new(At(""), _folder.At("packaged"));
     }
 

@@ -28,7 +28,7 @@ internal static partial class Template
         "images/elasticsearch/config/jvm.options.d/quorum.options",
     ];
 
-    /// <summary><c>./build.sh Update</c> keeps these up to date. The others are the team's from the first day.</summary>
+    /// <summary><c>./build.sh Update</c> keeps these and the workflows up to date. The others are the team's from the first day.</summary>
     private static readonly string[] Updated =
     [
         ".gitattributes", ".gitignore", "Directory.Build.props", "build.cmd", "build.ps1", "build.sh", "global.json",
@@ -69,13 +69,20 @@ internal static partial class Template
             parameters[key] = value;
             files[path] = $"{parameters.ToJsonString(Readable)}\n";
         }
-        foreach (var path in Workflows.Select(name => $".github/workflows/{name}.yml"))
+        var workflows = Workflows.Select(name => $".github/workflows/{name}.yml").ToList();
+        foreach (var path in workflows)
             files[path] = OwnWorkflow().Replace(OnlyOurs().Replace(Read(path).ReplaceLineEndings("\n"), ""), TheirCall);
         foreach (var file in Directory.EnumerateFiles(Path.Combine(root, OwnFiles), "*", SearchOption.AllDirectories))
             files[Path.GetRelativePath(Path.Combine(root, OwnFiles), file)] = Read(file)
                 .Replace("{{packed-repository}}", source.Repository, StringComparison.Ordinal)
                 .Replace("{{packed-commit}}", source.Commit, StringComparison.Ordinal);
         var texts = Updated.ToDictionary(path => path, path => files[path].ReplaceLineEndings("\n"));
+        foreach (var path in workflows)
+        {
+            texts[path] = files[path]
+                .Replace("{{repository}}", TemplateLock.NoRepository, StringComparison.Ordinal)
+                .Replace("{{commit}}", TemplateLock.NoCommit, StringComparison.Ordinal);
+        }
         var json = JsonSerializer.Serialize(new TemplateLock(source.Repository, source.Commit, texts), Readable);
         files[TemplateLock.InRepository] = $"{json}\n";
         return files;

@@ -27,6 +27,9 @@ internal sealed partial class CallerWorkflows
     /// <summary>Whether a job for production gets the <see cref="ProductionGate"/> if it lacks it.</summary>
     public bool AddsGate { get; init; }
 
+    /// <summary>Has the workflows that the team's came from. Null merges no changes into them.</summary>
+    public TemplateLock? CameFrom { get; init; }
+
     public string WhereGitHubLooks => WorkflowsOf(_top);
 
     public bool AreMisplaced => Misplaced.Any();
@@ -47,13 +50,16 @@ internal sealed partial class CallerWorkflows
             var calls = CallsForThisCluster(file, text);
             called.UnionWith(calls.Select(call => call.Workflow));
 
-            var edited = WithGates(file, WithCommits(text, calls, source));
+            var edited = WithChanges(file, WithGates(file, WithCommits(text, calls, source)), source, edits);
             if (edited != text) edits.Add(new("updated", file, edited));
         }
 
         foreach (var file in Misplaced)
         {
-            if (MoveToTheTop(file, called, source) is { } move) edits.Add(move);
+            if (MoveToTheTop(file, called, source) is not { } move) continue;
+
+            var edited = WithChanges(move.File, move.Text, source, edits);
+            edits.Add(move with { Text = edited });
         }
 
         return edits;
@@ -161,8 +167,7 @@ internal sealed partial class CallerWorkflows
 
     private string WithCommit(string text, Call call, TemplateLock? source)
     {
-        var repository = call.Target.Groups["repository"].Value;
-        var commit = call.Target.Groups["commit"].Value;
+        var (repository, commit) = (call.Repository, call.Commit);
         if (source is null || source.Commit == TemplateLock.NoCommit || source.Commit == commit) return text;
 
         var named = repository == TemplateLock.NoRepository ? source.Repository : repository;
@@ -192,6 +197,47 @@ internal sealed partial class CallerWorkflows
         }
 
         return text;
+    }
+
+    /// <summary>Merges what Quorum has changed in a workflow of the template into the team's file of that name.</summary>
+    /// <param name="edits">Gets a result that needs a person. The team's text is then returned as it is.</param>
+    private string WithChanges(string file, string text, TemplateLock? source, List<FileEdit> edits)
+    {
+        var name = Path.GetFileName(file);
+        var template = $".github/workflows/{(name.StartsWith(Prefix, StringComparison.Ordinal) ? name[Prefix.Length..] : name)}";
+        if (CameFrom is null || source is null || !source.Files.TryGetValue(template, out var next)) return text;
+        if (!CameFrom.Files.TryGetValue(template, out var last) || CallsForThisCluster(file, text) is not [var call, ..]) return text;
+
+        var teams = text.ReplaceLineEndings("\n");
+        var (merged, isClean) = last == next
+            ? (teams, true)
+            : TextMerge.Merge(name, AsWritten(file, last, call), AsWritten(file, next, call), teams);
+        merged = merged == teams ? text : merged.ReplaceLineEndings(text.Contains('\r', StringComparison.Ordinal) ? "\r\n" : "\n");
+
+        // GitHub refuses a whole file that passes an input which the called commit does not have.
+        var callsOwnChoice = call.Commit != source.Commit;
+        var needsPerson = merged != text && (!isClean || callsOwnChoice);
+        if (needsPerson) edits.Add(new("wrote", file + TextMerge.Suffix, merged));
+        if (needsPerson || File.Exists(file + TextMerge.Suffix))
+        {
+            var path = Path.GetRelativePath(_root, file).Replace('\\', '/');
+            Warnings.Add(callsOwnChoice ? WaitingWarning(path) : TextMerge.ConflictWarning(path));
+        }
+
+        return needsPerson ? text : merged;
+    }
+
+    private static string WaitingWarning(string path) =>
+        $"{path} lacks Quorum's changes, because what it calls may not know them. They are in {path}{TextMerge.Suffix}. "
+        + "Once the workflows that it calls are of this version, copy that file over it, and delete the copy.";
+
+    /// <summary>Returns a workflow of the template as it would stand in this repository, without any edits.</summary>
+    private string AsWritten(string file, string template, Call call)
+    {
+        var text = template
+            .Replace($"uses: {TemplateLock.NoRepository}/", $"uses: {call.Repository}/", StringComparison.Ordinal)
+            .Replace($".yml@{TemplateLock.NoCommit}", $".yml@{call.Commit}", StringComparison.Ordinal);
+        return _top == _root ? text : ForTheTop(Calls(file, text).Aggregate(text, WithFolder));
     }
 
     private string WithFolder(string text, Call call)
@@ -250,6 +296,10 @@ internal sealed partial class CallerWorkflows
     private sealed record Call(string Name, YamlMappingNode Job, Match Target)
     {
         public string Workflow => Target.Groups["workflow"].Value;
+
+        public string Repository => Target.Groups["repository"].Value;
+
+        public string Commit => Target.Groups["commit"].Value;
 
         public string? Folder => (Child(Child(Job, "with"), "folder") as YamlScalarNode)?.Value;
     }

@@ -10,7 +10,7 @@ namespace Quorum.Commands.Repository;
 /// </summary>
 /// <param name="Repository">Where the reusable workflows are on GitHub, as owner/name.</param>
 /// <param name="Commit">The commit of these workflows.</param>
-/// <param name="Files">The text of each file by its path, with LF line ends.</param>
+/// <param name="Files">The text of each file by its path, with LF line ends. Workflows call the placeholders.</param>
 internal sealed partial record TemplateLock(string Repository, string Commit, Dictionary<string, string> Files)
 {
     public const string InRepository = ".nuke/template.lock.json";
@@ -20,6 +20,9 @@ internal sealed partial record TemplateLock(string Repository, string Commit, Di
 
     /// <summary>The release that wrote the first lock files. They say 1.0.0, as its packages did.</summary>
     private static readonly Version FirstWithALock = new(1, 1, 0);
+
+    /// <summary>A workflow's place and its calls differ from team to team, so it is not copied as other files are.</summary>
+    public static bool IsWorkflow(string path) => path.StartsWith(".github/workflows/", StringComparison.Ordinal);
 
     /// <summary>Returns the release that the files come from.</summary>
     public Version Release()

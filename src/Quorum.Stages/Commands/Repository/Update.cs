@@ -10,8 +10,6 @@ namespace Quorum.Commands.Repository;
 /// <param name="packaged">The folder with the packages' lock files. Null means the one beside the build.</param>
 internal sealed partial class Update(string root, string? packaged = null)
 {
-    private const string ConflictSuffix = ".merge";
-
     /// <summary>A repository without a lock file comes from this release.</summary>
     private static readonly Version WithoutALock = new(1, 0, 0);
 
@@ -21,6 +19,9 @@ internal sealed partial class Update(string root, string? packaged = null)
 
     /// <summary>The first repositories have no lock file. Their files came from this one.</summary>
     private string FirstLock => Path.Combine(_packaged, "first.lock.json");
+
+    /// <summary>The first lock files have no workflows. This one has them as those releases wrote them.</summary>
+    private string FirstWorkflows => Path.Combine(_packaged, "first-workflows.lock.json");
 
     private string OwnLock => At(TemplateLock.InRepository);
 
@@ -54,7 +55,11 @@ internal sealed partial class Update(string root, string? packaged = null)
         var next = TemplateLock.Read(PackagesLock);
         var last = TemplateLock.Read(File.Exists(OwnLock) ? OwnLock : FirstLock);
         var release = File.Exists(OwnLock) ? last.Release() : WithoutALock;
-        var workflows = new CallerWorkflows(root) { AddsGate = release < ProductionGate.BroughtBy };
+        var workflows = new CallerWorkflows(root)
+        {
+            AddsGate = release < ProductionGate.BroughtBy,
+            CameFrom = last.Files.Keys.Any(TemplateLock.IsWorkflow) ? last : TemplateLock.Read(FirstWorkflows),
+        };
         List<FileEdit> edits = [.. TemplateEdits(last, next), .. workflows.Edits(next)];
 
         // The lock file is written last, so that a run that ends early can be repeated.
@@ -62,8 +67,8 @@ internal sealed partial class Update(string root, string? packaged = null)
         if (!dryRun) edits.ForEach(edit => edit.Apply());
 
         var warnings = next.Files.Keys
-            .Where(path => IsInConflict(path, edits))
-            .Select(ConflictWarning)
+            .Where(path => !TemplateLock.IsWorkflow(path) && IsInConflict(path, edits))
+            .Select(TextMerge.ConflictWarning)
             .Concat(workflows.Warnings)
             .Select(warning => KeyValuePair.Create(StageOutcome.Warning, warning));
         var outcome = Outcome(edits, dryRun).With([.. warnings]);
@@ -79,20 +84,14 @@ internal sealed partial class Update(string root, string? packaged = null)
     }
 
     private IEnumerable<FileEdit> TemplateEdits(TemplateLock last, TemplateLock next) =>
-        next.Files.Select(file => Edit(file.Key, last.Files.GetValueOrDefault(file.Key), file.Value))
+        next.Files.Where(file => !TemplateLock.IsWorkflow(file.Key))
+            .Select(file => Edit(file.Key, last.Files.GetValueOrDefault(file.Key), file.Value))
             .OfType<FileEdit>();
 
     private bool IsInConflict(string path, List<FileEdit> edits)
     {
-        var merged = At(path) + ConflictSuffix;
+        var merged = At(path) + TextMerge.Suffix;
         return File.Exists(merged) || edits.Any(edit => edit.File == merged);
-    }
-
-    private static string ConflictWarning(string path)
-    {
-        var merged = path + ConflictSuffix;
-        return $"{path} is as you left it, because Quorum changed the same lines. "
-            + $"Resolve the marked lines in {merged}, copy the result into {path}, and delete {merged}.";
     }
 
     private StageOutcome Outcome(List<FileEdit> edits, bool dryRun)
@@ -127,8 +126,8 @@ internal sealed partial class Update(string root, string? packaged = null)
         if (teams == next || last == next) return null;
         if (teams == last) return Written("updated", file, next);
 
-        var (merged, isClean) = Merge(path, last ?? "", next, teams);
-        if (!isClean) return Written("wrote", file + ConflictSuffix, merged);
+        var (merged, isClean) = TextMerge.Merge(path, last ?? "", next, teams);
+        if (!isClean) return Written("wrote", file + TextMerge.Suffix, merged);
 
         return merged == teams ? null : Written("kept your edits in the new", file, merged);
 
@@ -136,35 +135,6 @@ internal sealed partial class Update(string root, string? packaged = null)
         {
             var isPowerShell = path.EndsWith(".ps1", StringComparison.Ordinal);
             return new(verb, to, isPowerShell ? text.ReplaceLineEndings("\r\n") : text);
-        }
-    }
-
-    private static (string Text, bool IsClean) Merge(string path, string last, string next, string teams)
-    {
-        var folder = Directory.CreateTempSubdirectory("quorum-update-").FullName;
-        try
-        {
-            File.WriteAllText(Path.Combine(folder, "quorum"), next);
-            File.WriteAllText(Path.Combine(folder, "before"), last);
-            File.WriteAllText(Path.Combine(folder, "yours"), teams);
-
-            // Git's own files are lists, so they can take the lines of both sides. The team's come last, and so win.
-            string[] both = path.StartsWith(".git", StringComparison.Ordinal) ? ["--union"] : [];
-            var conflicts = Git.Run(folder, ["merge-file", .. both, "quorum", "before", "yours"]);
-
-            // Git's exit code counts the conflicts up to 127. Anything else is a failure.
-            if (conflicts is null or < 0 or > 127)
-            {
-                throw new StageException(
-                    $"git could not merge your edits of {path} with Quorum's, so nothing was changed.",
-                    $"check that git --version works, then {Advice.Again}");
-            }
-
-            return (File.ReadAllText(Path.Combine(folder, "quorum")), conflicts == 0);
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
         }
     }
 
