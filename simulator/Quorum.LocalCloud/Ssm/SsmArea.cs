@@ -102,6 +102,9 @@ internal static partial class SsmArea
         static AwsException NotFound(AwsRequest r) => new("ParameterNotFound", $"Parameter {r.Text("Name")} not found.");
     }
 
+    [GeneratedRegex(@"\{\{.*\}\}")]
+    private static partial Regex Nested { get; }
+
     [GeneratedRegex(@"^(/[A-Za-z0-9_.-]+)+\z|^[A-Za-z0-9_.-]+\z")]
     private static partial Regex FullName { get; }
 
@@ -120,10 +123,15 @@ internal static partial class SsmArea
         if (type is not ("String" or "StringList" or Parameter.Secure))
             throw new AwsException("UnsupportedParameterType", $"The parameter type {type} is not supported.");
         var value = request.Required("Value");
+        if (type != Parameter.Secure && Nested.IsMatch(value))
+            throw new AwsException(Invalid, "Parameter value can't nest another parameter. Do not use \"{{}}\" in the value.");
 
         var bytes = Encoding.UTF8.GetByteCount(value);
+        var wasAdvanced = existing?.Tier == "Advanced";
         var tier = request.Text("Tier") ?? existing?.Tier ?? "Standard";
-        if (tier == "Intelligent-Tiering") tier = bytes > StandardBytes ? "Advanced" : "Standard";
+        if (tier == "Intelligent-Tiering") tier = bytes > StandardBytes || wasAdvanced ? "Advanced" : "Standard";
+        if (tier == "Standard" && wasAdvanced)
+            throw new AwsException(Invalid, "You can't downgrade a parameter from the advanced-parameter tier to the standard one.");
         if (tier is not ("Standard" or "Advanced"))
             throw new AwsException(Invalid, $"Tier {tier} is not one of Standard, Advanced, Intelligent-Tiering.");
         var most = tier == "Advanced" ? AdvancedBytes : StandardBytes;

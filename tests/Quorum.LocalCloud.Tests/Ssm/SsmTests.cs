@@ -91,6 +91,38 @@ public sealed class SsmTests : IAsyncLifetime
             Assert.Equal(ParameterTier.Advanced, (await PutAsync(name, new string('x', length), ParameterTier.IntelligentTiering)).Tier);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("PUT /{{index}}/_doc/1")]
+    public async Task Put_ValueThatAwsDoesNotTake_IsRefused(string value)
+    {
+        var refused = await Assert.ThrowsAsync<AmazonSimpleSystemsManagementException>(() => PutAsync("/a", value));
+        Assert.Equal("ValidationException", refused.ErrorCode);
+    }
+
+    [Fact]
+    public async Task Put_AdvancedParameter_NeverBecomesStandardAgain()
+    {
+        await PutAsync("/a", tier: ParameterTier.Advanced);
+
+        Assert.Equal(ParameterTier.Advanced, (await OverwriteAsync(ParameterTier.IntelligentTiering)).Tier);
+        await Assert.ThrowsAsync<AmazonSimpleSystemsManagementException>(() => OverwriteAsync(ParameterTier.Standard));
+
+        Task<PutParameterResponse> OverwriteAsync(ParameterTier tier) =>
+            _ssm.PutParameterAsync(new() { Name = "/a", Value = "x", Overwrite = true, Tier = tier });
+    }
+
+    [Fact]
+    public async Task History_OfAParameter_HasItsLastHundredVersions()
+    {
+        await PutAsync("/a");
+        for (var version = 2; version <= 101; version++)
+            await _ssm.PutParameterAsync(new() { Name = "/a", Value = $"{version}", Overwrite = true });
+
+        Assert.Equal("2", (await _ssm.GetParameterAsync(new() { Name = "/a:2" })).Parameter.Value);
+        await Assert.ThrowsAsync<ParameterVersionNotFoundException>(() => _ssm.GetParameterAsync(new() { Name = "/a:1" }));
+    }
+
     [Fact]
     public async Task Sts_KnowsTheCaller()
     {
