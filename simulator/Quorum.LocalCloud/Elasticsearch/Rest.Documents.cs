@@ -216,6 +216,10 @@ public sealed partial class Rest
         if (there is null) throw RestError.NoMasterBlock();
         if (write.Operation == WriteOperation.Delete) throw RestError.IndexNotFound(write.Index);
         Authorization.RequireOnOne(call.Caller, "indices:admin/auto_create", write.Index);
+        if (call.Node.Start.Settings.GetValueOrDefault("action.auto_create_index") == "false")
+            throw new RestError(
+                404, "index_not_found_exception", $"no such index [{write.Index}] and [action.auto_create_index] is [false]");
+
         CheckName(write.Index);
         await UpdateAsync(
             call,

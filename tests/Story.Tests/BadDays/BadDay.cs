@@ -23,7 +23,7 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
             .SelectMany(rows => (BadDay[])rows.GetValue(null)!),
     ];
 
-    /// <summary>Its page in <c>docs/runbooks</c>, without the extension.</summary>
+    /// <summary>Its page in <c>docs/runbooks</c>, without the extension. The set-up must cause that page's trouble.</summary>
     public string? Runbook { get; init; }
 
     /// <summary><c>TestContainers</c> plays it too, as <c>day-NAME</c>.</summary>
@@ -76,8 +76,10 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
         try
         {
             await SetUp(lab);
+            await RequireTroubleAsync(lab, isThere: true);
             var followed = await new Follower(lab, this).FollowAsync();
             await RequireGoodEndAsync(lab);
+            await RequireTroubleAsync(lab, isThere: false);
             return $"{string.Join(" → ", followed)}: green, {Documents.Sum(index => index.Count)} documents";
         }
         catch (Exception broken)
@@ -89,6 +91,14 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
             var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "bad-days"));
             await File.WriteAllTextAsync(Path.Combine(folder.FullName, $"{Name}.txt"), lab.Printed, CancellationToken.None);
         }
+    }
+
+    private async Task RequireTroubleAsync(Lab lab, bool isThere)
+    {
+        if (Runbook is null || !RunbookTroubles.ByRunbook.TryGetValue(Runbook, out var hasTrouble)) return;
+
+        var wrong = isThere ? "the set-up has not caused" : "the day has not ended";
+        Require(await hasTrouble(lab) == isThere, $"{wrong} the trouble of the runbook {Runbook}");
     }
 
     private async Task RequireGoodEndAsync(Lab lab)

@@ -25,6 +25,14 @@ public sealed class BadDayTests
             .Except(["README"]).Order(),
         BadDay.All.Select(day => day.Runbook).OfType<string>().Distinct().Order());
 
+    [Fact]
+    public async Task Troubles_OfTheRunbooks_AreNotSeenOnAGoodDay()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Settled, Place.Memory);
+
+        foreach (var (runbook, hasTrouble) in RunbookTroubles.ByRunbook) Assert.False(await hasTrouble(lab), runbook);
+    }
+
     [Theory]
     [InlineData("  → ./build.sh Deploy starts it; its log: ./build.sh Logs --logs-of es-a1", "Deploy")]
     [InlineData("  → see ./build.sh Docs red\n  → ./build.sh WipeSlot --slot-to-wipe es-a1.", "WipeSlot --slot-to-wipe es-a1")]

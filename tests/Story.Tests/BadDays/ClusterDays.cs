@@ -57,7 +57,11 @@ internal static class ClusterDays
             NeverPrints = ["RestoreData"],
             Documents = [(Lab.Books, Lab.BookCount), ("notes", Lab.BookCount)],
         },
-        new("quorum-lost", "two of three masters have lost their volumes", lab => lab.LoseVolumesAsync("es-a1", "es-b1"))
+        new("quorum-lost", "two of three masters have lost their volumes", async lab =>
+        {
+            await lab.LoseVolumesAsync("es-a1", "es-b1");
+            await lab.UntilAsync(status => status.Problem?.Name == "quorum-lost");
+        })
         {
             Runbook = "quorum-lost",
             OnRealNodes = true,
@@ -96,7 +100,7 @@ internal static class ClusterDays
         },
     ];
 
-    private static async Task<bool> IsReadOnlyAsync(Lab lab) =>
+    public static async Task<bool> IsReadOnlyAsync(Lab lab) =>
         (await (await lab.ClientAsync()).IndexSettingsAsync(lab.Cancellation))
         .Any(index => index.Name == Lab.Books && index.IsOn("index.blocks.read_only_allow_delete"));
 

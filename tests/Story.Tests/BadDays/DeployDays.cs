@@ -1,3 +1,6 @@
+using Quorum.Rollout;
+using Quorum.Testing.Machine;
+
 namespace Quorum.Stories.BadDays;
 
 /// <summary>Days on which a deployment goes wrong.</summary>
@@ -7,9 +10,9 @@ internal static class DeployDays
 
     public static readonly BadDay[] All =
     [
-        new("wrong-deploy", "a deployment succeeded, and must be undone", async lab =>
+        new("wrong-deploy", "a deployment succeeded, and applications can no longer begin an index", async lab =>
         {
-            lab.Configure(Change);
+            lab.Configure("action.auto_create_index: false");
             await lab.MustAsync("Deploy");
         })
         {
@@ -17,13 +20,18 @@ internal static class DeployDays
             Begins = "Rollback",
             Prints = ["Rollback +Changed", "revert it in the repository"],
         },
-        new("runner-died", "a roll ends halfway", lab =>
+        new("runner-died", "a runner dies while a slot is stopped, and its lock stays", KillRunnerAsync)
+        {
+            Runbook = "runner-died",
+            ByHand = [("wait", lab => lab.Clock.Delay(new LockPolicy().Expiry, lab.Cancellation))],
+            Prints = ["problem: a change is under way\nwhy: .*the record has Deploy", "also: es-a1 stopped"],
+        },
+        new("roll-cancelled", "Ctrl+C ends a roll halfway", lab =>
         {
             lab.Configure(Change);
             return lab.RunAsync("Deploy", interruptAt: "back, recovered");
         })
         {
-            Runbook = "runner-died",
             Prints = ["cancelled between two steps|It was interrupted", "problem: .*(stopped|not finished)"],
         },
         new("stuck-roll", "an index wants more copies than there are nodes, so a roll waits for green", async lab =>
@@ -66,6 +74,18 @@ internal static class DeployDays
             Prints = ["RotateSecrets +Changed"],
         },
     ];
+
+    private static Task KillRunnerAsync(Lab lab)
+    {
+        lab.Configure(Change);
+        var runner = new Runner();
+        return runner.RunAsync(() => lab.RunAsync(["Deploy"], new() { Printed = KillOnceASlotIsDown }));
+
+        void KillOnceASlotIsDown(string printed)
+        {
+            if (printed.Contains("start es-a1", StringComparison.Ordinal)) runner.Kill();
+        }
+    }
 
     private static Task<string> ReplicateAsync(Lab lab, int replicas) =>
         lab.SendAsync("PUT", $"/{Lab.Books}/_settings", $$"""{"index.number_of_replicas":{{replicas}}}""");
