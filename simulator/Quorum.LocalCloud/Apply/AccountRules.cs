@@ -27,7 +27,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
     {
         if (resource.Type == ResourceTypes.Bucket && BucketArea.KeysOf(world, resource.Text("bucket") ?? resource.Name).Any())
             yield return "BucketNotEmpty: the bucket still has objects";
-        if (resource.Type == ResourceTypes.Volume && _inventory.InstanceOf(resource.Slot) is { } holder && IsInTheGraph(holder))
+        if (resource.Type == ResourceTypes.Volume && _inventory.InstanceOf(KeyOf(resource)) is { } holder && IsInTheGraph(holder))
             yield return $"VolumeInUse: it is attached to {holder.Id}";
 
         if (resource.Type != ResourceTypes.Cluster || world.Get<EcsModel>().FindCluster(resource.AwsName) is not { } cluster) yield break;
@@ -37,7 +37,17 @@ internal sealed partial class AccountRules(World world, Graph graph)
             yield return $"ClusterContainsContainerInstancesException: {cluster.Name} cannot be deleted while instances are registered";
     }
 
-    private bool IsInTheGraph(InventoryInstance instance) => graph.OfType(ResourceTypes.Group).Any(group => group.Slot == instance.Slot);
+    /// <summary>Says which name of the resource another stack has taken. AWS has each of these once in an account.</summary>
+    public IEnumerable<string> AgainstSharing(GraphResource resource)
+    {
+        if (!ResourceTypes.NamedOnce.TryGetValue(resource.Type, out var input) || resource.Text(input) is not { } name) yield break;
+        if (graph.OfType(resource.Type).Any(other => other.Text(input) == name && other.Stack != resource.Stack))
+            yield return $"AlreadyExists: {name} already exists";
+    }
+
+    private string KeyOf(GraphResource ofASlot) => _inventory.SiteOf(ofASlot.Stack).Key(ofASlot.Slot);
+
+    private bool IsInTheGraph(InventoryInstance instance) => graph.OfType(ResourceTypes.Group).Any(group => KeyOf(group) == instance.Group);
 
     // Slots name folders of this machine, and both names go into the configuration of the bastion's curl.
     private static IEnumerable<string> OfHostName(string name) => name.Length == 0 || HostName.IsMatch(name)
@@ -54,11 +64,11 @@ internal sealed partial class AccountRules(World world, Graph graph)
         foreach (var zone in zones.OfType<string>().Where(zone => !zone.StartsWith(graph.Region!, StringComparison.Ordinal)))
             yield return $"{Who(group)}: zone {zone} is not in region {graph.Region}";
 
-        var groups = graph.OfType(ResourceTypes.Group).Append(group).DistinctBy(each => each.Urn).ToList();
-        if (!_inventory.HasAddressesFor(groups.Select(each => each.Slot).Where(slot => slot.Length > 0)))
+        var groups = graph.Around(group).OfType(ResourceTypes.Group).Append(group).DistinctBy(each => each.Urn).ToList();
+        if (!_inventory.HasAddressesFor(groups.Where(each => each.Slot.Length > 0).Select(KeyOf)))
             yield return "no addresses are left, because removed slots keep theirs; use the names of earlier groups, or another profile";
-        if (groups.Count(each => each.GroupKey == group.GroupKey) is > 1 and var count)
-            yield return $"slot {group.GroupKey}: {count} auto scaling groups have it";
+        if (groups.Count(each => each.GroupName == group.GroupName) is > 1 and var count)
+            yield return $"slot {group.GroupName}: {count} auto scaling groups have it";
     }
 
     private static IEnumerable<string> OfInstanceType(GraphResource group, GraphResource? template)
@@ -71,7 +81,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
 
     private IEnumerable<string> OfVolume(GraphResource volume)
     {
-        var size = _inventory.Volumes.Find(known => known.Slot == volume.Slot)?.SizeGiB;
+        var size = _inventory.Volumes.Find(known => known.Group == KeyOf(volume))?.SizeGiB;
         if (volume.Number("size") < size)
             yield return $"InvalidParameterValue: {volume.Name}: New size cannot be smaller than existing size ({size} GiB)";
     }

@@ -17,9 +17,9 @@ internal static class ApplyArea
         world.Set(inventory);
         world.State.Add(inventory);
         GroupInstances.GoOn(world, inventory);
-        var balancer = new NetworkBalancer(world, inventory);
-        world.Set(balancer);
-        balancer.Arrange();
+        var balancers = new NetworkBalancers(world, inventory);
+        world.Set(balancers);
+        balancers.Arrange();
 
         var store = new ResourceStore(world);
         world.Set(store);
@@ -99,6 +99,7 @@ internal static class ApplyArea
     }
 }
 
+/// <summary>Its addresses are those of the first site: only a local profile asks for them, and that has its account alone.</summary>
 internal sealed class ApplyReport
 {
     public List<string> Applied { get; } = [];
@@ -122,9 +123,9 @@ internal sealed class ApplyReport
             .OrderBy(kind => kind.Key, StringComparer.Ordinal)
             .Select(kind => new { type = kind.Key, count = kind.Value })
             .ToList(),
-        balancer = inventory.Balancer is null ? null : inventory.BalancerAddress,
+        balancer = inventory.Sites[0].Balancer is null ? null : inventory.BalancerAddressOf(inventory.Sites[0]),
         // Terminated instances stay listed, as on EC2; a slot has one address.
-        instances = inventory.Instances.Where(i => i.Slot.Length > 0)
+        instances = inventory.Instances.Where(i => i.Site == 0 && i.Slot.Length > 0)
             .DistinctBy(i => i.Slot)
             .OrderBy(i => i.Slot, StringComparer.Ordinal)
             .Select(i => new { slot = i.Slot, address = i.Address })

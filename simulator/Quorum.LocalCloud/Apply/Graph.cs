@@ -24,13 +24,21 @@ public sealed record Graph(JsonObject Config, IReadOnlyList<GraphResource> Resou
 
     public GraphResource? ById(string type, JsonNode? id) => id is null ? null : OfType(type).FirstOrDefault(r => r.Id == $"{id}");
 
-    internal GraphResource? TemplateOf(GraphResource group) => ById(ResourceTypes.Template, group.Inputs["launchTemplate"]?["id"]);
+    /// <summary>The stack that has this resource. An id is unique only there, because it follows from the name in the program.</summary>
+    internal Graph Around(GraphResource resource)
+    {
+        var stack = resource.Stack;
+        return this with { Resources = [.. Resources.Where(each => each.Stack == stack)] };
+    }
+
+    internal GraphResource? TemplateOf(GraphResource group) =>
+        Around(group).ById(ResourceTypes.Template, group.Inputs["launchTemplate"]?["id"]);
 
     internal IEnumerable<GraphResource> GroupsOf(GraphResource template) =>
-        OfType(ResourceTypes.Group).Where(group => $"{group.Inputs["launchTemplate"]?["id"]}" == template.Id);
+        Around(template).OfType(ResourceTypes.Group).Where(group => $"{group.Inputs["launchTemplate"]?["id"]}" == template.Id);
 
     internal IEnumerable<GraphResource?> SubnetsOf(GraphResource group) =>
-        (group.Inputs["vpcZoneIdentifiers"] as JsonArray ?? []).Select(id => ById(ResourceTypes.Subnet, id));
+        (group.Inputs["vpcZoneIdentifiers"] as JsonArray ?? []).Select(id => Around(group).ById(ResourceTypes.Subnet, id));
 
     /// <summary>Region from the configuration, e.g. <c>aws:region</c>.</summary>
     public string? Region => Config.FirstOrDefault(p => p.Key.EndsWith("region", StringComparison.Ordinal)).Value?.ToString();
@@ -54,10 +62,13 @@ public sealed record GraphResource(string Type, string Name, string Urn, JsonObj
     [JsonIgnore]
     public string Slot => Tags().GetValueOrDefault(SlotTag, "");
 
+    /// <summary>The start of its URN, which names the stack.</summary>
+    internal string Stack { get; } = Urn.Split("::") is [var stack, _, ..] ? stack : "";
+
     internal string NameTag => Tags().GetValueOrDefault("Name", Name);
 
-    /// <summary>The key of an Auto Scaling group in the inventory.</summary>
-    internal string GroupKey => Slot.Length > 0 ? Slot : NameTag;
+    /// <summary>What its site calls an Auto Scaling group.</summary>
+    internal string GroupName => Slot.Length > 0 ? Slot : NameTag;
 
     internal int? HealthCheck(string name) => int.TryParse($"{Inputs["healthCheck"]?[name]}", out var number) ? number : null;
 

@@ -21,7 +21,7 @@ internal static class GraphTopics
         var arn = $"arn:aws:sns:{graph.Region}:{World.Account}:{topic.AwsName}";
         var attached = graph.OfType("aws:sns/topicPolicy:TopicPolicy").FirstOrDefault(each => each.Text("arn") == arn);
         var key = topic.Text("kmsMasterKeyId");
-        return new(arn, (attached ?? topic).Text("policy"), key is null ? null : KeyPolicy(graph, key));
+        return new(arn, (attached ?? topic).Text("policy"), key is null ? null : KeyPolicy(graph.Around(topic), key));
     }
 
     /// <returns>A policy that allows nothing for a key outside the graph, such as the one that AWS manages.</returns>

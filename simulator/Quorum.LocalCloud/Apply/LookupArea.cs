@@ -47,8 +47,9 @@ internal sealed class LookupArea(ResourceStore store)
     /// <summary>Returns the id by which the provider imports the resource, or null when that follows from its name.</summary>
     public static string? IdOf(GraphResource resource, Inventory inventory) => resource.Type switch
     {
-        ResourceTypes.Volume => inventory.Volumes.Find(volume => volume.Slot == resource.Slot)?.Id,
-        ResourceTypes.Template => inventory.IdFor("lt", resource.Id),
+        ResourceTypes.Volume =>
+            inventory.Volumes.Find(volume => volume.Group == inventory.SiteOf(resource.Stack).Key(resource.Slot))?.Id,
+        ResourceTypes.Template => inventory.IdFor("lt", inventory.SiteOf(resource.Stack).Key(resource.Id)),
         Association => $"{resource.Text("subnetId")}/{resource.Text("routeTableId")}",
         _ => Listed.Contains(resource.Type) ? resource.Id : null,
     };
@@ -85,7 +86,7 @@ internal sealed class LookupArea(ResourceStore store)
     private object Table(GraphResource table) => new
     {
         routeTableId = table.Id,
-        associationSet = All(Association)
+        associationSet = store.Graph.Around(table).OfType(Association)
             .Where(each => each.Text("routeTableId") == table.Id)
             .Select(each => new { routeTableAssociationId = each.Id, routeTableId = table.Id, subnetId = each.Text("subnetId") }),
     };

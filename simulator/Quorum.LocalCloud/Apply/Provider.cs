@@ -15,7 +15,7 @@ internal sealed class Provider(World world, ResourceStore store)
 
     public void Create(GraphResource resource)
     {
-        Require(resource, Rules.AgainstMaking(resource));
+        Require(resource, Rules.AgainstMaking(resource).Concat(Rules.AgainstSharing(resource)));
 
         if (store.Find(resource.Urn) is null || ResourceTypes.Overwritten.Contains(resource.Type)) Put(resource);
         else if (ResourceTypes.Nameless.Contains(resource.Type)) store.PutAnother(resource);

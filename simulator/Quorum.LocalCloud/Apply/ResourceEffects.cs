@@ -26,13 +26,13 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             case ResourceTypes.Cluster: _ecs.CreateCluster(resource.AwsName); break;
             case ResourceTypes.LogGroup: world.Get<LogStore>().CreateGroup(resource.AwsName); break;
             case ResourceTypes.Parameter: PutParameter(resource); break;
-            case ResourceTypes.Zone: inventory.PrivateZone = resource.AwsName; break;
+            case ResourceTypes.Zone: SiteOf(resource).PrivateZone = resource.AwsName; break;
             case ResourceTypes.Volume: Volume(resource); break;
             case ResourceTypes.Template: Template(resource); break;
             case ResourceTypes.Group: GroupInstance(resource); break;
             case AlarmStore.Type: world.Get<AlarmStore>().Put(resource.AwsName, resource.Inputs); break;
         }
-        Rebuild(resource.Type);
+        Rebuild(resource);
     }
 
     public void Remove(GraphResource resource)
@@ -41,12 +41,12 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         {
             case ResourceTypes.Cluster: RemoveCluster(resource.AwsName); break;
             case ResourceTypes.Parameter: world.Get<ParameterStore>().Delete(resource.AwsName); break;
-            case ResourceTypes.Volume when resource.Slot.Length > 0: RemoveVolume(resource.Slot); break;
-            case ResourceTypes.Template: inventory.Templates.RemoveAll(each => each.Id == inventory.IdFor("lt", resource.Id)); break;
-            case ResourceTypes.Group: RemoveGroup(resource.GroupKey); break;
+            case ResourceTypes.Volume when resource.Slot.Length > 0: RemoveVolume(KeyOf(resource)); break;
+            case ResourceTypes.Template: inventory.Templates.RemoveAll(each => each.Id == IdOf("lt", resource)); break;
+            case ResourceTypes.Group: RemoveGroup(KeyOf(resource)); break;
             case AlarmStore.Type: world.Get<AlarmStore>().Remove(resource.AwsName); break;
         }
-        Rebuild(resource.Type);
+        Rebuild(resource);
     }
 
     /// <summary>Returns false when the models have lost or changed what the resource made, as after a call by hand.</summary>
@@ -54,16 +54,24 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     {
         ResourceTypes.Cluster => _ecs.FindCluster(resource.AwsName) is not null,
         ResourceTypes.Parameter => (world.Get<ParameterStore>().Value(resource.AwsName) ?? "") == ValueOf(resource),
-        ResourceTypes.Group => inventory.InstanceOf(resource.GroupKey) is { } instance
+        ResourceTypes.Group => inventory.InstanceOf(KeyOf(resource)) is { } instance
             ? instance.Slot.Length == 0 || GroupInstances.Registered(world, instance) is not null
             : OpenSubnetOf(resource) is null,
         GraphTopics.SubscriptionType => world.Get<TopicStore>().Keeps(GraphTopics.RecipientOf(resource)),
         _ => true,
     };
 
+    private Site SiteOf(GraphResource resource) => inventory.SiteOf(resource.Stack);
+
+    /// <summary>The key of a group, or of the group that a volume is for.</summary>
+    private string KeyOf(GraphResource resource) => SiteOf(resource).Key(resource.GroupName);
+
+    private string IdOf(string prefix, GraphResource resource) => inventory.IdFor(prefix, SiteOf(resource).Key(resource.Id));
+
     /// <summary>Makes again what several resources define together.</summary>
-    private void Rebuild(string type)
+    private void Rebuild(GraphResource changed)
     {
+        var type = changed.Type;
         switch (type.Split(':', '/').ElementAtOrDefault(1))
         {
             case "iam":
@@ -77,27 +85,27 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
                 world.Get<TopicStore>().Replace(GraphTopics.Topics(graph), GraphTopics.Subscriptions(graph));
                 break;
             case "lb" or "autoscaling":
-                inventory.Balancer = Balancer();
+                SiteOf(changed).Balancer = Balancer(graph.Around(changed));
                 inventory.Changed();
-                world.Get<NetworkBalancer>().Arrange();
+                world.Get<NetworkBalancers>().Arrange();
                 break;
         }
         if (type is ResourceTypes.Zone or ResourceTypes.Volume or ResourceTypes.Template) inventory.Changed();
     }
 
     /// <summary>Null unless there is the whole of it: balancer, listener, target group.</summary>
-    private InventoryBalancer? Balancer()
+    private InventoryBalancer? Balancer(Graph stack)
     {
         const int usualSeconds = 30, usualThreshold = 3;
-        if (!graph.OfType(ResourceTypes.Balancer).Any()) return null;
-        if (graph.OfType(ResourceTypes.Listener).FirstOrDefault() is not { } listener) return null;
-        if (graph.OfType(ResourceTypes.Targets).FirstOrDefault() is not { } targets) return null;
-        var groups = graph.OfType(ResourceTypes.Group);
+        if (!stack.OfType(ResourceTypes.Balancer).Any()) return null;
+        if (stack.OfType(ResourceTypes.Listener).FirstOrDefault() is not { } listener) return null;
+        if (stack.OfType(ResourceTypes.Targets).FirstOrDefault() is not { } targets) return null;
+        var groups = stack.OfType(ResourceTypes.Group);
         var port = targets.Number("port")!.Value;
         return new(
             listener.Number("port")!.Value, port, targets.HealthCheck("port") ?? port,
             targets.HealthCheck("interval") ?? usualSeconds, targets.HealthCheck("unhealthyThreshold") ?? usualThreshold,
-            [.. groups.Where(group => group.Inputs["targetGroupArns"] is JsonArray { Count: > 0 }).Select(group => group.Slot)]);
+            [.. groups.Where(group => group.Inputs["targetGroupArns"] is JsonArray { Count: > 0 }).Select(KeyOf)]);
     }
 
     private void PutParameter(GraphResource resource)
@@ -121,19 +129,22 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         const int defaultGiB = 8;
         var slot = resource.Slot;
         if (slot.Length == 0) return;
-        var known = inventory.Volumes.Find(v => v.Slot == slot);
+        var known = inventory.Volumes.Find(v => v.Group == KeyOf(resource));
         if (known is not null) inventory.Volumes.Remove(known);
         inventory.Volumes.Add(new(
             known?.Id ?? inventory.NewId("vol"), slot, resource.Text("availabilityZone") ?? "", resource.Number("size") ?? defaultGiB,
             resource.Text("type") ?? "gp3", (bool?)resource.Inputs["encrypted"] == true, resource.Tags(),
-            known?.CreatedAt ?? world.UtcNow));
-        Directory.CreateDirectory(inventory.VolumeFolder(slot));
+            known?.CreatedAt ?? world.UtcNow)
+        {
+            Site = SiteOf(resource).Number,
+        });
+        Directory.CreateDirectory(inventory.VolumeFolder(KeyOf(resource)));
     }
 
     /// <summary>As EC2 keeps them: a change makes another version, and what runs stays on the one it was started from.</summary>
     private void Template(GraphResource resource)
     {
-        var id = inventory.IdFor("lt", resource.Id);
+        var id = IdOf("lt", resource);
         var content = resource.InputHash(without: "tags");
         var known = inventory.Templates.Find(template => template.Id == id);
         if (known is not null) inventory.Templates.Remove(known);
@@ -150,21 +161,21 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         inventory.Templates.Add(new(id, resource.AwsName, resource.Tags(), known?.CreatedAt ?? world.UtcNow, versions));
 
         // A group names the latest version. In the graph that is always 1, so the group's own inputs do not change.
-        foreach (var group in graph.GroupsOf(resource).Where(group => inventory.Groups.ContainsKey(group.GroupKey))) GroupInstance(group);
+        foreach (var group in graph.GroupsOf(resource).Where(group => inventory.Groups.ContainsKey(KeyOf(group)))) GroupInstance(group);
     }
 
     private void GroupInstance(GraphResource group)
     {
         const string notReachable = "10.0.0.4";
-        var (slot, key, template) = (group.Slot, group.GroupKey, Started(group));
-        var clusterName = graph.OfType(ResourceTypes.Cluster).ToList() is [var only]
+        var (slot, key, template) = (group.Slot, KeyOf(group), Started(group));
+        var clusterName = graph.Around(group).OfType(ResourceTypes.Cluster).ToList() is [var only]
             ? only.AwsName
             : group.Tags().GetValueOrDefault(GraphResource.ClusterTag, "default");
         inventory.Groups[key] = new(template.Id, template.Latest.Number)
         {
             Name = group.AwsName,
             Subnets = new(graph.SubnetsOf(group).ToDictionary(
-                subnet => inventory.IdFor("subnet", subnet!.Id), subnet => subnet!.Text("availabilityZone")!)),
+                subnet => IdOf("subnet", subnet!), subnet => subnet!.Text("availabilityZone")!)),
         };
         var instance = inventory.InstanceOf(key);
         if (instance is null)
@@ -173,7 +184,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             if (subnet is null) return;
             inventory.Instances.RemoveAll(i => i.Group == key);
             instance = slot.Length > 0
-                ? Instance(group, subnet, slot, clusterName, inventory.AddressOf(slot), template)
+                ? Instance(group, subnet, slot, clusterName, inventory.AddressOf(key), template)
                 : Instance(group, subnet, "", "", notReachable, template);
             inventory.Instances.Add(instance);
         }
@@ -184,9 +195,11 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     private InventoryInstance Instance(
         GraphResource group, GraphResource subnet, string slot, string cluster, string address, InventoryTemplate template) =>
         new InventoryInstance(
-            inventory.NewId("i"), group.NameTag, slot, cluster, subnet.Text("availabilityZone")!, inventory.IdFor("subnet", subnet.Id),
+            inventory.NewId("i"), group.NameTag, slot, cluster, subnet.Text("availabilityZone")!, IdOf("subnet", subnet),
             address, world.UtcNow, group.Tags())
-            .From(template.Id, template.Latest);
+        {
+            Site = SiteOf(group).Number,
+        }.From(template.Id, template.Latest);
 
     // The provider tries again until ECS has noticed that the instances are gone.
     private void RemoveCluster(string name)
@@ -207,10 +220,10 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         inventory.Groups.Remove(key);
     }
 
-    private void RemoveVolume(string slot)
+    private void RemoveVolume(string key)
     {
-        inventory.Volumes.RemoveAll(volume => volume.Slot == slot);
-        SlotVolume.Delete(inventory.VolumeFolder(slot));
+        inventory.Volumes.RemoveAll(volume => volume.Group == key);
+        SlotVolume.Delete(inventory.VolumeFolder(key));
     }
 
     private GraphResource? OpenSubnetOf(GraphResource group) =>
@@ -219,5 +232,5 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     private static string ValueOf(GraphResource parameter) => parameter.Text("value") ?? parameter.Text("insecureValue") ?? "";
 
     private InventoryTemplate Started(GraphResource resource) =>
-        inventory.Templates.Find(template => template.Id == inventory.IdFor("lt", graph.TemplateOf(resource)!.Id))!;
+        inventory.Templates.Find(template => template.Id == IdOf("lt", graph.TemplateOf(resource)!))!;
 }

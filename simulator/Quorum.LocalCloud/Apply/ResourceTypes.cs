@@ -34,6 +34,24 @@ internal static class ResourceTypes
         "aws:ec2/routeTable:RouteTable", "aws:ec2/vpc:Vpc",
     ];
 
+    /// <summary>Types whose name is unique in an account and region, with the input that has the name.</summary>
+    public static readonly Dictionary<string, string> NamedOnce = new()
+    {
+        [Balancer] = "name",
+        [Bucket] = "bucket",
+        [CommandDocuments.Type] = "name",
+        [Group] = "name",
+        [LogGroup] = "name",
+        [Parameter] = "name",
+        [Targets] = "name",
+        [Template] = "name",
+        ["aws:iam/instanceProfile:InstanceProfile"] = "name",
+        ["aws:iam/openIdConnectProvider:OpenIdConnectProvider"] = "url",
+        ["aws:iam/policy:Policy"] = "name",
+        ["aws:iam/role:Role"] = "name",
+        ["aws:kms/alias:Alias"] = "name",
+    };
+
     /// <summary>A second create of these writes over the first. That of a type in neither list is refused.</summary>
     public static readonly HashSet<string> Overwritten = [AlarmStore.Type, Cluster, GraphTopics.TopicType, GraphTopics.SubscriptionType];
 }

@@ -9,10 +9,10 @@ using Quorum.LocalCloud.Resources;
 namespace Quorum.LocalCloud.Balancer;
 
 /// <summary>
-/// The network load balancer of the applied graph, on an address of its own: passes connections on to the slots' instances, and is as slow
+/// The network load balancer of one site, on an address of its own: passes connections on to the slots' instances, and is as slow
 /// as the real one to notice what became of them.
 /// </summary>
-internal sealed class NetworkBalancer(World world, Inventory inventory) : IAsyncDisposable
+internal sealed class NetworkBalancer(World world, Inventory inventory, Site site) : IAsyncDisposable
 {
     /// <summary>By instance id.</summary>
     private readonly Dictionary<string, TargetHealth> _targets = new(StringComparer.Ordinal);
@@ -24,16 +24,16 @@ internal sealed class NetworkBalancer(World world, Inventory inventory) : IAsync
     /// <summary>Starts, changes or ends it as the inventory says. Under the world's lock.</summary>
     public void Arrange()
     {
-        if (inventory.Balancer?.DoesTheSameAs(_running) ?? _running is null) return;
+        if (site.Balancer?.DoesTheSameAs(_running) ?? _running is null) return;
         _stop.Cancel();
         _targets.Clear();
-        (_running, _stop) = (inventory.Balancer, new CancellationTokenSource());
+        (_running, _stop) = (site.Balancer, new CancellationTokenSource());
         if (_running is not { } balancer) return;
-        var (before, stop) = (_work, _stop.Token);
+        var (before, stop, address) = (_work, _stop.Token, inventory.BalancerAddressOf(site));
         _work = Task.Run(async () =>
         {
             await before;
-            await RunAsync(balancer, stop);
+            await RunAsync(balancer, address, stop);
         });
     }
 
@@ -44,11 +44,11 @@ internal sealed class NetworkBalancer(World world, Inventory inventory) : IAsync
         _stop.Dispose();
     }
 
-    private async Task RunAsync(InventoryBalancer balancer, CancellationToken stop)
+    private async Task RunAsync(InventoryBalancer balancer, string address, CancellationToken stop)
     {
         var network = world.Get<PrivateNetwork>();
-        using var route = world.Options.Machine?.OpenBalancer(inventory.BalancerAddress, Choose) ?? network.Open(
-            new(IPAddress.Parse(inventory.BalancerAddress), balancer.Port),
+        using var route = world.Options.Machine?.OpenBalancer(address, Choose) ?? network.Open(
+            new(IPAddress.Parse(address), balancer.Port),
             async cancellation => await network.ConnectAsync(new(IPAddress.Parse(Choose()), balancer.TargetPort), cancellation));
         await CheckAsync(balancer, stop);
     }
@@ -90,7 +90,7 @@ internal sealed class NetworkBalancer(World world, Inventory inventory) : IAsync
         // With kept state the first check may come before there is any runtime.
         return world.Find<ContainerNetwork>() is { } containers
             ? await containers.AcceptsAsync(new(IPAddress.Parse(target.Address), ContainerSpec.ReadinessPort(target.Address)), stop)
-            : world.Find<SimulatedNodes>()?.IsReady(target.Slot, balancer.CheckPort) == true;
+            : world.Find<SimulatedNodes>()?.IsReady(target.Address, balancer.CheckPort) == true;
     }
 
     private IEnumerable<(InventoryInstance Instance, TargetHealth Health)> Targets()

@@ -117,7 +117,7 @@ internal static class Ec2Area
 
     private static object Volume(Inventory inventory, InventoryVolume v)
     {
-        var holder = v.Slot.Length > 0 ? inventory.InstanceOf(v.Slot) : null;
+        var holder = v.Slot.Length > 0 ? inventory.InstanceOf(v.Group) : null;
         return new
         {
             volumeId = v.Id,

@@ -76,7 +76,7 @@ internal static class GroupInstances
     /// <summary>The agent joins the cluster with the role of the instance's profile, if that may.</summary>
     public static void Register(World world, Inventory inventory, EcsCluster cluster, InventoryInstance instance)
     {
-        Directory.CreateDirectory(inventory.VolumeFolder(instance.Slot));
+        Directory.CreateDirectory(inventory.VolumeFolder(instance.Group));
         const string action = "ecs:RegisterContainerInstance";
         if (world.Get<RoleStore>().OfProfile(instance.Profile) is { } role
             && role.May(action, cluster.Arn, new Dictionary<string, string>()) != Ruling.Allowed)
@@ -94,8 +94,8 @@ internal static class GroupInstances
             Cpu = capacity.Cpu,
             Memory = capacity.MemoryMiB,
             Address = instance.Address,
-            VolumeId = inventory.Volumes.Find(v => v.Slot == instance.Slot)?.Id ?? "",
-            VolumePath = inventory.VolumeFolder(instance.Slot),
+            VolumeId = inventory.Volumes.Find(v => v.Group == instance.Group)?.Id ?? "",
+            VolumePath = inventory.VolumeFolder(instance.Group),
             Attributes = new SortedDictionary<string, string>(capabilities, StringComparer.Ordinal)
             {
                 [EcsInstance.SlotAttribute] = instance.Slot,

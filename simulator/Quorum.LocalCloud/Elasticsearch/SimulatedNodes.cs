@@ -51,6 +51,10 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
     public ElasticsearchNode? Node(string slot) =>
         _world.Do(() => _runs.Values.FirstOrDefault(r => r.Launch.Slot == slot && r.Node.Process != NodeProcess.Ended)?.Node);
 
+    /// <summary>The node that runs on an instance, or null. Clusters share the names of slots, but not their addresses.</summary>
+    internal ElasticsearchNode? NodeAt(string address) =>
+        _runs.Values.FirstOrDefault(run => run.Launch.Address == address && run.Node.Process != NodeProcess.Ended)?.Node;
+
     /// <summary>Makes the index of users and roles, without a replica, so that a drill can lose it. No user may do that.</summary>
     internal void MakeSecurityIndex() => _world.Do(() =>
     {
@@ -62,8 +66,8 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
     });
 
     /// <summary>The node's readiness port is this one, and open: it has a master, and nobody has announced its end.</summary>
-    internal bool IsReady(string slot, int port) => _world.Do(() =>
-        Node(slot) is { Joined: true, Paused: false, Cluster: { Master: not null } cluster } node
+    internal bool IsReady(string address, int port) => _world.Do(() =>
+        NodeAt(address) is { Joined: true, Paused: false, Cluster: { Master: not null } cluster } node
         && node.Start.Settings.GetValueOrDefault("readiness.port") == $"{port}"
         && !cluster.Shutdowns.ContainsKey(node.Id)
         && !HasLostFileSettings(cluster.Master));
@@ -107,7 +111,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
             var node = Model.StartNode(start, volume);
             if (security is not null) _securities.Add(node, security);
             _runs[launch.TaskArn] = new Run(launch, events, node);
-            _starts[launch.Slot] = _starts.GetValueOrDefault(launch.Slot) + 1;
+            _starts[launch.Address] = _starts.GetValueOrDefault(launch.Address) + 1;
             Log(
                 launch,
                 $"version[{start.Version}], node name [{start.Name}], cluster name [{start.ClusterName}], roles "
@@ -125,18 +129,19 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         _world.Queue.After(stopTimeout, () => Model.KillNode(run.Node));
     });
 
-    /// <summary>Tasks that the slot has started since this was last asked.</summary>
-    internal int CountStarts(string slot)
+    /// <summary>Tasks that were started at the address since this was last asked.</summary>
+    internal int CountStarts(string address)
     {
-        _starts.Remove(slot, out var count);
+        _starts.Remove(address, out var count);
         return count;
     }
 
     /// <summary>Logs it when a node begins or ends its search for a master. A real node repeats its warning every ten seconds.</summary>
-    internal void LogDiscovery(string slot)
+    internal void LogDiscovery(string address)
     {
-        if (Node(slot) is not { HttpOpen: true, Paused: false } node || Find(node) is not { } run) return;
-        var (own, other) = (node.Volume.ClusterUuid, Model.Nodes.FirstOrDefault(each => each.IsMaster)?.Cluster?.Uuid);
+        if (NodeAt(address) is not { HttpOpen: true, Paused: false } node || Find(node) is not { } run) return;
+        var master = Model.Nodes.FirstOrDefault(each => each.IsMaster && each.Start.ClusterName == node.Start.ClusterName);
+        var (own, other) = (node.Volume.ClusterUuid, master?.Cluster?.Uuid);
         var trouble = Model.HasMaster(node) ? null
             : own is null ? "master not discovered yet, this node has not previously joined a bootstrapped cluster"
             : other is null || other == own ? "master not discovered or elected yet"
@@ -198,7 +203,8 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
             return;
         }
         events.Running(launch.TaskArn);
-        events.Exited(launch.TaskArn, WipeTask.Is(launch) ? WipeTask.Run(launch, Node(launch.Slot) is not null, _world.UtcNow) : 0, null);
+        var isInUse = NodeAt(launch.Address) is not null;
+        events.Exited(launch.TaskArn, WipeTask.Is(launch) ? WipeTask.Run(launch, isInUse, _world.UtcNow) : 0, null);
     });
 
     // What the awslogs driver would deliver: a line per start, end and failure of a node.

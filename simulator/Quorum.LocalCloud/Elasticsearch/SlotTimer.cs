@@ -43,10 +43,10 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
             Put(Alarm.MetricKey("AWS/EC2", "CPUCreditBalance", [("AutoScalingGroupName", group)]), 0);
             Put(Alarm.MetricKey("AWS/EC2", "CPUSurplusCreditBalance", [("AutoScalingGroupName", group)]), BorrowedCredits);
         }
-        nodes.LogDiscovery(instance.Slot);
+        nodes.LogDiscovery(instance.Address);
         OfSlot("RootDiskUsedPercent", RootDiskPercent);
-        OfSlot("TaskStarts", nodes.CountStarts(instance.Slot));
-        if (nodes.Node(instance.Slot) is not { HttpOpen: true, Paused: false } node) return;
+        OfSlot("TaskStarts", nodes.CountStarts(instance.Address));
+        if (nodes.NodeAt(instance.Address) is not { HttpOpen: true, Paused: false } node) return;
         OfSlot("DiskUsedPercent", 100.0 * node.Volume.UsedBytes / node.Volume.TotalBytes);
         OfSlot("HeapUsedPercent", Rest.HeapPercent);
         OfSlot("RejectedRequests", 0);

@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Network;
+using Quorum.LocalCloud.Resources;
 using Quorum.LocalCloud.Ssm;
 using Quorum.Models.Ecs;
 
@@ -38,8 +39,10 @@ internal sealed class KibanaNodes : IDisposable
         _http = new(handler) { Timeout = world.Options.Machine is null ? AnswerLimit : Timeout.InfiniteTimeSpan };
 
         string Resolve(string host) =>
-            world.Do(() => BastionShell.Nodes(world)).FirstOrDefault(node => node.Name == host).Address
+            world.Do(() => KnownNames().FirstOrDefault(node => node.Name == host).Address)
             ?? throw new HttpRequestException(HttpRequestError.NameResolutionError, $"{host} was not found");
+        IEnumerable<(string Name, string Address)> KnownNames() =>
+            world.Get<Inventory>().Sites.SelectMany(site => BastionShell.Nodes(world, site));
     }
 
     public Version Version { get; }

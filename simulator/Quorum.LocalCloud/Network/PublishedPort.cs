@@ -62,9 +62,10 @@ internal sealed class PublishedPort(World world, Inventory inventory, PrivateNet
     /// <summary>Leads to the load balancer. Without one, to the first node that accepts.</summary>
     private async Task<Stream> DialAsync(CancellationToken cancellation)
     {
-        var addresses = world.Do<string[]>(() => inventory.Balancer is null
-            ? [.. inventory.Instances.Where(each => each.Slot.Length > 0 && each.Runs).Select(each => each.Address)]
-            : [inventory.BalancerAddress]);
+        var site = world.Do(() => inventory.Sites[0]);
+        var addresses = world.Do<string[]>(() => site.Balancer is null
+            ? [.. inventory.SlotsOf(site).Select(each => each.Address)]
+            : [inventory.BalancerAddressOf(site)]);
         foreach (var address in addresses)
         {
             try

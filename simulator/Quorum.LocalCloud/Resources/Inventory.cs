@@ -51,10 +51,13 @@ public sealed record InventoryInstance(
 
     public long TemplateVersion { get; init; }
 
+    /// <inheritdoc cref="Resources.Site.Number"/>
+    public int Site { get; init; }
+
     public bool Runs => State == Running;
 
-    /// <summary>Names its group: the slot, or the instance's name.</summary>
-    public string Group => Slot.Length > 0 ? Slot : Name;
+    /// <summary>The key of its group: of the slot, or of the instance's name.</summary>
+    public string Group => Resources.Site.Key(Site, Slot.Length > 0 ? Slot : Name);
 
     public InventoryInstance From(string templateId, TemplateVersion version) => this with
     {
@@ -75,10 +78,17 @@ public sealed record InventoryInstance(
 
 public sealed record InventoryVolume(
     string Id, string Slot, string Zone, int SizeGiB, string Type, bool Encrypted, SortedDictionary<string, string> Tags,
-    DateTimeOffset CreatedAt);
+    DateTimeOffset CreatedAt)
+{
+    /// <inheritdoc cref="Resources.Site.Number"/>
+    public int Site { get; init; }
+
+    /// <summary>The key of its slot's group.</summary>
+    internal string Group => Resources.Site.Key(Site, Slot);
+}
 
 /// <summary>A network load balancer with its one listener and target group.</summary>
-/// <param name="Slots">Their groups register each instance they start.</param>
+/// <param name="Slots">The keys of the groups that register each instance they start.</param>
 public sealed record InventoryBalancer(
     int Port, int TargetPort, int CheckPort, int CheckSeconds, int Threshold, IReadOnlyList<string> Slots)
 {
@@ -86,7 +96,7 @@ public sealed record InventoryBalancer(
         other is not null && this with { Slots = other.Slots } == other && Slots.SequenceEqual(other.Slots);
 }
 
-/// <summary>The EC2 resources of the applied graph.</summary>
+/// <summary>The EC2 resources of the account. A slot is known by its <see cref="Site.Key(string)"/>.</summary>
 public sealed class Inventory(World world) : IStatePart
 {
     private const int BalancerHost = 10, FirstHost = 11, LastHost = 254, HashBytes = 8;
@@ -106,13 +116,28 @@ public sealed class Inventory(World world) : IStatePart
     /// <summary>The URNs that a release up to format 4 has applied. It is empty once the account has learned its resources.</summary>
     public SortedDictionary<string, string> Applied => _all.Applied;
 
-    /// <summary>Name of the private DNS zone of the slots; empty when the graph has none.</summary>
-    public string PrivateZone { get => _all.PrivateZone; set => _all.PrivateZone = value; }
+    /// <summary>By their numbers.</summary>
+    public IReadOnlyList<Site> Sites => [_all, .. _all.LaterSites];
 
-    /// <summary>Null when the graph has none.</summary>
-    public InventoryBalancer? Balancer { get => _all.Balancer; set => _all.Balancer = value; }
+    /// <summary>A stack gets its site when it is first asked for, and keeps it.</summary>
+    public Site SiteOf(string stack)
+    {
+        if (Sites.FirstOrDefault(site => site.Stack == stack) is { } known) return known;
 
-    public string BalancerAddress => Address(BalancerHost);
+        if (_all.Stack is null) _all.Stack = stack;
+        else _all.LaterSites.Add(new() { Number = Sites.Count, Stack = stack });
+        Changed();
+        return Sites[^1];
+    }
+
+    public Site SiteOfInstance(string id) => Sites[Instances.Find(instance => instance.Id == id)?.Site ?? 0];
+
+    /// <summary>The running instances of a site's slots.</summary>
+    public IEnumerable<InventoryInstance> SlotsOf(Site site) =>
+        Instances.Where(instance => instance.Site == site.Number && instance.Slot.Length > 0 && instance.Runs);
+
+    /// <summary>A later site's balancer takes its address as a slot does.</summary>
+    public string BalancerAddressOf(Site site) => site.Number == 0 ? Address(BalancerHost) : AddressOf(site.Key("balancer"));
 
     public IEnumerable<string> FargateAddresses => Enumerable.Range(1, BalancerHost - 1).Select(Address);
 
@@ -170,7 +195,8 @@ public sealed class Inventory(World world) : IStatePart
         _all.Origin ??= world.State.Relocation?.FormerFolders.FirstOrDefault();
     }
 
-    private sealed record Contents
+    /// <summary>It is also the first site, whose properties released states have in this place.</summary>
+    private sealed class Contents : Site
     {
         public List<InventoryInstance> Instances { get; init; } = [];
         public List<InventoryVolume> Volumes { get; init; } = [];
@@ -179,8 +205,7 @@ public sealed class Inventory(World world) : IStatePart
         public SortedDictionary<string, string> Applied { get; init; } = [];
         public SortedDictionary<string, int> SlotIndexes { get; init; } = [];
         public SortedSet<string> ClosedZones { get; init; } = [];
-        public string PrivateZone { get; set; } = "";
-        public InventoryBalancer? Balancer { get; set; }
+        public List<Site> LaterSites { get; init; } = [];
 
         /// <summary>The first folder of state that has moved: ids are derived from it, and must stay.</summary>
         public string? Origin { get; set; }

@@ -21,16 +21,17 @@ internal sealed class BastionShell(World world)
 
     private string Home => Path.Combine(world.Folder, "bastion");
 
-    /// <summary>Slot's private name → loopback address; the bastion reaches both.</summary>
-    public static IReadOnlyList<(string Name, string Address)> Nodes(World world)
+    /// <summary>Slot's private name → loopback address, in the network of an instance. It reaches no other cluster.</summary>
+    public static IReadOnlyList<(string Name, string Address)> Nodes(World world, string instanceId) =>
+        Nodes(world, world.Get<Inventory>().SiteOfInstance(instanceId));
+
+    public static IReadOnlyList<(string Name, string Address)> Nodes(World world, Site site)
     {
         var inventory = world.Get<Inventory>();
         return
         [
-            .. inventory
-                .Instances.Where(i => i.Slot.Length > 0 && i.Runs)
-                .Select(i => ($"{i.Slot}.{inventory.PrivateZone}", i.Address)),
-            ($"elasticsearch.{inventory.PrivateZone}", inventory.BalancerAddress),
+            .. inventory.SlotsOf(site).Select(i => ($"{i.Slot}.{site.PrivateZone}", i.Address)),
+            ($"elasticsearch.{site.PrivateZone}", inventory.BalancerAddressOf(site)),
         ];
     }
 
@@ -74,10 +75,13 @@ internal sealed class BastionShell(World world)
     }
 
     /// <summary>On AWS a target's connection hangs whenever the load balancer picks that same target. Here it times out at once.</summary>
-    private bool IsTarget(string instanceId)
+    /// <returns>The address of the balancer whose target the instance is, or null.</returns>
+    private string? BalancerOf(string instanceId)
     {
         var inventory = world.Get<Inventory>();
-        return inventory.Balancer?.Slots.Any(slot => inventory.InstanceOf(slot)?.Id == instanceId) == true;
+        var site = inventory.SiteOfInstance(instanceId);
+        var isTarget = site.Balancer?.Slots.Any(slot => inventory.InstanceOf(slot)?.Id == instanceId) == true;
+        return isTarget ? inventory.BalancerAddressOf(site) : null;
     }
 
     /// <summary>Python's connections go to the nodes through the proxy, and nowhere else.</summary>
@@ -90,7 +94,7 @@ internal sealed class BastionShell(World world)
                 known = {{JsonSerializer.Serialize(addresses.ToDictionary())}}
                 if address[0] not in known or address[1] != {{BastionCommand.HttpPort}}:
                     raise socket.gaierror(-2, 'Name or service not known')
-                if known[address[0]] == '{{(IsTarget(instanceId) ? world.Get<Inventory>().BalancerAddress : "none")}}':
+                if known[address[0]] == '{{BalancerOf(instanceId) ?? "none"}}':
                     raise socket.timeout('timed out')
                 proxy = dial(('127.0.0.1', {{world.Port}}), timeout)
                 proxy.sendall(bytes([4, 1]) + address[1].to_bytes(2, 'big') + socket.inet_aton(known[address[0]]) + bytes(1))
@@ -106,10 +110,10 @@ internal sealed class BastionShell(World world)
     /// <summary>For the script of earlier releases. A node that refuses is exit code 7, as without a proxy.</summary>
     private string Curl(string instanceId)
     {
-        var (inventory, isTarget) = (world.Get<Inventory>(), IsTarget(instanceId));
+        var balancer = BalancerOf(instanceId);
         return $$"""
             curl() {
-              {{(isTarget ? "true" : "false")}} && case ${q_url#*://} in elasticsearch.*|{{inventory.BalancerAddress}}:*)
+              {{(balancer is null ? "false" : "true")}} && case ${q_url#*://} in elasticsearch.*|{{balancer}}:*)
                 printf '000 '; echo 'Connection timed out' >&2; return 28;;
               esac
               { said=$(command curl "$@" 2>&1 >&3); code=$?; } 3>&1

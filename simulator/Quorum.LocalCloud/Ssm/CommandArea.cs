@@ -89,12 +89,12 @@ internal static class CommandArea
         if ($"{request.Body["Parameters"]}{own?.Content}".Length > MaxRequestBytes)
             throw new AwsException("MaxDocumentSizeExceeded", "The total size of your parameter(s) and document exceeds the 97KB limit.");
         var (script, seconds) = own?.Fill(parameters) ?? Shell(parameters);
-        var hosts = BastionShell.Nodes(world).SelectMany(node => new[] { node.Name, node.Address }).ToList();
         var commandId = Guid.NewGuid().ToString();
         return
         [
             .. ids.Select(id =>
             {
+                var hosts = BastionShell.Nodes(world, id).SelectMany(node => new[] { node.Name, node.Address }).ToList();
                 return BastionCommand.Refusal(script, hosts) is not { } refusal
                     ? new Invocation(
                         commandId, id, script, comment, own is null ? (Document, Step) : (own.Name, own.Step), world.UtcNow,

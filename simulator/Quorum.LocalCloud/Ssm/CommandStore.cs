@@ -71,7 +71,7 @@ internal sealed class CommandStore(World world, BastionShell shell) : IAsyncDisp
             End(invocation, "ExecutionTimedOut", -1, "", "");
             invocation.Stop.Cancel();
         });
-        var nodes = BastionShell.Nodes(world);
+        var nodes = BastionShell.Nodes(world, invocation.InstanceId);
         _ = Task.Run(() => RunAsync(invocation, nodes));
     }
 

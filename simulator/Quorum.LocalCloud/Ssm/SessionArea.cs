@@ -87,7 +87,7 @@ internal sealed class SessionArea(World world)
         var owner = world.Get<Sessions>().Find(request.AccessKeyId)?.UserId ?? request.AccessKeyId;
         // Not from the world's seed: the plugin names a socket after the id, in a folder that the whole machine shares.
         var id = $"{owner.Split(':')[^1]}-{RandomNumberGenerator.GetHexString(16, lowercase: true)}";
-        var session = _sessions[id] = new(id, owner, target, properties, Resolve(properties["host"], properties["portNumber"]));
+        var session = _sessions[id] = new(id, owner, target, properties, Resolve(target, properties["host"], properties["portNumber"]));
         Watch(session);
         return new
         {
@@ -118,10 +118,13 @@ internal sealed class SessionArea(World world)
             ?.May("ssmmessages:OpenDataChannel", Right.Any, new Dictionary<string, string>()) is null or Ruling.Allowed;
 
     // The agent looks the host up once. On AWS a slot's next instance has another address, which this session never learns.
-    private Dial Resolve(string host, string port)
+    private Dial Resolve(string target, string host, string port)
     {
-        var address = IPAddress.TryParse(host, out _) ? host : BastionShell.Nodes(world).FirstOrDefault(node => node.Name == host).Address;
-        string? Instance() => world.Do(() => world.Get<Inventory>().InstanceOf(host.Split('.')[0])?.Id);
+        var address = IPAddress.TryParse(host, out _)
+            ? host
+            : BastionShell.Nodes(world, target).FirstOrDefault(node => node.Name == host).Address;
+        var slot = world.Get<Inventory>().SiteOfInstance(target).Key(host.Split('.')[0]);
+        string? Instance() => world.Do(() => world.Get<Inventory>().InstanceOf(slot)?.Id);
         var first = Instance();
         return cancellation => address is null || Instance() != first
             ? Task.FromException<Stream>(new SocketException((int)SocketError.HostUnreachable))

@@ -26,6 +26,8 @@ public sealed partial class ClusterModel
 
     private static bool Probes(ElasticsearchNode from, ElasticsearchNode to)
     {
+        // The handshake fails between clusters of different names.
+        if (from.Start.ClusterName != to.Start.ClusterName) return false;
         if (Contains(from.KnownMasters, to.Address)) return true;
         foreach (var seed in from.Start.SeedHosts) if (Matches(seed, to)) return true;
         return false;

@@ -11,12 +11,12 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
     /// <summary>The Destroy of those releases deleted the graph. The last of them left the names of what it kept in this file.</summary>
     private readonly string _keptNames = Path.Combine(settings.LocalFolder, "kept-by-destroy.txt");
 
-    /// <summary>Returns the stack of a profile that has no graph. An embedded AWS holds one cluster, so all in it belongs there.</summary>
+    /// <summary>Returns the stack of a profile that has no graph: those resources of the account that its URNs name.</summary>
     public async Task<StackState> FindAsync(bool asksTheAccount, CancellationToken cancellation)
     {
         var listing = asksTheAccount ? await account.ListAsync(cancellation) : null;
         var resources = listing is { IsOfARelease: false }
-            ? [.. listing.Resources.Select(entry => entry.Resource).DistinctBy(resource => resource.Urn)]
+            ? [.. listing.Resources.Select(entry => entry.Resource).Where(IsOwn).DistinctBy(resource => resource.Urn)]
             : await KeptByAReleaseAsync();
         return resources.Count == 0 ? StackState.Missing : new(StackState.Missing.Graph with { Resources = resources }, []);
     }
@@ -41,6 +41,8 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
             return null;
         }
     }
+
+    private bool IsOwn(GraphResource resource) => resource.Urn.StartsWith($"urn:pulumi:{settings.Profile}::", StringComparison.Ordinal);
 
     private async Task<List<GraphResource>> KeptByAReleaseAsync()
     {

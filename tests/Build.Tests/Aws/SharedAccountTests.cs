@@ -1,0 +1,67 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+
+namespace Build.Tests.Aws;
+
+/// <summary>Staging and prod in one account, with the profiles of the guide. Each run has its caller's rights.</summary>
+[Trait(Tier.Name, Tier.Scheduled)]
+public sealed partial class SharedAccountTests
+{
+    private static readonly (string Profile, string Environment, int Slots)[] Clusters =
+        [("staging", "staging", 3), ("prod", "production", 6)];
+
+    [Fact]
+    public async Task StagingAndProd_InOneAccount_AreDeployedByTheirOwnRolesAndOneOutlivesTheOther()
+    {
+        await using var account = await AwsAccount.StartAsync();
+        await using var copy = new RepositoryCopy();
+        foreach (var (profile, _, _) in Clusters)
+        {
+            AwsAccount.SetUp(copy, profile);
+            TakeOptionsOfTheGuide(copy, profile);
+            await MustAsync(account.Administrator, "Deploy", profile);
+        }
+
+        File.AppendAllText(copy.At("images/elasticsearch/config/elasticsearch.yml"), "logger.a.changed.line: info\n");
+        foreach (var (profile, environment, slots) in Clusters)
+        {
+            var deployed = await MustAsync(await account.JobAsync(environment, RoleOf(profile, "deploy")), "Deploy", profile);
+            Assert.Contains($"{slots} slots rolled", deployed, StringComparison.Ordinal);
+        }
+
+        var ofStaging = await account.JobAsync("staging", RoleOf("staging", "deploy"));
+        await MustAsync(ofStaging, "Smoke", "staging");
+        var trespass = await copy.RunWithAsync(ofStaging, ["Smoke", "--profile", "prod"]);
+        Assert.True(trespass.ExitCode != 0 && trespass.All.Contains("not authorized", StringComparison.Ordinal), trespass.All);
+
+        await MustAsync(account.Administrator, "Destroy", "staging", "--confirm", "quorum-staging");
+
+        await MustAsync(await account.JobAsync("nightly", RoleOf("prod", "nightly")), "Smoke", "prod");
+        var again = await MustAsync(await account.JobAsync("production", RoleOf("prod", "deploy")), "Deploy", "prod");
+        Assert.DoesNotContain("slots rolled", again, StringComparison.Ordinal);
+
+        async Task<string> MustAsync(Dictionary<string, string?> caller, string target, string profile, params string[] options)
+        {
+            var run = await copy.RunWithAsync(caller, [target, "--profile", profile, .. options]);
+            Assert.True(run.ExitCode == 0, $"{target} --profile {profile}\n{run.All}");
+            return run.All;
+        }
+    }
+
+    private static string RoleOf(string profile, string job) => $"quorum-{profile}-{AwsAccount.Region}-{job}";
+
+    private static void TakeOptionsOfTheGuide(RepositoryCopy copy, string profile)
+    {
+        var guide = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "getting-to-aws.md"));
+        var file = $".nuke/parameters.{profile}.json";
+        var options = Options().Match(guide, guide.IndexOf($"In `{file}`:", StringComparison.Ordinal)).Groups[1].Value
+            .Replace("OWNER@OWNER-ID/NAME@ID", AwsAccount.Repository, StringComparison.Ordinal)
+            .Replace("YOUR-STATE/OWNER/NAME", "quorum-state/octo-org/octo-repo", StringComparison.Ordinal);
+        var parameters = JsonNode.Parse(File.ReadAllText(copy.At(file)))!;
+        parameters["InfraOptions"] = options + AwsAccount.Quick;
+        copy.Write(file, parameters.ToJsonString());
+    }
+
+    [GeneratedRegex("\"InfraOptions\": \"(.*)\"")]
+    private static partial Regex Options();
+}

@@ -1,0 +1,100 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Quorum.Infra;
+using Quorum.LocalCloud.Iam;
+using Quorum.LocalCloud.Ssm;
+using Quorum.LocalCloud.Tests.Host;
+
+namespace Quorum.LocalCloud.Tests.Apply;
+
+/// <summary>Two stacks of the real program in one account. Their slots have the same names, and their resources the same ids.</summary>
+public sealed class TwoStacksTests
+{
+    private const string Repository = "octo-org@1234/octo-repo@5678";
+
+    private static readonly InfraConfig Staging = new()
+    {
+        ClusterName = "quorum-staging",
+        Region = Graphs.Region,
+        AccountId = "000000000000",
+        GitHubRepository = Repository,
+    };
+
+    private static readonly InfraConfig Prod = Staging with { ClusterName = "quorum-prod", CreateGitHubProvider = false };
+
+    [Fact]
+    public async Task SecondStack_MadeAndDeleted_HasThingsOfItsOwnAndLeavesTheFirstAsItWas()
+    {
+        await using var cloud = await TestCloud.StartAsync();
+        Assert.Empty(await CallAsync(cloud, "create", await ResourcesAsync(Staging, "staging")));
+        var before = await ThingsAsync(cloud, Staging);
+        var prod = await ResourcesAsync(Prod, "prod");
+
+        Assert.Empty(await CallAsync(cloud, "create", prod));
+
+        var second = await ThingsAsync(cloud, Prod);
+        Assert.Equal(before, await ThingsAsync(cloud, Staging));
+        Assert.Equal(before.Count, second.Count);
+        Assert.Empty(before.Intersect(second));
+
+        Assert.Empty(await CallAsync(cloud, "delete", prod.Reverse()));
+
+        Assert.Equal(before, await ThingsAsync(cloud, Staging));
+        Assert.Empty(await ThingsAsync(cloud, Prod));
+    }
+
+    [Fact]
+    public async Task SecondStack_WithAProviderForGitHubToo_IsRefusedThatAlone()
+    {
+        await using var cloud = await TestCloud.StartAsync();
+        await CallAsync(cloud, "create", await ResourcesAsync(Staging, "staging"));
+
+        var refusals = await CallAsync(cloud, "create", await ResourcesAsync(Prod with { CreateGitHubProvider = true }, "prod"));
+
+        Assert.Contains("AlreadyExists: https://token.actions.githubusercontent.com", Assert.Single(refusals), StringComparison.Ordinal);
+    }
+
+    /// <summary>Groups come last, because their instances need the rest.</summary>
+    private static async Task<JsonNode[]> ResourcesAsync(InfraConfig config, string stack)
+    {
+        var all = JsonNode.Parse(await GraphExport.ExportAsync(config, stack))!["resources"]!.AsArray().OfType<JsonNode>();
+        return [.. all.Where(each => (bool)each["custom"]!).OrderBy(each => (string?)each["type"] == "aws:autoscaling/group:Group")];
+    }
+
+    /// <returns>The refusals.</returns>
+    private static async Task<List<string>> CallAsync(TestCloud cloud, string verb, IEnumerable<JsonNode> resources)
+    {
+        var refusals = new List<string>();
+        foreach (var resource in resources)
+        {
+            var graph = new { config = new { region = Graphs.Region }, resources = new[] { resource } };
+            using var answer = await cloud.Http.PostAsJsonAsync($"/_quorum/resources/{verb}/any", graph);
+            if (!answer.IsSuccessStatusCode) refusals.Add(await answer.Content.ReadAsStringAsync());
+        }
+        return refusals;
+    }
+
+    /// <summary>Ids, addresses and names of what a cluster has, with what its bastion can look up.</summary>
+    private static async Task<List<string>> ThingsAsync(TestCloud cloud, InfraConfig config)
+    {
+        using var ec2 = new AmazonEC2Client(cloud.Key, cloud.Config<AmazonEC2Config>());
+        List<Filter> its = [new("tag:quorum:cluster", [config.ClusterName])];
+        var reservations = (await ec2.DescribeInstancesAsync(new DescribeInstancesRequest { Filters = its })).Reservations ?? [];
+        var volumes = (await ec2.DescribeVolumesAsync(new DescribeVolumesRequest { Filters = its })).Volumes ?? [];
+        var templates = (await ec2.DescribeLaunchTemplatesAsync(new() { Filters = its })).LaunchTemplates ?? [];
+        var instances = reservations.SelectMany(reservation => reservation.Instances).Select(instance => instance.InstanceId).ToList();
+        var known = cloud.World.Do(() => instances.Take(1).SelectMany(id => BastionShell.Nodes(cloud.World, id)).ToList());
+        var role = cloud.World.Do(() => cloud.World.Get<RoleStore>().Find(config.RoleName("deploy")));
+        return
+        [
+            .. instances,
+            .. volumes.Select(volume => volume.VolumeId),
+            .. volumes.Select(volume => volume.Attachments.Single().InstanceId),
+            .. templates.Select(template => template.LaunchTemplateId),
+            .. known.SelectMany(node => new[] { node.Name, node.Address }),
+            .. role is null ? [] : new[] { role.Name },
+        ];
+    }
+}
