@@ -23,9 +23,32 @@ internal sealed partial class Lab
     /// <summary>Gives the checkout the files of a commit. The embedded AWS and its cluster stay as they are.</summary>
     public void SwitchTo(string commit) => Git("switch", "--detach", "--discard-changes", commit);
 
+    /// <summary>Leaves the checkout with its own commit and no other, as <c>git clone --depth 1</c> does.</summary>
+    public void MakeShallow()
+    {
+        Git("switch", "--force-create", "main");
+        File.WriteAllText(At(".git/shallow"), $"{new Checkout(Root).Head()}\n");
+        Git("reflog", "expire", "--expire=now", "--all");
+        Git("prune");
+    }
+
+    /// <summary>Runs a command as a job of a workflow on the main branch does.</summary>
+    public Task<LabRun> RunInJobAsync(string command) => RunAsync(PrintedAdvice.Words(command), new()
+    {
+        Variables =
+        {
+            ["GITHUB_ACTIONS"] = "true",
+            ["GITHUB_WORKSPACE"] = Root,
+            ["GITHUB_REF"] = $"refs/heads/{Settings.Infra.GitHubBranch}",
+        },
+    });
+
     public void Git(params string[] arguments)
     {
         string[] settings = ["-c", "user.name=Lab", "-c", "user.email=lab@example.com", "-c", "maintenance.auto=false"];
-        ProcessRun.Must("git", ["-C", Root, .. settings, .. arguments]);
+
+        // A commit is as old as the lab's clock says, which may be years ahead.
+        var date = $"GIT_COMMITTER_DATE={Clock.Now.ToUnixTimeSeconds()} +0000";
+        ProcessRun.Must("env", [date, "git", "-C", Root, .. settings, .. arguments]);
     }
 }

@@ -40,7 +40,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
 
     private async Task<StageOutcome> TestAndReportAsync(CommandRun run, bool writes)
     {
-        var cluster = TestsTheCheckout ? await run.ClusterAsync() : await run.DeployedClusterAsync();
+        var cluster = TestsTheCheckout ? await run.ClusterAsync() : await run.AnnounceDeployedClusterAsync();
         var earlier = Earlier();
         try
         {

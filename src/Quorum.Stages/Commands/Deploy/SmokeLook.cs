@@ -40,7 +40,7 @@ internal sealed class SmokeLook(CommandRun run, Func<ProvisionedCluster, string,
 
         // The other run may have changed the slots and the commit.
         run.Results.Found = null;
-        return await RunAsync(await run.DeployedClusterAsync());
+        return await RunAsync(await run.AnnounceDeployedClusterAsync());
     }
 
     private async Task<StageOutcome> TestAsync(ProvisionedCluster cluster)
@@ -69,11 +69,9 @@ internal sealed class SmokeLook(CommandRun run, Func<ProvisionedCluster, string,
     /// <summary>One failed check must not hide a disk that fills. A cluster without a master is not asked again.</summary>
     private async Task SayWhatElseIsKnownAsync(ProvisionedCluster cluster, Exception failure)
     {
-        var facts = Deployed();
-        if (failure is StageException { Evidence: SmokeResult result } && result.Checks.Any(HasAMaster))
-            facts = [.. facts, .. await ReadRoomAndDriftAsync(cluster)];
+        if (failure is not StageException { Evidence: SmokeResult result } || !result.Checks.Any(HasAMaster)) return;
 
-        foreach (var (name, text) in facts) run.Output.Say($"{name}: {text}");
+        foreach (var (name, text) in await ReadRoomAndDriftAsync(cluster)) run.Output.Say($"{name}: {text}");
 
         static bool HasAMaster(CheckResult check) => check is { Name: "master-elected", Verdict: Verdict.Pass };
     }
