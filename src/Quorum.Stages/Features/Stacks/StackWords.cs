@@ -60,6 +60,7 @@ internal static class StackWords
     private static (string Summary, (string, string)[] Facts) OfEmbedded(StackPlan plan, InfraOutputs outputs, EmbeddedAccount.Report local)
     {
         var (added, changed, removed) = (Count(OperationType.Create), Count(OperationType.Update), Count(OperationType.Delete));
+        changed += Count(OperationType.Replace);
         var resources = plan.Same + added + changed;
         (string, string)[] facts =
         [

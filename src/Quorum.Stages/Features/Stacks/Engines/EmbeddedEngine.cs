@@ -11,7 +11,7 @@ namespace Quorum.Features.Stacks.Engines;
 
 /// <summary>
 /// A stack on the embedded AWS. The program runs in test mode, and its graph is applied by the rules of Pulumi's engine:
-/// one resource at a time, with protection, pending operations and a lock. It never replaces a resource.
+/// one resource at a time, with protection, pending operations and a lock. It plans a replacement, and carries it out in place.
 /// </summary>
 /// <param name="writes">False for a run that only looks. The embedded AWS need not answer it.</param>
 internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, EmbeddedAccount account, IClock clock) : IStackEngine

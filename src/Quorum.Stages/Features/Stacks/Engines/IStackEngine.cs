@@ -1,4 +1,5 @@
 using Pulumi.Automation;
+using Quorum.Features.Provisioning;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Provisioning;
@@ -56,10 +57,12 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
     public static StackPlan Between(ResourceGraph? before, ResourceGraph after)
     {
         var diff = GraphDiff.Between(before, after);
+        var isReplaced = diff.Changed.ToLookup(change => Replacements.AreForced(change.Key, change.Value), change => change.Key);
         PlannedStep[] steps =
         [
             .. StepsOf(diff.Added, OperationType.Create),
-            .. StepsOf(diff.Changed.Select(change => change.Key), OperationType.Update),
+            .. StepsOf(isReplaced[false], OperationType.Update),
+            .. StepsOf(isReplaced[true], OperationType.Replace),
             .. StepsOf(diff.Removed, OperationType.Delete),
         ];
         var same = after.Resources.Count(resource => resource.Custom) - diff.Added.Count - diff.Changed.Count;

@@ -1,0 +1,29 @@
+using Quorum.Provisioning;
+
+namespace Quorum.Features.Provisioning;
+
+/// <summary>
+/// Tells from two graphs that AWS cannot change a resource in place. Only Pulumi's provider knows that of every
+/// input, so this knows it of the types that <see cref="DriftGuard"/> guards.
+/// </summary>
+internal static class Replacements
+{
+    private static readonly Dictionary<string, string[]> FixedInputs = new()
+    {
+        [AwsTypes.Volume] = ["availabilityZone", "encrypted", "kmsKeyId"],
+        [AwsTypes.Group] = ["name"],
+        [AwsTypes.EcsCluster] = ["name"],
+        [AwsTypes.Bucket] = ["bucket"],
+        [AwsTypes.GitHubProvider] = ["url"],
+        ["aws:kms/alias:Alias"] = ["name"],
+        ["aws:route53/zone:Zone"] = ["name"],
+        ["aws:ec2/vpc:Vpc"] = ["cidrBlock"],
+        ["aws:ec2/securityGroup:SecurityGroup"] = ["name", "description", "vpcId"],
+        ["aws:iam/role:Role"] = ["name"],
+    };
+
+    /// <summary>An input that is no longer given keeps its value, as a volume keeps its key.</summary>
+    /// <param name="changed">The names of the inputs that differ.</param>
+    public static bool AreForced(GraphResource wanted, IEnumerable<string> changed) =>
+        changed.Intersect(FixedInputs.GetValueOrDefault(wanted.Type, [])).Any(input => wanted.Input(input) is not null);
+}
