@@ -41,12 +41,14 @@ internal static class Refusals
         var other = view.Cluster.Nodes.FirstOrDefault(node => node is not null && node.Version != wanted);
         if (other is null) yield break;
 
-        yield return new(
-            "version-and-shape",
-            $"Elasticsearch would go from {other.Version} to {wanted} while slots leave or change their roles: "
-                + view.Goal.Names(view.Changing | view.ToStop),
-            "make it two deployments: first the version with the slots as they are, then the slots");
+        yield return VersionAndShape($"{other.Version}", $"{wanted}", view.Goal.Names(view.Changing | view.ToStop));
     }
+
+    /// <param name="slots">The names of those that leave or change their roles.</param>
+    public static Finding VersionAndShape(string from, string to, string slots) => new(
+        "version-and-shape",
+        $"Elasticsearch would go from {from} to {to} while slots leave or change their roles: {slots}",
+        "make it two deployments: first the version with the slots as they are, then the slots");
 
     private static IEnumerable<Finding> TooFewMasters(ReshapeView view)
     {

@@ -17,6 +17,8 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     public static Remedy FinishIt =>
         $"{Advice.Deploy} finishes the change; to undo it, first declare the slots as they were";
 
+    public const string Unfit = "Nothing was changed, because the cluster cannot take this shape";
+
     private const string Unread = "The cluster's state could not be read";
     private const string Rights = "ecs:Describe*, ecs:List*, ssm:GetParameter";
     private const long GiB = 1L << 30;
@@ -113,7 +115,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
         var isRefused = seen.Unread is null && !plan.Refusals.IsEmpty;
         if (!isRefused) return (plan.Steps, null);
 
-        return (plan.Steps, Refusal("Nothing was changed, because the cluster cannot take this shape", plan.Refusals));
+        return (plan.Steps, Refusal(Unfit, plan.Refusals));
     }
 
     private Goal DeclaredGoal()

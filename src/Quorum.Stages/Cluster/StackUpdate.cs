@@ -2,6 +2,7 @@ using Pulumi.Automation;
 using Quorum.Clients.Changes;
 using Quorum.Features.Kibana;
 using Quorum.Features.Provisioning;
+using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
@@ -33,6 +34,21 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     /// <summary>Returns what an update would change, and changes nothing.</summary>
     public async Task<StageRun<IReadOnlyList<InfraChange>>> PreviewAsync(CancellationToken cancellation)
     {
+        var plan = await PlanAsync(cancellation);
+        return plan.IsEmpty
+            ? new(StageOutcome.Unchanged(ProvisionStage.Name, "nothing to change"), [])
+            : new(StageOutcome.Planned(ProvisionStage.Name, Describe(plan)), plan.Changes);
+    }
+
+    public static string Describe(StackPlan plan)
+    {
+        var kinds = plan.Changes.GroupBy(change => change.Change).Select(group => $"{group.Key} {group.Count()}");
+        return plan.Changes.Count == 0 ? "would save new outputs or protections" : $"would {Words.List(kinds)} of the resources";
+    }
+
+    /// <exception cref="StageException">A guard would stop the update.</exception>
+    public async Task<StackPlan> PlanAsync(CancellationToken cancellation)
+    {
         await context.RequireAccountOnAwsAsync(progress, cancellation);
 
         var settings = await context.StackSettingsAsync(cancellation);
@@ -44,12 +60,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
             settings = settings with { Provision = settings.Provision with { Refresh = false } };
         }
 
-        var plan = await stage.PlanAsync(settings, progress, cancellation);
-        if (plan.IsEmpty) return new(StageOutcome.Unchanged(ProvisionStage.Name, "nothing to change"), []);
-
-        var kinds = plan.Changes.GroupBy(change => change.Change).Select(group => $"{group.Key} {group.Count()}");
-        var summary = plan.Changes.Count == 0 ? "would save new outputs or protections" : $"would {Words.List(kinds)} of the resources";
-        return new(StageOutcome.Planned(ProvisionStage.Name, summary), plan.Changes);
+        return await stage.PlanAsync(settings, progress, cancellation);
     }
 
     private PlanCheck CheckOf(SlotGuard guard) => async (plan, cancellation) =>

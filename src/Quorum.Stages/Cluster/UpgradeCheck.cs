@@ -86,6 +86,6 @@ public sealed class UpgradeCheck(StageContext context)
         }
     }
 
-    private async Task<IReadOnlyList<string>> RunningAsync(CancellationToken cancellation) => _running ??=
+    internal async Task<IReadOnlyList<string>> RunningAsync(CancellationToken cancellation) => _running ??=
         await context.DeployedImages.VersionsAsync(cancellation);
 }

@@ -13,7 +13,7 @@ public sealed class ActionsSummaryTests
         copy.Write("cluster/component-templates/a.yml", "template: {settings: {routing.allocation.require.box: gone}}");
         var refused = await SummaryOfPlanAsync(copy);
 
-        Assert.Contains("Deploy would change something", planned);
+        Assert.Matches("^## .*: Deploy would add . slots", planned);
         Assert.StartsWith("## ❌ Refused", refused);
         Assert.Contains("a.yml line 1: no planned node", refused);
         Assert.DoesNotContain("✅", planned + refused);

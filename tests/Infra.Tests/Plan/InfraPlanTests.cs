@@ -36,7 +36,7 @@ public sealed class InfraPlanTests
             Directory.CreateDirectory(settings.LocalFolder);
             var applied = await GraphExport.ExportAsync(settings.Infra, "local");
             await File.WriteAllTextAsync(Path.Combine(settings.LocalFolder, "applied-graph.json"), applied);
-            Assert.Equal("Nothing to change.\n", (await InfraPlan.MakeAsync(settings, default)).RenderDiff());
+            Assert.Equal("No resource changes.\n", (await InfraPlan.MakeAsync(settings, default)).RenderDiff());
             var after = await InfraPlan.MakeAsync(settings with { VolumeSizeGiB = 200 }, default);
             Assert.StartsWith("0 to add, 6 to change, 0 to remove.\n  ~ ebs Volume es-a1-data: size\n", after.RenderDiff());
             Assert.Contains("Policies: 11 checked, none broken.", after.Render(), StringComparison.Ordinal);

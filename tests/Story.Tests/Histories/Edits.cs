@@ -205,7 +205,7 @@ internal static class Edits
         }
     }
 
-    private static void SetOption(Lab lab, string key, string value) =>
+    public static void SetOption(Lab lab, string key, string value) =>
         lab.Set(InfraOptions.Parameter, InfraOptions.Merge([lab.Copy.Parameter(InfraOptions.Parameter), $"{key}={value}"]));
 
     private static void SetInGroup(Lab lab, string key, string json)

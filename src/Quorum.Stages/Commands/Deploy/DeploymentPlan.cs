@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Quorum.Commands.Deploy;
 using Quorum.Foundation;
 
 namespace Quorum.Pipeline;
@@ -18,6 +19,17 @@ public sealed record DeploymentPlan(
 
     /// <summary>What would happen to Kibana; null when nothing would.</summary>
     internal string? Kibana { get; init; }
+
+    /// <summary>All that Deploy would do, in brief. It is empty only if Deploy would change nothing.</summary>
+    internal IReadOnlyList<PlanEffect> Effects { get; init; } = [];
+
+    /// <summary>What an administrator must do before a workflow can deploy this; null when nothing.</summary>
+    internal string? Administrator { get; init; }
+
+    internal IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>A sentence on what the checkout was compared with.</summary>
+    internal string? Basis { get; init; }
 }
 
 /// <summary>What <c>artifacts/plan.json</c> keeps of a plan.</summary>
@@ -36,6 +48,30 @@ public sealed record KeptPlan(
     /// <summary>The tag of Kibana's image. It is null without Kibana.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? KibanaTag { get; set; }
+
+    /// <summary>The version of Quorum that made the plan. Older releases wrote neither this nor what follows.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Release { get; set; }
+
+    /// <summary>The commit that was planned. It is null outside a repository.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Commit { get; set; }
+
+    /// <summary>The version of Elasticsearch.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Version { get; set; }
+
+    /// <summary>The parameter <c>ClusterSecurity</c>.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Security { get; set; }
+
+    /// <summary>The base image, if an account would refuse it for lack of a pin.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Unpinned { get; set; }
+
+    /// <summary>A hash of each slot's task definition.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal Dictionary<string, string>? Revisions { get; set; }
 }
 
 [JsonSerializable(typeof(KeptPlan))]

@@ -1,15 +1,14 @@
-using System.Text.Json;
-using Quorum.Clients.Pricing;
 using Quorum.Cluster;
-using Quorum.Cluster.Declarations;
 using Quorum.Commands.Deploy.Consent;
 using Quorum.Features.Provisioning;
+using Quorum.Features.Stacks.Engines;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
+using Quorum.Secrets;
 using Quorum.Settings;
 
 namespace Quorum.Commands.Deploy;
@@ -17,139 +16,152 @@ namespace Quorum.Commands.Deploy;
 /// <summary>Puts the previews of the stages together. It only reads.</summary>
 internal sealed class DeploymentPlanner(StageContext context)
 {
-    private readonly PlannedImage _image = new(context);
-    private readonly ClusterDeclarations _declarations = new(context);
+    private readonly PlannedCheckout _checkout = new(context);
+
+    private PlannedImage Image => _checkout.Image;
 
     /// <param name="since">The file of an earlier plan to compare with. Null compares with the cluster.</param>
     public async Task<DeploymentPlan> MakeAsync(string? since, CancellationToken cancellation)
     {
-        var earlier = EarlierResult.OfPlan(context.Settings.Root, since);
-        var kibanaTag = _image.Kibana is null ? null : await _image.Kibana.TagAsync(cancellation);
+        if (EarlierResult.OfPlan(context.Settings.Root, since) is { } earlier)
+        {
+            var comparison = new PlanComparison(context.Settings, _checkout, earlier);
+            return comparison.IsOfAnotherCluster
+                ? await UncomparedAsync("the earlier plan is of another cluster, which stays as it is", cancellation)
+                : await comparison.MakeAsync(cancellation);
+        }
 
-        var plan = earlier is null
+        var whyNoAccount = await WhyNoAccountAsync(cancellation);
+        return whyNoAccount is null
             ? await CompareWithClusterAsync(cancellation)
-            : await CompareAsync(earlier, cancellation);
-        if (earlier is not null && earlier.KibanaTag != kibanaTag)
-            plan = plan with { Kibana = KibanaChange(earlier.KibanaTag, kibanaTag) };
-
-        var changes = plan.Changes || plan.Kibana is not null;
-        return plan with { Changes = changes, Kept = plan.Kept with { KibanaTag = kibanaTag } };
-    }
-
-    private static string KibanaChange(string? before, string? now)
-    {
-        if (now is null) return "removed";
-        return before is null ? "added" : "a new task, for another image";
+            : await UncomparedAsync(whyNoAccount, cancellation);
     }
 
     private async Task<DeploymentPlan> CompareWithClusterAsync(CancellationToken cancellation)
     {
-        var whyNoAccount = await WhyNoAccountAsync(cancellation);
-        if (whyNoAccount is not null) return await WithoutAccountAsync(whyNoAccount, cancellation);
+        await context.RequireAccountAsync(new Progress<StageProgress>(), cancellation);
+        var state = await context.Provisioning().ReadAsync(context.Settings, cancellation);
+        var present = StackSlots.ClusterOf(state.Graph);
+        var infra = await InfraAsync(state.Graph, present, cancellation);
 
-        var stack = await context.Provisioning().ReadAsync(context.Settings, cancellation);
-        var present = StackSlots.ClusterOf(stack.Graph);
-        var kept = await new LeavingSlots(context).KeepAsync(StackSlots.Of(stack.Graph), cancellation);
+        var obstacles = new Obstacles();
+        var removals = new RemovalGuard(context, confirm: null) { Command = Advice.Deploy, IsPreview = true };
+        obstacles.Add(await removals.RefusalAsync(cancellation));
+        var update = new StackUpdate(context, new Progress<StageProgress>());
+        var stack = await obstacles.AskAsync(() => update.PlanAsync(cancellation));
+
+        var (tag, digest) = await Image.LookAsync(cancellation);
+        var image = digest is null
+            ? $"build and push {Image.Name(tag)}"
+            : $"nothing to build or push: {Image.Name(tag)} is in the registry";
+
+        var roll = await RollPreview.MakeAsync(context, Image, cancellation);
+        obstacles.Add(roll.Refusal);
+        await AskAboutTheNodesAsync(obstacles, roll.Cluster, cancellation);
+
+        var checklist = await context.Upgrade.ChecklistAsync(roll.Cluster, cancellation);
+        var running = await obstacles.AskAsync(() => context.Upgrade.RunningAsync(cancellation));
+        var declared = await _checkout.Declarations.PlanAsync(
+            roll.Cluster, cancellation, isNew: present is null, keepsImage: !roll.Rolls);
+        var kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, Image, cancellation);
+
+        List<PlanEffect> ofNodes =
+        [
+            .. PlanEffect.OfVersion(running ?? [], context.Settings.ElasticsearchVersion),
+            .. PlanEffect.OfSlots(present?.Slots ?? [], context.Settings.Infra.Slots),
+            .. PlanEffect.OfRestarts(roll.Restarts),
+        ];
+        List<PlanEffect> effects =
+        [
+            .. ofNodes,
+            .. PlanEffect.If(ofNodes is [] && roll.Rolls, "run the roll below"),
+            .. PlanEffect.If(ofNodes is [] && digest is null, "push a new image"),
+            .. EffectsOf(stack, infra),
+            .. PlanEffect.If(declared.Changes, "change cluster/"),
+            .. PlanEffect.If(kibana is not null, "change Kibana"),
+        ];
+
+        var wayBack = await removals.WayBackAsync(cancellation);
+        if (wayBack is not null && effects.Count > 0) effects.Insert(0, new("go back"));
+
+        var kept = await _checkout.KeepAsync(tag, infra, cancellation);
+        var resources = infra.Render(DiffOf(infra, stack));
+        var steps = checklist + roll.Text;
+        return new(_checkout.WithWarnings(image), resources, steps, infra.Mermaid, effects.Count > 0, kept)
+        {
+            Effects = effects,
+            Declared = declared.Text,
+            Kibana = kibana,
+            Refusal = obstacles.Refusal,
+            Administrator = _checkout.ForAnAdministrator(stack?.Steps ?? []),
+            Warnings = wayBack is null ? [] : [$"This deployment {RemovalGuard.GoesBack} {wayBack}."],
+        };
+    }
+
+    /// <summary>Without anything to compare with, a plan still tells the resources and their cost.</summary>
+    private async Task<DeploymentPlan> UncomparedAsync(string why, CancellationToken cancellation)
+    {
+        var infra = await InfraPlan.MakeAsync(context.Settings, cancellation);
+        infra = await _checkout.PricedAsync(infra, "no account answers", cancellation);
+
+        var tag = await Image.TagAsync(cancellation);
+        var kept = await _checkout.KeepAsync(tag, infra, cancellation);
+        var roll = $"not known yet: {why}{Environment.NewLine}";
+        var declared = await _checkout.Declarations.PlanAsync(cluster: null, cancellation);
+        var obstacles = new Obstacles();
+        obstacles.Ask(context.Upgrade.RequireVersion);
+
+        var slots = Words.Count(context.Settings.Infra.Slots.Count, "slot");
+        return new(_checkout.WithWarnings(Image.Name(tag)), infra.Render(), roll, infra.Mermaid, Changes: true, kept)
+        {
+            Effects = [new($"bring it to {slots} on Elasticsearch {context.Settings.ElasticsearchVersion}")],
+            Declared = declared.Text,
+            Refusal = obstacles.Refusal,
+            Warnings = _checkout.MissingPin is { } pin ? [$"Deploy needs a pin first: {pin}"] : [],
+            Basis = $"Compared with nothing, because {why.TrimEnd('.')}.",
+        };
+    }
+
+    private async Task<InfraPlan> InfraAsync(ResourceGraph stack, InfraOutputs? present, CancellationToken cancellation)
+    {
+        var kept = await new LeavingSlots(context).KeepAsync(StackSlots.Of(stack), cancellation);
         var infra = await InfraPlan.MakeAsync(kept, cancellation);
         if (present is not null && kept.Infra.Kept.Leaving.Length > 0)
             infra = infra with { Billed = await DrainedAsync(present) };
-        infra = await PricedAsync(infra, whyNotAsk: null, cancellation);
-        var (diff, changesInfra) = await DiffAsync(infra, cancellation);
-
-        var (tag, digest) = await _image.LookAsync(cancellation);
-        var image = digest is null
-            ? $"build and push {_image.Name(tag)}"
-            : $"nothing to build or push: {_image.Name(tag)} is in the registry";
-
-        var roll = await RollPreview.MakeAsync(context, _image, cancellation);
-        var checklist = await context.Upgrade.ChecklistAsync(roll.Cluster, cancellation);
-        var declared = await _declarations.PlanAsync(
-            roll.Cluster, cancellation, isNew: present is null, keepsImage: !roll.Rolls);
-
-        var removals = new RemovalGuard(context, confirm: null) { Command = Advice.Deploy, IsPreview = true };
-        var refusal = await removals.RefusalAsync(cancellation) ?? roll.Refusal;
-
-        var changes = digest is null || changesInfra || declared.Changes || roll.Rolls;
-        return new(Warned(image), infra.Render(diff), checklist + roll.Text, infra.Mermaid, changes, Keep(tag, infra))
-        {
-            Declared = declared.Text,
-            Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, _image, cancellation),
-            Refusal = refusal ?? await RefusalOfGuardsAsync(kept, cancellation),
-        };
+        return await _checkout.PricedAsync(infra, whyNotAsk: null, cancellation);
     }
 
-    /// <summary>Before there are credentials, a plan still tells the resources and their cost.</summary>
-    private async Task<DeploymentPlan> WithoutAccountAsync(string why, CancellationToken cancellation)
+    /// <summary>Asks what a deployment asks about the version and the security of the running nodes.</summary>
+    private async Task AskAboutTheNodesAsync(Obstacles obstacles, ProvisionedCluster? cluster, CancellationToken cancellation)
     {
-        var infra = await InfraPlan.MakeAsync(context.Settings, cancellation);
-        infra = await PricedAsync(infra, "no account answers", cancellation);
+        await obstacles.AskAsync(() => context.Upgrade.RequireAsync(cancellation));
+        if (cluster is null) return;
 
-        var tag = await _image.TagAsync(cancellation);
-        var image = Warned(_image.Name(tag));
-        var roll = $"not known yet: {why}{Environment.NewLine}";
-        var declared = await _declarations.PlanAsync(cluster: null, cancellation);
-        return new(image, infra.Render(infra.RenderDiff()), roll, infra.Mermaid, Changes: true, Keep(tag, infra))
-        {
-            Declared = declared.Text,
-        };
+        await obstacles.AskAsync(() => context.Upgrade.RequireDataAsync(cluster, ClusterUse.Smoke, cancellation));
+        if (await context.Store.ReadTlsAsync(cancellation) is not null) obstacles.Ask(_checkout.RequireTlsToStay);
     }
 
-    /// <summary>Returns what this checkout would do differently from an earlier plan. It asks no account.</summary>
-    private async Task<DeploymentPlan> CompareAsync(KeptPlan since, CancellationToken cancellation)
+    /// <param name="stack">Null when its preview was refused.</param>
+    private IEnumerable<PlanEffect> EffectsOf(StackPlan? stack, InfraPlan infra)
     {
-        var infra = await InfraPlan.MakeAsync(context.Settings, cancellation, since.Graph.GetRawText());
-        infra = await PricedAsync(infra, "--since asks no account", cancellation);
+        if (stack is null) return [new("change the infrastructure")];
 
-        var tag = await _image.TagAsync(cancellation);
-        var isSameImage = tag == since.Tag;
-        var image = isSameImage ? "the same as before" : $"it changes, and gets the tag {_image.Name(tag)}";
-        var roll = isSameImage ? "none for the image" : "every slot, for the image";
-
-        var declared = _declarations.Since(since.Declared, since.Values);
-        var changes = !isSameImage || !infra.Diff.IsEmpty || _declarations.DiffersFrom(since.Declared);
-        return new(
-            Warned(image),
-            infra.RenderComparison(),
-            roll + Environment.NewLine,
-            infra.Mermaid,
-            changes,
-            Keep(tag, infra))
-        {
-            Declared = declared,
-        };
+        // The embedded AWS also saves a configuration that changes nothing, so its outputs are compared instead.
+        var changesOutputs = context.Settings.Cloud == CloudKind.Aws ? stack.ChangesState : infra.ChangesOutputs;
+        return PlanEffect.OfStack(stack.Steps, changesOutputs);
     }
 
     /// <summary>On an account only the stack knows what is there. Without it, everything would count as new.</summary>
-    private async Task<(string Text, bool Changes)> DiffAsync(InfraPlan infra, CancellationToken cancellation)
+    /// <param name="stack">Null when its preview was refused.</param>
+    private string DiffOf(InfraPlan infra, StackPlan? stack)
     {
-        if (context.Settings.Cloud != CloudKind.Aws) return (infra.RenderDiff(), !infra.Diff.IsEmpty);
+        if (context.Settings.Cloud != CloudKind.Aws) return infra.RenderDiff();
+        if (stack is null) return "What changes is not known, because the preview was refused.\n";
+        if (stack.Changes.Count == 0) return "nothing to change\n";
 
-        var update = new StackUpdate(context, new Progress<StageProgress>());
-        var (outcome, changes) = await update.PreviewAsync(cancellation);
+        var changes = stack.Changes.OrderBy(change => PlanTree.Rank(change.Type));
         var lines = changes.Select(change => $"  {change.Change} {change.Type} {change.Name}\n");
-        return ($"{outcome.Summary}\n{string.Concat(lines)}", changes.Count > 0);
-    }
-
-    private async Task<StageException?> RefusalOfGuardsAsync(QuorumSettings kept, CancellationToken cancellation)
-    {
-        // On an account the guards are part of the stack's preview, which has passed.
-        if (kept.Cloud != CloudKind.Local) return null;
-        try
-        {
-            var stage = context.Provisioning(new SlotGuard(context).RequireAsync);
-            await stage.PreviewAsync(kept, new Progress<StageProgress>(), cancellation);
-            return null;
-        }
-        catch (StageException refusal)
-        {
-            return refusal;
-        }
-    }
-
-    private async Task<InfraPlan> PricedAsync(InfraPlan infra, string? whyNotAsk, CancellationToken cancellation)
-    {
-        var prices = await Prices.ForAsync(context.Settings, context.Clock, infra.Products, cancellation, whyNotAsk);
-        return infra with { Prices = prices };
+        return $"{StackUpdate.Describe(stack)}\n{string.Concat(lines)}";
     }
 
     /// <summary>Returns the graph as it is once the leaving slots are gone.</summary>
@@ -162,15 +174,6 @@ internal sealed class DeploymentPlanner(StageContext context)
         };
         var config = SlotKeeping.Keep(context.Settings.Infra, present, gone);
         return ResourceGraph.Parse(await GraphExport.ExportAsync(config, context.Settings.Profile));
-    }
-
-    private KeptPlan Keep(string tag, InfraPlan infra) =>
-        new(tag, JsonElement.Parse(infra.Json), _declarations.Hashes) { Values = _declarations.Values };
-
-    private string Warned(string image)
-    {
-        var warnings = _image.Source.Warnings.Concat(_image.Kibana?.Source.Warnings ?? []);
-        return image + string.Concat(warnings.Select(warning => $"\n  warning: {warning}"));
     }
 
     private async Task<string?> WhyNoAccountAsync(CancellationToken cancellation)

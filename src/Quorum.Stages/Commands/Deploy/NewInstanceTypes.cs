@@ -11,11 +11,14 @@ namespace Quorum.Commands.Deploy;
 /// </summary>
 internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster cluster)
 {
+    /// <summary>Whether a deployment itself moves the slots to their declared types.</summary>
+    public static bool AreMovedTo(InfraConfig declared) => declared.NodeGroups.Length > 0;
+
     /// <returns>The slots to move, by group, with the masters last.</returns>
     public async Task<IReadOnlyList<IGrouping<string, SlotSpec>>> FindAsync(CancellationToken cancellation)
     {
         var declared = context.Settings.Infra;
-        if (declared.NodeGroups.Length == 0) return [];
+        if (!AreMovedTo(declared)) return [];
 
         var types = await AwsFailures.Explain(
             "The slots' instances could not be read", "ecs:Describe*, ecs:List*",

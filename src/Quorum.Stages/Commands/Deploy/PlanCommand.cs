@@ -1,4 +1,4 @@
-using System.Text;
+using Quorum.Clients.Git;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Reporting;
@@ -6,7 +6,8 @@ using Quorum.Reporting;
 namespace Quorum.Commands.Deploy;
 
 /// <summary>
-/// Prints what Deploy would do, keeps it in <c>artifacts/</c>, and adds it to the summary in Actions.
+/// Prints what Deploy would do, keeps it in <c>artifacts/</c>, and adds it to the summary in Actions. It fails when
+/// Deploy would be refused.
 /// </summary>
 /// <param name="Since">
 /// The file of an earlier plan to compare with. Without it, the plan compares with the cluster.
@@ -18,43 +19,30 @@ internal sealed record PlanCommand(string Root, string? Since) : View
     protected override async Task ShowAsync(CommandRun run)
     {
         var plan = await new DeploymentPlanner(run.Context).MakeAsync(Since, run.Cancellation);
-
-        Show(run.Output, "Image", plan.Image);
-        Show(run.Output, "Infrastructure", plan.Infra);
-        Show(run.Output, "Roll", plan.Roll);
-        if (plan.Declared.Length > 0) Show(run.Output, "cluster/", plan.Declared);
-        if (plan.Kibana is not null) Show(run.Output, "Kibana", $"{plan.Kibana}\n");
-        if (plan.Refusal is not null) run.Output.Say($"Deploy would say: {plan.Refusal}\n");
+        var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
+        var text = new PlanText(plan, run.Settings.ClusterName + AtCommit(plan.Kept.Commit, github.IsActive));
+        run.Output.Say(text.ForTerminal());
 
         run.Context.Artifacts.WriteJson("plan.json", plan.Kept, PlanJson.Default.KeptPlan);
         var picture = run.Context.Artifacts.WriteText("topology.mmd", plan.Mermaid);
-        run.Output.Say($"{Verdict(plan)}; topology as Mermaid in {Path.GetRelativePath(Root, picture)}");
 
-        var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
-        if (github.IsActive) github.AppendSummary(Summary(plan, run.Settings.Profile));
+        // The first line of a long plan has left the screen by now.
+        run.Output.Say($"{text.Headline}; topology as Mermaid in {Path.GetRelativePath(Root, picture)}");
+
+        if (github.IsActive) github.AppendSummary(text.ForSummary());
+        if (plan.Refusal is not null) throw plan.Refusal;
+
+        // This is no failure: the change may be right, and a check that stays red could never be merged.
+        if (plan.Administrator is not null)
+            github.Annotate(AnnotationLevel.Warning, plan.Administrator, $"{run.Settings.ClusterName} needs an administrator");
     }
 
-    private static void Show(IOutput output, string title, string text) =>
-        output.Say($"{title}\n{new string('─', title.Length)}\n{text}");
-
-    private static string Verdict(DeploymentPlan plan) => plan switch
+    private string AtCommit(string? commit, bool isWorkflow)
     {
-        { Refusal: not null } => "Deploy would be refused",
-        { Changes: true } => "Deploy would change something",
-        _ => "Deploy would change nothing",
-    };
+        if (commit is null) return "";
 
-    private static string Summary(DeploymentPlan plan, string profile)
-    {
-        var refusal = plan.Refusal is null ? "" : $"Deploy would say: {plan.Refusal}\n\n";
-
-        var text = new StringBuilder($"## Plan of {Markdown.Inline(profile)}\n\n");
-        text.Append($"**{Verdict(plan)}.**\n\n");
-        text.Append($"Image: {Markdown.Inline(plan.Image)}\n\n");
-        text.Append(Markdown.Block($"{refusal}{plan.Infra}\nRoll: {plan.Roll}")).Append('\n');
-        if (plan.Declared.Length > 0) text.Append($"cluster/:\n\n{Markdown.Block(plan.Declared)}\n");
-        if (plan.Kibana is not null) text.Append($"Kibana: {Markdown.Inline(plan.Kibana)}\n\n");
-        text.Append(Markdown.Block(plan.Mermaid, "mermaid"));
-        return text.ToString();
+        // A workflow puts folders of its own into the checkout.
+        var hasEdits = !isWorkflow && new Checkout(Root).IsDirty();
+        return $" at {Checkout.Short(commit)}{(hasEdits ? " with uncommitted changes" : "")}";
     }
 }

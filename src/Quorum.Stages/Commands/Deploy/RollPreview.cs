@@ -19,6 +19,12 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// <summary>Stands for a digest that is known only after the push. A roll's order does not depend on it.</summary>
     private const string UnknownDigest = "sha256:0000000000000000000000000000000000000000000000000000000000000000";
 
+    /// <summary>Stands for the name of a load balancer that is still to be made. A task only asks whether there is one.</summary>
+    private const string UnknownBalancer = "planned.invalid";
+
+    /// <summary>The running slots that get a new task.</summary>
+    public IReadOnlyList<SlotNote> Restarts { get; private init; } = [];
+
     /// <summary>
     /// Makes the preview. It only reads, as the smoke user, so that read-only rights are enough for a plan.
     /// </summary>
@@ -45,8 +51,11 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var (steps, refusal) = await new ShapeChange(context, cluster).PlanAsync(cancellation);
         var roll = await RestartsAsync(context, cluster, image, steps, cancellation);
         var types = await new NewInstanceTypes(context, cluster).FindAsync(cancellation);
+        var getsCertificate = await SwitchesCertificateAsync(context, cancellation);
+        string[] certificate = getsCertificate ? ["give port 9200 another certificate, once the applications know its CA"] : [];
         List<string> changes =
         [
+            .. certificate,
             .. LargerVolumes(context, cluster.Infra),
             .. steps.Select(step => Describe(context, step)),
             .. types.Select(NewInstanceTypes.Describe),
@@ -63,7 +72,26 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
             refusal ??= ShapeChange.Refusal("Nothing was changed, because a slot could not keep its shards", [unfit]);
 
         var rolls = changes.Count > 0 || roll is { NothingToDo: false };
-        return new(text, rolls, cluster, refusal);
+        var why = image.Digest == UnknownDigest ? SlotNote.NewImage : SlotNote.NewDefinition;
+        var rolled = roll?.Steps.Where(step => step.TakesDown || step.What == "repair").SelectMany(step => step.Slots) ?? [];
+        var withNewRoles = steps.Where(step => step.Kind == ReshapeKind.ChangeRoles).SelectMany(step => step.Slots);
+        var staying = StayingSlots(context, cluster.Infra, reshaped: []).Select(slot => slot.Name);
+        List<SlotNote> restarts =
+        [
+            .. SlotNote.Each(withNewRoles, SlotNote.NewRoles),
+            .. SlotNote.Each(types.SelectMany(group => group).Select(slot => slot.Name), SlotNote.NewInstance),
+            .. SlotNote.Each(rolled, why),
+            .. SlotNote.Each(getsCertificate ? staying : [], SlotNote.NewCertificate),
+        ];
+        return new(text, rolls, cluster, refusal) { Restarts = restarts };
+    }
+
+    /// <summary>A plan may not read the team's certificate, so it sees only that the cluster gets one or loses it.</summary>
+    private static async Task<bool> SwitchesCertificateAsync(StageContext context, CancellationToken cancellation)
+    {
+        var wantsOwn = context.Settings.Infra.HttpsCertificate.Length > 0;
+        var tls = await context.Store.ReadTlsAsync(cancellation);
+        return tls is not null && wantsOwn != (tls.Https is not null);
     }
 
     private static string Describe(RollPlan? roll, List<string> changes)
@@ -91,7 +119,13 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var others = cluster.Infra.Slots
             .Where(slot => reshaped.Contains(slot.Name))
             .Select(slot => slot with { Leaving = true });
-        var infra = cluster.Infra with { Slots = [.. staying, .. others], MastersInParameters = true };
+        var balancer = cluster.Infra.LoadBalancerDnsName ?? UnknownBalancer;
+        var infra = cluster.Infra with
+        {
+            Slots = [.. staying, .. others],
+            MastersInParameters = true,
+            LoadBalancerDnsName = context.Settings.Infra.LoadBalancer ? balancer : null,
+        };
         var site = new ProvisionedCluster(context, infra).Site;
         var goal = await site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: false, cancellation);
 

@@ -25,6 +25,8 @@ public sealed record GuardFinding(PlannedStep Step, string Why)
 /// </summary>
 public static class DriftGuard
 {
+    internal const string DeployRole = "role-deploy";
+
     private const string VolumeType = "aws:ebs/volume:Volume", VolumeSuffix = "-data";
 
     /// <summary>By type, or where only one of a type matters by logical name.</summary>
@@ -41,7 +43,7 @@ public static class DriftGuard
         ["aws:iam/openIdConnectProvider:OpenIdConnectProvider"] = "no workflow could log in to this account any more",
         ["aws:ec2/vpc:Vpc"] = "every node would lose its network",
         ["sg-slots"] = "it belongs to the VPC, and every node would move to another one at once",
-        ["role-deploy"] = "no workflow could deploy any more",
+        [DeployRole] = "no workflow could deploy any more",
     };
 
     /// <summary>It holds nothing, and any slot stands in for it. Before it was a group it was a single instance.</summary>
@@ -62,8 +64,7 @@ public static class DriftGuard
     /// <exception cref="StageException">The plan changes what only a person may change.</exception>
     public static void RequireNothingByHand(IEnumerable<PlannedStep> plan, string profile)
     {
-        var changes = plan.Where(step => step.Operation is not (OperationType.Same or OperationType.Read or OperationType.Refresh))
-            .Where(step => ProvisioningRights.ByHand.Contains(step.Type)).DistinctBy(step => step.Urn).ToList();
+        var changes = ByHand(plan);
         if (changes.Count == 0) return;
         throw new StageException(
             "The plan was stopped before anything changed. Only a person may change who has which rights, keys, and where the snapshots "
@@ -72,6 +73,14 @@ public static class DriftGuard
             $"Log in as an administrator of the account and run it once: {Advice.ProvisionInfra.With("--profile", profile)}; then run the "
                 + "deployment again");
     }
+
+    /// <summary>Returns one step for each resource that only a person may change.</summary>
+    internal static List<PlannedStep> ByHand(IEnumerable<PlannedStep> plan) =>
+    [
+        .. plan.Where(step => step.Operation is not (OperationType.Same or OperationType.Read or OperationType.Refresh))
+            .Where(step => ProvisioningRights.ByHand.Contains(step.Type))
+            .DistinctBy(step => step.Urn),
+    ];
 
     /// <summary>Findings in the order of the plan; empty when the plan may run.</summary>
     /// <param name="allowed">Names that a person gave for this run. Only whole names count.</param>

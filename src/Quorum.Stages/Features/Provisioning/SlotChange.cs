@@ -39,8 +39,14 @@ public sealed record SlotChange(
     public void RequireQuorum(IReadOnlyList<NodeInfo> nodes, Coordination voting)
     {
         var voters = nodes.Where(node => voting.LastCommitted.Contains(node.Id)).Select(node => node.Name).ToList();
+        RequireQuorum(voters, voting.LastCommitted.Count);
+    }
+
+    /// <param name="voters">The slots that are in the cluster and have a vote.</param>
+    /// <param name="all">The number of votes, with those of absent slots.</param>
+    internal void RequireQuorum(IReadOnlyList<string> voters, int all)
+    {
         var staying = voters.Except(Leaving).Count();
-        var all = voting.LastCommitted.Count;
         if (staying > all / 2) return;
 
         var leavingVoters = Words.List(voters.Intersect(Leaving));

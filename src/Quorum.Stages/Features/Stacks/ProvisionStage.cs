@@ -141,8 +141,14 @@ public sealed class ProvisionStage(
 
     private async Task GuardAsync(StackPlan plan, QuorumSettings settings, CancellationToken cancellation)
     {
-        var allowed = settings.Provision.Allow;
         if (check is not null) await check(plan.Steps, cancellation);
+        RequireAllowed(plan, settings);
+    }
+
+    /// <summary>Asks the guards that need nothing but the plan.</summary>
+    internal static void RequireAllowed(StackPlan plan, QuorumSettings settings)
+    {
+        var allowed = settings.Provision.Allow;
         DriftGuard.Require(plan.Steps, allowed);
         if (settings.Provision.AsDeployRole) DriftGuard.RequireNothingByHand(plan.Steps, settings.Profile);
 

@@ -17,22 +17,18 @@ internal sealed class WrongStackException(string message, Remedy remedy) : Stage
 /// <summary>Refuses the stack of another cluster, and a second stack for a cluster that exists.</summary>
 internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
 {
-    private readonly StackHome _here = StackHome.Of(settings);
-
-    private string Wanted => Describe(settings.ClusterName, settings.AccountId, settings.Region);
-
-    private string ProfileFile => ParameterFile.NameOf(settings.Profile);
+    private readonly StackPlace _place = new(settings);
 
     public async Task RequireAsync(StackState state, CancellationToken cancellation)
     {
-        if (state.Owner is not null) RequireSameCluster(state.Owner);
+        if (state.Owner is not null) _place.RequireSameCluster(state.Owner);
 
         var (home, _) = await StackRecord.ReadAsync(clients.Ssm, settings, cancellation);
-        if (home?.MayBe(_here) == false) throw Misplaced($"The cluster {Wanted} has its state in the {home}, not in the {_here}.");
+        _place.RequireSameHome(home);
 
         // The name of a group is unique, so only one stack can have made it. ECS gives its cluster to any stack that asks.
         var hasTheCluster = state.Owner is { HasEcsCluster: true };
-        if (state.Graph.OfType(AwsTypes.Group).Any() || (hasTheCluster && home == _here)) return;
+        if (state.Graph.OfType(AwsTypes.Group).Any() || (hasTheCluster && home == _place.Home)) return;
 
         var evidence = await AwsFailures.Explain(
             $"AWS could not be asked whether the cluster {settings.ClusterName} exists",
@@ -41,24 +37,8 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
         if (evidence is null) return;
 
         var where = home is null ? "is somewhere else" : $"was in the {home}";
-        throw Misplaced($"The cluster {Wanted} exists, with {evidence}, but the {_here} does not have it. Its state {where}.");
-    }
-
-    private WrongStackException Misplaced(string message) => new(
-        message,
-        $"correct stateBackend in {ProfileFile}, and use the profile that the cluster was deployed with\n"
-            + "if you mean a new cluster, give it another ClusterName\n"
-            + $"if the state was lost or moved, see {Advice.Docs("lost-state")}");
-
-    private void RequireSameCluster(StackOwner owner)
-    {
-        var found = Describe(owner.Cluster, owner.Account ?? settings.AccountId, owner.Region ?? settings.Region);
-        if (found == Wanted) return;
-
-        throw new WrongStackException(
-            $"The {_here} belongs to the cluster {found}, not to {Wanted}.",
-            $"for a cluster of its own, give stateBackend in {ProfileFile} a folder that no other repository uses\n"
-                + "if the stack's cluster is yours, correct ClusterName, DeployAccount and DeployRegion");
+        throw _place.Misplaced(
+            $"The cluster {_place.Cluster} exists, with {evidence}, but the {_place.Home} does not have it. Its state {where}.");
     }
 
     // ECS knows a deleted cluster for a while, so its name alone proves nothing.
@@ -91,6 +71,4 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
         var volumes = (answer.Volumes ?? []).FindAll(volume => volume.State?.Value is not ("deleting" or "deleted"));
         return volumes.Count == 0 ? null : $"data in {Words.List(volumes.Select(volume => volume.VolumeId))}";
     }
-
-    private static string Describe(string cluster, string account, string region) => $"{cluster} (account {account}, {region})";
 }

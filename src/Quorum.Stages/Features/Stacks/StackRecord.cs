@@ -44,11 +44,13 @@ internal sealed record StackRecord(StackHome? Home, IReadOnlyList<EngineRun> Run
 /// <param name="Backend">Has no login and no options. It is empty when <c>pulumi login</c> chooses it.</param>
 internal sealed record StackHome(string Stack, string Backend)
 {
-    public static StackHome Of(QuorumSettings settings)
+    public static StackHome Of(QuorumSettings settings) => Of(settings.Profile, settings.Infra.StateBackend);
+
+    public static StackHome Of(string stack, string stateBackend)
     {
-        var backend = settings.Infra.StateBackend.Split('?')[0].TrimEnd('/');
+        var backend = stateBackend.Split('?')[0].TrimEnd('/');
         if (backend.Split("://", 2) is [var scheme, var rest]) backend = $"{scheme}://{rest.Split('@')[^1]}";
-        return new(settings.Profile, backend);
+        return new(stack, backend);
     }
 
     public bool MayBe(StackHome other) => Stack == other.Stack && (Backend == other.Backend || Backend == "" || other.Backend == "");

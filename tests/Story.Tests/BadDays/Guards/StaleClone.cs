@@ -24,7 +24,7 @@ internal static class StaleClone
         foreach (var command in (string[])["Deploy", "Deploy --dry-run", "RollService", "Deploy --confirm other"])
             RequireRefusal(await lab.RunAsync(command), [.. Removed, .. Definitions]);
         RequireRefusal(await lab.RunAsync("ProvisionInfra"), Removed);
-        RequireWords(await lab.MustAsync("Plan"), [.. Removed, .. Definitions, "Deploy would be refused"]);
+        RequireRefusal(await lab.RunAsync("Plan"), [.. Removed, .. Definitions, "Deploy would be refused"]);
 
         await lab.MustAsync("Snapshot");
         var restored = await lab.MustAsync("RestoreData --restore-features global-state");

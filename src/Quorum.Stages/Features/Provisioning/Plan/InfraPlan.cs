@@ -1,7 +1,9 @@
 using System.Text;
+using System.Text.Json;
 using Quorum.Clients.Pricing;
 using Quorum.Features.Provisioning;
 using Quorum.Features.Provisioning.Plan;
+using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Provisioning.Pinning;
 using Quorum.Provisioning.Policies;
@@ -13,7 +15,9 @@ namespace Quorum.Provisioning.Plan;
 /// <param name="Json">The graph as exported.</param>
 public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff, IReadOnlyList<PolicyFinding> Findings)
 {
-    /// <summary>What changes or goes is always listed in full.</summary>
+    internal const string NoChange = "No resource changes.\n";
+
+    /// <summary>What changes or goes is always listed in full, and so is what holds data or runs a node.</summary>
     private const int MostAdditionsListed = 20;
 
     /// <param name="since">
@@ -42,6 +46,9 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     /// <summary>What has to be priced, also of what goes.</summary>
     internal IReadOnlyCollection<Product> Products =>
         [.. BilledItems.Of(Billed).Concat(BilledItems.Of(Before ?? Billed)).SelectMany(item => item.Parts)];
+
+    /// <summary>Whether the stack's outputs differ. The later stages read them.</summary>
+    internal bool ChangesOutputs => Before is null || !JsonElement.DeepEquals(Before.Outputs, Graph.Outputs);
 
     private ResourceGraph? Before { get; init; }
 
@@ -77,18 +84,40 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
 
     public string RenderDiff()
     {
-        if (Diff.IsEmpty) return "Nothing to change.\n";
+        if (Diff.IsEmpty) return NoChange;
         var text = new StringBuilder($"{Diff.Added.Count} to add, {Diff.Changed.Count} to change, {Diff.Removed.Count} to remove.\n");
-        List(text, "+", Diff.Added.Select(resource => $"{PlanTree.Kind(resource.Type)} {resource.Name}"), MostAdditionsListed);
-        List(text, "~", Diff.Changed.Select(pair => $"{PlanTree.Kind(pair.Key.Type)} {pair.Key.Name}: {string.Join(", ", pair.Value)}"));
-        List(text, "-", Diff.Removed.Select(resource => $"{PlanTree.Kind(resource.Type)} {resource.Name}"));
+        var added = InOrder(Diff.Added);
+        var shown = AdditionsListed(added);
+        foreach (var resource in added.Take(shown)) text.Append($"  + {Name(resource)}\n");
+        if (added.Count > shown) text.Append($"  + … and {added.Count - shown} more: {Kinds(added.Skip(shown))}\n");
+
+        var inputs = Diff.Changed.ToDictionary(change => change.Key.Urn, change => Words.List(change.Value));
+        foreach (var resource in InOrder(Diff.Changed.Select(change => change.Key)))
+            text.Append($"  ~ {Name(resource)}: {inputs[resource.Urn]}\n");
+        foreach (var resource in InOrder(Diff.Removed)) text.Append($"  - {Name(resource)}\n");
         return text.ToString();
     }
 
-    private static void List(StringBuilder text, string mark, IEnumerable<string> lines, int most = int.MaxValue)
+    /// <summary>A list that must be cut only counts the alarms, of which each slot has ten.</summary>
+    private static int AdditionsListed(List<GraphResource> added)
     {
-        var all = lines.Order(StringComparer.Ordinal).ToArray();
-        foreach (var line in all.Take(most)) text.Append($"  {mark} {line}\n");
-        if (all.Length > most) text.Append($"  {mark} … and {all.Length - most} more\n");
+        if (added.Count <= MostAdditionsListed) return added.Count;
+
+        var vital = added.Count(resource => PlanTree.IsVital(resource.Type));
+        var withoutAlarms = added.Count(resource => resource.Type != PlanTree.Alarm);
+        return Math.Max(vital, Math.Min(withoutAlarms, MostAdditionsListed));
+    }
+
+    private static string Name(GraphResource resource) => $"{PlanTree.Kind(resource.Type)} {resource.Name}";
+
+    private static List<GraphResource> InOrder(IEnumerable<GraphResource> resources) =>
+        [.. resources.OrderBy(resource => PlanTree.Rank(resource.Type)).ThenBy(Name, StringComparer.Ordinal)];
+
+    private static string Kinds(IEnumerable<GraphResource> resources)
+    {
+        const int shown = 3;
+        var kinds = resources.CountBy(resource => PlanTree.Kind(resource.Type)).OrderByDescending(kind => kind.Value).ToList();
+        var most = Words.List(kinds.Take(shown).Select(kind => $"{kind.Key} × {kind.Value}"));
+        return kinds.Count > shown ? $"{most} and others" : most;
     }
 }

@@ -1,0 +1,194 @@
+using System.Text.Json;
+using Quorum.Clients.Aws;
+using Quorum.Clients.Git;
+using Quorum.Cluster;
+using Quorum.Features.Provisioning;
+using Quorum.Features.Roll;
+using Quorum.Features.Stacks;
+using Quorum.Features.Stacks.Engines;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Provisioning.Plan;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+using Quorum.Settings;
+
+namespace Quorum.Commands.Deploy;
+
+/// <summary>
+/// Plans a deployment to a cluster that is as an earlier plan left it. It asks no account: the guards of a deployment
+/// get their facts from that plan.
+/// </summary>
+internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout checkout, KeptPlan earlier)
+{
+    private readonly ResourceGraph _before = ResourceGraph.Parse(earlier.Graph.GetRawText());
+    private readonly StackPlace _place = new(settings);
+
+    /// <summary>The settings name another cluster in another stack, which leaves the earlier one alone.</summary>
+    public bool IsOfAnotherCluster => !_place.IsOf(Owner) && !Home.MayBe(_place.Home);
+
+    private InfraOutputs? Present =>
+        field ??= _before.Outputs.ValueKind == JsonValueKind.Object ? StackSlots.Of(_before) : null;
+
+    private IReadOnlyList<SlotOutputs> PresentSlots => Present?.Slots ?? [];
+
+    private List<string> Leaving =>
+        [.. PresentSlots.Select(slot => slot.Name).Except(settings.Infra.Slots.Select(slot => slot.Name))];
+
+    private StackOwner Owner => new(Setting("clusterName"), Setting("accountId"), Setting("region"), HasEcsCluster: true);
+
+    private StackHome Home => StackHome.Of(_before.Stack, Setting("stateBackend"));
+
+    /// <summary>An account takes no image without a pin, so the version of such a plan has never run.</summary>
+    private string[] Running => earlier is { Version: { } version, Unpinned: null } ? [version] : [];
+
+    public async Task<DeploymentPlan> MakeAsync(CancellationToken cancellation)
+    {
+        var final = FinalSettings();
+        var infra = await InfraPlan.MakeAsync(final, cancellation, earlier.Graph.GetRawText());
+        infra = await checkout.PricedAsync(infra, "--since asks no account", cancellation);
+        var stack = StackPlan.Between(_before, infra.Graph);
+
+        var tag = await checkout.Image.TagAsync(cancellation);
+        var kept = await checkout.KeepAsync(tag, infra, cancellation);
+        var image = tag == earlier.Tag ? "the same as before" : $"it changes, and gets the tag {checkout.Image.Name(tag)}";
+        var restarts = PlanEffect.OfRestarts(Restarts(new(settings, infra.Graph, tag), tag)).ToList();
+        var roll = restarts.SelectMany(effect => effect.Lines).DefaultIfEmpty("no slot restarts");
+        var rollText = string.Concat(roll.Select(line => $"{line}\n"));
+        var kibana = KibanaChange(kept.KibanaTag);
+
+        List<PlanEffect> effects =
+        [
+            .. PlanEffect.OfVersion(earlier.Version is null ? [] : [earlier.Version], settings.ElasticsearchVersion),
+            .. PlanEffect.OfSlots(PresentSlots, settings.Infra.Slots),
+            .. restarts,
+            .. PlanEffect.OfStack(stack.Steps, infra.ChangesOutputs),
+            .. PlanEffect.If(checkout.Declarations.DiffersFrom(earlier.Declared), "change cluster/"),
+            .. PlanEffect.If(kibana is not null, "change Kibana"),
+            .. PlanEffect.If(kept.Release != earlier.Release, $"apply what is new in Quorum {kept.Release}"),
+        ];
+
+        // A pull request is not to blame for a pin that its base lacks too, as that of a new repository does.
+        var lackedThePin = kept.Unpinned is not null && (kept.Unpinned == earlier.Unpinned || tag == earlier.Tag);
+        var missingPin = checkout.MissingPin;
+        var resources = infra.RenderComparison();
+        return new(checkout.WithWarnings(image), resources, rollText, infra.Mermaid, effects.Count > 0, kept)
+        {
+            Effects = effects,
+            Declared = checkout.Declarations.Since(earlier.Declared, earlier.Values),
+            Kibana = kibana,
+            Refusal = Refusal(stack, final, lackedThePin ? null : missingPin),
+            Administrator = checkout.ForAnAdministrator(stack.Steps),
+            Warnings = lackedThePin ? [$"As before this change, Deploy is refused: {missingPin}"] : [],
+            Basis = Basis(),
+        };
+    }
+
+    /// <summary>Returns the settings of the stack's last update, when the leaving slots are empty.</summary>
+    private QuorumSettings FinalSettings()
+    {
+        if (Present is null) return settings;
+
+        var released = new Released { Slots = Leaving, Allow = settings.Provision.Allow, Settled = true };
+        return settings with
+        {
+            Infra = SlotKeeping.Keep(settings.Infra, Present, released),
+            Provision = settings.Provision with { Allow = [.. released.Allow, .. Leaving.Select(DriftGuard.GroupOf)] },
+        };
+    }
+
+    private IEnumerable<SlotNote> Restarts(SlotRevisions wanted, string tag)
+    {
+        var before = earlier.Revisions ?? (Present is null ? [] : new SlotRevisions(settings, _before, earlier.Tag).Hashes);
+        foreach (var (now, next) in PresentSlots.Join(wanted.Slots, slot => slot.Name, slot => slot.Name, ValueTuple.Create))
+        {
+            // Without NodeGroups, a slot keeps its instance until RefreshInstances, and its task must fit both types.
+            var fitted = next with { InstanceType = TaskDefinitionSpec.Smallest([now.InstanceType, next.InstanceType]) };
+
+            if (tag != earlier.Tag)
+                yield return new(now.Name, SlotNote.NewImage);
+            else if (NewInstanceTypes.AreMovedTo(settings.Infra) && now.InstanceType != next.InstanceType)
+                yield return new(now.Name, SlotNote.NewInstance);
+            else if (wanted.HashOf(fitted) != before.GetValueOrDefault(now.Name))
+                yield return new(now.Name, SlotNote.NewDefinition);
+        }
+    }
+
+    private StageException? Refusal(StackPlan stack, QuorumSettings final, StageException? missingPin)
+    {
+        var obstacles = new Obstacles();
+        obstacles.Ask(() => _place.RequireSameCluster(Owner));
+        if (settings.Cloud == CloudKind.Aws) obstacles.Ask(() => _place.RequireSameHome(Home));
+
+        // In another place every resource differs, and saying so would hide the cause.
+        if (obstacles.Refusal is null) obstacles.Ask(() => RequireSafe(stack, final));
+
+        obstacles.Ask(() => settings.KnownVersions.Require(Running, settings.ElasticsearchVersion, settings.AllowVersions));
+        obstacles.Add(missingPin);
+        obstacles.Add(VersionWithShape());
+        if (Present is not null) obstacles.Ask(() => SlotKeeping.Keep(settings.Infra, Present, new()));
+        if (earlier.Security == "on") obstacles.Ask(checkout.RequireTlsToStay);
+        return obstacles.Refusal is { } refusal ? ForAPullRequest(refusal) : null;
+    }
+
+    /// <summary>Asks the guards of ProvisionInfra in its order, so that no flag is advised that would not help.</summary>
+    private void RequireSafe(StackPlan stack, QuorumSettings final)
+    {
+        var change = new SlotChange(settings.Infra, VolumeSizes(), DriftGuard.SlotsLosingData(stack.Steps));
+        change.RequireNoSmallerVolume();
+
+        var voters = PresentSlots.Where(slot => slot.MasterEligible).Select(slot => slot.Name).ToList();
+        if (voters.Count > 0) change.RequireQuorum(voters, voters.Count);
+
+        ProvisionStage.RequireAllowed(stack, final);
+    }
+
+    /// <summary>Nobody can add a flag to the check of a pull request.</summary>
+    private StageException ForAPullRequest(StageException refusal)
+    {
+        if (!refusal.WayOut.Contains("--allow", StringComparison.Ordinal)) return refusal;
+
+        var profile = ParameterFile.NameOf(settings.Profile);
+        Remedy inTheProfile = $"a pull request gives such names in {profile}: as allow= in InfraOptions, or as AllowVersions";
+        return new(refusal.Message, refusal.Remedy.Then(inTheProfile), refusal);
+    }
+
+    private StageException? VersionWithShape()
+    {
+        var otherRoles =
+            from now in PresentSlots
+            join next in settings.Infra.Slots on now.Name equals next.Name
+            where RoleChanges.Differ(Roles.Parse(now.Roles), Roles.Parse(next.Roles))
+            select now.Name;
+        var reshaped = Words.List(Leaving.Concat(otherRoles));
+        if (reshaped == "" || Running is not [var running] || running == settings.ElasticsearchVersion) return null;
+
+        var finding = Refusals.VersionAndShape(running, settings.ElasticsearchVersion, reshaped);
+        return ShapeChange.Refusal(ShapeChange.Unfit, [finding]);
+    }
+
+    private Dictionary<string, int> VolumeSizes() => _before.OfType(AwsTypes.Volume)
+        .GroupBy(volume => volume.Tag(TaggedInstances.SlotTag) ?? "", volume => volume.Number("size") ?? 0)
+        .ToDictionary(slot => slot.Key, slot => slot.Max());
+
+    private string? KibanaChange(string? tag)
+    {
+        if (tag == earlier.KibanaTag) return null;
+        if (tag is null) return "removed";
+
+        return earlier.KibanaTag is null ? "added" : "a new task, for another image";
+    }
+
+    private string Basis()
+    {
+        var plan = earlier.Commit is null ? "the earlier plan" : $"the plan of {Checkout.Short(earlier.Commit)}";
+        var basis = $"Compared with {plan}, which is taken as deployed. No account was asked.";
+        return earlier.Release is not null
+            ? basis
+            : $"{basis} An older release made that plan, so Elasticsearch's version and some restarts are not compared.";
+    }
+
+    private string Setting(string key) => _before.Config.GetValueOrDefault(key, "");
+}

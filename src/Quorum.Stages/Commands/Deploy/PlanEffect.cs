@@ -1,0 +1,68 @@
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Provisioning;
+using Quorum.Rollout;
+
+namespace Quorum.Commands.Deploy;
+
+/// <summary>One thing that a deployment does, as the top of a plan says it.</summary>
+/// <param name="Brief">Follows "Deploy would" in the first line.</param>
+/// <param name="Lines">Stand below the first line, and name the slots.</param>
+internal sealed record PlanEffect(string Brief, params string[] Lines)
+{
+    /// <param name="running">Has several versions in the middle of an upgrade, and none at first.</param>
+    public static IEnumerable<PlanEffect> OfVersion(IEnumerable<string> running, string wanted) =>
+        from version in running.Except([wanted])
+        let verb = ElasticsearchVersion.Parse(wanted) < ElasticsearchVersion.Parse(version) ? "downgrade" : "upgrade"
+        select new PlanEffect($"{verb} Elasticsearch {version} → {wanted}");
+
+    /// <summary>Returns the slots that come and go, and the volumes that grow.</summary>
+    public static IEnumerable<PlanEffect> OfSlots(IReadOnlyList<SlotOutputs> present, IReadOnlyList<SlotSpec> declared)
+    {
+        var added = declared.ExceptBy(present.Select(slot => slot.Name), slot => slot.Name)
+            .Select(slot => new SlotNote(slot.Name, $"{slot.InstanceType} with a volume of {slot.VolumeSize} GiB"));
+        var removed = present.ExceptBy(declared.Select(slot => slot.Name), slot => slot.Name)
+            .Select(slot => new SlotNote(slot.Name, "the shards move to the other slots first"));
+        var grown =
+            from now in present
+            join next in declared on now.Name equals next.Name
+            where now.VolumeSize > 0 && next.VolumeSize > now.VolumeSize
+            select new SlotNote(now.Name, $"the volumes go from {now.VolumeSize} to {next.VolumeSize} GiB");
+        return [.. Of("add", added), .. Of("remove", removed), .. Of("grow", grown)];
+    }
+
+    /// <param name="restarts">A slot with several reasons is named once, with the first.</param>
+    public static IEnumerable<PlanEffect> OfRestarts(IEnumerable<SlotNote> restarts) =>
+        Of("restart", restarts.DistinctBy(note => note.Slot).OrderBy(note => note.Slot, StringComparer.Ordinal));
+
+    /// <param name="changesOutputs">Whether the stack is updated even if no resource changes.</param>
+    public static IEnumerable<PlanEffect> OfStack(IEnumerable<Provisioning.PlannedStep> steps, bool changesOutputs)
+    {
+        var resources = steps.DistinctBy(step => step.Urn).Count();
+        if (resources == 0) return If(changesOutputs, "update the stack's outputs");
+
+        return [new($"change {Words.Count(resources, "resource")}")];
+    }
+
+    public static IEnumerable<PlanEffect> If(bool happens, string brief) => happens ? [new(brief)] : [];
+
+    private static IEnumerable<PlanEffect> Of(string verb, IEnumerable<SlotNote> slots)
+    {
+        var byNote = slots.GroupBy(slot => slot.Note, slot => slot.Slot).ToList();
+        if (byNote.Count == 0) return [];
+
+        var lines = byNote.Select(names => $"{verb} {Words.List(names)}: {names.Key}");
+        return [new($"{verb} {Words.Count(byNote.Sum(names => names.Count()), "slot")}", [.. lines])];
+    }
+}
+
+/// <summary>A slot, and what a plan says of it.</summary>
+internal sealed record SlotNote(string Slot, string Note)
+{
+    public const string NewImage = "for the new image", NewDefinition = "for a new task definition";
+    public const string NewInstance = "for an instance of the new type", NewRoles = "for new roles";
+    public const string NewCertificate = "for the certificate of port 9200";
+
+    public static IEnumerable<SlotNote> Each(IEnumerable<string> slots, string note) =>
+        slots.Select(slot => new SlotNote(slot, note));
+}

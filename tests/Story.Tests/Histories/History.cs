@@ -1,0 +1,34 @@
+namespace Quorum.Stories.Histories;
+
+/// <summary>Two commits on top of <see cref="Edits.Start"/>. The first is deployed, and the second is proposed.</summary>
+/// <param name="First">The edit that the first commit has, if any.</param>
+/// <param name="Second">The edit that the second commit has in its place, if any.</param>
+internal sealed record History(string Name, Edit? First, Edit? Second)
+{
+    /// <summary>Each edit is made, and taken back. That gives the downgrades, the smaller volumes and the removals.</summary>
+    public static IReadOnlyList<History> All { get; } =
+    [
+        .. Edits.All.Select(edit => new History($"{edit}", edit.Needs, edit)),
+        .. Edits.All.Select(edit => new History($"revert {edit}", edit, edit.Needs)),
+        Swap("SlotsPerZone", "ElasticsearchVersion"),
+        Swap("SlotsPerZone", "elasticsearch.yml"),
+        Swap("dedicatedMasters", "NodeGroups.Heap"),
+        Swap("NodeGroups.Heap", "SlotsPerZone"),
+        Allowing("kmsKey", "es-a1-data,es-b1-data,es-c1-data"),
+        Allowing("createGitHubProvider", "github-provider"),
+    ];
+
+    /// <summary>Returns the first history of a setting or a file, or the one with this whole name.</summary>
+    public static History Named(string name) =>
+        All.First(history => history.Name == name || history.Name.Split('=')[0] == name);
+
+    private static History Swap(string first, string second) =>
+        new($"{second} for {first}", Edits.Named(first), Edits.Named(second));
+
+    /// <summary>The commit also names what its edit destroys.</summary>
+    private static History Allowing(string edit, string resources)
+    {
+        var consent = new Edit($"allowed {edit}", lab => Edits.SetOption(lab, "allow", resources));
+        return new(consent.Name, First: null, consent.After(Edits.Named(edit)));
+    }
+}

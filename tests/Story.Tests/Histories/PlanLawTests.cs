@@ -1,0 +1,67 @@
+using System.Text.Json.Nodes;
+using Quorum.Models.Kernel;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>Plays <see cref="PlanTrial"/>. The commit chooses the sample.</summary>
+public sealed class PlanLawTests
+{
+    private const int HistoriesInASample = 8, FailuresShown = 3;
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public Task Plan_OfEachHistory_IsTheDeployment() => PlayAsync(int.MaxValue);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public Task Plan_OfSomeHistories_IsTheDeployment() => PlayAsync(HistoriesInASample);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Law_WithPlantedBugs_Fails()
+    {
+        Assert.Contains(
+            "Plan --since passes, but Deploy is refused",
+            await FaultsAsync("revert ElasticsearchVersion", inTheFile: ForgetTheVersion));
+        Assert.Contains(
+            "Plan --since is wrong about 'nothing'",
+            await FaultsAsync("README.md", inTheFile: ForgetARevision));
+        Assert.Contains(
+            "Plan restarts [es-a1, es-b1], but",
+            await FaultsAsync("NodeGroups.Heap", inThePlan: HideASlot));
+
+        static void ForgetTheVersion(JsonObject plan) => plan.Remove("Version");
+
+        static void ForgetARevision(JsonObject plan) => plan["Revisions"]!.AsObject().Remove("es-a1");
+
+        static LabRun HideASlot(LabRun run) => run with { Output = run.Output.Replace(", es-c1", "") };
+
+        static async Task<string> FaultsAsync(
+            string history, Action<JsonObject>? inTheFile = null, Func<LabRun, LabRun>? inThePlan = null)
+        {
+            await using var lab = await Lab.OpenAsync(Edits.Start);
+            var trial = new PlanTrial(lab, History.Named(history)) { BugInTheFile = inTheFile, BugInThePlan = inThePlan };
+            return string.Join('\n', (await trial.PlayAsync())!);
+        }
+    }
+
+    private static async Task PlayAsync(int most)
+    {
+        var chance = new SeededRandom(CommitSeed.Value).Fork("plan");
+        var (played, failures) = (0, new List<string>());
+        foreach (var history in History.All.OrderBy(_ => chance.NextUInt64()).TakeWhile(_ => played < most))
+        {
+            await using var lab = await Lab.OpenAsync(Edits.Start);
+            var faults = await new PlanTrial(lab, history).PlayAsync();
+            if (faults is null) continue;
+
+            played++;
+            var details = failures.Count < FailuresShown ? $"\n{lab.Printed}" : "";
+            if (faults.Count > 0) failures.Add($"{history.Name}: {string.Join("; ", faults)}{details}");
+        }
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {played} histories of the law of the plan");
+        Assert.NotEqual(0, played);
+        Assert.True(failures is [], $"{failures.Count} of {played} histories failed.\n{string.Join('\n', failures)}");
+    }
+}

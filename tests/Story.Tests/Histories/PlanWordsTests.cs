@@ -1,0 +1,121 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Commands.Deploy;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Provisioning.Plan;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>What a reviewer reads in a plan, and the cases that the embedded AWS cannot deploy.</summary>
+public sealed class PlanWordsTests
+{
+    private const string Earlier = "artifacts/earlier.json", Compare = $"Plan --since {Earlier}";
+
+    [Fact]
+    public async Task Plan_OfThreeNewSlots_NamesThemFirstAndOnlyCountsTheirAlarms()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Empty);
+        await KeepThePlanAsync(lab);
+        lab.Set("SlotsPerZone", "2");
+        var commit = lab.Commit("Grow");
+
+        var said = (await lab.MustAsync(Compare)).Output.ReplaceLineEndings("\n");
+
+        Assert.Contains(
+            $"\n{Lab.ClusterName} at {commit[..8]}: Deploy would add 3 slots, change 39 resources\n"
+                + "  add es-a2, es-b2, es-c2: m6i.large with a volume of 100 GiB\n",
+            said);
+        Assert.Contains("0 to remove.\n  + ebs Volume es-a2-data\n", said);
+        Assert.Contains("es-c2-template\n  + … and 30 more: cloudwatch MetricAlarm × 30\n", said);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Plan_OfAnOlderCommit_SaysThatItGoesBack()
+    {
+        await using var lab = await Lab.OpenAsync(Edits.Start);
+        var older = lab.Commit("Start");
+        Edits.Named("volumeIops").Apply(lab);
+        var newer = lab.Commit("Change");
+        await lab.MustAsync("Deploy");
+        lab.SwitchTo(older);
+
+        var plan = await lab.MustAsync("Plan");
+
+        Assert.Contains($"{Lab.ClusterName} at {older[..8]}: Deploy would go back, ", plan.Output);
+        Assert.Matches($"warning: This deployment goes back from {newer[..8]}.* to the older commit {older[..8]}", plan.Output);
+    }
+
+    [Theory]
+    [InlineData("ElasticsearchVersion", "8.17.3", "PinBaseImage")]
+    [InlineData("DeployRegion", "eu-west-1", "belongs to the cluster")]
+    [InlineData("InfraOptions", "stateBackend=s3://other", "has its state in the")]
+    [InlineData("InfraOptions", "stateBackend=s3://state;zoneLetters=a,b,d", "as allow= in InfraOptions")]
+    public async Task Plan_OfAProfileForAnAccount_FailsWhereDeployIsRefused(string parameter, string value, string why)
+    {
+        await using var lab = await OnAnAccountAsync();
+        BaseLock.Write(lab.Root, lab.Settings.BaseImage, $"sha256:{new string('a', 64)}", lab.Clock.Now);
+        await KeepThePlanAsync(lab);
+        lab.Set(parameter, value);
+
+        var plan = await lab.RunAsync(Compare);
+
+        Assert.False(plan.Succeeded, plan.Output);
+        Assert.StartsWith($"{Lab.ClusterName}: Deploy would be refused", plan.Output);
+        Assert.Contains(why, plan.Output);
+    }
+
+    [Fact]
+    public async Task Plan_WithoutAPinThatItsBaseLacksToo_OnlyWarns()
+    {
+        await using var lab = await OnAnAccountAsync();
+        await KeepThePlanAsync(lab);
+
+        var plan = await lab.MustAsync(Compare);
+
+        Assert.Contains("warning: As before this change, Deploy is refused", plan.Output);
+    }
+
+    [Fact]
+    public async Task Plan_SinceOneOfTheFirstRelease_ComparesWhatThatOneHas()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Empty.With(
+            ("ClusterName", "quorum-local"), ("DeployRegion", "us-east-1"), ("SlotsPerZone", "2")));
+        var plan = new JsonObject { ["Tag"] = "quorum-0", ["Graph"] = ReleasedGraph("4be3468") };
+        lab.Copy.Write(Earlier, plan.ToJsonString());
+
+        var compared = await lab.MustAsync(Compare);
+        var smaller = await lab.RunAsync($"{Compare} --volume-size 50");
+
+        Assert.Contains("Deploy would restart 6 slots", compared.Output);
+        Assert.Contains("An older release made that plan", compared.Output);
+        Assert.False(smaller.Succeeded);
+        Assert.Contains("A volume cannot shrink", smaller.Output);
+    }
+
+    private static Task<Lab> OnAnAccountAsync() => Lab.OpenAsync(Shape.Empty.With(
+        ("Cloud", "aws"), ("DeployAccount", "111111111111"), ("InfraOptions", "stateBackend=s3://state")));
+
+    /// <summary>Writes the file without the command, which would first look for an account.</summary>
+    private static async Task KeepThePlanAsync(Lab lab)
+    {
+        using var context = new StageContext(lab.Settings, lab.Clock);
+        var checkout = new PlannedCheckout(context);
+        var infra = await InfraPlan.MakeAsync(lab.Settings, lab.Cancellation);
+        var kept = await checkout.KeepAsync(await checkout.Image.TagAsync(lab.Cancellation), infra, lab.Cancellation);
+        lab.Copy.Write(Earlier, JsonSerializer.Serialize(kept, PlanJson.Default.KeptPlan));
+    }
+
+    private static JsonNode? ReleasedGraph(string release)
+    {
+        var state = Path.Combine(ProcessRun.Repository, "tests", "cases", "released", release, "settled.tgz");
+        using var archive = new TarReader(new GZipStream(File.OpenRead(state), CompressionMode.Decompress));
+        var entry = archive.GetNextEntry()!;
+        while (!entry.Name.EndsWith("applied-graph.json", StringComparison.Ordinal)) entry = archive.GetNextEntry()!;
+
+        return JsonNode.Parse(entry.DataStream!);
+    }
+}
