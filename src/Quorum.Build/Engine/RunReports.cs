@@ -1,3 +1,4 @@
+using Quorum.Clients.Git;
 using Quorum.Commands;
 using Quorum.Commands.Reporting;
 using Quorum.Foundation;
@@ -37,6 +38,8 @@ internal sealed class RunReports(QuorumSettings settings, RunResults results, IA
 
         Annotate(github, report, dryRun);
         github.AppendSummary(StepSummary.Render(report));
+        var inputs = new WorkflowInputs(Environment.GetEnvironmentVariable, new Checkout(settings.Root).Head);
+        github.AppendSummary(inputs.Render(report));
         new StepOutputs(github, results).Write(report);
     }
 

@@ -14,6 +14,9 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
     /// <summary>Gets the other holder when a heartbeat during some work finds one.</summary>
     internal Action<string>? WhenLost { get; init; }
 
+    /// <summary>Gets the other holder when the lock is first found taken, before the wait for its next heartbeat.</summary>
+    internal Action<string>? WhenWaiting { get; init; }
+
     /// <exception cref="RollLockedException">Somebody who is alive holds it.</exception>
     public async ValueTask TakeAsync(string clusterName, CancellationToken cancellation)
     {
@@ -26,7 +29,8 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
             try
             {
                 var now = clock.Now;
-                var answer = await store.AcquireAsync(owner, now, policy.Lock.Expiry, cancellation);
+                // A cancelled call may still take the lock, and nobody would then free it.
+                var answer = await store.AcquireAsync(owner, now, policy.Lock.Expiry, CancellationToken.None);
                 if (answer.Held)
                 {
                     _heartbeat = now;
@@ -35,6 +39,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
                 }
                 // A holder whose heartbeat moves while we watch is alive; another one is waited out.
                 if (answer.Heartbeat > firstSeen) throw new RollLockedException(clusterName, answer, now - answer.Heartbeat);
+                if (firstSeen is null) WhenWaiting?.Invoke(answer.Holder);
                 firstSeen ??= answer.Heartbeat;
             }
             catch (TransientPortException trouble)

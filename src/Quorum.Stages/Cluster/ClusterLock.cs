@@ -1,3 +1,4 @@
+using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Roll;
 using Quorum.Rollout;
@@ -80,7 +81,12 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     private async Task TakeAsync(CancellationToken cancellation)
     {
         var policy = RollPolicies.For(context.Settings);
-        var taken = new RollLock(context.Store, _owner, context.Clock, policy, NoEvents.Instance) { WhenLost = Lose };
+        var taken = new RollLock(context.Store, _owner, context.Clock, policy, NoEvents.Instance)
+        {
+            WhenLost = Lose,
+            WhenWaiting = holder => context.Say(
+                $"Waiting for the lock of {holder}. If that run has died, the lock is free within {Durations.Text(policy.Lock.Expiry)}."),
+        };
         await taken.TakeAsync(context.Settings.ClusterName, cancellation);
 
         var end = new TaskCompletionSource();

@@ -8,6 +8,7 @@ using Quorum.Images;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Registry;
+using Quorum.Rollout;
 using Quorum.Settings;
 using Quorum.Smoke;
 using Quorum.Verification;
@@ -65,6 +66,7 @@ internal sealed class RunResults
         Rolled = evidence as RolledCluster ?? Rolled;
         Smoke = evidence as SmokeResult ?? Smoke;
         Verified = evidence as VerifyResult ?? Verified;
+        if (failure is RollLockedException) Busy = failure.Message;
     }
 
     /// <summary>Returns the failure for a command that needs the result of a target that was skipped.</summary>

@@ -87,6 +87,32 @@ public sealed class InputScriptTests : IDisposable
         Assert.All(said, text => Assert.Contains(text, Read("summary")));
     }
 
+    [Theory]
+    [InlineData("busy=another run", 0)]
+    [InlineData("result=failed", 3)]
+    public async Task Check_ThatFails_PassesItsJobOnlyIfTheClusterWasBusy(string output, int expected)
+    {
+        var script = Path.Combine(ProcessRun.Repository, ".github/scripts/pass-if-busy.sh");
+        string[] check = ["sh", "-c", $"echo '{output}' >>\"$GITHUB_OUTPUT\"; exit 3"];
+        var variables = new Dictionary<string, string?> { ["GITHUB_OUTPUT"] = _folder.Write("output", "") };
+
+        var run = await ProcessRun.RunAsync(ProcessRun.Start(script, _folder.Path, check, variables));
+
+        Assert.Equal(expected, run.ExitCode);
+    }
+
+    [Fact]
+    public async Task Check_Cancelled_GetsTheSignalAndIsWaitedFor()
+    {
+        Assert.SkipUnless(ProcessRun.CanInterrupt, "This process ignores SIGINT, and so would the script.");
+        var script = Path.Combine(ProcessRun.Repository, ".github/scripts/pass-if-busy.sh");
+        string[] check = ["sh", "-c", "trap 'sleep 0.1; echo reported >summary; exit 143' TERM; echo begun; while sleep 0.1; do :; done"];
+
+        var run = await ProcessRun.RunAsync(ProcessRun.Start(script, _folder.Path, check, null), ("begun", ProcessRun.InterruptAsync));
+
+        Assert.Equal((130, "reported\n"), (run.ExitCode, Read("summary")));
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private Task<ProcessResult> OptionsAsync(string meant, string allow, string attempt) => RunAsync("read-options.sh", new()

@@ -11,6 +11,9 @@ internal sealed partial record Write(string Name, string? Resource = null)
 {
     private static readonly string[] NamingFields = ["Name", "service", "serviceName", "family"];
 
+    /// <summary>It sets a slot's service to no task, or ends an instance.</summary>
+    public bool StopsANode { get; private init; }
+
     /// <summary>It takes, renews or frees the cluster's lock.</summary>
     public bool IsOfTheLock => Name.EndsWith("/roll/lock", StringComparison.Ordinal);
 
@@ -46,7 +49,10 @@ internal sealed partial record Write(string Name, string? Resource = null)
 
         var fields = isJson ? JsonNode.Parse(body) : null;
         var resource = NamingFields.Select(name => fields?[name]).FirstOrDefault(value => value is not null);
-        return new(RandomPart.Replace($"{operation} {resource}".TrimEnd(), "*"));
+        return new(RandomPart.Replace($"{operation} {resource}".TrimEnd(), "*"))
+        {
+            StopsANode = operation is "TerminateInstances" or "StopTask" || (int?)fields?["desiredCount"] == 0,
+        };
     }
 
     [GeneratedRegex("/(_search|_count|_mget|_simulate|_has_privileges|_cluster/allocation/explain)\\b")]

@@ -1,0 +1,24 @@
+using System.Diagnostics;
+
+namespace Build.Tests.Workflows;
+
+/// <summary>How GitHub's runner cancels a step: it signals the step's shell, and none of its children.</summary>
+internal static class RunnerSignals
+{
+    private static readonly (string Signal, TimeSpan Wait)[] Signals =
+        [("INT", TimeSpan.FromSeconds(7.5)), ("TERM", TimeSpan.FromSeconds(2.5))];
+
+    public static async Task CancelAsync(int shell)
+    {
+        using var process = Process.GetProcessById(shell);
+        var ended = process.WaitForExitAsync();
+        foreach (var (signal, wait) in Signals)
+        {
+            using var kill = Process.Start("kill", [$"-{signal}", $"{shell}"]);
+            await kill.WaitForExitAsync();
+            if (await Task.WhenAny(ended, Task.Delay(wait)) == ended) return;
+        }
+
+        process.Kill(entireProcessTree: true);
+    }
+}
