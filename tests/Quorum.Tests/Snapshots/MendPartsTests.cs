@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using CsCheck;
@@ -102,6 +103,38 @@ public sealed class MendPartsTests
 
         Assert.Null(large.Before(stored).Of("small"));
         Assert.InRange($"{large.Before(stored)}".Length, 3900, 4096);
+    }
+
+    [Fact]
+    public void RestoreRecord_WithListsOfAnyLength_FitsAndKeepsTheKeysFirst() =>
+        Gen.Select(Gen.Int[0, 300], Gen.Int[0, 100]).Sample(
+            (keys, names) =>
+            {
+                var record = new RestoreRecord(new string('r', 87), new string('s', 60), [], new string('u', 60))
+                {
+                    WorkingKeys = [.. Enumerable.Repeat(new string('k', 20), keys)],
+                    Indices = [.. Enumerable.Repeat("журнал-2027.01.31", names)],
+                };
+
+                var stored = record.Before(new("earlier", "s", [], null));
+
+                Assert.InRange(Encoding.UTF8.GetByteCount($"{stored}"), 1, 4096);
+                Assert.True(keys > 150 || stored.WorkingKeys is not null);
+                Assert.True(keys > 50 || names > 40 || stored is { Indices: not null, Earlier: not null });
+            },
+            seed: "0000000000a1", iter: 300, threads: 1);
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("b", "a b")]
+    [InlineData("a b", "a b")]
+    [InlineData("deleted", "")]
+    public void RestoreRecord_ThatNotesASnapshotsAliases_HasThoseOfAllBeforeIt(string noted, string expected)
+    {
+        string[] order = ["a", "b", "c"];
+        var record = new RestoreRecord("key", "a", [], null) { SnapshotsUntil = 1, WithAliases = noted.Split(' ') };
+
+        Assert.Equal(expected, string.Join(' ', order.Where(snapshot => record.HasAliasesOf(snapshot, order))));
     }
 
     [Theory]

@@ -186,7 +186,7 @@ internal sealed record RestoreDataCommand(
         var proofs = new List<RestoreProof>();
         foreach (var plan in plans.All)
         {
-            record = await RestoreIndicesAsync(session, plan, record);
+            record = await RestoreIndicesAsync(session, plans, plan, record);
             proofs.AddRange(await RestoreProof.ReadAsync(session.Client, plan, run.Progress, run.Cancellation));
         }
 
@@ -206,11 +206,12 @@ internal sealed record RestoreDataCommand(
 
     /// <returns>The record, which says afterwards that these indices have their aliases.</returns>
     private static async Task<RestoreRecord> RestoreIndicesAsync(
-        RestoreSession session, RestorePlan plan, RestoreRecord record)
+        RestoreSession session, RestorePlans plans, RestorePlan plan, RestoreRecord record)
     {
         var snapshot = plan.Snapshot.Snapshot;
-        var hasAliases = record.HasAliasesOf(snapshot) || plan.Indices.Count == 0;
-        var noted = hasAliases ? record : record with { WithAliases = [.. record.WithAliases, snapshot] };
+        var order = plans.All.Select(each => each.Snapshot.Snapshot);
+        var hasAliases = record.HasAliasesOf(snapshot, order) || plan.Indices.Count == 0;
+        var noted = hasAliases ? record : record with { WithAliases = [snapshot] };
         var restore = new IndexRestore(session.Client, session.Repository, session.Watch, session.Warn)
         {
             HasAliases = hasAliases,

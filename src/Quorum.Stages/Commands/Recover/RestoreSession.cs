@@ -15,9 +15,6 @@ namespace Quorum.Commands.Recover;
 /// </summary>
 internal sealed class RestoreSession
 {
-    /// <summary>The rest of the record needs the other part of an SSM parameter.</summary>
-    private const int MostCharactersOfNames = 1200;
-
     private readonly RestoreRequest _request;
 
     private bool _mustCloseSource;
@@ -147,12 +144,11 @@ internal sealed class RestoreSession
     {
         var plan = plans.First;
         var isAPart = !rest.Indices.SequenceEqual(_request.Indices);
-        var fits = rest.Indices.Sum(name => name.Length + 3) <= MostCharactersOfNames;
         var undo = plan.Features.Count > 0 ? await SaveReplacedStateAsync() : null;
         var record = new RestoreRecord(Key, plan.Snapshot.Snapshot, await PlacementAsync(), undo)
         {
             SnapshotsUntil = plans.SnapshotsUntil,
-            Indices = isAPart && fits ? rest.Indices : null,
+            Indices = isAPart ? rest.Indices : null,
         };
         if (Logins is not null && !await Logins.IsIndexAwayAsync(Cancellation))
             record = record with { WorkingKeys = await Keys!.NoteAsync(Cancellation) };

@@ -50,7 +50,8 @@ internal sealed record RestoreRecord(
     public string[]? Indices { get; init; }
 
     /// <summary>
-    /// The snapshots whose indices have their aliases. From then on, those belong to the applications.
+    /// The last snapshot whose indices have their aliases. From then on, those belong to the applications. An earlier
+    /// release also listed the snapshots before it.
     /// </summary>
     public string[] WithAliases { get; init; } = [];
 
@@ -58,7 +59,9 @@ internal sealed record RestoreRecord(
     public RestoreRecord? Earlier { get; init; }
 
     /// <summary>An earlier release left aliases as they came, so its restore has none to correct.</summary>
-    public bool HasAliasesOf(string snapshot) => SnapshotsUntil is null || WithAliases.Contains(snapshot);
+    /// <param name="order">The snapshots of the restore, in the order in which they are restored.</param>
+    public bool HasAliasesOf(string snapshot, IEnumerable<string> order) =>
+        SnapshotsUntil is null || order.SkipWhile(each => each != snapshot).Any(WithAliases.Contains);
 
     public static string NameIn(string parameterPath) => $"{parameterPath}/roll/restore";
 
@@ -88,9 +91,20 @@ internal sealed record RestoreRecord(
     /// <summary>Puts this record before the others. The oldest of them go when SSM has no room for them.</summary>
     public RestoreRecord Before(RestoreRecord? others)
     {
-        var all = this with { Earlier = others };
-        return others is null || $"{all}".Length <= MostCharacters ? all : Before(others.WithoutOldest());
+        var all = Shortened() with { Earlier = others };
+        return others is null || all.Fits() ? all : Before(others.WithoutOldest());
     }
+
+    /// <summary>Leaves out the lists for which SSM has no room. A run that continues this one can do without them.</summary>
+    private RestoreRecord Shortened()
+    {
+        var withoutKeys = this with { WorkingKeys = null };
+        RestoreRecord[] forms = [this, this with { Indices = null }, withoutKeys];
+        return forms.FirstOrDefault(form => form.Fits()) ?? withoutKeys with { Indices = null };
+    }
+
+    // The text is ASCII, so each character is one byte.
+    private bool Fits() => $"{this}".Length <= MostCharacters;
 
     private RestoreRecord? WithoutOldest() => Earlier is null ? null : this with { Earlier = Earlier.WithoutOldest() };
 

@@ -12,19 +12,16 @@ namespace Quorum.Features.Snapshots.Restore;
 /// </summary>
 internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset now)
 {
-    /// <summary>This many ids fit into the record of a restore, which is one SSM parameter.</summary>
-    private const int MaxRecorded = 100;
-
     private IReadOnlyList<ApiKeyInfo> _before = [];
     private string[]? _working;
 
     /// <summary>Notes which keys work. Call it before the restore.</summary>
-    /// <returns>Their ids, for a run that continues this one; null when they are too many to record.</returns>
-    public async Task<string[]?> NoteAsync(CancellationToken cancellation)
+    /// <returns>Their ids, for a run that continues this one.</returns>
+    public async Task<string[]> NoteAsync(CancellationToken cancellation)
     {
         _before = await OthersKeysAsync(cancellation);
         _working = [.. _before.Where(key => key.WorksAt(now)).Select(key => key.Id)];
-        return _working.Length <= MaxRecorded ? _working : null;
+        return _working;
     }
 
     /// <summary>Ends the revived keys. Call it after the restore, while the snapshot's users are still there.</summary>
