@@ -1,5 +1,6 @@
 # Weekly, as pull requests: Elasticsearch's next patch, the base image's present digest, and the AMI that AWS recommends for each deployed
 # profile. Also the lock files of the packages.
+# It also starts deploy.yml when a deployment would renew a certificate or a key.
 name: refresh
 on:
   schedule:
@@ -19,3 +20,12 @@ jobs:
       contents: write # to push the branches; only a job that runs no package gets it
       id-token: write # to assume the read-only roles by OIDC
       pull-requests: write # to open them
+
+  renew:
+    uses: ./.github/workflows/deploy-if-due.yml
+    permissions:
+      actions: write # to start deploy.yml; only a job that runs no package gets it
+      contents: read # to check the code out
+      id-token: write # to assume the read-only roles by OIDC
+    secrets:
+      PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state

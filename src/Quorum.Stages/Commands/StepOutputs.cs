@@ -16,7 +16,13 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
 
         if (results.Room is not null) github.SetOutput("room", results.Room.ForTheIssue);
         if (results.Drift is not null) github.SetOutput("drift", results.Drift.ForTheIssue);
-        if (results.Endings is not null) github.SetOutput("endings", results.Endings.ForTheIssue);
+        if (results.Endings is { } endings)
+        {
+            github.SetOutput("endings", endings.ForTheIssue);
+            github.SetOutput("deploy-due", endings.IsDeployDue ? "true" : "false");
+        }
+
+        if (results.Busy is not null) github.SetOutput("busy", results.Busy);
         if (!report.Succeeded) github.SetOutput("failure", report.Failure);
         github.SetOutput("cluster", report.ClusterName);
         github.SetOutput("result", report.Succeeded ? "succeeded" : "failed");

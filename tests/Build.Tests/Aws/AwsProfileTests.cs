@@ -43,7 +43,7 @@ public sealed class AwsProfileTests
         desk.Configure(Profile, "\"VolumeSize\": \"120\"");
         await RunAsync("echo 'logger.a.changed.line: info' >>images/elasticsearch/config/elasticsearch.yml");
         await RunAsync("git commit -qm change .nuke images\ngit push -q origin main");
-        foreach (var (environment, role) in new[] { ("staging", "deploy"), ("plan", "nightly") })
+        foreach (var (environment, role) in new[] { ("staging", "deploy"), ("staging", "nightly"), ("plan", "nightly") })
         {
             repository.Set(environment, "AWS_REGION", AwsAccount.Region);
             repository.Set(environment, "AWS_ACCOUNT_ID", AwsAccount.Id);
@@ -60,6 +60,12 @@ public sealed class AwsProfileTests
             "nothing to restore",
             await PlayAsync("nightly.yml", "nightly / restore", "bash build.sh RestoreDrill"),
             StringComparison.Ordinal);
+
+        var week = await repository.PlayAsync("refresh.yml", without: "refresh");
+        var saidInTheWeek = string.Join('\n', week.SelectMany(job => job.Steps).Select(step => step.Said));
+        Assert.True(week.All(job => job.Result != "failure"), saidInTheWeek);
+        Assert.Contains("No deployment is due in staging.", saidInTheWeek, StringComparison.Ordinal);
+        Assert.DoesNotContain("could not be checked", saidInTheWeek, StringComparison.Ordinal);
 
         repository.EventName = "pull_request";
         repository.Event["pull_request"] = JsonNode.Parse(

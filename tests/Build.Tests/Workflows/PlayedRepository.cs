@@ -25,7 +25,7 @@ internal sealed class PlayedRepository : IDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly GitHubSyntax _syntax;
     private readonly List<PlayedJob> _jobs = [];
-    private string _commit = "", _without = "", _files = ProcessRun.Repository;
+    private string _commit = "", _without = "", _workflow = "", _files = ProcessRun.Repository;
 
     // What all machines see: the repository, the stacks, and what the doubles were asked.
     public string Outside => _folder.Path;
@@ -82,6 +82,9 @@ internal sealed class PlayedRepository : IDisposable
     public void Set(string environment, string name, string value) =>
         File.AppendAllText(_folder.At("variables"), $"{environment} {name} {value}\n");
 
+    /// <summary>From now on, the smoke test of this profile says that a deployment would renew something.</summary>
+    public void MakeDeployDue(string profile) => _folder.Write($"due-{profile}", "");
+
     /// <summary>A person's machine, with a clone.</summary>
     public async Task<PlayedRunner> DeskAsync()
     {
@@ -103,7 +106,7 @@ internal sealed class PlayedRepository : IDisposable
     public async Task<IReadOnlyList<PlayedJob>> PlayAsync(string workflow, JsonObject? inputs = null, string without = "")
     {
         _jobs.Clear();
-        _without = without;
+        (_workflow, _without) = (workflow, without);
         _folder.Write("calls", "");
         _commit = (await GitAsync("--git-dir", Origin, "rev-parse", "main")).Trim();
         var file = _syntax.Read(Path.Combine(_files, ".github/workflows", workflow));
@@ -145,7 +148,7 @@ internal sealed class PlayedRepository : IDisposable
                     context["matrix"] = leg;
                     var end = (string?)job["ref"] is { } called ? await CallAsync(
                         called, text, context, $"{caller}{id} / ", rights) : await RunAsync(job, text, context, caller + id, rights);
-                    if ((string?)ended[id]["result"] != "failure") ended[id] = end;
+                    ended[id] = Together(ended[id], end);
                 }
         }
 
@@ -155,6 +158,16 @@ internal sealed class PlayedRepository : IDisposable
         {
             foreach (var need in Needs(job).Where(before.Add)) Collect(jobs[need], before);
         }
+    }
+
+    /// <summary>The jobs of a matrix end as one. A failure stays, and an empty output replaces none.</summary>
+    private static JsonObject Together(JsonObject earlier, JsonObject last)
+    {
+        if ((string?)earlier["result"] == "failure") last["result"] = "failure";
+        foreach (var (name, value) in earlier["outputs"]!.AsObject())
+            if ($"{last["outputs"]![name]}" == "") last["outputs"]![name] = value?.DeepClone();
+
+        return last;
     }
 
     private static IEnumerable<string> Needs(JsonNode job) => job["needs"]?.AsArray().Select(need => (string)need!) ?? [];
@@ -298,6 +311,7 @@ internal sealed class PlayedRepository : IDisposable
         ["server_url"] = "https://github.com",
         ["run_id"] = "1",
         ["workflow"] = "played",
+        ["workflow_ref"] = $"{Name}/.github/workflows/{_workflow}@{Ref}",
     };
 
     private static bool True(JsonNode? value) => value?.ToString() is not (null or "" or "false" or "0");

@@ -105,6 +105,10 @@ internal sealed partial class PlayedRunner(
             'Deploy --profile '*--dry-run) ;;
             'Deploy --profile '*) touch "{{outside}}/stack-$3" ;;
             esac
+            if [ "$1" = Smoke ]; then
+              [ -f "{{outside}}/due-$3" ] && due=true
+              echo "deploy-due=${due:-false}" >>"${GITHUB_OUTPUT:-/dev/null}"
+            fi
             echo "result=${result:-succeeded}" >>"${GITHUB_OUTPUT:-/dev/null}"
             [ -z "$result" ]
             """);

@@ -30,9 +30,14 @@ public sealed class TeamWorkflowTests : IDisposable
         Assert.Equal(["Smoke --profile prod", "RestoreDrill --profile staging"], await PlayAsync(team, $"{prefix}nightly.yml", "search"));
         Assert.All(team.Calls[..2], call => Assert.EndsWith("token=secret", call, StringComparison.Ordinal));
 
+        team.MakeDeployDue("prod");
         Assert.Equal(
-            ["PinBaseImage", "NextPatch", "PinAmi --profile staging", "PinAmi --profile prod"],
+            [
+                "PinBaseImage", "NextPatch", "PinAmi --profile staging", "PinAmi --profile prod",
+                "Smoke --profile staging --write-probe false", "Smoke --profile prod --write-probe false",
+            ],
             await PlayAsync(team, $"{prefix}refresh.yml", "search"));
+        Assert.Equal($"gh workflow run {prefix}deploy.yml --ref main", team.Calls[^1]);
         var branches = await team.BranchesAsync();
         Assert.Contains($"refresh/packages\n\n{folder}build/packages.lock.json\n{folder}infra/packages.lock.json\n", branches);
         Assert.Contains($"refresh/base-image\n\n{folder}images/elasticsearch/base.lock.json\n", branches);

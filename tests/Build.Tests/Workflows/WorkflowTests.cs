@@ -38,6 +38,9 @@ public sealed partial class WorkflowTests
         ["refresh-pins.yml: packages"] = Read,
         ["refresh-pins.yml: ami"] = Role,
         ["refresh-pins.yml: pull-request"] = ["contents: write", "pull-requests: write"],
+        ["refresh.yml: renew"] = ["actions: write", .. Role],
+        ["deploy-if-due.yml: look"] = Role,
+        ["deploy-if-due.yml: start"] = ["actions: write", .. Read],
         ["release.yml: test"] = Read,
         ["release.yml: pack"] = Read,
         ["release.yml: release"] = ["contents: write"],
@@ -127,8 +130,9 @@ public sealed partial class WorkflowTests
                 job => $"{job.At}: {string.Join(
                     ", ", job.Body["permissions"].Entries.Select(right => $"{right.Key}: {right.Value.Text}"))}")
                 .Order(StringComparer.Ordinal));
-        // A package runs code of its own while it is restored and compiled, and must not be able to push.
-        Assert.All(Jobs.Where(job => job.Body["permissions"]["contents"].Text == "write"), job =>
+        // A package runs code of its own while it is restored and compiled, and must not be able to push or to start a deployment.
+        string[] mighty = ["contents: write", "actions: write"];
+        Assert.All(Jobs.Where(job => Permissions[job.At].Intersect(mighty).Any()), job =>
         {
             Assert.Empty(job.Targets);
             Assert.All(job.Steps, step => Assert.DoesNotMatch(@"^(\./|actions/setup-)", step["uses"].Text ?? ""));

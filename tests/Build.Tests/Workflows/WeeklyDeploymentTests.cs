@@ -1,0 +1,84 @@
+namespace Build.Tests.Workflows;
+
+/// <summary>The weekly workflow in a repository that nobody pushes to.</summary>
+public sealed class WeeklyDeploymentTests
+{
+    private const string Start = "gh workflow run deploy.yml --ref main";
+
+    [Theory]
+    [InlineData("false", "false", "", 0, "", "No deployment is due in staging and prod.")]
+    [InlineData("", "", "", 0, "", "")]
+    [InlineData("true", "false", "", 0, "[ops-deploy.yml] [--ref] [main]", "A deployment is due in staging::")]
+    [InlineData("", "true", "DEPLOY_WORKFLOW=ship.yml", 0, "[ship.yml] [--ref] [main]", "ship.yml was started")]
+    [InlineData("true", "true", "PRODUCTION_BY_HAND=True", 1, "", "a person must start it: gh workflow run ops-deploy.yml")]
+    [InlineData("false", "false", "PRODUCTION_BY_HAND=true", 0, "", "No deployment is due")]
+    public async Task Script_AfterTheLooks_StartsOnlyWhatIsDueAndNeverPassesAGate(
+        string staging, string prod, string variable, int exit, string started, string said)
+    {
+        Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
+        using var folder = ScriptTests.Folder();
+        var calls = folder.Write("bin/calls", "");
+        var variables = new Dictionary<string, string?>
+        {
+            ["DUE"] = $$"""{ "staging": "{{staging}}", "prod": "{{prod}}" }""",
+            ["CALLER"] = "octo/search/.github/workflows/ops-refresh.yml@refs/heads/main",
+            ["BRANCH"] = "main",
+            ["PRODUCTION_BY_HAND"] = "",
+        };
+        if (variable.Split('=') is [var name, var value]) variables[name] = value;
+
+        var run = await ScriptTests.RunAsync(folder, "deploy-if-due.sh", folder.Path, variables);
+
+        Assert.Equal((exit, started), (run.ExitCode, (await File.ReadAllTextAsync(calls)).Replace("workflow run", "").Trim()));
+        Assert.Contains(said, run.Output);
+    }
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("staging", false)]
+    [InlineData("prod", true)]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Week_WithARenewalDue_DeploysStagingThenProduction(string due, bool smokeFails)
+    {
+        using var repository = await RepositoryAsync(due);
+        if (smokeFails) repository.Failing.Add($"Smoke --profile {due} --write-probe false");
+
+        var jobs = await repository.PlayAsync("refresh.yml", without: "refresh");
+
+        Assert.Equal("success", jobs.Single(job => job.Name == "renew / start").Result);
+        Assert.Equal(2, repository.Calls.Count(call => call.Contains("role/NIGHTLY", StringComparison.Ordinal)));
+        Assert.Equal(due != "", repository.Calls.Contains(Start));
+        if (due == "") return;
+
+        repository.EventName = "workflow_dispatch";
+        await repository.PlayAsync("deploy.yml");
+        var deployments = repository.Calls.Where(call => call.StartsWith("Deploy", StringComparison.Ordinal));
+        Assert.Equal(["staging", "prod"], deployments.Select(call => call.Split(' ')[2]));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Week_WithProductionGatedByHand_FailsAndStartsNothing()
+    {
+        using var repository = await RepositoryAsync(due: "prod");
+        repository.Set("", "PRODUCTION_BY_HAND", "true");
+
+        var jobs = await repository.PlayAsync("refresh.yml", without: "refresh");
+
+        Assert.Contains("a person must start it", jobs[^1].Steps.Single(step => step.Outcome == "failure").Said);
+        Assert.DoesNotContain(Start, repository.Calls);
+    }
+
+    private static async Task<PlayedRepository> RepositoryAsync(string due)
+    {
+        var repository = await PlayedRepository.CreateAsync();
+        repository.EventName = "schedule";
+        repository.Set("", "AWS_REGION", "eu-central-1");
+        repository.Set("", "AWS_ACCOUNT_ID", "123456789012");
+        foreach (var role in (string[])["DEPLOY", "NIGHTLY"])
+            repository.Set("", $"{role}_ROLE_ARN", $"arn:aws:iam::123456789012:role/{role}");
+
+        repository.MakeDeployDue(due);
+        return repository;
+    }
+}
