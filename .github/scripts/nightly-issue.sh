@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Keeps one issue open for each thing that the nightly finds wrong: it is opened on the first night, gets a comment on each further one,
 # and is closed on recovery. A night that does not know leaves it as it is.
-# JOBS: the result and the outputs of the jobs smoke and restore, as JSON; RUN_URL; GH_TOKEN with issues: write.
+# JOBS: the result and the outputs of the jobs smoke and restore, as JSON; RUN_URL; VISIBILITY of the repository; GH_TOKEN with issues: write.
 set -euo pipefail
 : "${JOBS:?}" "${RUN_URL:?}"
 
@@ -75,6 +75,19 @@ follow_output() { # output, its word for "all is well", title, comment that clos
   fi
 }
 
+# GitHub turns a public repository's schedules off after 60 idle days. Like all that ends, that is told in the last third.
+follow_schedules() {
+  local title='GitHub will soon turn the nightly and weekly runs off' idle_days=0
+  if [ "${VISIBILITY:-}" = public ]; then idle_days=$((($(date +%s) - $(git log -1 --format=%ct)) / 86400)); fi
+  if [ "$idle_days" -lt 40 ]; then
+    close_issue "$title" 'The schedules stay on'
+  else
+    report "$title" '' "The last commit is $idle_days days old. In a public repository, GitHub turns schedules off after 60 idle days." \
+      "Nothing would then renew the certificates, or warn of their end. Merge any change, or make the repository private.
+If the runs have stopped already, enable \`nightly\` and \`refresh\` again on the page Actions."
+  fi
+}
+
 follow_check smoke 'smoke test of prod'
 follow_check restore 'restore drill of staging'
 if [ "$(verdict_of smoke) $(verdict_of restore)" = 'passed passed' ]; then close_issue "$both" 'The nightly checks pass again'; fi
@@ -90,3 +103,5 @@ This issue is closed by the first nightly that finds no such change."
 follow_output endings none 'Something in prod ends soon' 'Nothing is due any more' \
   "Each line says what renews it. \`./build.sh Docs what-ends\` has the whole list.
 This issue is closed by the first nightly that finds nothing due."
+
+follow_schedules

@@ -138,4 +138,5 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
           JOBS: ${{ toJSON(needs) }}
+          VISIBILITY: ${{ github.event.repository.visibility }}
           RUN_URL: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}

@@ -8,6 +8,7 @@ public sealed class NightlyIssueTests
     private const string Smoke = "The nightly smoke test of prod fails", Drill = "The nightly restore drill of staging fails";
     private const string Released = "The nightly checks fail", Ends = "Something in prod ends soon";
     private const string Disks = "The disks of prod last less than 14 days", ByHand = "Something in prod was changed by hand";
+    private const string Idle = "GitHub will soon turn the nightly and weekly runs off";
 
     [Theory]
     [InlineData("passed", "passed", "", "")]
@@ -63,6 +64,18 @@ public sealed class NightlyIssueTests
         Assert.Equal(expected, string.Concat(await NightAsync(smoke, Job("passed"), open)));
     }
 
+    [Theory]
+    [InlineData("public", 45, "", $"create [--title] [{Idle}] [--body] [The last commit is 45 days old.")]
+    [InlineData("public", 35, Idle, "close [7]")]
+    [InlineData("private", 400, Idle, "close [7]")]
+    public async Task Schedules_OfAnIdleRepository_AreWarnedOfWhereGitHubTurnsThemOff(
+        string visibility, int idleDays, string open, string expected)
+    {
+        var calls = await NightAsync(Job("passed"), Job("passed"), open, (visibility, idleDays));
+
+        Assert.StartsWith(expected, Assert.Single(calls));
+    }
+
     private static JsonObject Job(string end)
     {
         var outputs = end switch
@@ -77,18 +90,36 @@ public sealed class NightlyIssueTests
 
     /// <param name="open">The title of the open issue, which has the number 7.</param>
     /// <returns>The calls that change an issue, without <c>gh issue</c>.</returns>
-    private static async Task<string[]> NightAsync(JsonObject smoke, JsonObject restore, string open)
+    private static async Task<string[]> NightAsync(
+        JsonObject smoke, JsonObject restore, string open, (string Visibility, int IdleDays)? repository = null)
     {
         Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
         using var folder = ScriptTests.Folder();
         folder.Write("bin/answer-issue-list", $$"""[{ "number": 3, "title": "Another" }, { "number": 7, "title": "{{open}}" }]""");
         var jobs = new JsonObject { ["smoke"] = smoke, ["restore"] = restore };
+        var variables = new Dictionary<string, string?> { ["JOBS"] = jobs.ToJsonString(), ["RUN_URL"] = "https://run" };
+        if (repository is var (visibility, idleDays))
+        {
+            variables["VISIBILITY"] = visibility;
+            await CommitAsync(folder, DateTimeOffset.UtcNow.AddDays(-idleDays - 0.5));
+        }
 
-        var run = await ScriptTests.RunAsync(
-            folder, "nightly-issue.sh", folder.Path, new() { ["JOBS"] = jobs.ToJsonString(), ["RUN_URL"] = "https://run" });
+        var run = await ScriptTests.RunAsync(folder, "nightly-issue.sh", folder.Path, variables);
 
         Assert.True(run.ExitCode == 0, run.All);
         var calls = await File.ReadAllTextAsync(folder.At("bin/calls"));
         return calls.TrimEnd().Split("\nissue ")[1..];
+    }
+
+    private static async Task CommitAsync(TemporaryFolder folder, DateTimeOffset at)
+    {
+        var variables = new Dictionary<string, string?>
+        {
+            ["HOME"] = folder.Path,
+            ["GIT_COMMITTER_DATE"] = $"{at.ToUnixTimeSeconds()} +0000",
+        };
+        string[] script = ["-c", "git init -q && git -c user.name=t -c user.email=t@example.org commit -q --allow-empty -m last"];
+        var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/sh", folder.Path, script, variables));
+        Assert.True(run.ExitCode == 0, run.All);
     }
 }
