@@ -32,6 +32,20 @@ public sealed class PlanWordsTests
         Assert.Contains("es-c2-template\n  + … and 30 more: cloudwatch MetricAlarm × 30\n", said);
     }
 
+    [Theory]
+    [InlineData("NodeGroups.Heap", "for a new heap")]
+    [InlineData("NodeGroups.Attributes", "for new attributes")]
+    public async Task Plan_OfANewTaskDefinition_SaysWhichSlotsRestartAndWhy(string edit, string why)
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Empty);
+        await KeepThePlanAsync(lab);
+        Edits.Named(edit).Apply(lab);
+
+        var said = (await lab.MustAsync(Compare)).Output.ReplaceLineEndings("\n");
+
+        Assert.Contains($": Deploy would restart 3 slots\n  restart es-a1, es-b1, es-c1: {why}\n", said);
+    }
+
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Plan_OfAnOlderCommit_SaysThatItGoesBack()

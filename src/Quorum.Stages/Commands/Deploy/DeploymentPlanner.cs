@@ -68,15 +68,14 @@ internal sealed class DeploymentPlanner(StageContext context)
         List<PlanEffect> ofNodes =
         [
             .. PlanEffect.OfVersion(running ?? [], context.Settings.ElasticsearchVersion),
-            .. PlanEffect.OfSlots(present?.Slots ?? [], context.Settings.Infra.Slots),
-            .. PlanEffect.OfRestarts(roll.Restarts),
+            .. PlanEffect.OfSlots(present?.Slots ?? [], context.Settings.Infra.Slots, roll.Restarts),
         ];
         List<PlanEffect> effects =
         [
             .. ofNodes,
             .. PlanEffect.If(ofNodes is [] && roll.Rolls, "run the roll below"),
             .. PlanEffect.If(ofNodes is [] && digest is null, "push a new image"),
-            .. EffectsOf(stack, infra),
+            .. EffectsOf(stack, infra, namesOutputs: ofNodes is []),
             .. PlanEffect.If(declared.Changes, "change cluster/"),
             .. PlanEffect.If(kibana is not null, "change Kibana"),
         ];
@@ -142,13 +141,14 @@ internal sealed class DeploymentPlanner(StageContext context)
     }
 
     /// <param name="stack">Null when its preview was refused.</param>
-    private IEnumerable<PlanEffect> EffectsOf(StackPlan? stack, InfraPlan infra)
+    /// <param name="namesOutputs">Beside a change of the slots, new outputs go without saying.</param>
+    private IEnumerable<PlanEffect> EffectsOf(StackPlan? stack, InfraPlan infra, bool namesOutputs)
     {
         if (stack is null) return [new("change the infrastructure")];
 
         // The embedded AWS also saves a configuration that changes nothing, so its outputs are compared instead.
         var changesOutputs = context.Settings.Cloud == CloudKind.Aws ? stack.ChangesState : infra.ChangesOutputs;
-        return PlanEffect.OfStack(stack.Steps, changesOutputs);
+        return PlanEffect.OfStack(stack.Steps, changesOutputs && namesOutputs);
     }
 
     /// <summary>On an account only the stack knows what is there. Without it, everything would count as new.</summary>

@@ -54,17 +54,18 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         var tag = await checkout.Image.TagAsync(cancellation);
         var kept = await checkout.KeepAsync(tag, infra, cancellation);
         var image = tag == earlier.Tag ? "the same as before" : $"it changes, and gets the tag {checkout.Image.Name(tag)}";
-        var restarts = PlanEffect.OfRestarts(Restarts(new(settings, infra.Graph, tag), tag)).ToList();
-        var roll = restarts.SelectMany(effect => effect.Lines).DefaultIfEmpty("no slot restarts");
-        var rollText = string.Concat(roll.Select(line => $"{line}\n"));
+        var restarts = Restarts(new(settings, infra.Graph, tag), tag).ToList();
+        var ofSlots = PlanEffect.OfSlots(PresentSlots, settings.Infra.Slots, restarts).ToList();
+        var roll = restarts is []
+            ? "no slot restarts\n"
+            : $"{Words.List(restarts.Select(note => note.Slot))} restart, in an order that only the cluster can tell\n";
         var kibana = KibanaChange(kept.KibanaTag);
 
         List<PlanEffect> effects =
         [
             .. PlanEffect.OfVersion(earlier.Version is null ? [] : [earlier.Version], settings.ElasticsearchVersion),
-            .. PlanEffect.OfSlots(PresentSlots, settings.Infra.Slots),
-            .. restarts,
-            .. PlanEffect.OfStack(stack.Steps, infra.ChangesOutputs),
+            .. ofSlots,
+            .. PlanEffect.OfStack(stack.Steps, infra.ChangesOutputs && ofSlots is []),
             .. PlanEffect.If(checkout.Declarations.DiffersFrom(earlier.Declared), "change cluster/"),
             .. PlanEffect.If(kibana is not null, "change Kibana"),
             .. PlanEffect.If(kept.Release != earlier.Release, $"apply what is new in Quorum {kept.Release}"),
@@ -74,7 +75,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         var lackedThePin = kept.Unpinned is not null && (kept.Unpinned == earlier.Unpinned || tag == earlier.Tag);
         var missingPin = checkout.MissingPin;
         var resources = infra.RenderComparison();
-        return new(checkout.WithWarnings(image), resources, rollText, infra.Mermaid, effects.Count > 0, kept)
+        return new(checkout.WithWarnings(image), resources, roll, infra.Mermaid, effects.Count > 0, kept)
         {
             Effects = effects,
             Declared = checkout.Declarations.Since(earlier.Declared, earlier.Values),

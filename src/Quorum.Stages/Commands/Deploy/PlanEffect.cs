@@ -16,8 +16,10 @@ internal sealed record PlanEffect(string Brief, params string[] Lines)
         let verb = ElasticsearchVersion.Parse(wanted) < ElasticsearchVersion.Parse(version) ? "downgrade" : "upgrade"
         select new PlanEffect($"{verb} Elasticsearch {version} → {wanted}");
 
-    /// <summary>Returns the slots that come and go, and the volumes that grow.</summary>
-    public static IEnumerable<PlanEffect> OfSlots(IReadOnlyList<SlotOutputs> present, IReadOnlyList<SlotSpec> declared)
+    /// <summary>Returns the slots that come, go, get a larger volume, and restart.</summary>
+    /// <param name="restarts">A slot with several reasons is named once, with the first.</param>
+    public static IEnumerable<PlanEffect> OfSlots(
+        IReadOnlyList<SlotOutputs> present, IReadOnlyList<SlotSpec> declared, IEnumerable<SlotNote> restarts)
     {
         var added = declared.ExceptBy(present.Select(slot => slot.Name), slot => slot.Name)
             .Select(slot => new SlotNote(slot.Name, $"{slot.InstanceType} with a volume of {slot.VolumeSize} GiB"));
@@ -28,12 +30,13 @@ internal sealed record PlanEffect(string Brief, params string[] Lines)
             join next in declared on now.Name equals next.Name
             where now.VolumeSize > 0 && next.VolumeSize > now.VolumeSize
             select new SlotNote(now.Name, $"the volumes go from {now.VolumeSize} to {next.VolumeSize} GiB");
-        return [.. Of("add", added), .. Of("remove", removed), .. Of("grow", grown)];
+        var restarted =
+            from note in restarts.DistinctBy(note => note.Slot).OrderBy(note => note.Slot, StringComparer.Ordinal)
+            let now = present.FirstOrDefault(slot => slot.Name == note.Slot)
+            let next = declared.FirstOrDefault(slot => slot.Name == note.Slot)
+            select now is null || next is null ? note : note.WithItsCause(now, next);
+        return [.. Of("add", added), .. Of("remove", removed), .. Of("grow", grown), .. Of("restart", restarted)];
     }
-
-    /// <param name="restarts">A slot with several reasons is named once, with the first.</param>
-    public static IEnumerable<PlanEffect> OfRestarts(IEnumerable<SlotNote> restarts) =>
-        Of("restart", restarts.DistinctBy(note => note.Slot).OrderBy(note => note.Slot, StringComparer.Ordinal));
 
     /// <param name="changesOutputs">Whether the stack is updated even if no resource changes.</param>
     public static IEnumerable<PlanEffect> OfStack(IEnumerable<Provisioning.PlannedStep> steps, bool changesOutputs)
@@ -65,4 +68,14 @@ internal sealed record SlotNote(string Slot, string Note)
 
     public static IEnumerable<SlotNote> Each(IEnumerable<string> slots, string note) =>
         slots.Select(slot => new SlotNote(slot, note));
+
+    /// <summary>Names the setting behind a new task definition, where it is one of the slot's own.</summary>
+    public SlotNote WithItsCause(SlotOutputs now, SlotSpec next)
+    {
+        if (Note != NewDefinition) return this;
+        if (!now.Roles.SequenceEqual(next.Roles)) return this with { Note = NewRoles };
+        if (now.HeapMiB != next.HeapMiB) return this with { Note = "for a new heap" };
+
+        return now.Attributes.ToHashSet().SetEquals(next.Attributes) ? this : this with { Note = "for new attributes" };
+    }
 }
