@@ -6,12 +6,62 @@ set -euo pipefail
 source "$(dirname "$0")/with-signals.sh"
 : "${PROFILE:?}"
 
-export DEPLOY_ACCOUNT=123456789012 # any will do: it is in both plans
+readonly named='"DeployAccount" *: *"?' boundary='permissionsBoundary *= *arn:aws:iam::'
+readonly any_account=123456789012 embedded_account=000000000000
 export AWS_EC2_METADATA_DISABLED=true
+
+# Prints the account that follows a pattern in the parameter files of the given folders, or nothing.
+account_after() {
+  local pattern=$1 folder
+  shift
+  for folder in "$@"; do
+    grep -hsv '^[[:space:]]*//' "$folder/.nuke/parameters.$PROFILE.json" "$folder/.nuke/parameters.json" || true
+  done | grep -oiE "${pattern}[0-9]{12}" | grep -oE '[0-9]{12}$' | grep -v -m 1 "$embedded_account" || true
+}
+
+# A plan needs an account. Where the profile leaves it to the workflows, both plans get the same one.
+account_for() {
+  local account
+  account=$(account_after "$named" "$1" "$before")
+  [ -n "$account" ] || account=$(account_after "$boundary" . "$before")
+  echo "${account:-$any_account}"
+}
+
+# A cluster is new if the base has no build, or if this change is the first to give the profile an account.
+base_has_the_cluster() {
+  [ -f "$before/build.sh" ] || return 1
+  [ -n "$(account_after "$named" "$before")" ] || [ -z "$(account_after "$named" .)" ]
+}
+
+# Only a failure is shown, so that nobody takes the base's plan for that of the change.
+plan_the_base() {
+  local commit=$1 log=base/plan.log account
+  account=$(account_for "$before")
+  echo "Planning $PROFILE at $commit of the base branch, to compare with."
+  DEPLOY_ACCOUNT=$account GITHUB_STEP_SUMMARY='' \
+    with_signals bash "$before/build.sh" Plan --profile "$PROFILE" >"$log" 2>&1 && return
+
+  echo "::warning title=Base branch::$PROFILE cannot be planned at $commit, so this change is not compared with that commit."
+  echo "::group::The failed plan of $commit"
+  sed 's/^/| /' "$log"
+  echo '::endgroup::'
+  return 1
+}
+
 cd "${FOLDER:-.}"
 git worktree add --quiet --detach base 'HEAD^1'
-before=base/$(git rev-parse --show-prefix)
-# The change that adds the cluster has nothing to be compared with.
-[ -f "${before}build.sh" ] || exec bash build.sh Plan --profile "$PROFILE"
-GITHUB_STEP_SUMMARY='' with_signals bash "${before}build.sh" Plan --profile "$PROFILE"
-exec bash build.sh Plan --profile "$PROFILE" --since "${before}artifacts/plan.json"
+prefix=$(git rev-parse --show-prefix)
+before=base${prefix:+/${prefix%/}}
+DEPLOY_ACCOUNT=$(account_for .)
+export DEPLOY_ACCOUNT
+
+# A commit that cannot be planned was not deployed either, so the one before it counts.
+for commit in $(git rev-list --first-parent --max-count=5 --abbrev-commit --abbrev=8 'HEAD^1'); do
+  git -C base checkout --quiet --force --detach "$commit"
+  if base_has_the_cluster && plan_the_base "$commit"; then
+    exec bash build.sh Plan --profile "$PROFILE" --since "$before/artifacts/plan.json"
+  fi
+done
+
+echo "::notice title=Compared with nothing::The base branch has no plan of $PROFILE, so the whole cluster counts as new."
+exec bash build.sh Plan --profile "$PROFILE"

@@ -128,45 +128,6 @@ public sealed class ScriptTests
     }
 
     [Fact]
-    public async Task PlanChange_OfAMergeCommit_PlansItsBaseFirst()
-    {
-        using var folder = Folder();
-        await GitAsync(folder.Path, "init", "-q", "-b", "main", "work");
-        foreach (var commit in (string[])["base", "merge"])
-        {
-            var build = folder.Write(
-                "work/build.sh", $"#!/bin/sh\necho \"{commit} $* ${{GITHUB_STEP_SUMMARY:+says so}}\" >>'{folder.At("calls")}'\n");
-            if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(build, (UnixFileMode)Convert.ToInt32("755", 8));
-            await GitAsync(folder.At("work"), "add", ".");
-            await GitAsync(folder.At("work"), "-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "-q", "-m", commit);
-        }
-
-        var run = await RunAsync(
-            folder, "plan-change.sh", folder.At("work"), new() { ["PROFILE"] = "prod", ["GITHUB_STEP_SUMMARY"] = folder.At("summary") });
-
-        Assert.True(run.ExitCode == 0, run.All);
-        Assert.Equal(
-            ["base Plan --profile prod ", "merge Plan --profile prod --since base/artifacts/plan.json says so"],
-            await File.ReadAllLinesAsync(folder.At("calls")));
-    }
-
-    [Fact]
-    public async Task PlanChange_ThatAddsTheCluster_IsComparedWithNothing()
-    {
-        using var folder = Folder();
-        await GitAsync(folder.Path, "init", "-q", "-b", "main", "work");
-        string[] commit = ["-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "-q", "--allow-empty", "-m", "next"];
-        await GitAsync(folder.At("work"), commit);
-        folder.Write("work/ops/build.sh", "echo \"$*\"");
-        await GitAsync(folder.At("work"), "add", ".");
-        await GitAsync(folder.At("work"), commit);
-
-        var run = await RunAsync(folder, "plan-change.sh", folder.At("work"), new() { ["PROFILE"] = "prod", ["FOLDER"] = "ops" });
-
-        Assert.Equal((0, "Plan --profile prod\n"), (run.ExitCode, run.Output));
-    }
-
-    [Fact]
     public async Task Scripts_AsTheyAre_HaveNothingForShellcheck()
     {
         var shellcheck = ProcessRun.OnPath("shellcheck");
@@ -197,7 +158,7 @@ public sealed class ScriptTests
             ProcessRun.Start(Path.Combine(ProcessRun.Repository, ".github", "scripts", script), work, [], environment));
     }
 
-    private static async Task<string> GitAsync(string folder, params string[] arguments)
+    internal static async Task<string> GitAsync(string folder, params string[] arguments)
     {
         var run = await ProcessRun.RunAsync(
             ProcessRun.Start(ProcessRun.OnPath("git")!, folder, arguments, new Dictionary<string, string?> { ["HOME"] = folder }));

@@ -1,0 +1,94 @@
+namespace Build.Tests.Workflows;
+
+/// <summary>
+/// Which plans <c>plan-change.sh</c> makes of a history. Each commit has a build that writes down how it is called,
+/// and that fails if its profile has a typo.
+/// </summary>
+public sealed class PlanChangeTests : IDisposable
+{
+    private const string Any = "123456789012", Ours = "111111111111", Other = "222222222222";
+    private const string Plan = "Plan --profile prod", Compare = $"{Plan} --since base/artifacts/plan.json";
+    private const string Named = $$"""{ "DeployAccount": "{{Ours}}" }""", Unnamed = """{ "DeployAccount": "" }""";
+    private const string Typo = $$"""{ "DeployAccount": "{{Ours}}", "typo": 1 }""";
+    private const string Boundary = $$"""{ "InfraOptions": "permissionsBoundary=arn:aws:iam::{{Ours}}:policy/company" }""";
+
+    private readonly TemporaryFolder _folder = ScriptTests.Folder();
+
+    private string[] Calls => File.ReadAllLines(_folder.At("calls"));
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData(Unnamed, Unnamed, Any, Any)]
+    [InlineData(Named, Named, Ours, Ours)]
+    [InlineData(Named, Unnamed, Ours, Ours)]
+    [InlineData(Named, $$"""{ "DeployAccount": "{{Other}}" }""", Ours, Other)]
+    [InlineData(Unnamed, Boundary, Ours, Ours)]
+    [InlineData(Boundary, Unnamed, Ours, Ours)]
+    [InlineData(Unnamed, $"// \"DeployAccount\": \"{Ours}\"\n{{}}", Any, Any)]
+    public async Task Change_OfAProfile_IsComparedWithItsBaseInTheProfilesAccount(
+        string before, string after, string baseAccount, string account)
+    {
+        var run = await PlayAsync(before, after);
+
+        Assert.True(run.ExitCode == 0, run.All);
+        Assert.Equal([$"0 {Plan} in {baseAccount}", $"1 {Compare} in {account} for the summary"], Calls);
+        Assert.DoesNotContain("the plan of commit 0", run.All, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Change_ThatMendsATypo_IsComparedWithTheLastCommitWithoutIt()
+    {
+        var run = await PlayAsync(Named, Typo, Typo, Named);
+
+        Assert.True(run.ExitCode == 0, run.All);
+        Assert.Equal(["2", "1", "0", "3"], Calls.Select(call => call[..1]));
+        Assert.StartsWith($"3 {Compare}", Calls[^1], StringComparison.Ordinal);
+        Assert.Matches("prod cannot be planned at .*\n::group::The failed plan of .*\n\\| the plan of commit 2", run.Output);
+    }
+
+    [Fact]
+    public async Task Change_ThatKeepsATypo_Fails() => Assert.NotEqual(0, (await PlayAsync(Named, Typo, Typo)).ExitCode);
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(Unnamed)]
+    [InlineData(Typo)]
+    public async Task Change_ThatFirstDescribesTheCluster_IsComparedWithNothing(string? before)
+    {
+        var run = await PlayAsync(before, Named);
+
+        Assert.True(run.ExitCode == 0, run.All);
+        Assert.Equal($"1 {Plan} in {Ours} for the summary", Calls[^1]);
+        Assert.Contains("::notice title=Compared with nothing::", run.Output, StringComparison.Ordinal);
+    }
+
+    /// <param name="profiles">The profile of each commit, or null for one without a cluster. The last is the change.</param>
+    private async Task<ProcessResult> PlayAsync(params string?[] profiles)
+    {
+        var work = _folder.At("work");
+        await ScriptTests.GitAsync(_folder.Path, "init", "-q", "-b", "main", "work");
+        foreach (var (commit, profile) in profiles.Index())
+        {
+            if (profile is not null) WriteCluster(commit, profile);
+            await ScriptTests.GitAsync(work, "add", ".");
+            await ScriptTests.GitAsync(
+                work, "-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "--allow-empty", "-m", "next");
+        }
+
+        return await ScriptTests.RunAsync(
+            _folder, "plan-change.sh", work, new() { ["PROFILE"] = "prod", ["GITHUB_STEP_SUMMARY"] = _folder.At("summary") });
+    }
+
+    private void WriteCluster(int commit, string profile)
+    {
+        var build = $$"""
+            echo "{{commit}} $* in $DEPLOY_ACCOUNT${GITHUB_STEP_SUMMARY:+ for the summary}" >>'{{_folder.At("calls")}}'
+            echo 'the plan of commit {{commit}}'
+            exit {{(profile == Typo ? 64 : 0)}}
+            """;
+        _folder.Write("work/build.sh", build.ReplaceLineEndings("\n"));
+        _folder.Write("work/.nuke/parameters.json", """{ "DeployAccount": "000000000000" }""");
+        _folder.Write("work/.nuke/parameters.prod.json", profile);
+    }
+}
