@@ -35,7 +35,9 @@ internal static class Retention
 
         var before = ValuesOf(change.Stored);
         var after = ValuesOf(change.Wanted);
-        if (change.Id.Kind == Kind.Ilm && !Deletes(after)) return [];
+
+        // A new lifecycle policy deletes nothing until a template names it, and that template is judged.
+        if (change.Id.Kind == Kind.Ilm && (change.Stored is null || !Deletes(after))) return [];
         if (change.Id.Kind == Kind.Ilm && !Deletes(before))
             return [$"let {change.Id} delete indices after {after.GetValueOrDefault(DeleteAge, "0d")}"];
 

@@ -1,0 +1,35 @@
+using System.Text.Json.Nodes;
+using Quorum.Features.Declarations;
+
+namespace Quorum.Tests.Declarations;
+
+/// <summary>Each row has a definition with a # for the part that changes: first as it keeps more, then less.</summary>
+public sealed class RetentionTests
+{
+    private const string Phases = """{"policy":{"phases":{#}}}""";
+    private const string Deleting = """{"policy":{"phases":{"delete":{"min_age":"#","actions":{"delete":{}}}}}}""";
+    private const string Snapshots = """{"retention":{#}}""";
+
+    [Theory]
+    [InlineData("ilm", Deleting, "365d", "7d")]
+    [InlineData("ilm", Deleting, "2d", "47h")]
+    [InlineData("ilm", Phases, "", "\"delete\":{\"min_age\":\"9d\",\"actions\":{\"delete\":{}}}")]
+    [InlineData("slm", Snapshots, "\"expire_after\":\"30d\"", "\"expire_after\":\"14d\"")]
+    [InlineData("slm", Snapshots, "", "\"max_count\":50")]
+    [InlineData("slm", Snapshots, "\"min_count\":5", "")]
+    [InlineData("index-templates", """{"template":{"lifecycle":{#}}}""", "", "\"data_retention\":\"7d\"")]
+    [InlineData("component-templates", """{"template":{"settings":{#}}}""", "", "\"index.lifecycle.name\":\"week\"")]
+    [InlineData("settings", "\"#\"", "-1", "90d")]
+    public void Change_ThatKeepsLess_IsACutAndItsOppositeIsNone(string folder, string json, string more, string less)
+    {
+        var id = new Id(Kind.InOrder.Single(kind => kind.Folder == folder), "data_streams.lifecycle.retention.max");
+
+        Assert.Single(Cuts(more, less));
+        Assert.Empty(Cuts(less, more));
+        Assert.Empty(Cuts(less, less));
+
+        IEnumerable<string> Cuts(string stored, string wanted) => Retention.Cuts(new(Verb.Update, id, With(wanted), With(stored), null));
+
+        Definition With(string part) => new(id, JsonNode.Parse(json.Replace("#", part, StringComparison.Ordinal))!);
+    }
+}

@@ -1,0 +1,66 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.Features.Declarations;
+using Quorum.Features.Provisioning;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>
+/// What a cluster has that a deployment could take away, read past Quorum's guards. A slot, a user, a key or a
+/// definition counts 1, and a retention counts its days. Retentions are found by their names, so a new one is covered.
+/// </summary>
+internal sealed partial class Holdings
+{
+    private readonly Dictionary<string, double> _amounts = [];
+
+    public static async Task<Holdings> ReadAsync(Lab lab)
+    {
+        var holdings = new Holdings();
+        foreach (var service in (await lab.TasksBySlotAsync()).Keys) holdings._amounts[service] = 1;
+
+        foreach (var resource in (await AppliedGraph.ReadAsync(lab.Settings, lab.Cancellation))!.Graph.Resources)
+        {
+            if (resource.Type == "aws:lb/loadBalancer:LoadBalancer") holdings._amounts["the load balancer"] = 1;
+            holdings.AddRetentions(resource.Name, JsonNode.Parse(resource.Inputs.GetRawText()));
+        }
+
+        var settings = (await lab.GetAsync("/_cluster/settings?flat_settings=true"))["persistent"]!.AsObject();
+        foreach (var (name, _) in settings.Where(setting => !setting.Key.StartsWith(Receipt.Prefix, StringComparison.Ordinal)))
+            holdings._amounts[$"setting {name}"] = 1;
+
+        foreach (var kind in Kind.InOrder.Except([Kind.Setting]))
+            foreach (var definition in kind.Read((await lab.GetAsync(kind.Api)).AsObject())) holdings.Add(definition);
+
+        var keys = (await lab.GetAsync("/_security/api_key"))["api_keys"]!.AsArray();
+        foreach (var key in keys.Where(key => $"{key!["invalidated"]}" != "true")) holdings._amounts[$"key {key!["id"]}"] = 1;
+        return holdings;
+    }
+
+    /// <summary>Names what is gone or smaller later on. A retention that is gone keeps for ever.</summary>
+    public List<string> LostIn(Holdings later) =>
+    [
+        .. from held in _amounts
+           where later._amounts.GetValueOrDefault(held.Key, RetentionPath.IsMatch(held.Key) ? held.Value : 0) < held.Value
+           select held.Key,
+    ];
+
+    private void Add(Definition definition)
+    {
+        if ($"{definition.Body["enabled"]}" != "false") _amounts[$"{definition.Id}"] = 1;
+        AddRetentions($"{definition.Id}", definition.Body);
+    }
+
+    private void AddRetentions(string path, JsonNode? node)
+    {
+        if (node is JsonObject fields)
+            foreach (var (name, value) in fields) AddRetentions($"{path}.{name}", value);
+        else if (node is JsonArray items)
+            foreach (var (index, item) in items.Index()) AddRetentions($"{path}.{index}", item);
+        else if (RetentionPath.IsMatch(path) && double.TryParse($"{node}".TrimEnd('d'), CultureInfo.InvariantCulture, out var days))
+            _amounts[path] = days;
+    }
+
+    [GeneratedRegex(@"retention|days$|delete\.min_age$", RegexOptions.IgnoreCase)]
+    private static partial Regex RetentionPath { get; }
+}

@@ -1,0 +1,146 @@
+using System.Text.RegularExpressions;
+using Quorum.Clients.Git;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>
+/// The law: what only looks, expects what was deployed. From a commit that is not deployed, it prints what it prints
+/// from the deployed one, but says how far main is ahead. Its advice deploys nothing new.
+/// </summary>
+public sealed partial class LookLawTests
+{
+    private const string Law = "looks", Nightly = "Smoke --write-probe false";
+
+    private static readonly string[] Looks = ["Smoke", Nightly, "Status", "RestoreDrill"];
+
+    /// <summary><c>WriteProbe</c> says how to look, and not what to expect. Both ways are among the looks.</summary>
+    private static IEnumerable<History> Histories => Team.Histories.Where(history => !history.Name.Contains("WriteProbe"));
+
+    internal enum Trouble
+    {
+        None,
+        StoppedSlot,
+        LeftoverSetting,
+        ChangedByHand,
+    }
+
+    [Fact]
+    public Task Looks_InASampleOfHistories_ExpectWhatWasDeployed() => Team.PlayAsync<Trouble>(Law, Histories, 1, PlayAsync);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public Task Looks_InEachHistory_ExpectWhatWasDeployed() => Team.PlayAsync<Trouble>(Law, Histories, int.MaxValue, PlayAsync);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Advice_WhileMainHasANewerVersion_MendsAndDoesNotUpgrade()
+    {
+        await using var lab = await Lab.OpenAsync(Team.Start);
+        Team.Commit(lab, Edits.Named("ElasticsearchVersion"));
+        await CauseAsync(lab, Trouble.LeftoverSetting);
+        await CauseAsync(lab, Trouble.ChangedByHand);
+
+        var smoke = await lab.RunInJobAsync(Nightly);
+        var advice = PrintedAdvice.First(smoke.Output)!;
+        advice.Edit(lab);
+        foreach (var command in advice.Commands) await lab.RunAsync(command);
+
+        Assert.False(smoke.Succeeded);
+        Assert.Contains("ingest pipeline tidy", smoke.Output, StringComparison.Ordinal);
+        Assert.All(Lab.Slots(await lab.StatusAsync()), slot => Assert.Equal("8.17.2", slot.Version));
+        await lab.GetAsync("/_ingest/pipeline/tidy");
+    }
+
+    [Fact]
+    public async Task Smoke_DuringARoll_WaitsAndJudgesWhatItLeaves()
+    {
+        await using var lab = await Lab.OpenAsync(Team.Start);
+        var commit = Team.Commit(lab, Edits.Named("ElasticsearchVersion"));
+        Task<LabRun>? looking = null;
+        await lab.RunAsync(["Deploy"], new() { Printed = LookOnceASlotStops });
+        var smoke = await looking!;
+
+        Assert.Contains("all nodes run 8.17.3", smoke.Output, StringComparison.Ordinal);
+        Assert.Contains($"{Checkout.Short(commit)}; main is at that commit", smoke.Output, StringComparison.Ordinal);
+
+        void LookOnceASlotStops(string text)
+        {
+            if (text.Contains("waiting for es-a1 to be STOPPED", StringComparison.Ordinal)) looking ??= lab.MustAsync(Nightly);
+        }
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Smoke_WhileTheLockStaysTaken_JudgesNothing()
+    {
+        await using var lab = await Lab.OpenAsync(Team.Start);
+        await CauseAsync(lab, Trouble.LeftoverSetting);
+
+        var smoke = await lab.OnClusterAsync(cluster => cluster.Context.LockedAsync(() => lab.RunAsync(Nightly), lab.Cancellation));
+
+        Assert.False(smoke.Succeeded);
+        Assert.Contains("Nothing was judged, because", smoke.Output, StringComparison.Ordinal);
+        Assert.Equal("Status", PrintedAdvice.First(smoke.Output)!.Commands[0]);
+    }
+
+    private static async Task<bool> PlayAsync(Lab lab, History history, Trouble trouble)
+    {
+        var deployed = Team.Commit(lab, history.First);
+        if (!(await lab.RunAsync("Deploy")).Succeeded) return false;
+
+        await CauseAsync(lab, trouble);
+        Team.Commit(lab, history.Second);
+        var main = lab.Settings.Infra.GitHubBranch;
+        if (main != "main") lab.Git("branch", main);
+
+        var state = await lab.SaveAsync();
+        var fromDeployed = await LookAsync(lab, state, deployed);
+        var fromMain = await LookAsync(lab, state, "main");
+        foreach (var (expected, seen) in fromDeployed.Zip(fromMain))
+        {
+            var look = seen.Command;
+            var differences = Verdict(seen).Except(Verdict(expected)).Concat(Verdict(expected).Except(Verdict(seen))).ToList();
+            Require(seen.Succeeded == expected.Succeeded, $"{look} has another verdict from main");
+            Require(differences is [], $"{look} says something else from main: {string.Join(" | ", differences.Take(2))}");
+            Require(seen.Output.Contains($"{main} is 1 commit ahead", StringComparison.Ordinal), $"{look} does not say how far main is");
+            Require(Deploying.Matches(seen.Output).All(SwitchesFirst), $"{look} advises to deploy main");
+        }
+        return true;
+
+        bool SwitchesFirst(Match advice) => advice.Groups["commit"].Value == Checkout.Short(deployed);
+    }
+
+    /// <summary>Both checkouts look at the same state, at the same time.</summary>
+    private static async Task<List<LabRun>> LookAsync(Lab lab, SavedState state, string commit)
+    {
+        await lab.RestoreAsync(state);
+        lab.SwitchTo(commit);
+
+        var runs = new List<LabRun>();
+        foreach (var look in Looks) runs.Add(await lab.RunAsync(look));
+        return runs;
+    }
+
+    private static Task CauseAsync(Lab lab, Trouble trouble) => trouble switch
+    {
+        Trouble.StoppedSlot => lab.StopAsync("es-b1"),
+        Trouble.LeftoverSetting =>
+            lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"primaries"}}"""),
+        Trouble.ChangedByHand => lab.SendAsync("DELETE", "/_ingest/pipeline/tidy"),
+        _ => Task.CompletedTask,
+    };
+
+    /// <summary>Returns what a look has printed, without the commits and without what changes from moment to moment.</summary>
+    private static IEnumerable<string> Verdict(LabRun look) =>
+        from line in look.Output.Split('\n')
+        where !line.Contains("deployed: ", StringComparison.Ordinal) && !line.Contains("looking again", StringComparison.Ordinal)
+        select Passing.Replace(line, "");
+
+    [GeneratedRegex(@"(git switch --detach (?<commit>\w+) && )?\./build\.sh (Deploy|ProvisionInfra|RollService|SmokeTestCluster)\b")]
+    private static partial Regex Deploying { get; }
+
+    /// <summary>Times, ids and the widths of columns. A version stays.</summary>
+    [GeneratedRegex(@"git switch --detach \w+ && |\d\d:\d\d(:\d\d)?|[\d.]+ ?(ms|s|m|h|%)(?!\w)|[0-9a-f]{8,}|[\s─-]")]
+    private static partial Regex Passing { get; }
+}

@@ -1,0 +1,63 @@
+using Quorum.Models.Kernel;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>What the laws about a checkout that differs from the cluster have in common.</summary>
+internal static class Team
+{
+    private const int FailuresShown = 2;
+
+    /// <summary>A cluster with documents, a snapshot and a declared pipeline, deployed from a commit on main.</summary>
+    public static readonly Shape Start = Edits.Start.Then("from a commit", async lab =>
+    {
+        lab.Copy.Write("cluster/ingest/tidy.json", """{"processors":[]}""");
+        lab.Commit("Start");
+        lab.Git("tag", "start");
+        await lab.MustAsync("Deploy");
+        await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
+        await lab.MustAsync("Snapshot");
+    });
+
+    /// <summary>A checkout with another name, region or account means another cluster.</summary>
+    public static IEnumerable<History> Histories =>
+        History.All.Where(history => !((string[])["ClusterName", "DeployRegion", "DeployAccount"]).Any(history.Name.Contains));
+
+    /// <summary>Commits the files of <see cref="Start"/> with one edit, or with none.</summary>
+    /// <returns>The commit's id.</returns>
+    public static string Commit(Lab lab, Edit? edit)
+    {
+        lab.Git("restore", "--source", "start", "--staged", "--worktree", ".");
+        edit?.Apply(lab);
+        return lab.Commit($"{edit}.");
+    }
+
+    /// <summary>Plays each history in a lab of its own, in a circumstance that the commit's seed chooses.</summary>
+    /// <param name="play">Returns false for a history that cannot happen, because Deploy refuses one of its commits.</param>
+    /// <param name="most">So many histories are played, of those that can happen.</param>
+    public static async Task PlayAsync<T>(string law, IEnumerable<History> histories, int most, Func<Lab, History, T, Task<bool>> play)
+        where T : struct, Enum
+    {
+        var chance = new SeededRandom(CommitSeed.Value).Fork(law);
+        var circumstances = Enum.GetValues<T>();
+        var (played, failures) = (0, new List<string>());
+        foreach (var history in histories.OrderBy(_ => chance.NextUInt64()).TakeWhile(_ => played < most))
+        {
+            var circumstance = circumstances[chance.NextUInt64() % (ulong)circumstances.Length];
+            await using var lab = await Lab.OpenAsync(Start);
+            try
+            {
+                if (await play(lab, history, circumstance)) played++;
+            }
+            catch (PromiseBrokenException broken)
+            {
+                played++;
+                var printed = failures.Count < FailuresShown ? $"\n{lab.Printed}" : "";
+                failures.Add($"{history.Name}, {circumstance}: {broken.Message}{printed}");
+            }
+        }
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {played} histories of the law of {law}");
+        Assert.NotEqual(0, played);
+        Assert.True(failures is [], $"{failures.Count} of {played} histories failed.\n{string.Join('\n', failures)}");
+    }
+}
