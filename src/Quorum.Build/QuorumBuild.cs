@@ -62,6 +62,11 @@ public abstract class QuorumBuild
         .Description("Starts stopped slots with what is deployed; applies nothing of this checkout")
         .Executes(() => Session.RunAsync(Session.Commands.StartSlots));
 
+    /// <summary>Leads out when a certificate has expired.</summary>
+    public Target RenewCertificates => _ => _
+        .Description("After a certificate has expired: makes valid ones, and restarts the slots at once")
+        .Executes(() => Session.RunAsync(Session.Commands.RenewCertificates));
+
     /// <summary>For targets of your own, e.g. <c>Parameters.ClusterName</c> and <c>Parameters.DryRun</c>.</summary>
     protected IClusterParameters Parameters => this;
 

@@ -20,6 +20,7 @@ internal sealed record Advice(string Target, string? Argument = null)
     public static readonly Advice ProvisionInfra = new(nameof(ProvisionInfra));
     public static readonly Advice RollService = new(nameof(RollService));
     public static readonly Advice RotateSecrets = new(nameof(RotateSecrets));
+    public static readonly Advice RenewCertificates = new(nameof(RenewCertificates));
     public static readonly Advice RefreshInstances = new(nameof(RefreshInstances));
     public static readonly Advice StartSlots = new(nameof(StartSlots));
     public static readonly Advice Snapshot = new(nameof(Snapshot));

@@ -7,11 +7,12 @@ namespace Quorum.Testing;
 /// <summary>A company's private CA: a root, and an intermediate CA that signs.</summary>
 internal sealed class TeamCa
 {
-    private readonly DateTimeOffset _from = DateTimeOffset.UtcNow.AddDays(-10);
+    private readonly DateTimeOffset _from;
     private readonly X509Certificate2 _issuer;
 
-    public TeamCa()
+    public TeamCa(DateTimeOffset? now = null)
     {
+        _from = (now ?? DateTimeOffset.UtcNow).AddDays(-10);
         using ECDsa rootKey = ECDsa.Create(ECCurve.NamedCurves.nistP256), key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var root = Authority("root", rootKey).CreateSelfSigned(_from, _from.AddYears(9));
         var request = Authority("issuer", key);
@@ -23,7 +24,8 @@ internal sealed class TeamCa
     public string Root { get; }
 
     /// <returns>Root, intermediate CA, key and certificate: not the order in which a server sends them.</returns>
-    public string[] Issue(IEnumerable<string> hosts, int days = 90)
+    /// <param name="begins">Null for one that has been valid as long as its CA, and whose days count from now.</param>
+    public string[] Issue(IEnumerable<string> hosts, int days = 90, DateTimeOffset? begins = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=search", key, HashAlgorithmName.SHA256);
@@ -35,7 +37,7 @@ internal sealed class TeamCa
         }
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(SignedBy(_issuer));
-        using var own = request.Create(_issuer, _from, DateTimeOffset.UtcNow.AddDays(days), [2]);
+        using var own = request.Create(_issuer, begins ?? _from, (begins ?? DateTimeOffset.UtcNow).AddDays(days), [2]);
         return [Root, _issuer.ExportCertificatePem(), key.ExportECPrivateKeyPem(), own.ExportCertificatePem()];
     }
 

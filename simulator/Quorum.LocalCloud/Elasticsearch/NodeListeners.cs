@@ -43,7 +43,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
             if (world.Options.Machine is { } machine)
             {
                 listener.Route = machine.OpenNode(
-                    node.Address, security?.Own, call => ServeAsync(node, listener, call));
+                    node.Address, security?.Presented ?? [], call => ServeAsync(node, listener, call));
                 return;
             }
             listener.Port = Task.Run(() => StartAsync(node, security, listener));

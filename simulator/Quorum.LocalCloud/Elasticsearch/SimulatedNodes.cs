@@ -107,7 +107,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
             var security = NodeSecurity.Read(launch, out var wrong);
             if (wrong is not null) start = start with { ConfigurationError = start.ConfigurationError ?? wrong };
             if (security is not null)
-                start = start with { Transport = security.Transport, Settings = security.Over(start.Settings) };
+                start = start with { Transport = security.TransportSince(_world.UtcNow), Settings = security.Over(start.Settings) };
             var node = Model.StartNode(start, volume);
             if (security is not null) _securities.Add(node, security);
             _runs[launch.TaskArn] = new Run(launch, events, node);

@@ -13,8 +13,8 @@ internal interface IMachine
     void AddServer(IServiceCollection services, int port);
 
     /// <summary>Makes a node reachable until the result is disposed of.</summary>
-    /// <param name="certificate">Null for a node without security.</param>
-    IDisposable OpenNode(string address, X509Certificate2? certificate, RequestDelegate serve);
+    /// <param name="certificates">Its own, and then the intermediate CAs. It is empty for a node without security.</param>
+    IDisposable OpenNode(string address, IReadOnlyList<X509Certificate2> certificates, RequestDelegate serve);
 
     /// <summary>Passes each request for this address on to the node that is chosen, until the result is disposed of.</summary>
     IDisposable OpenBalancer(string address, Func<string> chooseNode);

@@ -92,7 +92,7 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
     {
         if (world.Options.Machine is { } machine)
         {
-            using var open = machine.OpenNode(launch.Address, certificate: null, page.ServeAsync);
+            using var open = machine.OpenNode(launch.Address, certificates: [], page.ServeAsync);
             await work().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return;
         }

@@ -77,7 +77,7 @@ public sealed partial class ClusterModel
     // Both ends present a certificate. One with TLS and one without do not understand each other.
     private static bool Trust(TransportTrust? one, TransportTrust? other) =>
         ReferenceEquals(one, other)
-        || (one is not null && other is not null && one.Trusted.Contains(other.Issuer) && other.Trusted.Contains(one.Issuer));
+        || (one is not null && other is not null && one.Accepts(other) && other.Accepts(one));
 
     /// <summary>Whether the node has a master that it reaches; without one, cluster calls on it wait and fail with 503.</summary>
     public bool HasMaster(ElasticsearchNode node) => node.Joined && node.Cluster!.Master is { } master && Reach(node, master);

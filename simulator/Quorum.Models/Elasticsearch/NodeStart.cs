@@ -57,7 +57,20 @@ public sealed record NodeStart(string Name, string Address, ElasticsearchVersion
 /// <summary>Keys on the transport layer.</summary>
 /// <param name="Issuer">Identifier of the CA's key that signed the node's certificate.</param>
 /// <param name="Trusted">Identifiers of the CAs' keys it accepts.</param>
-public sealed record TransportTrust(string Issuer, IReadOnlyList<string> Trusted);
+public sealed record TransportTrust(string Issuer, IReadOnlyList<string> Trusted)
+{
+    /// <summary>When the node started.</summary>
+    public DateTimeOffset Since { get; init; }
+
+    /// <summary>The end of its certificate.</summary>
+    public DateTimeOffset Ends { get; init; } = DateTimeOffset.MaxValue;
+
+    /// <summary>
+    /// Two nodes connect when the later one starts. A certificate's end counts only then, so open connections outlive it.
+    /// </summary>
+    internal bool Accepts(TransportTrust other) =>
+        Trusted.Contains(other.Issuer) && Since < other.Ends && other.Since < other.Ends;
+}
 
 /// <summary>The life of one node process.</summary>
 public enum NodeProcess { Starting, Running, Stopping, Ended }

@@ -9,7 +9,7 @@ public sealed class EventQueue
     private readonly PriorityQueue<Entry, (long Due, long Sequence)> _queue = new();
     private long _sequence;
 
-    /// <summary>Time since the start of the world. Only <see cref="RunUntil"/> and <see cref="Step"/> move it, never backwards.</summary>
+    /// <summary>Time since the start of the world. It never moves backwards.</summary>
     public TimeSpan Now { get; private set; }
 
     /// <summary>When the next action is due; null when nothing is scheduled.</summary>
@@ -37,7 +37,7 @@ public sealed class EventQueue
     {
         DropCancelled();
         if (!_queue.TryDequeue(out var entry, out var at)) return false;
-        Now = new TimeSpan(at.Due);
+        Now = new TimeSpan(Math.Max(at.Due, Now.Ticks));
         entry.Run();
         return true;
     }
@@ -48,6 +48,9 @@ public sealed class EventQueue
         while (NextDue is { } due && due <= time) Step();
         if (time > Now) Now = time;
     }
+
+    /// <summary>Moves time on and runs nothing. What was due meanwhile runs late, so a periodic action runs only once for it.</summary>
+    public void Leap(TimeSpan time) => Now += time;
 
     private void DropCancelled()
     {

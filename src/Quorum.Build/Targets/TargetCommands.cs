@@ -82,6 +82,8 @@ internal sealed class TargetCommands(BuildInput input)
 
     public RefreshInstancesCommand RefreshInstances => new(SlotToRefresh: Text(nameof(IOperate.SlotToRefresh)));
 
+    public RenewCertificatesCommand RenewCertificates => new();
+
     public StartSlotsCommand StartSlots => new();
 
     public RollbackCommand Rollback => new(EcsAlone: input.IsOn(nameof(IOperate.EcsAlone)));
@@ -164,6 +166,7 @@ internal sealed class TargetCommands(BuildInput input)
         nameof(QuorumBuild.Kibana) => Kibana,
         nameof(IOperate.RotateSecrets) => RotateSecrets,
         nameof(IOperate.RefreshInstances) => RefreshInstances,
+        nameof(QuorumBuild.RenewCertificates) => RenewCertificates,
         nameof(QuorumBuild.StartSlots) => StartSlots,
         nameof(IOperate.Rollback) => Rollback,
         nameof(IApplications.Application) => Application,

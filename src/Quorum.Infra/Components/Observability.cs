@@ -83,7 +83,7 @@ public sealed class Observability : Part
     public void Watch(Slot slot)
     {
         WatchInstance(slot);
-        foreach (var watched in SlotMetrics) Alarm(watched, slot.Spec.Name);
+        foreach (var watched in SlotMetrics) Alarm(Fitted(watched), slot.Spec.Name);
         WatchProcessor(slot);
         WatchCredits(slot);
     }
@@ -193,6 +193,10 @@ public sealed class Observability : Part
     });
 
     /// <param name="slot">Null for an alarm of the whole cluster.</param>
+    /// <summary>A team's own certificate may last only 30 days, and its alarm must not fire while it is fresh.</summary>
+    private Watched Fitted(Watched watched) =>
+        watched.Name == "certificate" && Config.HttpsCertificate.Length > 0 ? watched with { Limit = 5 } : watched;
+
     private void Alarm(Watched watched, string? slot)
     {
         var dimensions = new Dictionary<string, string> { ["Cluster"] = Config.ClusterName };

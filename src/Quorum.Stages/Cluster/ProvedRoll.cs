@@ -99,10 +99,12 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         var jitter = new Random(context.Clock.Now.GetHashCode());
         return new(site.Ecs, elasticsearch, site.Store, context.Clock, jitter.NextDouble, history.Journal, owner)
         {
-            BeforeFirstSet = (next, cancelled) =>
+            BeforeFirstSet = async (next, cancelled) =>
             {
+                await cluster.Renewal(progress).FreshenAsync(cancelled);
+
                 var pull = new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
-                return Task.WhenAll(pull.RunAsync(next, progress, cancelled), StartProofAsync(progress, cancelled));
+                await Task.WhenAll(pull.RunAsync(next, progress, cancelled), StartProofAsync(progress, cancelled));
             },
             Instances = site.Instances,
         };

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Quorum.Cluster;
 using Quorum.Elasticsearch;
+using Quorum.Features.Renewal;
 using Quorum.Features.Roll;
+using Quorum.Foundation;
 using Quorum.Logs;
 using Quorum.Provisioning;
 using Quorum.Roll;
@@ -36,6 +38,8 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
 
     internal ClusterStatusReader Status => new(context, this);
 
+    internal CertificateReader Certificates => new(Site, context.EcsCluster, Secrets.Store, Secrets.Names, context.Clock);
+
     /// <summary>Null when the cluster has none.</summary>
     internal ClusterKibana? Kibana => Infra.Kibana is null ? null : new(context, this);
 
@@ -57,6 +61,13 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
 
     /// <summary>Makes the next client read the CA, user and password again.</summary>
     public void ForgetLogins() => Connections.Forget();
+
+    internal CertificateRenewal Renewal(IProgress<StageProgress> progress) =>
+        new(Certificates, Secrets.Material, Secrets.Store, Secrets.Names, context.Clock)
+        {
+            Progress = progress,
+            CasChanged = ForgetLogins,
+        };
 
     public ElasticsearchClient Connect(ClusterLogin? login, IReadOnlyList<Uri> nodes)
     {

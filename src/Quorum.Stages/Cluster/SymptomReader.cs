@@ -1,9 +1,11 @@
 using Quorum.Clients.Aws;
 using Quorum.Clients.Logs;
 using Quorum.Elasticsearch;
+using Quorum.Features.Renewal;
 using Quorum.Features.Secrets.Certificates;
 using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Features.Snapshots.Mending;
+using Quorum.Foundation;
 using Quorum.Logs;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
@@ -65,6 +67,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             Mending = await MendingAsync(uuid, seen, cancellation),
             ReadOnly = slots.Any(slot => slot.IsFull) ? await ReadOnlyAsync(cancellation) : [],
             Expiring = expiring,
+            Expired = expected.Tls ? await ExpiredAsync(ecs, cancellation) : null,
             Rotation = expected.Tls ? (await site.Store.ReadTlsAsync(cancellation))?.Step : null,
             WithFormerCa = await WithFormerCaAsync(seen, cancellation),
         };
@@ -81,6 +84,12 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         var lines = await AwsFailures.OrElse<IReadOnlyList<string>>(
             _ => [], () => logs.TailAsync(stream, cancellation));
         return JoinTrouble.Read(lines);
+    }
+
+    private async Task<(string What, Remedy WayOut)?> ExpiredAsync(EcsSnapshot ecs, CancellationToken cancellation)
+    {
+        var lives = await cluster.Certificates.ReadAsync(cancellation, ecs);
+        return lives?.Expired is { } what ? (what, CertificateEndings.WayOut(lives)) : null;
     }
 
     /// <summary>Reads the layout only when copies are missing or a roll is unfinished, and every slot is in.</summary>

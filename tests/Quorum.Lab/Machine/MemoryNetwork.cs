@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
 using Quorum.LocalCloud.Foundation;
 using Quorum.Smoke;
@@ -22,7 +23,7 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
     private static readonly TimeSpan ProofLatency = TimeSpan.FromMilliseconds(400);
 
     private readonly Dictionary<string, Node> _nodes = [];
-    private readonly Dictionary<(string Cas, string Certificate, string Host), bool> _trusted = [];
+    private readonly Dictionary<(string Cas, string Certificate, string Host), (DateTimeOffset From, DateTimeOffset Until)> _trusted = [];
     private readonly Dictionary<string, Func<string>> _balancers = [];
     private readonly Dictionary<int, MemoryServer> _clouds = [];
 
@@ -46,9 +47,9 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         services.AddSingleton<IServer>(server).AddSingleton<IHostLifetime>(server);
     }
 
-    public IDisposable OpenNode(string address, X509Certificate2? certificate, RequestDelegate serve)
+    public IDisposable OpenNode(string address, IReadOnlyList<X509Certificate2> certificates, RequestDelegate serve)
     {
-        _nodes[address] = new(certificate, serve);
+        _nodes[address] = new(certificates, serve);
         return new Route(() => _nodes.Remove(address));
     }
 
@@ -96,8 +97,8 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         if (_balancers.TryGetValue(host, out var chooseNode)) host = chooseNode();
 
         var node = _nodes.GetValueOrDefault(host) ?? throw Refused();
-        var isAccepted = to.Scheme == Uri.UriSchemeHttps ? Trusts(cas, node.Certificate, to) : node.Certificate is null;
-        if (!isAccepted) throw new HttpRequestException(HttpRequestError.SecureConnectionError, "TLS has failed");
+        if (WhyRefused(cas, node.Certificates, to) is { } why)
+            throw new HttpRequestException(HttpRequestError.SecureConnectionError, why);
 
         return features => node.Serve(new DefaultHttpContext(features));
 
@@ -107,23 +108,23 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
             new SocketException((int)SocketError.ConnectionRefused));
     }
 
-    /// <summary>Nothing is encrypted here, but a client still talks only to nodes that its CAs have signed.</summary>
-    private bool Trusts(string? cas, X509Certificate2? certificate, Uri node)
+    /// <summary>Nothing is encrypted here, but a client still judges a node's certificate as it does on a real connection.</summary>
+    private string? WhyRefused(string? cas, IReadOnlyList<X509Certificate2> presented, Uri node)
     {
-        if (cas is null || certificate is null) return false;
-        if (_trusted.TryGetValue((cas, certificate.Thumbprint, node.Host), out var known)) return known;
+        if (node.Scheme != Uri.UriSchemeHttps) return presented is [] ? null : "the node speaks only TLS";
+        if (cas is null || presented is not [var own, ..]) return "TLS has failed";
 
-        using var chain = new X509Chain();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.ImportFromPem(cas);
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.VerificationTime = clock.Now.LocalDateTime;
-        var isTrusted = chain.Build(certificate) && certificate.MatchesHostname(node.Host);
-        _trusted[(cas, certificate.Thumbprint, node.Host)] = isTrusted;
-        return isTrusted;
+        var key = (cas, own.Thumbprint, node.Host);
+        if (_trusted.TryGetValue(key, out var valid) && valid.From <= clock.Now && clock.Now < valid.Until) return null;
+
+        var roots = new X509Certificate2Collection();
+        roots.ImportFromPem(cas);
+        var why = CertificateCheck.WhyRefused(own, [.. presented.Skip(1)], roots, own.MatchesHostname(node.Host), clock.Now);
+        if (why is null) _trusted[key] = (clock.Now, presented.Concat(roots).Min(each => each.NotAfter).ToUniversalTime());
+        return why;
     }
 
-    private sealed record Node(X509Certificate2? Certificate, RequestDelegate Serve);
+    private sealed record Node(IReadOnlyList<X509Certificate2> Certificates, RequestDelegate Serve);
 
     private sealed record Route(Action Close) : IDisposable
     {

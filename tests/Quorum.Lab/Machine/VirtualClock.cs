@@ -56,6 +56,9 @@ internal sealed class VirtualClock : TimeProvider, IClock
         Now = LastChange = now;
     }
 
+    /// <summary>Moves time on at once. The timers that were due meanwhile fire late.</summary>
+    public void Leap(TimeSpan time) => Now = LastChange = Now + time;
+
     public Task Delay(TimeSpan time, CancellationToken cancellation)
     {
         var isPoll = time > TimeSpan.Zero && time <= LongestPoll;
@@ -89,7 +92,7 @@ internal sealed class VirtualClock : TimeProvider, IClock
         {
             if (!timer.IsSetFor(at.Turn)) continue;
 
-            Now = at.Due;
+            if (at.Due > Now) Now = at.Due;
             timer.Fire();
             return;
         }

@@ -43,17 +43,18 @@ public sealed class DirectAccessTests
     }
 
     [Theory]
-    [InlineData("another CA")]
-    [InlineData("another name")]
-    [InlineData("expired")]
-    [InlineData("the system's CAs")]
-    public async Task Https_AnythingElse_IsRefusedAndNothingIsSent(string what)
+    [InlineData("another CA", "is from a CA that ca-certificate lacks (CN=another CA)")]
+    [InlineData("another name", "is for other names")]
+    [InlineData("expired", "the node's certificate expired on 20")]
+    [InlineData("the system's CAs", "certificate chain")]
+    public async Task Https_AnythingElse_IsRefusedWithItsReasonAndNothingIsSent(string what, string reason)
     {
         using var node = Node(
             Leaf(what == "another CA" ? OtherCa : Ca, what == "another name" ? "127.0.0.2" : "127.0.0.1", what == "expired" ? -1 : 30));
         var e = await Assert.ThrowsAsync<ElasticsearchException>(() =>
             Client(node, what == "the system's CAs" ? null : Ca.ExportCertificatePem()).RootAsync(default));
         Assert.Equal(ElasticsearchException.TypeUnreachable, e.Type);
+        Assert.Contains(reason, e.Message, StringComparison.Ordinal);
         Assert.Empty(node.Requests);
     }
 

@@ -60,7 +60,11 @@ public sealed class DiagnosisTests
         ["full laptop"] = (With(Full with { IsOnAFolder = true, IsGrowing = true }), "^disk-full! .*free some space on this machine"),
         ["growing"] = (With(Full with { IsGrowing = true }), "^disk-growing .*Status$"),
         ["interrupted"] = (Red(With()) with { Unfinished = ["x", "y"] }, "^unfinished .*: x; y .*Deploy"),
-        ["certificate"] = (With() with { Expiring = "soon" }, "^certificate .*soon.*RotateSecrets$"),
+        ["certificate"] = (With() with { Expiring = "soon" }, "^certificate .*soon.*Deploy$"),
+        ["expired by its date"] =
+            (Away() with { Expired = ("it expired on 2027-12-01", "renew it") }, "^certificate-expired! .*12-01.*renew it$"),
+        ["expired, says the bastion"] =
+            (Away() with { WhyAway = "certificate has expired" }, "^certificate-expired! .*RenewCertificates$"),
     };
 
     public static TheoryData<string> Situations => [.. Table.Keys];

@@ -19,7 +19,7 @@ public sealed class AllWorksTests
         Assert.All(Commands, earlier => Assert.Equal(Meeting.Waits, Meet("Defragment", earlier)));
 
         var notRefused = Commands.Where(arriving => Meet(arriving, "Defragment") != Meeting.Waits);
-        Assert.Equal(["Destroy", "RestoreData", "Snapshot", "StartSlots", "WipeSlot"], notRefused.Order());
+        Assert.Equal(["Destroy", "RenewCertificates", "RestoreData", "Snapshot", "StartSlots", "WipeSlot"], notRefused.Order());
     }
 
     [Fact]

@@ -95,8 +95,9 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
 
     private async Task RequireTroubleAsync(Lab lab, bool isThere)
     {
-        if (Runbook is null || !RunbookTroubles.ByRunbook.TryGetValue(Runbook, out var hasTrouble)) return;
+        if (Runbook is null) return;
 
+        var hasTrouble = RunbookTroubles.ByRunbook[Runbook];
         var wrong = isThere ? "the set-up has not caused" : "the day has not ended";
         Require(await hasTrouble(lab) == isThere, $"{wrong} the trouble of the runbook {Runbook}");
     }

@@ -66,13 +66,6 @@ internal static class DeployDays
             Runbook = "lost-state",
             Prints = ["journal is damaged"],
         },
-        // The nodes' certificates last for years, so this begins with the command that Status prints when they end.
-        new("certificates", "the certificates must be renewed", _ => Task.CompletedTask)
-        {
-            Runbook = "expired-certificate",
-            Begins = "RotateSecrets",
-            Prints = ["RotateSecrets +Changed"],
-        },
     ];
 
     private static Task KillRunnerAsync(Lab lab)

@@ -15,6 +15,7 @@ internal static partial class RunbookTroubles
         new Dictionary<string, Func<Lab, Task<bool>>>
         {
             ["disk-full"] = ClusterDays.IsReadOnlyAsync,
+            ["expired-certificate"] = IsRefusedAsExpiredAsync,
             ["failed-upgrade"] = HasFailedOnANewVersionAsync,
             ["lost-state"] = HasDamagedJournalAsync,
             ["quorum-lost"] = When(status => status is { Master: "", Problem.Name: "quorum-lost" }),
@@ -25,6 +26,12 @@ internal static partial class RunbookTroubles
             ["wrong-deploy"] = RefusesNewIndicesAsync,
             ["zone-lost"] = When(status => status.Zones.Any(zone => zone.Slots.All(slot => !slot.InCluster))),
         };
+
+    private static async Task<bool> IsRefusedAsExpiredAsync(Lab lab)
+    {
+        var why = await lab.OnClusterAsync(cluster => cluster.WhyAwayAsync(lab.Cancellation));
+        return why?.Contains("certificate expired on", StringComparison.Ordinal) == true;
+    }
 
     /// <summary>Writes as an application does that begins a new index each day.</summary>
     private static async Task<bool> RefusesNewIndicesAsync(Lab lab)

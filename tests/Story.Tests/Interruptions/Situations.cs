@@ -25,6 +25,7 @@ internal static class Situations
         new("refresh-instances", "RefreshInstances") { SetUp = ChangeInstancesAsync },
         new("wipe-slot", "WipeSlot --slot-to-wipe es-a1") { SetUp = lab => lab.StopAsync("es-a1") },
         new("start-slots", "StartSlots") { SetUp = lab => lab.StopAsync("es-a1", "es-b1"), Others = ["Deploy"] },
+        new("renew-certificates", "RenewCertificates") { SetUp = ExpireAsync, Others = ["StartSlots"] },
         new("smoke", "Smoke"),
         new("test-alarm", "TestAlarm") { SetUp = SubscribeAsync },
         new("drill", "Drill --drill-kind node"),
@@ -104,6 +105,13 @@ internal static class Situations
     {
         Configure(lab);
         await lab.MustAsync("Deploy");
+    }
+
+    /// <summary>Two slots are stopped, because the law would ask a cluster that seems to have a master for its ids.</summary>
+    private static async Task ExpireAsync(Lab lab)
+    {
+        await lab.PassAsync(TimeSpan.FromDays(366));
+        await lab.StopAsync("es-a1", "es-b1");
     }
 
     private static async Task SubscribeAsync(Lab lab)

@@ -98,8 +98,8 @@ public sealed class SecurityTests : Story
     [NeedsProcess("the bastion's shell", Tier.Scheduled)]
     public async Task RotateSecrets_EndedAgainAndAgain_GoesOnAndNobodyIsEverLockedOut()
     {
-        var page = new Page("docs/runbooks/expired-certificate.md");
-        var direct = Lab.By(page.Take("./build.sh RotateSecrets --profile prod"));
+        var page = new Page("docs/secrets.md#Rotation");
+        var direct = Lab.By(page.Take("./build.sh RotateSecrets"));
         var ssm = direct with { Access = "ssm" };
         var before = (Smoke: await LoginAsync(ClusterUse.Smoke), Admin: await LoginAsync(ClusterUse.Admin));
         var nodes = (await Lab.ClientAsync()).Nodes;
@@ -150,7 +150,7 @@ public sealed class SecurityTests : Story
         Assert.Contains("deploy the version or configuration that you want back", back.WayOut, StringComparison.Ordinal);
         Assert.Equal(tasks, await Lab.TasksAsync());
 
-        await Lab.SmokeAsync(Lab.By(page.Take("./build.sh Smoke --profile prod")));
+        await Lab.SmokeAsync(direct);
         var (again, _) = await Lab.DeployAsync();
         Assert.All(again.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
         Assert.Empty(page.NotRun);

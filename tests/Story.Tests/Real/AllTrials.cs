@@ -35,6 +35,7 @@ internal static class AllTrials
         .. On(Nodes(3), MoveTests.Into8),
         .. On(Nodes(3, Lab.NextMajor), MoveTests.Into9),
         .. On(Nodes(6).With(("InfraOptions", "loadBalancer=true")), BalancerTests.All),
+        .. On(Nodes(3), CertificateTrials.All),
         .. On(Nodes(6), [SlipTests.Slips]),
         .. On(Nodes(6), [ReshapeTests.Shrink]),
         .. On(Nodes(3), [ReshapeTests.ChangeMasters]),

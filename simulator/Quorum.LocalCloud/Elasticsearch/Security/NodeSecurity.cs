@@ -40,13 +40,21 @@ public sealed class NodeSecurity
     public (StoredUser User, DateTimeOffset Until)? CachedElastic { get; set; }
 
     /// <summary>What the transport layer needs to know of it: keys that sign and keys that are trusted.</summary>
-    public TransportTrust Transport =>
+    public TransportTrust TransportSince(DateTimeOffset start) =>
         new(
             Id(Own.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().FirstOrDefault()?.KeyIdentifier),
             [
                 .. Trusted.Select(ca =>
                     Id(ca.Extensions.OfType<X509SubjectKeyIdentifierExtension>().FirstOrDefault()?.SubjectKeyIdentifierBytes)),
-            ]);
+            ])
+        {
+            Since = start,
+            Ends = Own.NotAfter.ToUniversalTime(),
+        };
+
+    /// <summary>What port 9200 sends: the certificate, and then its intermediate CAs.</summary>
+    public IReadOnlyList<X509Certificate2> Presented =>
+        Https is null ? [Own] : [Https.TargetCertificate, .. Https.IntermediateCertificates];
 
     /// <param name="error">Why the server would not start with it; null otherwise.</param>
     /// <returns>Null without TLS material.</returns>

@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
@@ -71,16 +72,14 @@ public static class DirectAccess
                 e);
     }
 
-    // The name must match and the chain must end in the cluster's own CA. The system's CAs are not trusted.
+    // The callback throws, because .NET gives no reason when it returns false.
     internal static RemoteCertificateValidationCallback TrustOnly(X509Certificate2Collection roots) => (_, certificate, chain, errors) =>
     {
-        if (certificate is null || (errors & ~SslPolicyErrors.RemoteCertificateChainErrors) != 0) return false;
-        using var own = new X509Chain();
-        own.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        own.ChainPolicy.CustomTrustStore.AddRange(roots);
-        own.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        if (chain is not null) own.ChainPolicy.ExtraStore.AddRange(chain.ChainPolicy.ExtraStore);
-        using var leaf = X509CertificateLoader.LoadCertificate(certificate.GetRawCertData());
-        return own.Build(leaf);
+        if (certificate is null) throw new AuthenticationException("TLS: the node has sent no certificate");
+
+        using var own = X509CertificateLoader.LoadCertificate(certificate.GetRawCertData());
+        var hasTheName = !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch);
+        var why = CertificateCheck.WhyRefused(own, chain?.ChainPolicy.ExtraStore ?? [], roots, hasTheName);
+        return why is null ? true : throw new AuthenticationException(why);
     };
 }

@@ -2,6 +2,7 @@ using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Features.Alarms;
 using Quorum.Features.Endings;
+using Quorum.Features.Renewal;
 using Quorum.Features.Secrets;
 using Quorum.Foundation;
 using Quorum.Infra.Alarms;
@@ -24,7 +25,9 @@ internal sealed class EndingsReader(ProvisionedCluster cluster)
 
     public async Task<EndingList> ReadAsync(CancellationToken cancellation)
     {
+        var lives = cluster.Certificates.ReadAsync(cancellation);
         var parts = await Task.WhenAll(
+            TryAsync("the certificates", async () => await lives is { } known ? [.. CertificateEndings.Of(known)] : []),
             TryAsync("the API keys", () => KeysAsync(cancellation)),
             TryAsync("EC2's scheduled events", () => InstancesAsync(cancellation)),
             TryAsync("the alarms' mail", () => MailAsync(cancellation)),
@@ -32,6 +35,9 @@ internal sealed class EndingsReader(ProvisionedCluster cluster)
 
         var all = parts.SelectMany(part => part.Found).OrderBy(ending => ending.At);
         var unread = parts.Select(part => part.Unread).OfType<string>();
+        if (lives.IsCompletedSuccessfully && (await lives)?.WhyHttpsIsUnread is { } why)
+            unread = unread.Append($"your HTTPS certificate could not be checked: {why}");
+
         return new(_context.Clock.Now, [.. all], [.. unread]);
     }
 

@@ -74,6 +74,8 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
             if (outcome.Result == StageResult.Unchanged) outcome = outcome with { Result = StageResult.Changed };
         }
 
+        await cluster.Renewal(run.Progress).CorrectDatesAsync(run.Cancellation);
+
         var missing = await material.MissingNameAsync(run.Cancellation);
         if (missing is null) return outcome;
         return outcome.Advising(

@@ -22,6 +22,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// <summary>Stands for the name of a load balancer that is still to be made. A task only asks whether there is one.</summary>
     private const string UnknownBalancer = "planned.invalid";
 
+    private const string ForTheRenewal = "to renew the certificates";
+
     /// <summary>The running slots that get a new task.</summary>
     public IReadOnlyList<SlotNote> Restarts { get; private init; } = [];
 
@@ -49,7 +51,10 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         StageContext context, ProvisionedCluster cluster, PushedImage image, CancellationToken cancellation)
     {
         var (steps, refusal) = await new ShapeChange(context, cluster).PlanAsync(cancellation);
-        var roll = await RestartsAsync(context, cluster, image, steps, cancellation);
+        var lives = await cluster.Certificates.ReadAsync(cancellation);
+        refusal ??= lives?.Refusal();
+
+        var roll = await RestartsAsync(context, cluster, image, steps, lives?.NextRenewal, cancellation);
         var types = await new NewInstanceTypes(context, cluster).FindAsync(cancellation);
         var getsCertificate = await SwitchesCertificateAsync(context, cancellation);
         string[] certificate = getsCertificate ? ["give port 9200 another certificate, once the applications know its CA"] : [];
@@ -62,6 +67,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         ];
 
         var text = Describe(roll, changes);
+        foreach (var line in lives?.Planned(rolls: roll is { NothingToDo: false }) ?? []) text += $"{line}\n";
         if (types.Count == 0)
         {
             var oldInstances = await cluster.Site.OnOldInstancesAsync(cancellation);
@@ -71,8 +77,10 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         if (roll?.Refusal is { } unfit)
             refusal ??= ShapeChange.Refusal("Nothing was changed, because a slot could not keep its shards", [unfit]);
 
-        var rolls = changes.Count > 0 || roll is { NothingToDo: false };
+        var rolls = changes.Count > 0 || roll is { NothingToDo: false } || lives is { IsCaDue: true };
         var why = image.Digest == UnknownDigest ? SlotNote.NewImage : SlotNote.NewDefinition;
+        if (lives is { AreNodesDue: true } && why == SlotNote.NewDefinition) why = ForTheRenewal;
+
         var rolled = roll?.Steps.Where(step => step.TakesDown || step.What == "repair").SelectMany(step => step.Slots) ?? [];
         var withNewRoles = steps.Where(step => step.Kind == ReshapeKind.ChangeRoles).SelectMany(step => step.Slots);
         var staying = StayingSlots(context, cluster.Infra, reshaped: []).Select(slot => slot.Name);
@@ -106,7 +114,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// <summary>Plans the roll of the slots that stay and keep their roles. Returns null when there are none.</summary>
     private static async Task<RollPlan?> RestartsAsync(
         StageContext context, ProvisionedCluster cluster, PushedImage image, IReadOnlyList<ReshapeStep> steps,
-        CancellationToken cancellation)
+        string? renewal, CancellationToken cancellation)
     {
         var reshaped = steps
             .Where(step => step.Kind is not (ReshapeKind.EndDrain or ReshapeKind.ClearVotingExclusions))
@@ -127,7 +135,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
             LoadBalancerDnsName = context.Settings.Infra.LoadBalancer ? balancer : null,
         };
         var site = new ProvisionedCluster(context, infra).Site;
-        var goal = await site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: false, cancellation);
+        var goal = await site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: false, cancellation, renewal);
 
         var running = steps
             .Where(step => step.Kind is ReshapeKind.Stop or ReshapeKind.ChangeRoles)

@@ -34,12 +34,14 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var declarations = new ClusterDeclarations(run.Context);
         var users = new OwnUsers(cluster, run.Progress);
         var snapshots = new UpgradeSnapshot(run.Context, cluster);
+        var certificates = cluster.Renewal(run.Progress);
         var removals = new RemovalGuard(run.Context, Confirm);
 
         // Refuse what can be known before a slot is touched.
         await run.Context.Upgrade.RequireAsync(run.Cancellation);
         await removals.RequireAsync(run.Cancellation);
         var wayBack = await removals.WayBackAsync(run.Cancellation);
+        await certificates.RequireNoneExpiredAsync(run.Cancellation);
         var conditions = await RequireConditionsAsync(run, cluster, image);
         await cluster.Status.RequireOwnDataAsync(run.Cancellation);
         await PrepareClusterAsync(run, cluster, users, declarations);
@@ -47,7 +49,9 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
         // Save the data before an upgrade, and roll.
         var snapshot = await snapshots.TakeAsync(run.Progress, run.Cancellation);
+        var renewed = await certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation);
         var (outcome, rolled) = await RollAsync(run, cluster, image);
+        outcome = renewed.AddTo(outcome);
 
         // A new cluster gets its users and its nightly snapshots only now.
         await users.TryAsync(run.Cancellation);

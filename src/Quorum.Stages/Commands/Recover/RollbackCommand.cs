@@ -26,7 +26,7 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
         var isDown = EcsAlone && await cluster.WhyAwayAsync(run.Cancellation) is not null;
         if (!isDown) await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
-        var goal = await GoalAsync(cluster, register: true, run.Cancellation);
+        var goal = await GoalAsync(run, cluster, register: true);
         var policy = PolicyOf(run) with { EcsAlone = EcsAlone, AutomaticRollback = false };
         var roll = new ProvedRoll(run.Context, cluster);
         var (outcome, rolled) = await roll.RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
@@ -49,7 +49,7 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
     {
         var cluster = await run.ClusterAsync();
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
-        var goal = await GoalAsync(cluster, register: false, run.Cancellation);
+        var goal = await GoalAsync(run, cluster, register: false);
 
         // A preview looks only once, so copies that do not move now count as stuck.
         var seen = await cluster.ObserveAsync(goal, ClusterUse.Deploy, run.Cancellation);
@@ -62,9 +62,10 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
 
     private static Policy PolicyOf(CommandRun run) => RollPolicies.For(run.Settings) with { TakesBack = true };
 
-    private static async Task<Goal> GoalAsync(ProvisionedCluster cluster, bool register, CancellationToken cancellation)
+    private static async Task<Goal> GoalAsync(CommandRun run, ProvisionedCluster cluster, bool register)
     {
-        var earlier = await cluster.Site.EarlierGoalAsync(cancellation);
-        return await cluster.Site.WithActiveRevisionsAsync(earlier, register, cancellation);
+        var earlier = await cluster.Site.EarlierGoalAsync(run.Cancellation);
+        await cluster.Renewal(run.Progress).RequireValidAsync(earlier, run.Cancellation);
+        return await cluster.Site.WithActiveRevisionsAsync(earlier, register, run.Cancellation);
     }
 }

@@ -49,11 +49,14 @@ internal sealed class RollSite(
 
     /// <param name="version">Of Elasticsearch, in the image.</param>
     /// <param name="register">False: writes nothing; a slot that needs a new revision gets a placeholder as its target.</param>
-    public Task<Goal> GoalAsync(PushedImage image, string version, bool register, CancellationToken cancellation) => AwsFailures.Explain(
+    /// <param name="renewal">For a plan: the renewal of the certificates that the deployment would note first.</param>
+    public Task<Goal> GoalAsync(
+        PushedImage image, string version, bool register, CancellationToken cancellation, string? renewal = null) => AwsFailures.Explain(
         "The task definitions could not be registered", "ecs:*TaskDefinition, ssm:*Parameter, iam:PassRole", async () =>
     {
         if (register) await Store.EnsureBootstrappedExistsAsync(cancellation);
         var tls = await Store.ReadTlsAsync(cancellation);
+        if (tls is not null && renewal is not null) tls = tls with { Renewal = renewal };
         _tls = tls is not null;
         var parsed = ElasticsearchVersion.Parse(version);
         var names = new SecretNames(infra.ParameterPath, infra.ClusterName);
@@ -102,7 +105,7 @@ internal sealed class RollSite(
             record.Previous.Select(previous => previous?.TaskDefinition).OfType<string>().Distinct(), cancellation);
         foreach (var slot in back)
             await RequireSameRolesAsync(Present.Slots[slot].Name, now[slot], record.PreviousOf(slot), cancellation);
-        await RequireMoreThanARotationAsync(record, cancellation);
+        await RequireMoreThanCertificatesAsync(record, cancellation);
         var started = Present.All.Where(index => now[index].Exists) | back;
         return new Goal(infra.ClusterName, started.AsEnumerable().Select(index =>
         {
@@ -129,6 +132,17 @@ internal sealed class RollSite(
     public Task<Goal> WithActiveRevisionsAsync(Goal goal, bool register, CancellationToken cancellation) => AwsFailures.Explain(
         "The earlier task definitions could not be registered again", "ecs:*TaskDefinition, iam:PassRole",
         () => _definitions.WithActiveRevisionsAsync(goal, register, cancellation));
+
+    /// <summary>Slot → a revision that names the present certificates, and is like that of its service in all else.</summary>
+    public Task<Dictionary<string, string>> WithPresentCertificatesAsync(TlsState tls, CancellationToken cancellation) =>
+        AwsFailures.Explain("The task definitions could not be registered", "ecs:*TaskDefinition, iam:PassRole", async () =>
+    {
+        var revisions = new Dictionary<string, string>();
+        foreach (var (slot, revision) in await CurrentAsync(cancellation))
+            revisions[slot] = await _definitions.WithCertificatesAsync(revision, new(infra, tls), slot, cancellation);
+
+        return revisions;
+    });
 
     /// <summary>Every slot with its present revision, on an instance of its launch template's newest version.</summary>
     /// <exception cref="StageException">Nothing is deployed.</exception>
@@ -191,10 +205,11 @@ internal sealed class RollSite(
                 $"declare the slots as they were, then {Advice.Deploy}");
     }
 
-    // Taking back a rotation's last roll would restart every slot, change nothing, and look like a success.
-    private async Task RequireMoreThanARotationAsync(RollRecord record, CancellationToken cancellation)
+    // Taking back a renewal or a rotation's last roll would restart every slot, change nothing, and look like a success.
+    private async Task RequireMoreThanCertificatesAsync(RollRecord record, CancellationToken cancellation)
     {
-        if (await Store.ReadTlsAsync(cancellation) is not { Certificates: > 1 } tls) return;
+        var tls = await Store.ReadTlsAsync(cancellation);
+        if (tls is null or { Certificates: 1, Renewal: null }) return;
 
         var current = await CurrentAsync(cancellation);
         foreach (var index in record.TouchedSlots)
@@ -204,7 +219,12 @@ internal sealed class RollSite(
 
             var before = await _cluster.DefinitionAsync(previous.TaskDefinition, cancellation);
             var after = await _cluster.DefinitionAsync(revision, cancellation);
-            if (before is null || after is null || !TaskDefinitionContent.OnlyDropsACa(before, after)) continue;
+            if (before is null || after is null) continue;
+            if (TaskDefinitionContent.OnlyRenews(before, after))
+                throw new StageException(
+                    "The last roll only renewed the certificates, so there is nothing to take back.", DeployItAgain);
+
+            if (!TaskDefinitionContent.OnlyDropsACa(before, after)) continue;
 
             throw new StageException(
                 $"The last roll only finished a rotation. Before that, {slot} ran with certificates that have been rotated since "

@@ -34,6 +34,17 @@ public static class TaskDefinitionContent
     internal static bool OnlyDropsACa(TaskDefinition before, TaskDefinition after) =>
         Of(before) != Of(after) && Of(before) == Of(after).Replace(TlsState.WithoutFormerCa, "", StringComparison.Ordinal);
 
+    /// <summary>Whether the two differ in the renewal of the certificates, and in nothing else.</summary>
+    internal static bool OnlyRenews(TaskDefinition before, TaskDefinition after) =>
+        Of(before) != Of(after) && WithoutRenewal(before) == WithoutRenewal(after);
+
+    private static string WithoutRenewal(TaskDefinition definition)
+    {
+        const string label = TaskDefinitionSpec.RenewalLabel;
+        var renewal = TaskDefinitionSpec.ContainerOf(definition)?.DockerLabels?.GetValueOrDefault(label);
+        return Of(definition).Replace($"{label}={renewal}; ", "", StringComparison.Ordinal);
+    }
+
     private static string Text(object definition) =>
         string.Concat(Compared.Select(name => $"{Of(definition.GetType().GetProperty(name)!.GetValue(definition))}\n"));
 

@@ -40,6 +40,9 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
 
     public const int HttpPort = 9200;
 
+    /// <summary>The label with <see cref="TlsState.Renewal"/>.</summary>
+    internal const string RenewalLabel = "quorum.renewal";
+
     private const string VolumeName = "quorum-data", SnapshotVolumeName = "quorum-snapshots";
 
     /// <summary>A node flushes every shard when it stops. ECS's default of 30 s would often kill it.</summary>
@@ -136,7 +139,7 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
         ],
         // A set-uid program of the image gives an intruder nothing.
         DockerSecurityOptions = ["no-new-privileges"],
-        DockerLabels = new Dictionary<string, string> { [VersionLabel] = settings.ElasticsearchVersion, ["quorum.slot"] = slot.Name },
+        DockerLabels = Labels(slot),
         Ulimits =
         [
             new Ulimit { Name = UlimitName.Memlock, SoftLimit = Unlimited, HardLimit = Unlimited },
@@ -146,6 +149,13 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
         LogConfiguration = Logging(infra, slot.Name),
         HealthCheck = Health(address),
     };
+
+    private Dictionary<string, string> Labels(SlotOutputs slot)
+    {
+        var labels = new Dictionary<string, string> { [VersionLabel] = settings.ElasticsearchVersion, ["quorum.slot"] = slot.Name };
+        if (secrets.Tls?.Renewal is { } renewal) labels[RenewalLabel] = renewal;
+        return labels;
+    }
 
     internal static LogConfiguration Logging(InfraOutputs infra, string streamPrefix) => new()
     {

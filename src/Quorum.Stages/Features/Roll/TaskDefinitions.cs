@@ -4,6 +4,7 @@ using Quorum.Aws;
 using Quorum.Clients.Aws;
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Secrets;
 
 namespace Quorum.Roll;
 
@@ -58,6 +59,23 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
             slots.Add(slot with { Target = found ?? (register ? await RegisterAsync(copy, cancellation) : slot.Target) });
         }
         return new(goal.ClusterName, slots);
+    }
+
+    /// <summary>Returns a revision that names these certificates, and is like the given one in all else.</summary>
+    internal async Task<string> WithCertificatesAsync(
+        string revision, TaskSecrets secrets, string slot, CancellationToken cancellation)
+    {
+        var present = await cluster.FreshDefinitionAsync(revision, cancellation)
+            ?? throw new StageException($"{revision} does not exist any more", Advice.Status);
+        var copy = CopyOf(present, secrets.Infra.ClusterName, slot);
+
+        var container = TaskDefinitionSpec.ContainerOf(present)!;
+        var certificates = secrets.For(slot)
+            .Where(pair => TaskSecrets.IsOfACertificate(pair.Key))
+            .Select(pair => new Secret { Name = pair.Key, ValueFrom = pair.Value });
+        container.Secrets = [.. container.Secrets.Where(secret => !TaskSecrets.IsOfACertificate(secret.Name)), .. certificates];
+
+        return await FindAsync(copy, revision, cancellation) ?? await RegisterAsync(copy, cancellation);
     }
 
     /// <summary>All that <see cref="TaskDefinitionSpec"/> sets.</summary>

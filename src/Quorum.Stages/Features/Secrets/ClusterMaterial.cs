@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Quorum.Clients.Aws;
 using Quorum.Features.Secrets;
 using Quorum.Features.Secrets.Certificates;
 using Quorum.Foundation;
@@ -8,8 +9,8 @@ using Quorum.Provisioning;
 namespace Quorum.Secrets;
 
 /// <summary>
-/// Creates missing certificates and passwords in SSM and never overwrites existing ones. So the next run completes a killed one, and two
-/// simultaneous runs agree. <c>tls/state</c> is written last and means that everything exists.
+/// Creates missing certificates and passwords in SSM and never overwrites a key or a password. So the next run completes a killed one, and
+/// two simultaneous runs agree. <c>tls/state</c> is written last and means that everything exists.
 /// </summary>
 public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraOutputs infra, IClock clock)
 {
@@ -82,6 +83,35 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             names.Certificate(generation, slot.Name), identity.CertificatePem, overwrite: certificateIsThere, cancellation);
     }
 
+    /// <summary>Returns the life of the slots' certificate that ends first, or null when they have none.</summary>
+    internal async Task<CertificateLife?> LifeAsync(int generation, CancellationToken cancellation)
+    {
+        var pems = await SideBySide.ReadAsync(
+            infra.Slots, slot => store.ReadAsync(names.Certificate(generation, slot.Name), cancellation), cancellation);
+        return CertificateLife.AllOf(string.Join('\n', pems)).MinBy(life => life.Ends);
+    }
+
+    /// <summary>The manual allows deleting the CA's key.</summary>
+    internal async Task<bool> HasCaKeyAsync(TlsState state, CancellationToken cancellation) =>
+        await SignerAsync(state, cancellation) is not null;
+
+    /// <summary>Gives each slot's key a new certificate in the place of its present one.</summary>
+    internal async Task<CertificateLife> SignAgainAsync(TlsState state, CancellationToken cancellation)
+    {
+        await RequireCertificatesAsync(cancellation);
+        using var ca = await CaAsync(state, made: [], cancellation);
+        var now = clock.Now;
+        var signed = "";
+        foreach (var slot in infra.Slots)
+        {
+            var key = await store.ReadAsync(names.Key(state.Certificates, slot.Name), cancellation);
+            signed = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), now, key).CertificatePem;
+            await store.WriteSecretAsync(names.Certificate(state.Certificates, slot.Name), signed, overwrite: true, cancellation);
+        }
+
+        return CertificateLife.ShortestOf(signed);
+    }
+
     /// <summary>
     /// A cluster that exists does not know a new password. So that one is also stored as the next password, which
     /// <see cref="ClusterUsers"/> sets in the cluster. It cannot wait until then, because no task starts without it.
@@ -121,11 +151,16 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     private List<SlotOutputs> WithoutCertificate(int generation, IReadOnlySet<string> there) =>
         [.. infra.Slots.Where(slot => !there.IsSupersetOf([names.Certificate(generation, slot.Name), names.Key(generation, slot.Name)]))];
 
-    private async Task<CertificateAuthority> CaAsync(TlsState? state, List<string> made, CancellationToken cancellation)
+    private async Task<string?> SignerAsync(TlsState? state, CancellationToken cancellation)
     {
         // In the second roll of a rotation the next CA has signed the present certificates.
         var pem = state?.Step == RotationStep.Certificates ? await store.ReadAsync(names.NextCa, cancellation) : null;
-        pem ??= await store.ReadAsync(names.CurrentCa, cancellation);
+        return pem ?? await store.ReadAsync(names.CurrentCa, cancellation);
+    }
+
+    private async Task<CertificateAuthority> CaAsync(TlsState? state, List<string> made, CancellationToken cancellation)
+    {
+        var pem = await SignerAsync(state, cancellation);
         if (state is null)
         {
             using var ca = CertificateAuthority.Create(infra.ClusterName, clock.Now);

@@ -16,6 +16,8 @@ public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
     public const string CertificateVariable = "QUORUM_TLS_CERT";
     public const string SeedHostsVariable = "discovery.seed_hosts", InitialMastersVariable = "QUORUM_INITIAL_MASTER_NODES";
 
+    internal const string HttpsVariable = "QUORUM_HTTPS_CERT";
+
     /// <summary>The entry point puts these into the keystore.</summary>
     private const string KeystorePrefix = "QUORUM_KEYSTORE_";
 
@@ -45,9 +47,14 @@ public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
         yield return new(CertificateVariable, Arn(names.Certificate(Tls.Certificates, slot)));
         yield return new("QUORUM_TLS_KEY", Arn(names.Key(Tls.Certificates, slot)));
         if (Tls.Https is not { } https) yield break;
-        yield return new("QUORUM_HTTPS_CERT", Arn(names.HttpsCertificate(https)));
+        yield return new(HttpsVariable, Arn(names.HttpsCertificate(https)));
         yield return new("QUORUM_HTTPS_KEY", Arn(names.HttpsKey(https)));
     }
+
+    /// <summary>Says whether a variable holds a certificate or its key.</summary>
+    internal static bool IsOfACertificate(string variable) =>
+        variable.StartsWith("QUORUM_TLS_", StringComparison.Ordinal)
+        || variable.StartsWith("QUORUM_HTTPS_", StringComparison.Ordinal);
 
     private string Arn(string parameter) => Infra.ParameterArn(parameter);
 }

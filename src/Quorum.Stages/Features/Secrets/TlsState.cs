@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Quorum.Features.Secrets.Certificates;
 using Quorum.Foundation;
 
 namespace Quorum.Secrets;
@@ -22,8 +23,8 @@ public enum RotationStep
 }
 
 /// <summary>
-/// What the task definitions say about TLS. A slot's certificate and key are never overwritten: a new pair belongs to a new generation and
-/// has new names. So a task that restarts between two writes always gets a matching pair, and a rollback finds the former one.
+/// What the task definitions say about TLS. A slot's key is never overwritten: a new one belongs to a new generation and has a new name.
+/// A renewal overwrites only the certificate. So a task that restarts between two writes always gets a matching pair.
 /// </summary>
 /// <param name="Trust">Counts the CAs that were added to the trusted ones. Each gives every slot a new revision.</param>
 /// <param name="Certificates">Generation of the slots' certificates.</param>
@@ -38,6 +39,22 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
         new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
     public static TlsState First { get; } = new(1, 1);
+
+    /// <summary>Null until the certificates are first renewed or rotated.</summary>
+    [JsonInclude]
+    internal Signing? Signed { get; init; }
+
+    /// <summary>Names the last renewal that was due. It is a label of every revision, so that each slot restarts for it.</summary>
+    [JsonInclude]
+    internal string? Renewal { get; init; }
+
+    /// <summary>The end of the CA before it was extended. Null once a person has said that no application has that copy.</summary>
+    [JsonInclude]
+    internal DateTimeOffset? FormerCaEnds { get; init; }
+
+    /// <summary>The life of the certificate <see cref="Https"/>, for a role that may not read it.</summary>
+    [JsonInclude]
+    internal CertificateLife? HttpsLife { get; init; }
 
     /// <summary>
     /// Changes whenever a CA is added or dropped. Earlier releases dropped one without a roll, so the nodes of a cluster that they rotated

@@ -9,7 +9,7 @@ namespace Quorum.Features.UnderWay;
 internal static class AllWorks
 {
     /// <summary>These get data or nodes back, and nothing may keep them from it.</summary>
-    private static readonly string[] Rescues = ["RestoreData", "Snapshot", "StartSlots", "WipeSlot"];
+    private static readonly string[] Rescues = ["RenewCertificates", "RestoreData", "Snapshot", "StartSlots", "WipeSlot"];
 
     /// <summary>These restart no node.</summary>
     private static readonly string[] Gentle =
@@ -43,6 +43,8 @@ internal static class AllWorks
         new(["WipeSlot"], "leaves a slot alone that has joined since", Cure.WipedSlot, AllowsRolls),
 
         new(["StartSlots"], "starts the remaining slots", Cure.Nothing, AllowsRolls),
+
+        new(["RenewCertificates"], "restarts the remaining slots", Cure.StoppedSlots, AllowsRolls),
 
         new(["Drill"], "mends the damage, and does no more", Cure.DrillDamage, AllowsRolls),
 

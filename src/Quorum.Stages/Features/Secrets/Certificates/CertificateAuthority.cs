@@ -18,14 +18,14 @@ public sealed record NodeIdentity(string CertificatePem, string KeyPem)
 /// </summary>
 public sealed class CertificateAuthority : IDisposable
 {
-    /// <summary>Lifetime of the CA. Each rotation of certificates replaces it long before.</summary>
+    /// <summary>Lifetime of the CA. A deployment extends it in the last third.</summary>
     public static readonly TimeSpan CaValidity = TimeSpan.FromDays(5 * 365);
 
-    /// <summary>Lifetime of a node's certificate. The smoke test asks for a rotation 30 days before its end.</summary>
+    /// <summary>Lifetime of a node's certificate. A deployment renews it in the last third at the latest.</summary>
     public static readonly TimeSpan NodeValidity = TimeSpan.FromDays(365);
 
     /// <summary>Certificates start to be valid this long ago, for instances whose clock is a little behind.</summary>
-    private static readonly TimeSpan Skew = TimeSpan.FromHours(1);
+    internal static readonly TimeSpan Skew = TimeSpan.FromHours(1);
 
     private const int SerialBytes = 16, ShownIdBytes = 4;
 
@@ -83,12 +83,24 @@ public sealed class CertificateAuthority : IDisposable
         }
     }
 
+    /// <summary>Returns the same CA with a whole life before it. Only the end and the serial number differ.</summary>
+    internal CertificateAuthority Extend(DateTimeOffset now)
+    {
+        var key = ECDsa.Create(_key.ExportParameters(includePrivateParameters: true));
+        var name = _certificate.SubjectName;
+        var request = new CertificateRequest(name, key, HashAlgorithmName.SHA256);
+        foreach (var extension in _certificate.Extensions) request.CertificateExtensions.Add(extension);
+
+        var begins = _certificate.NotBefore.ToUniversalTime();
+        return new(request.Create(name, X509SignatureGenerator.CreateForECDsa(key), begins, now + CaValidity, Serial()), key);
+    }
+
     /// <summary>Certificate and private key; a secret.</summary>
     public string ToPem() => CertificatePem + _key.ExportPkcs8PrivateKeyPem() + "\n";
 
     /// <param name="names">DNS names the node answers to.</param>
     /// <param name="addresses">Addresses it answers to.</param>
-    /// <param name="keyPem">An existing key whose certificate was lost; null makes a new one.</param>
+    /// <param name="keyPem">The key of a certificate that is renewed or was lost; null makes a new one.</param>
     public NodeIdentity Issue(
         string node, IEnumerable<string> names, IEnumerable<IPAddress> addresses, DateTimeOffset now, string? keyPem = null)
     {

@@ -62,6 +62,9 @@ public sealed class CertificateRotation(
         using var next = await NextAsync(cancellation) ?? throw Gone();
         var there = await store.NamesAsync(names.Tls, cancellation);
         foreach (var slot in infra.Slots) await material.IssueAsync(next, state.Certificates + 1, slot, there, cancellation);
+
+        var life = await material.LifeAsync(state.Certificates + 1, cancellation);
+        state = state with { Signed = Signing.Of(life!), FormerCaEnds = null };
         return await SaveAsync(state with { Certificates = state.Certificates + 1, Step = RotationStep.Certificates }, cancellation);
     }
 

@@ -16,6 +16,9 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
     /// <summary>An advanced SSM parameter holds at most this many characters.</summary>
     private const int MaxParameter = 8192;
 
+    /// <summary>The present certificate has expired, so waiting for the clients would protect nobody.</summary>
+    public bool AreClientsLockedOut { get; init; }
+
     /// <returns>Null for the cluster's own certificates.</returns>
     private async Task<HttpsCertificate?> ReadAsync(string source, CancellationToken cancellation)
     {
@@ -46,17 +49,22 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
 
         // No client can have read a CA that this run has only just published.
         if (wanted is not null && await TrustAsync(wanted.RootPem, cancellation)) clientsRestarted = false;
+
+        var life = wanted is null ? null : CertificateLife.ShortestOf(wanted.Identity.CertificatePem + wanted.RootPem);
+        var switched = state with { Https = wanted?.Id, HttpsLife = life };
         if (wanted?.Id == state.Https)
         {
             if (wanted is not null && !await HasCopyAsync(wanted, cancellation))
                 await StoreCopyAsync(wanted, cancellation);
 
+            // Earlier releases did not note the life.
+            if (switched != state) await store.WriteAsync(names.TlsState, switched.ToText(), overwrite: true, cancellation);
             return HttpsChange.None;
         }
 
         var root = state.Https is null ? null : await store.ReadAsync(names.HttpsCa(state.Https), cancellation);
         var changesCa = root?.Trim() != wanted?.RootPem.Trim();
-        if (changesCa && !clientsRestarted)
+        if (changesCa && !clientsRestarted && !AreClientsLockedOut)
         {
             var logins = await store.NamesAsync(names.Logins, cancellation);
             if (logins.Count > 0) return HttpsChange.WaitsForClients;
@@ -64,7 +72,6 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
 
         if (wanted is not null) await StoreCopyAsync(wanted, cancellation);
 
-        var switched = state with { Https = wanted?.Id };
         await store.WriteAsync(names.TlsState, switched.ToText(), overwrite: true, cancellation);
         return HttpsChange.Switched;
     }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Quorum.Secrets;
 
 namespace Quorum.Features.Secrets.Certificates;
@@ -17,6 +18,16 @@ internal sealed record TrustBundle(string Cluster, string Https)
         text?.Split(Divider, 2) is [var cluster, var https] ? new(cluster, https) : new(text ?? "", "");
 
     public TrustBundle WithCluster(string pem) => this with { Cluster = With(Cluster, pem) };
+
+    /// <summary>Puts a CA of the cluster in the place of its former copy.</summary>
+    public TrustBundle WithNewCopy(string pem)
+    {
+        using var copy = X509Certificate2.CreateFromPem(pem);
+        var all = new X509Certificate2Collection();
+        all.ImportFromPem(Cluster);
+        var texts = all.Select(each => each.Subject == copy.Subject ? pem : each.ExportCertificatePem() + "\n");
+        return this with { Cluster = string.Concat(texts) };
+    }
 
     public TrustBundle WithHttps(string pem) => this with { Https = With(Https, pem) };
 

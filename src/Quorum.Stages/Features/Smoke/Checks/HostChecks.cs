@@ -38,8 +38,7 @@ internal static class HostChecks
                 + "this machine's clock",
             (seen, _) => seen.Stats.Judge(stats => ClockSkew(stats, seen.At))),
         new("tls-expiry",
-            $"{Advice.RotateSecrets} renews the certificates in three rolls with an overlapping trust; https.crt is your own: "
-                + Advice.Docs("https-certificate"),
+            $"{Advice.Deploy} renews the nodes' certificates in one roll; see {Advice.Docs("expired-certificate")}",
             (seen, expected) => expected.Tls
                 ? Expiry(seen)
                 : Skip("the cluster is reached by plain HTTP")) { Settles = seen => seen.Certificates.Error is not null },
@@ -110,12 +109,19 @@ internal static class HostChecks
         if (certificates.Count == 0) return Fail("no node reported a certificate");
         return Of(
             [
-                .. certificates.Where(certificate => certificate.Expiry - now < MinCertificateLeft)
+                .. certificates.Where(certificate => certificate.Expiry - now < LeastLeft(certificate))
                     .Select(certificate =>
                         $"{certificate.Path} {(certificate.Expiry < now ? "expired" : "expires")} {certificate.Expiry:yyyy-MM-dd}"),
             ],
             $"{certificates.Count} certificates, the first expires {certificates.Min(certificate => certificate.Expiry):yyyy-MM-dd}");
     }
+
+    /// <summary>
+    /// A node does not tell how long the team's own certificate was made for, so only the list of all that ends can
+    /// warn of that one.
+    /// </summary>
+    private static TimeSpan LeastLeft(CertificateInfo certificate) =>
+        certificate.Path.EndsWith("https.crt", StringComparison.Ordinal) ? TimeSpan.Zero : MinCertificateLeft;
 
     private static Finding SnapshotAge(
         IReadOnlyList<SnapshotInfo> snapshots, IReadOnlyList<SnapshotRepository> repositories, SmokeObservation seen)

@@ -1,3 +1,4 @@
+using Quorum.Clients.Access;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Rollout.Rules;
@@ -20,7 +21,7 @@ internal static class Diagnosis
     /// <summary>Only the first problem that applies is reported, so causes come before their effects.</summary>
     private static readonly Func<Symptoms, DiagnosedProblem?>[] InOrder =
     [
-        BeingChanged, PartlyAnswered, MastersDeleted, QuorumLost,
+        BeingChanged, Expired, PartlyAnswered, MastersDeleted, QuorumLost,
         Stopped, WithoutService, WithoutInstance, OtherClustersData, Failing, Starting, NoMaster, NotJoined,
         SecurityLost, LostData.UnfinishedMend, LostData.ShardsLost, DiskFull, Cramped, Unfinished, NotGreen,
         Rotating, FormerCa, Expiring,
@@ -44,6 +45,20 @@ internal static class Diagnosis
 
         var why = "another run holds the cluster's lock, which expires if that run has died";
         return new("being-changed", "a change is under way", why, WaitAndLook, "runner-died");
+    }
+
+    private static DiagnosedProblem? Expired(Symptoms seen)
+    {
+        const string name = "certificate-expired";
+        if (seen.Expired is var (what, wayOut))
+        {
+            var why = "nobody accepts an expired certificate, and a node gets a new one only when it restarts";
+            return new(name, what, why, wayOut, CertificatePage) { IsLasting = true };
+        }
+
+        if (!CertificateCheck.SaysExpired(seen.WhyAway)) return null;
+
+        return new(name, "a certificate has expired", seen.WhyAway, Advice.RenewCertificates, CertificatePage) { IsLasting = true };
     }
 
     private static DiagnosedProblem? PartlyAnswered(Symptoms seen)
@@ -267,9 +282,9 @@ internal static class Diagnosis
 
     private static DiagnosedProblem? Expiring(Symptoms seen)
     {
-        if (seen.Expiring is null) return null;
+        if (seen.Expiring is null || seen.Expired is not null) return null;
 
-        return new("certificate", "a certificate ends", seen.Expiring, Advice.RotateSecrets, CertificatePage);
+        return new("certificate", "a certificate ends", seen.Expiring, Advice.Deploy, CertificatePage);
     }
 
     /// <summary>Returns true for a slot that is outside the cluster and holds another cluster's data.</summary>

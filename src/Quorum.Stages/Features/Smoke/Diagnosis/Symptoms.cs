@@ -1,3 +1,4 @@
+using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Rollout.Rules;
 using Quorum.Secrets;
@@ -47,6 +48,9 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
 
     /// <summary>Which certificates end soon; null when none does.</summary>
     public string? Expiring { get; init; }
+
+    /// <summary>Which certificates have expired and when, by the dates in SSM; null when none has.</summary>
+    public (string What, Remedy WayOut)? Expired { get; init; }
 
     /// <summary>The step at which a rotation stands; null when none is under way.</summary>
     public RotationStep? Rotation { get; init; }

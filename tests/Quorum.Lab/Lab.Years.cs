@@ -1,0 +1,35 @@
+using Amazon.Runtime;
+using Quorum.Foundation;
+using Quorum.LocalCloud.Iam;
+
+namespace Quorum.Testing;
+
+// What a story needs in which months pass. Only a lab in memory has it.
+internal sealed partial class Lab
+{
+    /// <summary>Lets time pass at once, while every node keeps running. What was due meanwhile happens once, at the end.</summary>
+    public async Task PassAsync(TimeSpan time)
+    {
+        _end.Dispose();
+        World.Do(() => World.Queue.Leap(time));
+        _machine!.Clock.Leap(time);
+        _end = new(StoryLimit, Clock.Timers());
+
+        // The nightly snapshot and the alarms catch up.
+        await Clock.Delay(Settling, Cancellation);
+    }
+
+    /// <summary>Runs a command with the rights of a workflow's role. The cluster needs the option <c>gitHubRepository</c>.</summary>
+    /// <param name="role"><c>deploy</c> or <c>nightly</c>.</param>
+    public Task<LabRun> RunAsAsync(string role, string command)
+    {
+        var name = Settings.Infra.RoleName(role);
+        var arn = $"arn:aws:sts::{Settings.AccountId}:assumed-role/{name}/GitHubActions";
+        var id = $"ASIA{role.ToUpperInvariant()}{Clock.Now.ToUnixTimeMilliseconds()}";
+        var session = new Session(id, name, arn, "AROAWORKFLOW:GitHubActions", Clock.Now.AddHours(1), "its key", "its-token");
+        World.Do(() => World.Get<Sessions>().Add(session));
+
+        var keys = new SessionAWSCredentials(session.AccessKeyId, session.Secret, session.Token);
+        return RunAsync(PrintedAdvice.Words(command), new() { Role = keys });
+    }
+}

@@ -1,0 +1,33 @@
+using Quorum.Stories.BadDays;
+
+namespace Quorum.Stories.Certificates;
+
+/// <summary>Days on which a certificate has expired.</summary>
+internal static class CertificateDays
+{
+    private const string Runbook = "expired-certificate";
+    private const string Named = @"problem: the nodes' certificates expired on \d{4}-\d\d-\d\d";
+
+    private static readonly TimeSpan OverAYear = TimeSpan.FromDays(366);
+
+    public static readonly BadDay[] All =
+    [
+        new("certificates", "the certificates of running nodes have expired", lab => lab.PassAsync(OverAYear))
+        {
+            Runbook = Runbook,
+            Prints = [Named, "RenewCertificates +Changed"],
+            NeverPrints = ["restart the applications"],
+        },
+        new("certificates-restarted", "nodes have restarted with expired certificates, and somebody deploys", async lab =>
+        {
+            await lab.PassAsync(OverAYear);
+            await lab.StopAsync("es-a1", "es-b1");
+            await lab.MustAsync("StartSlots");
+        })
+        {
+            Runbook = Runbook,
+            Begins = "Deploy",
+            Prints = ["No slot was touched, because the nodes' certificates expired on", "RenewCertificates +Changed"],
+        },
+    ];
+}

@@ -1,0 +1,65 @@
+using System.Text.Json.Nodes;
+using Quorum.Foundation;
+using Quorum.Secrets;
+
+namespace Quorum.Stories.Certificates;
+
+/// <summary>What the stories about certificates do to a cluster, and what they see of it.</summary>
+internal static class ClusterCertificates
+{
+    public const string TeamsParameter = $"/quorum/{Lab.ClusterName}/https";
+
+    public static readonly string[] Slots = ["es-a1", "es-b1", "es-c1"];
+
+    /// <summary>Asks each node when the certificate ends that it has loaded.</summary>
+    public static async Task<List<DateTimeOffset>> EndsAsync(Lab lab, string file = "node.crt")
+    {
+        var client = await lab.ClientAsync();
+        var ends = new List<DateTimeOffset>();
+        foreach (var node in client.Nodes)
+        {
+            var loaded = await client.Only(node).CertificatesAsync(lab.Cancellation);
+            ends.Add(loaded!.Where(each => each.Path.EndsWith(file, StringComparison.Ordinal)).Min(each => each.Expiry));
+        }
+
+        return ends;
+    }
+
+    /// <summary>Restarts all nodes with certificates that were signed almost a year ago.</summary>
+    /// <param name="left">Negative for certificates that have expired.</param>
+    public static async Task<DateTimeOffset> ShortenAsync(Lab lab, TimeSpan left)
+    {
+        await lab.StopAsync(Slots);
+        var life = await lab.OnClusterAsync(async cluster =>
+        {
+            var secrets = cluster.Secrets;
+            var then = new Earlier(lab.Clock, CertificateAuthority.NodeValidity - left);
+            var material = new ClusterMaterial(secrets.Store, secrets.Names, cluster.Infra, then);
+            return await material.SignAgainAsync((await material.StateAsync(lab.Cancellation))!, lab.Cancellation);
+        });
+        await lab.MustAsync("StartSlots");
+        return life.Ends;
+    }
+
+    /// <summary>Stores a new certificate of the team's CA, as the team's own automation would.</summary>
+    public static Task StoreHttpsAsync(Lab lab, TeamCa ca, int days) => lab.OnClusterAsync(cluster =>
+    {
+        string[] hosts = [$"*.{cluster.Infra.DiscoveryZone}", .. cluster.Infra.Slots.Select(slot => slot.Address!)];
+        var pem = string.Join('\n', ca.Issue(hosts, days, lab.Clock.Now));
+        return cluster.Secrets.Store.WriteSecretAsync(TeamsParameter, pem, overwrite: true, lab.Cancellation);
+    });
+
+    /// <summary>Counts the documents as an application does that read the CAs when it made this client.</summary>
+    public static async Task<int> CountAsync(HttpClient application, string index = Lab.Books)
+    {
+        (await application.PostAsync($"/{index}/_refresh", null)).EnsureSuccessStatusCode();
+        return (int)JsonNode.Parse(await application.GetStringAsync($"/{index}/_count"))!["count"]!;
+    }
+
+    private sealed class Earlier(IClock clock, TimeSpan by) : IClock
+    {
+        public DateTimeOffset Now => clock.Now - by;
+
+        public Task Delay(TimeSpan time, CancellationToken cancellation) => clock.Delay(time, cancellation);
+    }
+}

@@ -1,0 +1,183 @@
+using Quorum.Features.Endings;
+using static Quorum.Stories.Certificates.ClusterCertificates;
+
+namespace Quorum.Stories.Certificates;
+
+/// <summary>Certificates renew themselves in time, and what has expired has a way out.</summary>
+public sealed class RenewalTests : Story
+{
+    private const string Roles = "gitHubRepository=octo-org@1234/octo-repo@5678";
+
+    private static readonly TimeSpan Day = TimeSpan.FromDays(1);
+
+    /// <summary>As in production, the smoke test writes nothing, so that the nightly's role may run it.</summary>
+    internal static Shape WithRoles { get; } = Shape.Settled.With(("InfraOptions", Roles), ("WriteProbe", "false"));
+
+    internal override Shape Shape => WithRoles;
+
+    [Fact]
+    public async Task Deploy_InTheLastThird_RenewsAsPlannedUnderAClientThatKeepsItsCa()
+    {
+        using var application = await Lab.HttpAsync();
+        var ends = (await EndsAsync(Lab)).Min();
+        await Lab.PassAsync(240 * Day);
+        Assert.Matches("RollService +Unchanged", await AsAsync("deploy", "Deploy"));
+
+        await Lab.PassAsync(5 * Day);
+        Assert.Contains($"oldest certificate ends on {Ending.Day(ends)}: ./build.sh Deploy", await AsAsync("nightly", "Smoke"));
+        var plan = await AsAsync("nightly", "Plan");
+        Assert.Contains($"renew the nodes' certificates, which end on {Ending.Day(ends)}", plan);
+        Assert.Matches("restart es-a1.*es-c1.* to renew the certificates", plan);
+        Assert.Contains("the nodes' certificates now last until", await AsAsync("deploy", "Deploy"));
+
+        Assert.Matches("RollService +Unchanged", await AsAsync("deploy", "Deploy"));
+        Assert.Contains("only renewed the certificates", (await Lab.RunAsync("Rollback")).Output);
+        await Lab.PassAsync(200 * Day);
+        Assert.Equal(Lab.BookCount, await CountAsync(application));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Roll_ForAnotherReason_TakesFreshCertificatesAlongAndSoDoesItsRollback()
+    {
+        await Lab.PassAsync(200 * Day);
+        Lab.ConfigureRecovery("70mb");
+        Assert.Contains("take fresh certificates", (await Lab.MustAsync("Plan")).Output);
+        await Lab.MustAsync("Deploy");
+        await AssertFreshAsync();
+
+        // The certificates with which the former revision ran have expired by now.
+        await Lab.PassAsync(200 * Day);
+        await Lab.MustAsync("Rollback");
+        await AssertFreshAsync();
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Renewal_WhoseRollWasInterrupted_IsStillDue()
+    {
+        await Lab.PassAsync(300 * Day);
+        Assert.False((await Lab.RunAsync("Deploy", interruptAt: "signed again")).Succeeded);
+
+        Assert.Contains("due: the nodes' oldest certificate", (await Lab.RunAsync("Status")).Output);
+        await Lab.MustAsync("Deploy");
+        await AssertFreshAsync();
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Dates_LostWithTheState_AreReadFromTheCertificates()
+    {
+        await Lab.PassAsync(300 * Day);
+        await Lab.MustAsync("Deploy");
+        await Lab.PassAsync(100 * Day);
+        await DeleteAsync(names => names.TlsState);
+
+        await Lab.MustAsync("ProvisionInfra");
+
+        Assert.DoesNotContain("expired", (await Lab.MustAsync("Status")).Output);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task CaKey_Deleted_LeadsToARotationAndAfterTheEndToANewCa()
+    {
+        await DeleteAsync(names => names.CurrentCa);
+        await Lab.PassAsync(300 * Day);
+        Assert.Contains("RotateSecrets makes a new CA", (await Lab.MustAsync("Deploy")).Output);
+
+        await Lab.PassAsync(100 * Day);
+        Assert.Contains("restart the applications", (await Lab.MustAsync("RenewCertificates")).Output);
+        await Lab.UntilAsync(Lab.IsWhole);
+        await AssertFreshAsync();
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task HttpsCertificate_OfThirtyDays_WarnsInItsLastThirdAndHasAWayOut()
+    {
+        var ca = new TeamCa(Lab.Clock.Now);
+        await StoreHttpsAsync(Lab, ca, days: 30);
+        Lab.Set("InfraOptions", $"{Roles};httpsCertificate={TeamsParameter}");
+        Assert.DoesNotContain("your HTTPS certificate", (await Lab.MustAsync("Deploy")).Output);
+        var first = (await EndsAsync(Lab, "https.crt")).Min();
+
+        await Lab.PassAsync(21 * Day);
+        Assert.Contains($"your HTTPS certificate ends on {Ending.Day(first)}: store the new one", await AsAsync("nightly", "Smoke"));
+        await StoreHttpsAsync(Lab, ca, days: 30);
+        await AsAsync("deploy", "Deploy");
+
+        await Lab.PassAsync(10 * Day);
+        Assert.Contains($"HTTPS certificate that expired on {Ending.Day(first)}", (await Lab.RunAsync("Rollback")).Output);
+
+        await Lab.PassAsync(30 * Day);
+        var status = await Lab.RunAsAsync("nightly", "Status");
+        Assert.Matches("problem: your HTTPS certificate expired on .*\n.*\n.*store the new one.*RenewCertificates", status.Output);
+
+        using var application = await Lab.HttpAsync();
+        await StoreHttpsAsync(Lab, ca, days: 30);
+        Assert.Contains("→ ./build.sh RenewCertificates", (await Lab.RunAsync("Deploy")).Output);
+        await AsAsync("deploy", "RenewCertificates");
+        await Lab.UntilAsync(Lab.IsWhole);
+        Assert.Equal(Lab.BookCount, await CountAsync(application));
+        await AsAsync("deploy", "Deploy");
+    }
+
+    [Fact]
+    public async Task Runbook_ADayBeforeAndADayAfterTheEnd_RestartsTheSlotsOnlyAfterIt()
+    {
+        var page = new Page("docs/runbooks/expired-certificate.md");
+        var renew = page.Take("./build.sh RenewCertificates --profile prod");
+        var status = page.Take("./build.sh Status --profile prod");
+        var ends = (await EndsAsync(Lab)).Min();
+        var tasks = await Lab.TasksAsync();
+        await Lab.PassAsync(364 * Day);
+
+        Assert.Contains("nothing has expired", (await Lab.MustAsync(renew)).Output);
+        Assert.Equal(tasks, await Lab.TasksAsync());
+
+        await Lab.PassAsync(2 * Day);
+        Assert.Contains($"expired on {Ending.Day(ends)}", (await Lab.RunAsync(status)).Output);
+        await Lab.MustAsync(renew);
+        await Lab.UntilAsync(Lab.IsWhole);
+        await AssertFreshAsync();
+        Assert.Empty(page.NotRun);
+    }
+
+    /// <summary>The team's certificate keeps port 9200 open, so the nodes' own matter only among themselves.</summary>
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task NodeCertificates_ExpiredBehindTheTeamsOwn_KeepOutANodeThatRestarts()
+    {
+        await StoreHttpsAsync(Lab, new TeamCa(Lab.Clock.Now), days: 700);
+        Lab.Set("InfraOptions", $"{Roles};httpsCertificate={TeamsParameter}");
+        await Lab.MustAsync("Deploy");
+        await Lab.PassAsync(366 * Day);
+        Assert.True(Lab.IsWhole(await Lab.StatusAsync()));
+
+        await Lab.StopAsync("es-a1");
+        await Lab.MustAsync("StartSlots");
+        await Lab.PassAsync(Day);
+        var status = await Lab.StatusAsync();
+        Assert.Equal((false, "certificate-expired"), (Lab.Slot(status, "es-a1").InCluster, status.Problem?.Name));
+
+        await Lab.MustAsync("RenewCertificates");
+        await Lab.UntilAsync(Lab.IsWhole);
+    }
+
+    private async Task<string> AsAsync(string role, string command)
+    {
+        var run = await Lab.RunAsAsync(role, command);
+        Assert.True(run.Succeeded, run.Output);
+        return run.Output;
+    }
+
+    private async Task AssertFreshAsync() =>
+        Assert.All(await EndsAsync(Lab), ends => Assert.True(ends > Lab.Clock.Now + (364 * Day), $"one ends on {ends}"));
+
+    private Task<bool> DeleteAsync(Func<Secrets.SecretNames, string> parameter) => Lab.OnClusterAsync(async cluster =>
+    {
+        await cluster.Secrets.Store.DeleteAsync(parameter(cluster.Secrets.Names), Lab.Cancellation);
+        return true;
+    });
+}

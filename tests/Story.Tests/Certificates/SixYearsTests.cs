@@ -1,0 +1,156 @@
+using System.Net.Http.Json;
+using Quorum.LocalCloud.Ssm;
+using Quorum.Secrets;
+using Quorum.Stories.BadDays;
+using static Quorum.Stories.Certificates.ClusterCertificates;
+
+namespace Quorum.Stories.Certificates;
+
+/// <summary>
+/// The law of the years: a team that merges, or that does what the nightly says, is never locked out, also past the
+/// end of the CA. A team that does nothing gets back by printed commands, with every document.
+/// </summary>
+public sealed class SixYearsTests(ITestOutputHelper output) : Story
+{
+    private const int SixYears = 6 * 365, Week = 7, Season = 110;
+    private const int StandardParameterBytes = 4096;
+    private const string Diary = "diary";
+
+    private readonly Random _random = new((int)(CommitSeed.Value % int.MaxValue));
+    private readonly List<string> _followed = [];
+    private HttpClient _application = null!;
+    private int _written;
+
+    internal override Shape Shape => RenewalTests.WithRoles;
+
+    /// <summary>Most merges change nothing on the nodes, and this team reads no warning.</summary>
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public Task Team_ThatMergesEachWeek_IsNeverLockedOut() => LiveAsync(Week, async day =>
+    {
+        if (_random.Next(maxValue: 40) == 0) Lab.ConfigureRecovery($"{day}mb");
+        await MustAsync("deploy", "Deploy");
+
+        // Its application is deployed once a year, and reads the CA then.
+        if (day % 365 < Week) await RestartApplicationAsync();
+    });
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public Task Team_ThatFollowsTheNightlyEachWeek_IsNeverLockedOut() => LiveAsync(Week, _ => FollowTheNightlyAsync());
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Team_ThatFollowsTheNightlyEachSeason_IsNeverLockedOut()
+    {
+        await LiveAsync(Season, _ => FollowTheNightlyAsync());
+
+        Assert.Single(_followed, "Deploy --clients-restarted");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public Task Team_ThatComesBackOnASeededDay_HasEveryDocument() =>
+        ComeBackAsync(_random.Next(366, SixYears), hasRestarted: _random.Next(2) == 0);
+
+    [Theory]
+    [InlineData(1300, false)]
+    [InlineData(1826, false)]
+    [InlineData(SixYears, true)]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public Task Team_ThatComesBackAroundTheEndOfTheCa_HasEveryDocument(int day, bool hasRestarted) =>
+        ComeBackAsync(day, hasRestarted);
+
+    private async Task LiveAsync(int days, Func<int, Task> act)
+    {
+        await RestartApplicationAsync();
+        await Lab.CreateIndexAsync(Diary);
+        var parameters = Lab.World.Get<ParameterStore>().All.Count;
+        for (var day = days; day < SixYears + days; day += days)
+        {
+            await Lab.PassAsync(TimeSpan.FromDays(days));
+            Lab.ForgetPrinted();
+            await WriteAsync();
+            await act(day);
+            await WriteAsync();
+        }
+
+        Assert.Equal((_written, Lab.BookCount), (await CountAsync(_application, Diary), await CountAsync(_application)));
+        Assert.DoesNotContain(_followed, command => !command.StartsWith("Deploy", StringComparison.Ordinal));
+        await AssertWithinLimitsAsync(parameters);
+        _application.Dispose();
+    }
+
+    private async Task FollowTheNightlyAsync()
+    {
+        var night = await MustAsync("nightly", "Smoke");
+        var warnings = night.Split('\n').Where(line => line.Contains(" ends on ", StringComparison.Ordinal)).Distinct().ToList();
+        if (warnings.Exists(line => line.Contains("restart the applications", StringComparison.Ordinal)))
+            await RestartApplicationAsync();
+
+        var commands = warnings.SelectMany(PrintedAdvice.AllCommands).Select(words => string.Join(' ', words));
+        foreach (var command in commands.Distinct())
+        {
+            _followed.Add(command);
+            await MustAsync("deploy", command);
+        }
+    }
+
+    private async Task ComeBackAsync(int day, bool hasRestarted)
+    {
+        await RestartApplicationAsync();
+        await Lab.PassAsync(TimeSpan.FromDays(day));
+        await Assert.ThrowsAsync<HttpRequestException>(() => CountAsync(_application));
+        if (hasRestarted)
+        {
+            await Lab.StopAsync(Slots);
+            await Lab.MustAsync("StartSlots");
+        }
+
+        var followed = await new Follower(Lab, new("away", "nobody has looked", _ => Task.CompletedTask)).FollowAsync();
+        output.WriteLine($"day {day}: {string.Join(" → ", followed)}");
+
+        if (Lab.Printed.Contains("restart the applications", StringComparison.Ordinal)) await RestartApplicationAsync();
+        Assert.Equal(Lab.BookCount, await CountAsync(_application));
+        await MustAsync("deploy", "Deploy");
+        _application.Dispose();
+    }
+
+    /// <summary>
+    /// SSM drops the oldest of a parameter's 100 versions by itself, and ECS allows a million revisions of a family. So
+    /// what could meet a limit is the size of a record and the number of parameters.
+    /// </summary>
+    private async Task AssertWithinLimitsAsync(int parametersAtFirst)
+    {
+        var store = Lab.World.Get<ParameterStore>();
+        var largest = store.All.MaxBy(parameter => store.Plain(parameter).Length)!;
+        var busiest = store.All.MaxBy(parameter => parameter.Version)!;
+        output.WriteLine(
+            $"{store.All.Count} parameters, at first {parametersAtFirst}; {largest.Name} has {store.Plain(largest).Length} characters; "
+                + $"{busiest.Name} has had {busiest.Version} versions; {string.Join(' ', Lab.Revisions(await Lab.TasksAsync()))}; "
+                + $"{_written} writes; followed: {string.Join(", ", _followed.CountBy(command => command))}");
+
+        Assert.InRange(store.Plain(largest).Length, 1, StandardParameterBytes);
+        Assert.InRange(store.All.Count, parametersAtFirst, parametersAtFirst + Slots.Length);
+        Assert.True((await EndsAsync(Lab, "ca.crt")).Min() > Lab.Clock.Now + CertificateAuthority.NodeValidity);
+    }
+
+    private async Task WriteAsync()
+    {
+        using var answer = await _application.PutAsJsonAsync($"/{Diary}/_doc/{++_written}", new { day = Lab.Clock.Now });
+        answer.EnsureSuccessStatusCode();
+    }
+
+    private async Task RestartApplicationAsync()
+    {
+        _application?.Dispose();
+        _application = await Lab.HttpAsync();
+    }
+
+    private async Task<string> MustAsync(string role, string command)
+    {
+        var run = await Lab.RunAsAsync(role, command);
+        Assert.True(run.Succeeded, $"on {Lab.Clock.Now:d}: {run.Output}");
+        return run.Output;
+    }
+}
