@@ -16,7 +16,10 @@ internal sealed record History(string Name, Edit? First, Edit? Second)
         Swap("NodeGroups.Heap", "SlotsPerZone"),
         Allowing("kmsKey", "es-a1-data,es-b1-data,es-c1-data"),
         Allowing("createGitHubProvider", "github-provider"),
+        new("allowed downgrade", Edits.Named("ElasticsearchVersion"), AllowDowngrade),
     ];
+
+    private static Edit AllowDowngrade => new("AllowVersions=downgrade", lab => lab.Set("AllowVersions", "downgrade"));
 
     /// <summary>Returns the first history of a setting or a file, or the one with this whole name.</summary>
     public static History Named(string name) =>

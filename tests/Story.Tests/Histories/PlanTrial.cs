@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Amazon.Runtime;
 using Quorum.Features.Provisioning;
+using Quorum.Foundation;
 using Quorum.LocalCloud.Iam;
 using Quorum.Testing.Machine;
 
@@ -66,11 +67,11 @@ internal sealed partial class PlanTrial(Lab lab, History history)
         }
 
         if (plan.Output.Contains(Nothing) != (deployment.Changes is []))
-            yield return $"is wrong about 'nothing': Deploy changes [{string.Join(", ", deployment.Changes.Take(3))}]";
+            yield return $"is wrong about 'nothing': Deploy changes [{Words.List(deployment.Changes.Take(3))}]";
 
         var named = Restarts.Matches(plan.Output).SelectMany(line => line.Value.Split(", ")).ToList();
         if (!named.ToHashSet().SetEquals(deployment.Restarted))
-            yield return $"restarts [{string.Join(", ", named)}], but Deploy restarts [{string.Join(", ", deployment.Restarted)}]";
+            yield return $"restarts [{Words.List(named)}], but Deploy restarts [{Words.List(deployment.Restarted)}]";
 
         var step = string.Join(" → ", deployment.Versions);
         if (deployment.Versions.Distinct().Count() > 1 && !plan.Output.Contains(step)) yield return $"does not say {step}";

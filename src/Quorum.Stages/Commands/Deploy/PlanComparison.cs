@@ -126,7 +126,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         // In another place every resource differs, and saying so would hide the cause.
         if (obstacles.Refusal is null) obstacles.Ask(() => RequireSafe(stack, final));
 
-        obstacles.Ask(() => settings.KnownVersions.Require(Running, settings.ElasticsearchVersion, settings.AllowVersions));
+        obstacles.Ask(RequireVersionStep);
         obstacles.Add(missingPin);
         obstacles.Add(VersionWithShape());
         if (Present is not null) obstacles.Ask(() => SlotKeeping.Keep(settings.Infra, Present, new()));
@@ -144,6 +144,19 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         if (voters.Count > 0) change.RequireQuorum(voters, voters.Count);
 
         ProvisionStage.RequireAllowed(stack, final);
+    }
+
+    private void RequireVersionStep()
+    {
+        var (known, wanted) = (settings.KnownVersions, settings.ElasticsearchVersion);
+        known.Require(Running, wanted, settings.AllowVersions);
+        if (Running is not [var running]) return;
+
+        var neverStarts = known.AgainstStep(ElasticsearchVersion.Parse(running), ElasticsearchVersion.Parse(wanted))
+            .Where(problem => problem.NeverStarts)
+            .Select(problem => new Finding(problem.Name, $"{running} → {wanted}: {problem.Text}", problem.WayOut))
+            .ToList();
+        if (neverStarts.Count > 0) throw ShapeChange.Refusal(RollPreview.NoRollTakesIt, neverStarts);
     }
 
     /// <summary>Nobody can add a flag to the check of a pull request.</summary>

@@ -8,6 +8,7 @@ using Quorum.Registry;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
+using Quorum.Rollout.Rules;
 using Quorum.Secrets;
 
 namespace Quorum.Commands.Deploy;
@@ -16,6 +17,8 @@ namespace Quorum.Commands.Deploy;
 /// <param name="Refusal">Why the cluster cannot take the declared shape.</param>
 internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? Cluster, StageException? Refusal = null)
 {
+    public const string NoRollTakesIt = "No roll takes this step, even if it is allowed by name";
+
     /// <summary>Stands for a digest that is known only after the push. A roll's order does not depend on it.</summary>
     private const string UnknownDigest = "sha256:0000000000000000000000000000000000000000000000000000000000000000";
 
@@ -76,6 +79,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
         if (roll?.Refusal is { } unfit)
             refusal ??= ShapeChange.Refusal("Nothing was changed, because a slot could not keep its shards", [unfit]);
+        refusal ??= AllowedInVain(context, roll);
 
         var rolls = changes.Count > 0 || roll is { NothingToDo: false } || lives is { IsCaDue: true };
         var why = image.Digest == UnknownDigest ? SlotNote.NewImage : SlotNote.NewDefinition;
@@ -92,6 +96,15 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
             .. SlotNote.Each(getsCertificate ? staying : [], SlotNote.NewCertificate),
         ];
         return new(text, rolls, cluster, refusal) { Restarts = restarts };
+    }
+
+    /// <summary>A version that is allowed by name passes the first stages, but the roll's rule may still refuse it.</summary>
+    private static StageException? AllowedInVain(StageContext context, RollPlan? roll)
+    {
+        if (roll is null || context.Settings.AllowVersions.Count == 0) return null;
+
+        var path = roll.Steps.Select(step => step.Blocked).FirstOrDefault(rule => rule?.Name == AllRules.UpgradePath.Name);
+        return path is null ? null : ShapeChange.Refusal(NoRollTakesIt, [path]);
     }
 
     /// <summary>A plan may not read the team's certificate, so it sees only that the cluster gets one or loses it.</summary>
