@@ -31,7 +31,7 @@ public sealed record Parameter
 /// <summary>SSM parameters. Secure ones are encrypted in memory and on disk; only an asked-for decryption makes them plain.</summary>
 public sealed class ParameterStore(World world) : IEntryPart
 {
-    private const string PublicImages = "/aws/service/ecs/optimized-ami/amazon-linux-2023/";
+    private const string PublicNames = "/aws/service/", PublicImages = PublicNames + "ecs/optimized-ami/amazon-linux-2023/";
     private const int KeptVersions = 100;
     private static readonly TimeSpan NameRests = TimeSpan.FromSeconds(30);
     private readonly SecretBox _box = new(Path.Combine(world.Folder, "state", "ssm.key"));
@@ -106,7 +106,11 @@ public sealed class ParameterStore(World world) : IEntryPart
         return name.LastIndexOf('/') > 0 ? name : name.TrimStart('/');
     }
 
-    public static string Arn(string region, string name) => $"arn:aws:ssm:{region}:{World.Account}:parameter/{name.TrimStart('/')}";
+    /// <summary>What AWS publishes belongs to no account, and policies name it so.</summary>
+    public static string Arn(string region, string name) =>
+        $"arn:aws:ssm:{region}:{(IsPublic(name) ? "" : World.Account)}:parameter/{name.TrimStart('/')}";
+
+    internal static bool IsPublic(string name) => name.StartsWith(PublicNames, StringComparison.Ordinal);
 
     public IEnumerable<string> Keys => _parameters.Values.Select(KeyOf);
 
@@ -134,11 +138,17 @@ public sealed class ParameterStore(World world) : IEntryPart
     /// <summary>What AWS itself publishes and this project reads: the ECS-optimised image.</summary>
     private Parameter? Public(string name)
     {
-        if (!name.StartsWith(PublicImages, StringComparison.Ordinal)) return null;
-        var image = name.StartsWith(PublicImages + "arm64/", StringComparison.Ordinal) ? "ami-0a000000000000064" : "ami-0a000000000000086";
-        var value = name.EndsWith("/recommended/image_id", StringComparison.Ordinal)
-            ? image
-            : name.EndsWith("/recommended", StringComparison.Ordinal) ? $$"""{"image_id":"{{image}}","os":"Amazon Linux 2023"}""" : null;
+        const string x86 = "ami-0a000000000000086", arm = "ami-0a000000000000064";
+        var value = name switch
+        {
+            PublicImages + "recommended/image_id" => x86,
+            PublicImages + "arm64/recommended/image_id" => arm,
+            PublicImages + "recommended" => Described(x86),
+            PublicImages + "arm64/recommended" => Described(arm),
+            _ => null,
+        };
         return value is null ? null : new() { Name = name, Type = "String", Kept = value, LastModified = world.UtcNow };
+
+        static string Described(string image) => $$"""{"image_id":"{{image}}","os":"Amazon Linux 2023"}""";
     }
 }

@@ -50,6 +50,7 @@ internal static partial class SsmArea
                 throw new AwsException(
                     Invalid,
                     "The parameter doesn't meet the parameter name requirements. It must begin with a forward slash \"/\".");
+            if (ParameterStore.IsPublic(path)) throw AwsException.NotModelled("GetParametersByPath of AWS's public parameters");
             var below = store.All.Where(p => p.Name.StartsWith(path, StringComparison.Ordinal)
                 && (r.Flag("Recursive") || !p.Name[path.Length..].Contains('/', StringComparison.Ordinal)));
             var (page, next) = r.Page(below.ToList(), PageForm.Ssm, MaxByPath);
@@ -81,6 +82,8 @@ internal static partial class SsmArea
         Parameter? Find(AwsRequest r, string nameOrArn)
         {
             var name = ParameterStore.NameOf(nameOrArn);
+            // AWS publishes thousands, so "not found" would be untrue of most.
+            if (ParameterStore.IsPublic(name) && store.Find(name) is null) throw AwsException.NotModelled($"the public parameter {name}");
             if (name.Split(':', 2) is not [var plain, var selector]) return store.Find(name);
             if (r.Operation != "GetParameter" || !int.TryParse(selector, out var version))
                 throw AwsException.NotModelled($"{r.Operation} of a version or label");

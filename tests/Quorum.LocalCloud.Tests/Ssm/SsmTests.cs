@@ -1,6 +1,7 @@
 using Amazon.SecurityToken;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Infra;
 using Quorum.LocalCloud.Tests.Host;
 
 namespace Quorum.LocalCloud.Tests.Ssm;
@@ -38,6 +39,31 @@ public sealed class SsmTests : IAsyncLifetime
             (await again.GetParameterAsync(new() { Name = "/quorum/c/password", WithDecryption = plain })).Parameter.Value;
         Assert.Equal(secret, await GetAsync(plain: true));
         Assert.NotEqual(secret, await GetAsync(plain: false));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task PublicParameter_OfTheRecommendedImage_HasTheArnThatOurPoliciesName(bool arm)
+    {
+        var answer = await _ssm.GetParameterAsync(new() { Name = EcsAmi.Parameter(arm) });
+
+        Assert.True(EcsAmi.IsId(answer.Parameter.Value), answer.Parameter.Value);
+        Assert.Equal(EcsAmi.ParameterArn(_ssm.Config.AuthenticationRegion, arm), answer.Parameter.ARN);
+    }
+
+    [Fact]
+    public async Task PublicParameter_ThatIsNotModelled_IsRefusedByNameAndNotCalledMissing()
+    {
+        const string path = "/aws/service/ami-amazon-linux-latest";
+        Func<Task>[] calls =
+        [
+            () => _ssm.GetParameterAsync(new() { Name = $"{path}/al2023-ami-kernel-default-x86_64" }),
+            () => _ssm.GetParametersByPathAsync(new() { Path = path }),
+        ];
+
+        foreach (var call in calls)
+            Assert.Contains("not modelled", (await Assert.ThrowsAnyAsync<AmazonSimpleSystemsManagementException>(call)).Message);
     }
 
     [Fact]

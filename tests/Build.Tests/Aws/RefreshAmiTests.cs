@@ -1,0 +1,70 @@
+using System.Text.Json.Nodes;
+using Build.Tests.Workflows;
+using Quorum.Provisioning.Pinning;
+
+namespace Build.Tests.Aws;
+
+/// <summary>The weekly jobs for the AMI, with the real build and with the read-only roles of two stacks in one account.</summary>
+[Trait(Tier.Name, Tier.Scheduled)]
+public sealed class RefreshAmiTests
+{
+    private const string Lock = "infra/ami.lock.json", Old = "ami-01234567";
+
+    private static readonly (string Profile, string Environment, string Architecture, string Options)[] Clusters =
+    [
+        ("staging", "staging", "x86_64", "natGateways=one;gitHubEnvironment=staging"),
+        ("prod", "nightly", "arm64", "createGitHubProvider=false"),
+    ];
+
+    [Fact]
+    public async Task Refresh_WithOldPins_OpensAPullRequestForEachClusterAndBothMerge()
+    {
+        await using var account = await AwsAccount.StartAsync();
+        using var repository = await PlayedRepository.CreateAsync(account);
+        using var desk = await repository.DeskAsync();
+        var person = new JsonObject { ["GIT_AUTHOR_NAME"] = "o", ["GIT_COMMITTER_NAME"] = "o", ["EMAIL"] = "o@example.org" };
+        foreach (var (name, value) in account.Administrator.Where(variable => variable.Value is not null)) person[name] = value;
+
+        foreach (var (profile, environment, architecture, options) in Clusters)
+        {
+            desk.Configure($".nuke/parameters.{profile}.json", $"""
+                "DeployAccount": "{AwsAccount.Id}", "DeployRegion": "{AwsAccount.Region}",
+                "InfraOptions": "{AwsAccount.InfraOptions}{AwsAccount.Quick};{options}"
+                """);
+            await RunAsync($"./build.sh ProvisionInfra --profile {profile}");
+            AmiLock.Write(desk.Workspace, profile, new(AwsAccount.Region, architecture, Old, "2026-01-01"));
+
+            var role = $"arn:aws:iam::{AwsAccount.Id}:role/quorum-{profile}-{AwsAccount.Region}-nightly";
+            repository.Set(environment, "AWS_REGION", AwsAccount.Region);
+            repository.Set(environment, "AWS_ACCOUNT_ID", AwsAccount.Id);
+            repository.Set(environment, "NIGHTLY_ROLE_ARN", role);
+        }
+
+        // The other jobs ask public registries.
+        await RunAsync("""
+            sed -i -E 's/^  (base-image|patch|packages):$/&\n    if: ${{ false }}/' .github/workflows/refresh-pins.yml
+            [ "$(grep -c ' false }' .github/workflows/refresh-pins.yml)" = 3 ]
+            git add .github .nuke/parameters.*.json infra/ami.lock.json
+            git commit -qm "Two clusters"
+            git push -q origin main
+            """);
+
+        var jobs = await repository.PlayAsync("refresh.yml");
+
+        Assert.All(jobs, job => Assert.True(job.Result != "failure", $"{job.Name}: {string.Join('\n', job.Steps)}"));
+        Assert.Equal(
+            ["refresh/ami-staging", "refresh/ami-prod"],
+            repository.Calls.Where(call => call.StartsWith("gh pr create", StringComparison.Ordinal)).Select(call => call.Split(' ')[6]));
+
+        await RunAsync("git fetch -q origin 'refs/heads/refresh/*:refs/heads/*'");
+        await RunAsync("git merge -q ami-staging\ngit merge -q --no-edit ami-prod");
+        var pins = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(desk.Workspace, Lock)))!;
+        Assert.Equal(["ami-0a000000000000086", "ami-0a000000000000064"], Clusters.Select(cluster => $"{pins[cluster.Profile]!["ami"]}"));
+
+        async Task RunAsync(string command)
+        {
+            var (outcome, _, said) = await desk.RunAsync(command, person.DeepClone().AsObject());
+            Assert.True(outcome == "success", $"{command}\n{said}");
+        }
+    }
+}
