@@ -1,0 +1,64 @@
+using System.Text.RegularExpressions;
+using Build.Tests.Workflows;
+using Quorum.Workshop.Packing;
+
+namespace Build.Tests.Documents;
+
+/// <summary>The section of docs/your-repository.md that takes a new folder to GitHub.</summary>
+public sealed partial class GitHubSetUpTests
+{
+    private static readonly string Section = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "your-repository.md"))
+        .Split("\n## ")
+        .Single(section => section.StartsWith("Put it on GitHub", StringComparison.Ordinal));
+
+    /// <summary>A ruleset that requires a check which no job has makes every pull request wait for ever.</summary>
+    [Fact]
+    public void Checks_ThatTheGuideNames_AreThoseOfATeamsPullRequest()
+    {
+        var template = Template.Files(ProcessRun.Repository, new("packed/from", "abc"));
+        var workflows = template.Where(file => file.Key.StartsWith(".github/workflows/", StringComparison.Ordinal))
+            .Select(file => new WorkflowFile(file.Key, Placeholder().Replace(file.Value, "filled-in")));
+
+        var checks = workflows.Where(workflow => workflow.Triggers.Contains("pull_request"))
+            .SelectMany(workflow => workflow.Jobs)
+            .SelectMany(caller => Called(caller).Jobs.SelectMany(NamesOf).Select(name => $"{NamesOf(caller).Single()} / {name}"));
+
+        Assert.Equal(checks.Order(), Check().Matches(Section).Select(match => match.Groups[1].Value).Distinct().Order());
+    }
+
+    [Fact]
+    public void Commands_InANewFolder_CommitTheWorkflowsOnMain()
+    {
+        using var folder = new TemporaryFolder();
+        foreach (var (path, text) in Template.Files(ProcessRun.Repository, new("packed/from", "abc"))) folder.Write(path, text);
+        string[] git = ["-C", folder.Path, "-c", "user.name=o", "-c", "user.email=o@example.org", "-c", "commit.gpgsign=false"];
+
+        foreach (Match line in GitCommand().Matches(Section))
+            ProcessRun.Must("git", [.. git, .. PrintedAdvice.Words(line.Groups[1].Value)]);
+
+        ProcessRun.Must("git", [.. git, "cat-file", "-e", "main:.github/workflows/deploy.yml"]);
+    }
+
+    private static WorkflowFile Called(Job caller)
+    {
+        var name = Path.GetFileName(caller.Body["uses"].Text!.Split('@')[0]);
+        return new(name, File.ReadAllText(Path.Combine(ProcessRun.Repository, ".github", "workflows", name)));
+    }
+
+    /// <summary>GitHub names a check after its job, with the value of the job's matrix in brackets.</summary>
+    private static IEnumerable<string> NamesOf(Job job)
+    {
+        var name = job.Body["name"].Text ?? job.Name;
+        var matrix = job.Body["strategy"]["matrix"];
+        return matrix.Exists ? matrix.Entries.Single().Value.Items.Select(value => $"{name} ({value.Text})") : [name];
+    }
+
+    [GeneratedRegex(@"\{\{[\w-]+\}\}")]
+    private static partial Regex Placeholder();
+
+    [GeneratedRegex(@"`([\w-]+ / [^`]+)`")]
+    private static partial Regex Check();
+
+    [GeneratedRegex(@"(?m)^ {4}git (.+)$")]
+    private static partial Regex GitCommand();
+}
