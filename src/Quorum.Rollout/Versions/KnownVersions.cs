@@ -133,7 +133,8 @@ public sealed class KnownVersions
         var ofTheVersion = Versions.Where(bad => IsWithin(to, bad.From, bad.To)).Select(bad => (
             Step: target,
             Problem: new KnownProblem(bad.Name, bad.Problem, $"use {bad.FixedIn} or later", bad.Source, false)));
-        var ofTheStep = running.SelectMany(from => AgainstStep(ElasticsearchVersion.Parse(from), to).Select(problem => (
+        var present = running.Select(ElasticsearchVersion.Parse).ToList();
+        var ofTheStep = present.SelectMany(from => AgainstStep(from, to).Select(problem => (
             Step: $"{from} → {target}",
             Problem: problem)));
         var known = ofTheVersion.Concat(ofTheStep).ToList();
@@ -142,10 +143,31 @@ public sealed class KnownVersions
         var lines = refused.Select(found =>
             $"Elasticsearch {found.Step} is refused: {found.Problem.Text} ({found.Problem.Name}; {found.Problem.Source}; list of {AsOf})");
         var names = refused.Select(found => found.Problem.Name).Distinct(StringComparer.Ordinal);
+        var isBadItself = refused[0].Step == target;
+        var wayOut = isBadItself ? InsteadOf(to, present) ?? refused[^1].Problem.WayOut : refused[0].Problem.WayOut;
         throw new StageException(
             string.Join(Environment.NewLine, lines),
-            $"{refused[0].Problem.WayOut}; or, knowing the risk, --allow-versions {string.Join('+', names)}");
+            $"{wayOut}; or, knowing the risk, --allow-versions {string.Join('+', names)}");
     }
+
+    /// <summary>
+    /// Names the next version after a bad one that would be accepted. The release with the fix may have another problem, or be
+    /// older than what runs.
+    /// </summary>
+    /// <returns>Null when there is none, because the step itself is too large.</returns>
+    private string? InsteadOf(ElasticsearchVersion bad, List<ElasticsearchVersion> running)
+    {
+        var fixes = Versions.Select(entry => ElasticsearchVersion.Parse(entry.FixedIn));
+        var next = _released.Keys.Concat(fixes).Concat(running)
+            .Where(version => version > bad && !HasAProblem(version) && running.TrueForAll(from => AgainstStep(from, version).IsEmpty))
+            .DefaultIfEmpty()
+            .Min();
+        if (!next.IsKnown) return null;
+
+        return running.Contains(next) ? $"keep {next}, which runs now" : $"use {next}";
+    }
+
+    private bool HasAProblem(ElasticsearchVersion version) => Versions.Any(bad => IsWithin(version, bad.From, bad.To));
 
     private ImmutableArray<KnownProblem> Find(ElasticsearchVersion from, ElasticsearchVersion to)
     {
@@ -182,7 +204,7 @@ public sealed class KnownVersions
     /// <summary>The newest listed release without a known problem that did not come out earlier; unknown when there is none.</summary>
     private ElasticsearchVersion NewestAfter(ElasticsearchVersion from, int major) => _released.Keys
         .Where(version => version.Major == major && version > from && string.CompareOrdinal(DayOf(version), DayOf(from)) >= 0)
-        .Where(version => !Versions.Any(bad => IsWithin(version, bad.From, bad.To)))
+        .Where(version => !HasAProblem(version))
         .DefaultIfEmpty()
         .Max();
 

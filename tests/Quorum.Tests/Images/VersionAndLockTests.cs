@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Rollout;
@@ -21,6 +22,38 @@ public sealed class VersionAndLockTests
         Assert.Contains("github.com/elastic", error.Message);
         Assert.Contains("--allow-versions", error.WayOut);
         Assert.Contains(name, KnownVersions.Default.Require([], version, [.. KnownVersions.Default.Names]));
+    }
+
+    [Theory]
+    [InlineData("9.5.7", "9.4.7", "keep 9.5.7, which runs now;")]
+    [InlineData("9.3.0", "9.4.7", "use 9.4.8;")]
+    [InlineData("9.3.0", "9.5.2", "use 9.5.5;")]
+    public void Require_KnownBadVersion_NamesOneThatFitsWhatRuns(string running, string target, string wayOut) =>
+        Assert.StartsWith(wayOut, Assert.Throws<StageException>(() => KnownVersions.Default.Require([running], target)).WayOut);
+
+    [Fact]
+    public void Require_EachBadVersionFromEachRelease_AdvisesNoVersionThatItRefuses()
+    {
+        var known = KnownVersions.Default;
+        var all = from major in Enumerable.Range(7, 3)
+                  from minor in Enumerable.Range(0, 20)
+                  from patch in Enumerable.Range(0, 30)
+                  select new ElasticsearchVersion(major, minor, patch);
+        var advised = 0;
+
+        foreach (var running in all.Where(known.Lists))
+        {
+            foreach (var bad in known.Versions)
+            {
+                var wayOut = Assert.Throws<StageException>(() => known.Require([$"{running}"], bad.To)).WayOut;
+                if (Regex.Match(wayOut, @"^(use|keep) ([\d.]+)") is not { Success: true } named) continue;
+
+                Assert.Empty(known.Require([$"{running}"], named.Groups[2].Value));
+                advised++;
+            }
+        }
+
+        Assert.True(advised > 100, $"only {advised} refusals named a version");
     }
 
     [Fact]

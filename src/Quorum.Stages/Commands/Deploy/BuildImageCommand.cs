@@ -60,11 +60,13 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
     private async Task<StageOutcome> PreviewAsync(CommandRun run, PlannedImage planned)
     {
-        run.Context.Upgrade.RequireVersion();
         KeyValuePair<string, string>[] found = [.. planned.Source.Facts, .. planned.Kibana?.Source.Facts ?? []];
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation))
+        {
+            run.Context.Upgrade.RequireVersion();
             return StageOutcome.Planned(Name, $"would build, unless {InRegistry}: {LocalUpCommand.NotRunning}")
                 .With(found);
+        }
 
         var upgrade = await run.Context.Upgrade.RequireAsync(run.Cancellation);
         await RequireKibanaAsync(run, planned);
