@@ -39,6 +39,9 @@ internal sealed class Invocation(
     /// <summary>Reads an environment variable of the run.</summary>
     public Func<string, string?> Variable { get; set; } = Environment.GetEnvironmentVariable;
 
+    /// <summary>The run is a step of a GitHub job, where nobody can log in or type.</summary>
+    public bool IsJob => Variable("GITHUB_ACTIONS") == "true";
+
     public string Write(Advice advice)
     {
         if (advice.Target == Advice.Again.Target) return CommandLine(Repeated(advice).Select(Quoted));

@@ -12,6 +12,7 @@ namespace Build.Tests.Aws;
 public sealed class LoginTests : IAsyncDisposable
 {
     private const string Session = "company", Key = "ASIAOFTHESSOROLE", Account = "222222222222", Renewed = "renewed-token";
+    private const string EndedKey = "ASIATHATHASENDED";
 
     private const string Sso = $"""
         sso_session = {Session}
@@ -55,6 +56,18 @@ public sealed class LoginTests : IAsyncDisposable
         Assert.Contains("aws configure export-credentials", run.All, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Command_InAJobWhoseCredentialsHaveEnded_AdvisesTheJobAndNoLogin()
+    {
+        var job = new Dictionary<string, string?> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_STEP_SUMMARY"] = _copy.At("summary") };
+
+        var run = await RunAsync($"aws_access_key_id = {EndedKey}\naws_secret_access_key = secret\naws_session_token = session", job);
+
+        var summary = await File.ReadAllTextAsync(_copy.At("summary"));
+        Assert.Contains("run the job again", summary, StringComparison.Ordinal);
+        Assert.DoesNotContain("aws sso login", run.All + summary, StringComparison.Ordinal);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _aws.DisposeAsync();
@@ -76,13 +89,13 @@ public sealed class LoginTests : IAsyncDisposable
             refreshToken = "refresh",
         }));
 
-    private Task<ProcessResult> RunAsync(string profile)
+    private Task<ProcessResult> RunAsync(string profile, Dictionary<string, string?>? job = null)
     {
         _copy.Write("home/.aws/config", $"[default]\nregion = us-east-1\n{profile}\n");
         _copy.Write(
             ".nuke/parameters.staging.json",
             """{ "Cloud": "aws", "ClusterName": "quorum-staging", "DeployAccount": "111111111111", "ClusterAccess": "ssm" }""");
-        var environment = new Dictionary<string, string?>
+        var environment = new Dictionary<string, string?>(job ?? [])
         {
             ["HOME"] = _copy.At("home"),
             ["AWS_ENDPOINT_URL"] = $"http://127.0.0.1:{_aws.Port}",
@@ -95,6 +108,13 @@ public sealed class LoginTests : IAsyncDisposable
     {
         var (path, headers) = (context.Request.Url!.AbsolutePath, context.Request.Headers);
         _calls.Enqueue(path);
+        if ($"{headers["Authorization"]}".Contains($"Credential={EndedKey}/", StringComparison.Ordinal))
+        {
+            context.Response.StatusCode = (int)HttpStatusCode.Forbidden;
+            var refusal = "<ErrorResponse><Error><Code>ExpiredToken</Code><Message>The token is expired</Message></Error></ErrorResponse>";
+            return LoopbackServer.EndAsync(context, Encoding.UTF8.GetBytes(refusal));
+        }
+
         var expiration = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds();
         var body = path switch
         {

@@ -4,9 +4,12 @@ using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
+using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Settings;
+using Quorum.Tests.Reporting;
 using Quorum.Tests.Rollout;
+using Quorum.Verification;
 
 namespace Quorum.Tests.Stages;
 
@@ -92,6 +95,42 @@ public sealed class LostConnectionTests
         Assert.Equal(expected, told.Message);
         Assert.StartsWith("log in", told.WayOut, StringComparison.Ordinal);
         Assert.Contains("aws configure export-credentials", told.WayOut, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("a call", true, "run the job again")]
+    [InlineData("a call", false, "log in")]
+    [InlineData("a roll", true, "run the job again")]
+    [InlineData("a roll", false, "log in")]
+    [InlineData("the check of the account", true, "run the job again")]
+    [InlineData("none for a call", true, "let the job assume its role")]
+    [InlineData("none for the check of the account", true, "let the job assume its role")]
+    [InlineData("none for the check of the account", false, "log in")]
+    public void Credentials_ThatEndOrAreMissing_GetAdviceThatFitsWhereTheBuildRuns(string where, bool isJob, string advice)
+    {
+        const string expired = "ExpiredTokenException: The security token included in the request is expired";
+        var none = new NoCredentialsException(new AmazonClientException("Failed to resolve AWS credentials."));
+        var halt = HaltReason.Refused($"ecs: {expired}");
+        Exception error = where switch
+        {
+            "a call" => new AmazonServiceException("expired") { ErrorCode = "ExpiredToken" },
+            "a roll" => new RollEndedException(
+                new("halted", halt.Text, halt.WayOut, "", default, 0, [], [], [], [], [], [], SampleReport.Of().Roll!)),
+            "the check of the account" => FailedCheck(expired),
+            "none for a call" => none,
+            _ => FailedCheck(none.Message),
+        };
+        Invocation.Current = new("prod", ["Deploy"], []) { Variable = _ => isJob ? "true" : null };
+
+        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local with { Cloud = CloudKind.Aws }));
+
+        Assert.StartsWith(advice, told.WayOut, StringComparison.Ordinal);
+        Assert.Equal(!isJob, told.WayOut.Contains("aws sso login", StringComparison.Ordinal));
+        if (error is StageException) Assert.Equal(error.Message, told.Message);
+
+        static StageException FailedCheck(string why) => Assert.Throws<StageException>(() => Preflight.Require(
+            new() { AccountId = "123456789012", Caller = new Quorum.Smoke.Failed(why) },
+            Preflight.BeforeTheFirstChange, [], new Progress<StageProgress>()));
     }
 
     [Fact]

@@ -9,6 +9,9 @@ namespace Quorum.Clients.Aws;
 /// </remarks>
 internal sealed partial class NoCredentialsException(Exception cause) : AmazonClientException(Describe(cause))
 {
+    /// <summary>Each message begins so. A check keeps only the message.</summary>
+    public const string Words = "there are no AWS credentials";
+
     /// <summary>The AWS CLI knows kinds of credentials that the SDK does not, such as <c>aws login</c>'s.</summary>
     public static readonly string Export = $"if the AWS CLI is logged in, pass its credentials on: {ExportCommand}";
 
@@ -35,8 +38,8 @@ internal sealed partial class NoCredentialsException(Exception cause) : AmazonCl
         var said = string.Join("; ", reasons);
 
         return said.Length > 0
-            ? $"there are no AWS credentials that can be used. The AWS SDK says: {said}"
-            : "there are no AWS credentials: none in the environment, in a profile, by web identity or of an instance";
+            ? $"{Words} that can be used. The AWS SDK says: {said}"
+            : $"{Words}: none in the environment, in a profile, by web identity or of an instance";
     }
 
     private static IEnumerable<string> ReasonsOf(Exception cause)

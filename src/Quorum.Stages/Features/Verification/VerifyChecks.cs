@@ -1,4 +1,3 @@
-using Quorum.Clients.Aws;
 using Quorum.Features.Alarms;
 using Quorum.Foundation;
 using Quorum.Infra;
@@ -21,8 +20,8 @@ public static class VerifyChecks
     public static IReadOnlyList<VerifyCheck> All =>
     [
         new("account", Account,
-            "Use credentials of the account in DeployAccount (aws sso login, AWS_PROFILE or AWS_ACCESS_KEY_ID; aws sts get-caller-identity "
-                + $"shows whose they are), or correct DeployAccount; {NoCredentialsException.Export}",
+            "Use credentials of the account in DeployAccount, or correct DeployAccount. At a desk AWS_PROFILE chooses them, and aws sts "
+                + "get-caller-identity shows whose they are; a GitHub job has those of the role in its environment's variables",
             facts => facts.Caller.Judge(account => account == facts.AccountId
                 ? Pass($"the credentials are of {account}")
                 : Fail($"the credentials are of {account}, DeployAccount is {facts.AccountId}"))),
