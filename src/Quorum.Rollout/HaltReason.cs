@@ -81,7 +81,7 @@ public static class HaltReason
         var missing = slot >= 0 ? $": {view.NameOf(slot)} is not in it{SlotFailure.Why(view, slot)}" : "";
         return new(
             "not-formed",
-            $"the first deployment did not form a cluster{missing}{(view.Cluster.Unread is { } why ? $" ({why})" : "")}",
+            $"the first deployment has not formed a cluster{missing}{(view.Cluster.Unread is { } why ? $" ({why})" : "")}",
             $"correct the cause and run again: there is no data yet, all slots start afresh; {Advice.Logs} says more"
                 + $"\nsee {Advice.Docs("slot-will-not-start")}");
     }

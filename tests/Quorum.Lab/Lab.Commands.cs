@@ -55,6 +55,7 @@ internal sealed partial class Lab
 
     private readonly StringBuilder _printed = new();
     private LabRun? _last;
+    private Func<RunReport>? _report;
 
     /// <summary>Of the last command that named one.</summary>
     public string Profile { get; private set; } = DefaultProfile;
@@ -63,6 +64,9 @@ internal sealed partial class Lab
 
     /// <summary>Every command, with its output.</summary>
     public string Printed => _printed.ToString();
+
+    /// <summary>Returns the report of the last command. Ask before the checkout changes, because it names the commit.</summary>
+    public RunReport LastReport() => _report?.Invoke() ?? throw new InvalidOperationException("No command has run.");
 
     public void ForgetPrinted()
     {
@@ -150,7 +154,9 @@ internal sealed partial class Lab
         }
         finally
         {
-            RunSummary.WriteEnd(console, [.. display.Outcomes, .. display.FailedViews], hasReport: false);
+            RunSummary.WriteEnd(console, runner.Subject, [.. display.Outcomes, .. display.FailedViews], hasReport: false);
+            var reporter = new RunReporter(runner.Context.Settings, runner.Results, runner.Subject);
+            _report = () => reporter.Report(display.Outcomes, display.Failure, Clock.Now);
         }
     }
 

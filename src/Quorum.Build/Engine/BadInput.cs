@@ -26,7 +26,8 @@ internal static class BadInput
     public static StageException Report(BuildInput input, StageException error)
     {
         if (error is InputException refusal) error = input.Located(refusal);
-        ToActions(error);
+        var work = input.Targets.Count == 0 ? "the build" : string.Join(" + ", input.Targets);
+        ToActions(error, $"Refused, nothing was changed: {work} for the profile {input.Profile}{RunAt(input.Root)}");
         return new($"{error}", "", error);
     }
 
@@ -66,8 +67,12 @@ internal static class BadInput
         if (problems.Count > 0) throw new InputException([.. GivenSettings.AllProblems(input), .. problems]);
     }
 
+    /// <summary>Names the checkout's commit after a target's name. It is empty without git, and outside of a job.</summary>
+    public static string RunAt(string root) =>
+        Invocation.Current is { IsJob: true } && RunReporter.CommitOf(root) is { } commit ? $" (run at {commit})" : "";
+
     /// <summary>Tells Actions of a failure that no stage reports, by annotation, summary and output.</summary>
-    public static void ToActions(StageException error)
+    public static void ToActions(StageException error, string headline)
     {
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
         if (!github.IsActive) return;
@@ -75,7 +80,7 @@ internal static class BadInput
         var lines = error is InputException input ? input.Problems.Select(Located) : [(null, $"{error}")];
         foreach (var (file, text) in lines.Take(StageException.LinesShown))
             github.Annotate(AnnotationLevel.Error, text, "Nothing was changed", file?.Name, file?.Line);
-        github.AppendSummary(StepSummary.RenderRefusal(StageException.Few([.. lines.Select(line => line.Text)])));
+        github.AppendSummary(StepSummary.RenderFailure(headline, StageException.Few([.. lines.Select(line => line.Text)])));
         github.SetOutput("result", "failed");
 
         static (InputPlace? File, string Text) Located(InputProblem problem) =>

@@ -66,7 +66,8 @@ internal sealed class BuildSession
         catch (StageException failure)
         {
             RedactedLog.LeaveOut(failure);
-            if (command.IsView) BadInput.ToActions(failure);
+            if (command.IsView)
+                BadInput.ToActions(failure, $"{Settings.ClusterName}: {command.Name}{BadInput.RunAt(Settings.Root)} failed");
             throw;
         }
         finally
@@ -91,11 +92,11 @@ internal sealed class BuildSession
     {
         // A target of the team may have failed between two commands, with the lock held.
         _runner.DisposeAsync().AsTask().GetAwaiter().GetResult();
-        var reports = new RunReports(Settings, _runner.Results, _console);
+        var reports = new RunReports(Settings, _runner.Results, _runner.Subject, _console);
         var outcomes = _display.Outcomes;
         reports.ShowVerify();
-        RunSummary.WriteEnd(_console, [.. outcomes, .. _display.FailedViews], hasReport: outcomes.Count > 1);
-        if (outcomes.Exists(IsWorthAReport)) reports.Write(outcomes, _display.Failure, _runner.DryRun);
+        RunSummary.WriteEnd(_console, _runner.Subject, [.. outcomes, .. _display.FailedViews], hasReport: outcomes.Count > 1);
+        if (outcomes.Exists(IsWorthAReport)) reports.Write(outcomes, _display.Failure);
 
         if (skipped.Count > 0) Console.WriteLine($"Skipped: {string.Join(", ", skipped)}");
         notRun = [.. notRun.Except(outcomes.Select(outcome => outcome.Stage))];

@@ -13,7 +13,7 @@ namespace Quorum.Build.Engine;
 /// <summary>
 /// Writes what a run did into <c>artifacts/</c>. In GitHub Actions it adds summary, annotations and outputs.
 /// </summary>
-internal sealed class RunReports(QuorumSettings settings, RunResults results, IAnsiConsole console)
+internal sealed class RunReports(QuorumSettings settings, RunResults results, RunSubject subject, IAnsiConsole console)
 {
     private readonly ArtifactStore _artifacts = new(settings.ArtifactsFolder, Redaction.Shared);
 
@@ -27,51 +27,27 @@ internal sealed class RunReports(QuorumSettings settings, RunResults results, IA
     }
 
     /// <param name="failure">What the failed stage said. It is empty when none failed.</param>
-    public void Write(IReadOnlyList<StageOutcome> outcomes, string failure, bool dryRun)
+    public void Write(IReadOnlyList<StageOutcome> outcomes, string failure)
     {
-        var report = Report(outcomes, failure);
+        var report = new RunReporter(settings, results, subject).Report(outcomes, failure, DateTimeOffset.UtcNow);
         if (results.Smoke is not null) _artifacts.WriteJson("smoke.json", results.Smoke, SmokeJson.Default.SmokeResult);
         _artifacts.WriteText(HtmlReport.FileName, HtmlReport.Render(report));
 
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
         if (!github.IsActive) return;
 
-        Annotate(github, report, dryRun);
+        Annotate(github, report);
         github.AppendSummary(StepSummary.Render(report));
         var inputs = new WorkflowInputs(Environment.GetEnvironmentVariable, new Checkout(settings.Root).Head);
         github.AppendSummary(inputs.Render(report));
         new StepOutputs(github, results).Write(report);
     }
 
-    private RunReport Report(IReadOnlyList<StageOutcome> outcomes, string failure)
+    private static void Annotate(GitHubActions github, RunReport report)
     {
-        var proof = results.Rolled?.Proof ?? results.Drill?.Proof;
-        var timeline = results.Rolled?.Report?.Timeline;
-        if (timeline is not null && proof is not null) timeline = timeline with { Gaps = proof.Gaps };
+        if (!report.Succeeded) github.Annotate(AnnotationLevel.Error, report.Failure, report.Headline);
+        else if (report.Subject.IsDryRun) github.Annotate(AnnotationLevel.Notice, "A dry run: nothing was changed.", "Dry run");
 
-        return new()
-        {
-            ClusterName = settings.ClusterName,
-            Profile = settings.Profile,
-            At = DateTimeOffset.UtcNow,
-            Stages = outcomes,
-            Roll = timeline,
-            Infra = results.Infra?.Changes ?? results.PlannedChanges ?? [],
-            Before = results.Rolled?.Before,
-            After = results.StatusAfterRoll,
-            Proof = proof,
-            Smoke = results.Smoke,
-            Failure = failure,
-        };
-    }
-
-    private static void Annotate(GitHubActions github, RunReport report, bool dryRun)
-    {
-        if (!report.Succeeded) github.Annotate(AnnotationLevel.Error, report.Failure, report.WhatFailed);
-        else if (dryRun) github.Annotate(AnnotationLevel.Notice, "A dry run: nothing was changed.", "Dry run");
-
-        var facts = report.Stages.SelectMany(outcome => outcome.Facts);
-        var warnings = facts.Where(fact => fact.Key == StageOutcome.Warning);
-        foreach (var warning in warnings) github.Annotate(AnnotationLevel.Warning, warning.Value);
+        foreach (var warning in report.Warnings) github.Annotate(AnnotationLevel.Warning, warning);
     }
 }

@@ -17,6 +17,8 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
     private readonly Dictionary<string, (SlotActivity Activity, DateTimeOffset Since)> _now = [];
     private readonly Dictionary<string, List<SlotSpan>> _spans = [];
     private readonly List<HealthSpan> _health = [];
+    private readonly Dictionary<string, DateTimeOffset> _added = [];
+    private readonly HashSet<string> _inASet = [];
     private (string Rule, string Why, DateTimeOffset Since)? _waiting;
     private (HealthStatus Status, DateTimeOffset Since)? _status;
     private int _master = ClusterSnapshot.Nowhere;
@@ -28,6 +30,7 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
     {
         EndWait(observation.At);
         See(observation);
+        EndStartsOfJoined(observation, goal);
         var names = goal.NamesOf(decision.Slots);
         var text = decision.Explain(observation, goal, policy);
         _entries.Add(new JournalEntry(observation.At, decision.Kind.ToString(), names, text));
@@ -56,8 +59,12 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
             _ => null,
         };
         var isOver = decision.Kind is DecisionKind.CloseSet or DecisionKind.ReleaseSet or DecisionKind.MarkBootstrapped;
+        var adds = decision.Kind == DecisionKind.Create || (decision.Kind == DecisionKind.Start && observation.Bootstrapped is null);
         foreach (var name in names)
         {
+            if (adds) _added.TryAdd(name, now);
+            else if (next is not null) _inASet.Add(name);
+
             if (next is { } activity) Enter(name, activity, now);
             if (isOver) Leave(name, now);
         }
@@ -76,7 +83,11 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
             slot.Name,
             slot.Zone,
             _spans.GetValueOrDefault(slot.Name) ?? [],
-            index < services.Length ? HaltReason.RevisionName(services[index].TaskDefinition) : ""));
+            index < services.Length ? HaltReason.RevisionName(services[index].TaskDefinition) : "")
+        {
+            Added = _added.TryGetValue(slot.Name, out var added) ? added : null,
+            IsOnlyAdded = IsOnlyAdded(slot.Name),
+        });
         var reason = result.End == RollEnd.Completed ? "" : result.Reason;
         return new RollTimeline(ended - result.Took, ended, Outcome(result), reason, [.. slots], _health, [], _waits)
         {
@@ -110,6 +121,16 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
         if (!isRolling || Fraction(observation, goal, policy) is null or 1) return null;
         var forecast = Planner.PlanRoll(observation, goal, policy).Forecast;
         return forecast is { Source: not ForecastSource.Assumed } ? $"{forecast.Short} left" : null;
+    }
+
+    private bool IsOnlyAdded(string slot) => _added.ContainsKey(slot) && !_inASet.Contains(slot);
+
+    /// <summary>No later step is about a slot that was added, so its start ends when its node is seen in the cluster.</summary>
+    private void EndStartsOfJoined(Observation observation, Goal goal)
+    {
+        if (_added.Count == 0 || observation.Cluster.Unread is not null) return;
+
+        foreach (var name in goal.NamesOf(observation.Cluster.Joined).Where(IsOnlyAdded)) Leave(name, observation.At);
     }
 
     private void Enter(string slot, SlotActivity activity, DateTimeOffset now)

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Quorum.Foundation;
 
 namespace Quorum.Rollout;
 
@@ -21,11 +22,47 @@ public sealed record RollTimeline(
 
     /// <summary>Elections seen during the roll; the restart of the elected master is one.</summary>
     public int Elections { get; init; }
+
+    /// <summary>There was nothing to do, so there is nothing to draw.</summary>
+    internal bool IsIdle => Outcome is "nothing to do" or "completed" && SlotCounts.Count == 0 && Waits.Count == 0;
+
+    /// <summary>How many slots were rolled, added and removed. A count of none is left out.</summary>
+    internal IReadOnlyList<(string Number, string What)> SlotCounts
+    {
+        get
+        {
+            var rolled = Slots.Count(slot => slot.IsRolled);
+            (int Count, string What)[] others =
+            [
+                (Slots.Count(slot => slot.Added is not null), "added"),
+                (Slots.Count(slot => slot.Removed is not null), "removed"),
+            ];
+            var counts = others.Where(each => each.Count > 0)
+                .Select(each => ($"{each.Count}", $"{(each.Count == 1 ? "slot" : "slots")} {each.What}"));
+
+            var all = Slots.Count(slot => !slot.IsOnlyAdded);
+            return rolled == 0 ? [.. counts] : [($"{rolled} of {all}", "slots rolled"), .. counts];
+        }
+    }
+
+    internal string SlotsText => Words.List(SlotCounts.Select(count => $"{count.Number} {count.What}"), none: "no slot rolled");
 }
 
 /// <param name="Spans">In order of time, without overlap; a time not covered reads as serving.</param>
 /// <param name="Revision">Task definition revision at the end, e.g. <c>quorum-es-a1:4</c>; empty when not known.</param>
-public sealed record TimelineSlot(string Name, string Zone, IReadOnlyList<SlotSpan> Spans, string Revision = "");
+public sealed record TimelineSlot(string Name, string Zone, IReadOnlyList<SlotSpan> Spans, string Revision = "")
+{
+    /// <summary>When its service was created. It is null for a slot that was there before.</summary>
+    internal DateTimeOffset? Added { get; init; }
+
+    /// <summary>When it was stopped for good. It is null for a slot that stays.</summary>
+    internal DateTimeOffset? Removed { get; init; }
+
+    /// <summary>It was added, and was in no set afterwards.</summary>
+    internal bool IsOnlyAdded { get; init; }
+
+    internal bool IsRolled => Spans.Count > 0 && !IsOnlyAdded;
+}
 
 public sealed record SlotSpan(SlotActivity Activity, DateTimeOffset From, DateTimeOffset To, string Detail = "");
 

@@ -62,6 +62,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
                 Outcome = outcome,
                 Reason = Halt?.Message ?? last.Timeline.Reason,
                 Sets = sets.Count,
+                Slots = [.. last.Timeline.Slots.Select(slot => slot with { Removed = StopOf(slot.Name) })],
             },
         };
     }
@@ -91,6 +92,10 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
 
     private static bool ClearsReshaping(JournalEntry step) =>
         step.Kind is nameof(ReshapeKind.EndDrain) or nameof(ReshapeKind.ClearVotingExclusions);
+
+    /// <summary>A reshaping stops only slots that leave.</summary>
+    private DateTimeOffset? StopOf(string slot) =>
+        _steps.Find(step => step.Kind == nameof(ReshapeKind.Stop) && step.Slots.Contains(slot))?.At;
 
     private string OverallOutcome(RollReport last)
     {

@@ -1,6 +1,8 @@
 using Quorum.Cluster.Losses;
+using Quorum.Commands.Reporting;
 using Quorum.Foundation;
 using Quorum.Pipeline;
+using Quorum.Rollout;
 using Quorum.Settings;
 
 namespace Quorum.Commands;
@@ -18,6 +20,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     private QuorumSettings? _adoptedSettings;
     private IAsyncDisposable? _hold;
     private Exception? _failure;
+    private RunStop? _stop;
 
     /// <param name="plan">The commands of this run in their order. Neighbours that need the lock share it.</param>
     public CommandRunner(QuorumSettings settings, IClock clock, IReadOnlyList<Command> plan, IDisplay display)
@@ -40,6 +43,14 @@ internal sealed class CommandRunner : IAsyncDisposable
     public StageContext Context { get; private set; }
 
     public RunResults Results { get; init; } = new();
+
+    /// <summary>What the run is for and how it has stopped, for the lines that people read first.</summary>
+    public RunSubject Subject => new()
+    {
+        Deployment = _plan.LastOrDefault(command => command.DeploysAs is not null)?.DeploysAs,
+        IsDryRun = DryRun,
+        Stop = _stop ?? RunStop.Failed,
+    };
 
     /// <summary>Returns everything that is wrong with the options of these commands.</summary>
     public static IEnumerable<InputProblem> Problems(IEnumerable<Command> commands) =>
@@ -105,12 +116,22 @@ internal sealed class CommandRunner : IAsyncDisposable
         }
         catch (Exception failure)
         {
+            _stop ??= StopBy(command, failure, interrupt);
             await _record.FailAsync(command, run, failure);
             await ReleaseLockAsync();
             Results.KeepEvidenceOf(failure);
             _failure = failure;
             throw;
         }
+    }
+
+    private RunStop StopBy(Command command, Exception failure, CancellationToken interrupt)
+    {
+        if (interrupt.IsCancellationRequested) return RunStop.Interrupted;
+        if (failure is RollLockedException || Results.Busy is not null) return RunStop.Locked;
+
+        var isUntouched = !DryRun && Subject.LeadsToTheCluster(command.Name) && _record.HasChangedNothing(failure);
+        return isUntouched ? RunStop.BeforeAnyChange : RunStop.Failed;
     }
 
     private async Task<StageOutcome> PreviewAsync(Command command, CommandRun run)

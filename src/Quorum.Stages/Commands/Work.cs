@@ -43,8 +43,11 @@ internal sealed class Work
     /// </summary>
     public WorkRecord? Resumed { get; }
 
+    /// <summary>This run has changed the cluster.</summary>
+    public bool HasChanged => _change == Change.Lasts;
+
     /// <summary>This run has changed the cluster, or an earlier run of the same work may have.</summary>
-    public bool MayHaveChanged => _change == Change.Lasts || _met[Meeting.Resumes].Any();
+    public bool MayHaveChanged => HasChanged || _met[Meeting.Resumes].Any();
 
     /// <summary>Shows a line to the person.</summary>
     public Action<string> Say { get; set; } = _ => { };

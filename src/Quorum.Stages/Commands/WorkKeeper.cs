@@ -16,6 +16,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
 {
     private Work? _open;
     private StageContext? _context;
+    private bool _hasChanged;
 
     /// <summary>Meets what earlier runs have left. The caller holds the lock.</summary>
     /// <exception cref="StageException">The command must wait for one of them.</exception>
@@ -90,9 +91,13 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         return outcome;
     }
 
+    /// <summary>Says whether it is sure that a run which ends with this failure has left the cluster as it was.</summary>
+    public bool HasChangedNothing(Exception failure) => !_hasChanged && _open is not { HasChanged: true } && IsVerdict(failure);
+
     /// <summary>Stops watching the clients, and leaves the record as it is.</summary>
     public void Leave()
     {
+        _hasChanged |= _open is { HasChanged: true };
         _context?.Aws.Changes.Listener = null;
         _context = null;
         _open = null;

@@ -14,7 +14,7 @@ public sealed class ActionsSummaryTests
         var refused = await SummaryOfPlanAsync(copy);
 
         Assert.Matches("^## .*: Deploy would add . slots", planned);
-        Assert.StartsWith("## ❌ Refused", refused);
+        Assert.Matches("^## ❌ quorum-.*: Plan.* failed", refused);
         Assert.Contains("a.yml line 1: no planned node", refused);
         Assert.DoesNotContain("✅", planned + refused);
     }

@@ -22,7 +22,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         const string options = "stateBackend=file:///state secretsProvider=awskms://alias/x";
         var result = await RunAsync(options);
         Assert.Equal(StageResult.Changed, result.Outcome.Result);
-        Assert.Equal("stack prod: 1 to create", result.Outcome.Summary);
+        Assert.Equal("stack prod: 1 created", result.Outcome.Summary);
         Assert.Equal(3, result.Outputs.Slots.Count);
         var config = string.Join(' ', Settings.WithInfraOptions(options).Infra.ToKeys()
             .Select(pair => $"--plaintext quorum:{pair.Key}={pair.Value}"));

@@ -55,7 +55,8 @@ public sealed class GitHubActionsTests : IDisposable
         var text = StepSummary.Render(SampleReport.Of(failed: true));
         string[] parts =
         [
-            "## ❌ quorum-local: RollService failed", "### Roll: halted in 3 m 00 s", "| es-a1 |", "### Write proof: nothing lost",
+            "## ❌ quorum-local: RollService halted during the roll", "### Roll: halted in 3 m 00 s",
+            "| es-a1 |", "### Write proof: nothing lost",
             "✅ on retry",
             "1 failed, 1 skipped", "### Infrastructure: 2 changes", "./build.sh Rollback",
         ];

@@ -28,7 +28,8 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums) : Command
             : (await snapshots.TakeAsync("manual", null, run.Progress, run.Cancellation),
                 "no index, because the cluster was red");
 
-        var counts = $"{taken.Shards} shards, {taken.FailedShards} failed, {taken.Indices.Count} indices";
+        var indices = Words.Count(taken.Indices.Count, "index", "indices");
+        var counts = $"{Words.Count(taken.Shards, "shard")}, {taken.FailedShards} failed, {indices}";
         if (SnapshotChecksums) counts += $"; checksums of {noted}";
         return StageOutcome.Changed(
             Name,

@@ -26,16 +26,17 @@ public static class HtmlReport
             .Add($"\n</style></head><body><main>\n");
         Head(page, report);
         Section(page, "Stages", "Stages", () => Stages(page, report));
-        if (report.Roll is { } roll) Section(page, "Roll", $"Roll: {roll.Outcome}", () => Roll(page, roll, report.IsTold(roll.Reason)));
+        if (report.Roll is { IsIdle: false } roll)
+            Section(page, "Roll", $"Roll: {roll.Outcome}", () => Roll(page, roll, report.IsTold(roll.Reason)));
         if (report.Proof is { } proof) Section(page, "Write proof", "Write proof", () => Proof(page, proof));
         if (report.After is not null || report.Before is not null)
             Section(page, "Topology", "Topology", () => Topology(page, report.Before, report.After));
         if (report.Smoke is { } smoke) Section(page, "Smoke test", "Smoke test", () => Smoke(page, smoke));
         if (report.Infra.Count > 0)
             Section(page, "Infrastructure", "Infrastructure", () => page.Table(
-                Words.Count(report.Infra.Count, "change"),
+                report.InfraChanges,
                 ["Change", "Resource", "Name", "Detail"],
-                report.Infra.Select(change =>
+                report.InfraByWeight.Select(change =>
                     Row(change.Change is "replace" or "delete" ? "warn" : "", change.Change, change.Type, change.Name, change.Detail))));
         return page.Add($"</main></body></html>\n").ToString();
     }
@@ -49,14 +50,17 @@ public static class HtmlReport
 
     private static void Head(HtmlPage page, RunReport report)
     {
-        var (style, outcome) = report.Succeeded ? ("good", "✓ succeeded") : ("bad", "✗ failed");
+        var (style, outcome) =
+            !report.Succeeded ? ("bad", "✗ failed")
+            : report.Warnings.Count > 0 ? ("warn", "✓ succeeded, with warnings")
+            : ("good", "✓ succeeded");
         page.Add($"<header><span class=\"badge {style}\">{outcome}</span><h1>{report.Headline}</h1>");
         page.Add($"<p class=\"soft\">profile {report.Profile} · {Durations.Day(report.At)}</p></header>\n");
         if (report.Failure.Length > 0) page.Add($"<div class=\"box bad\" role=\"alert\">{Lines(report.Failure, "p")}</div>\n");
+        foreach (var warning in report.Warnings) page.Add($"<div class=\"box warn\">{Lines(warning, "p")}</div>\n");
         page.Add($"<div class=\"figures\">");
         Figure(Durations.Text(report.Stages.Aggregate(TimeSpan.Zero, (sum, stage) => sum + stage.Duration)), "time of all stages");
-        if (report.Roll is { } roll)
-            Figure($"{roll.Slots.Count(slot => slot.Spans.Count > 0)} of {roll.Slots.Count}", $"slots rolled, {roll.Outcome}");
+        foreach (var (number, what) in report.Roll?.SlotCounts ?? []) Figure(number, what);
         if (report.Proof is { } proof)
         {
             if (proof.IsReadBack) Figure($"{proof.Lost.Count}", $"lost of {proof.Acknowledged} acknowledged writes");
@@ -200,9 +204,16 @@ public static class HtmlReport
                 $"{zone.Key}: {here}{(changed > 0 ? $", {changed} on another image" : "")}",
                 ["Slot", "State", "Version", "Digest", "Load"],
                 zone.OrderBy(slot => slot.Name, StringComparer.Ordinal).Select(slot => Row(
-                    slot.InCluster ? "" : "bad", slot.Name, Change(slot, State), Change(slot, each => each.Version),
-                    Change(slot, each => Short(each.Digest)), Load(slot))));
+                    slot.InCluster ? "" : "bad", slot.Name, StateOf(slot), Change(slot, each => each.Version),
+                    Change(slot, each => Short(each.Digest)), IsRemoved(slot) ? "" : Load(slot))));
         }
+
+        bool IsRemoved(SlotStatus slot) => after is not null && !now.ContainsKey(slot.Name);
+
+        string StateOf(SlotStatus slot) =>
+            IsRemoved(slot) ? "removed"
+            : before is not null && !was.ContainsKey(slot.Name) ? $"added: {State(slot)}"
+            : Change(slot, State);
 
         string Change(SlotStatus slot, Func<SlotStatus, string> value) =>
             was.TryGetValue(slot.Name, out var then) && now.ContainsKey(slot.Name) && value(then.Slot) != value(slot)
@@ -228,7 +239,7 @@ public static class HtmlReport
     {
         if (!slot.InCluster) return "";
         var disk = slot.DiskUsedPercent is { } used ? string.Create(CultureInfo.InvariantCulture, $", disk {used:0} %") : "";
-        return $"{slot.Copies} copies{disk}{(slot.HeapUsedPercent is { } heap ? $", heap {heap} %" : "")}";
+        return $"{Words.Count(slot.Copies, "copy", "copies")}{disk}{(slot.HeapUsedPercent is { } heap ? $", heap {heap} %" : "")}";
     }
 
     private static void Smoke(HtmlPage page, SmokeResult smoke) => page.Table(

@@ -29,6 +29,7 @@ internal static class HtmlStyle
         .box { background:var(--panel); border:1px solid var(--line); border-radius:8px; padding:12px 16px; margin:12px 0;
           overflow-wrap:anywhere; }
         .box.bad { border-color:var(--bad); color:var(--text); border-left-width:5px; }
+        .box.warn { border-color:var(--warn); color:var(--text); border-left-width:5px; }
         .figures { display:grid; grid-template-columns:repeat(auto-fit, minmax(150px, 1fr)); gap:10px; margin:14px 0; }
         .figures div { background:var(--panel); border:1px solid var(--line); border-radius:8px; padding:10px 14px; }
         .figures b { display:block; font-size:20px; } .figures span { color:var(--soft); font-size:13px; }

@@ -1,5 +1,7 @@
+using Quorum.Commands.Reporting;
 using Quorum.Foundation;
 using Quorum.Provisioning;
+using Quorum.Provisioning.Plan;
 using Quorum.Rollout;
 using Quorum.Smoke;
 
@@ -37,20 +39,24 @@ public sealed record RunReport
     public bool Succeeded => Failure.Length == 0 && Stages.All(stage => stage.Result != StageResult.Failed);
 
     /// <summary>Outcome in one line.</summary>
-    public string Headline => ClusterName + (Succeeded ? Success : $": {WhatFailed}");
+    public string Headline => new Headline(this).Text;
 
-    /// <summary>Names the first stage that failed. A later one may have run all the same.</summary>
-    internal string WhatFailed => $"{FailedStage?.Stage ?? "the run"} failed";
+    internal RunSubject Subject { get; init; } = new();
 
-    private StageOutcome? FailedStage => Stages.FirstOrDefault(stage => stage.Result == StageResult.Failed);
+    /// <summary>What is no failure, and should be read all the same.</summary>
+    internal IReadOnlyList<string> Warnings =>
+    [
+        .. Stages.SelectMany(stage => stage.Facts).Concat(Subject.Facts)
+            .Where(fact => fact.Key == StageOutcome.Warning)
+            .Select(fact => fact.Value)
+            .Distinct(),
+    ];
 
-    private string Success =>
-        Has(StageResult.Planned) ? ": a dry run, nothing was changed"
-        : !Has(StageResult.Changed) ? ": nothing to change"
-        : Stages.Any(stage => stage.Stage == "RollService") ? " deployed"
-        : $": {string.Join(", ", Stages.Select(stage => stage.Stage))} done";
+    /// <summary>What goes or is replaced comes first, and then what holds data or runs a node.</summary>
+    internal IEnumerable<InfraChange> InfraByWeight =>
+        Infra.OrderBy(change => change.Change is not ("replace" or "delete")).ThenBy(change => PlanTree.Rank(change.Type));
 
-    private bool Has(StageResult result) => Stages.Any(stage => stage.Result == result);
+    internal string InfraChanges => Words.Count(Infra.Count, Subject.IsDryRun ? "planned change" : "change");
 
     /// <summary>Without what <see cref="Failure"/> says.</summary>
     public IEnumerable<string> Next => NextSteps.Select(step => step.Text);

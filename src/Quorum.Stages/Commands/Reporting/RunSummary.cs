@@ -1,3 +1,4 @@
+using Quorum.Commands.Reporting;
 using Quorum.Features.Room;
 using Quorum.Foundation;
 using Spectre.Console;
@@ -26,7 +27,11 @@ public static class RunSummary
 
     /// <param name="hasReport">Whether the report tells more than this.</param>
     /// <param name="redaction">Null for the process's own.</param>
-    public static void WriteEnd(IAnsiConsole console, IReadOnlyList<StageOutcome> stages, bool hasReport, Redaction? redaction = null)
+    public static void WriteEnd(IAnsiConsole console, IReadOnlyList<StageOutcome> stages, bool hasReport, Redaction? redaction = null) =>
+        WriteEnd(console, new RunSubject(), stages, hasReport, redaction);
+
+    internal static void WriteEnd(
+        IAnsiConsole console, RunSubject subject, IReadOnlyList<StageOutcome> stages, bool hasReport, Redaction? redaction = null)
     {
         redaction ??= Redaction.Shared;
         var output = console.Profile.Out.Writer;
@@ -35,7 +40,10 @@ public static class RunSummary
         var general = simulated is { Next: [] } ? " With a Docker engine, a new cluster gets the real one." : "";
         if (simulated is not null) output.WriteLine($"The nodes are simulated: no Elasticsearch runs.{general}");
         foreach (var failed in stages.Where(stage => stage.Result == StageResult.Failed))
-            output.WriteLine($"{failed.Stage} failed: {redaction.Apply(failed.Summary)}");
+        {
+            var what = subject.Refusal is { } refusal ? $"{subject.WorkOf(failed.Stage)} {refusal}" : $"{failed.Stage} failed";
+            output.WriteLine($"{what}: {redaction.Apply(failed.Summary)}");
+        }
         foreach (var next in stages.SelectMany(stage => stage.Next).Distinct())
             output.WriteLine($"  → {redaction.Apply(next)}");
         if (hasReport) output.WriteLine($"Details: artifacts/{HtmlReport.FileName}");

@@ -13,9 +13,12 @@ public static class StepSummary
     public static string Render(RunReport report)
     {
         var text = new StringBuilder();
-        text.Append($"## {(report.Succeeded ? "✅" : "❌")} {Markdown.Inline(report.Headline)}\n\n");
+        var mark = !report.Succeeded ? "❌" : report.Warnings.Count > 0 ? "⚠️" : "✅";
+        text.Append($"## {mark} {Markdown.Inline(report.Headline)}\n\n");
         if (report.Failure.Length > 0)
             text.AppendJoin(">\n", Lines(report.Failure).Select(line => $"> {WithCommands(line)}\n")).Append('\n');
+        foreach (var warning in report.Warnings) text.Append($"- ⚠️ {string.Join(' ', Lines(warning).Select(WithCommands))}\n");
+        if (report.Warnings.Count > 0) text.Append('\n');
         Table(
             text,
             ["Stage", "Result", "Time", "What"],
@@ -23,14 +26,15 @@ public static class StepSummary
         Facts(text, report.Stages);
         if (report.Infra.Count > 0)
         {
-            text.Append($"\n### Infrastructure: {report.Infra.Count} changes\n\n");
+            text.Append($"\n### Infrastructure: {report.InfraChanges}\n\n");
             Table(
                 text,
                 ["Change", "Resource", "Detail"],
-                report.Infra.Take(InfraShown).Select(change => new[] { change.Change, $"{change.Type} {change.Name}", change.Detail }));
+                report.InfraByWeight.Take(InfraShown)
+                    .Select(change => new[] { change.Change, $"{change.Type} {change.Name}", change.Detail }));
             if (report.Infra.Count > InfraShown) text.Append($"\nand {report.Infra.Count - InfraShown} more\n");
         }
-        if (report.Roll is { } roll) Roll(text, roll, report.IsTold(roll.Reason));
+        if (report.Roll is { IsIdle: false } roll) Roll(text, roll, report.IsTold(roll.Reason));
         if (report.Proof is { } proof)
         {
             var verdict = proof.Proved ? "nothing lost" : proof.IsReadBack ? "❌ not proved" : "not read back";
@@ -43,15 +47,18 @@ public static class StepSummary
     }
 
     /// <summary>The summary of a run that was refused before its first stage.</summary>
-    public static string RenderRefusal(IReadOnlyList<string> problems) =>
-        $"## ❌ Refused, nothing was changed\n\n{string.Concat(problems.Select(problem => $"- {Markdown.Inline(problem)}\n"))}";
+    public static string RenderRefusal(IReadOnlyList<string> problems) => RenderFailure("Refused, nothing was changed", problems);
+
+    /// <summary>The summary of a failure that no stage reports.</summary>
+    internal static string RenderFailure(string headline, IReadOnlyList<string> problems) =>
+        $"## ❌ {Markdown.Inline(headline)}\n\n{string.Concat(problems.Select(problem => $"- {Markdown.Inline(problem)}\n"))}";
 
     private static void Roll(StringBuilder text, RollTimeline roll, bool isTold)
     {
         text.Append($"\n### Roll: {Markdown.Inline(roll.Outcome)} in {Durations.Text(roll.Ended - roll.Started)}\n\n");
         if (!isTold) text.Append($"{Markdown.Inline(roll.Reason)}\n\n");
         var red = roll.Health.Count(span => span.Status == HealthStatus.Red);
-        text.Append($"{Words.Count(roll.Sets, "set")}, {Words.Count(roll.Elections, "election")}, ")
+        text.Append($"{roll.SlotsText}; {Words.Count(roll.Sets, "set")}, {Words.Count(roll.Elections, "election")}, ")
             .Append($"red {Words.Count(red, "time")}\n\n");
         Table(
             text,
@@ -62,7 +69,8 @@ public static class StepSummary
             orderby began
             select new[]
             {
-                slot.Name, slot.Zone, Durations.Clock(began), Durations.Clock(slot.Spans[^1].To), Durations.Text(Away(slot)), slot.Revision,
+                slot.Name, slot.Zone, Durations.Clock(began), Durations.Clock(slot.Spans[^1].To),
+                slot.IsOnlyAdded ? "added" : Durations.Text(Away(slot)), slot.Revision,
             });
         if (roll.Waits.Count == 0) return;
         text.Append("\nWaited for:\n\n");

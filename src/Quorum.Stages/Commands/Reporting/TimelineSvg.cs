@@ -50,7 +50,7 @@ internal sealed class TimelineSvg
             foreach (var slot in zone)
             {
                 drawing.Row(slot.Name, "slot", roll.Slots.Count > ManySlots ? LowRow : TallRow);
-                drawing.Rect("serve", 0, 100, 2, $"{slot.Name} serves where nothing else is shown");
+                drawing.Life(slot);
                 foreach (var span in slot.Spans)
                     drawing.Bar(Class(span.Activity), span.From, span.To, $"{slot.Name} {Class(span.Activity)}", span.Detail);
             }
@@ -64,8 +64,15 @@ internal sealed class TimelineSvg
         if (roll.Waits.Count > 0) drawing.Row("waits", "", BandHeight + 2);
         foreach (var wait in roll.Waits) drawing.Bar("wait", wait.From, wait.To, $"waited for {wait.Rule}", wait.Reason);
         return drawing.Put(
-            $"{roll.Slots.Count(slot => slot.Spans.Count > 0)} of {roll.Slots.Count} slots were rolled in "
-                + $"{Durations.Text(roll.Ended - roll.Started)}; the table below shows the same as text.");
+            $"{roll.SlotsText} in {Durations.Text(roll.Ended - roll.Started)}; the table below shows the same as text.");
+    }
+
+    /// <summary>The ground of a slot's row. It leaves out the time before the slot was added, and after it was removed.</summary>
+    private void Life(TimelineSlot slot)
+    {
+        var from = slot.Added is { } added ? X(added) : 0;
+        var to = slot.Removed is { } removed ? X(removed) : 100;
+        Rect("serve", from, Math.Max(to - from, 0), 2, $"{slot.Name} serves where nothing else is shown");
     }
 
     /// <summary>Rows go from top to bottom, each with a name in the column and bars in the picture.</summary>

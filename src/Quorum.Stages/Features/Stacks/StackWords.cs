@@ -9,18 +9,15 @@ namespace Quorum.Features.Stacks;
 /// <summary>Says what an update did, or why a stack has no cluster.</summary>
 internal static class StackWords
 {
-    public static string Describe(StackPlan plan) => plan switch
-    {
-        { IsEmpty: true } => "nothing to change",
-        { Steps: [] } => "outputs updated",
-        _ => Words.List(Counts(plan).Select(count => $"{count.Number} to {count.Operation}")),
-    };
+    /// <summary>Says what an update is about to do.</summary>
+    public static string Describe(StackPlan plan) => Describe(plan, operation => $"to {operation}");
 
     /// <param name="local">Null on AWS. The two have different facts in their artifacts, which programs read.</param>
     public static StageOutcome Of(StackPlan plan, InfraOutputs outputs, string stack, EmbeddedAccount.Report? local)
     {
         var (summary, facts) = local is null
-            ? ($"stack {stack}: {Describe(plan)}", [("slots", $"{outputs.Slots.Count}"), ("unchanged", $"{plan.Same}"), .. Counts(plan)])
+            ? ($"stack {stack}: {Describe(plan, Done)}",
+                [("slots", $"{outputs.Slots.Count}"), ("unchanged", $"{plan.Same}"), .. Counts(plan)])
             : OfEmbedded(plan, outputs, local);
         return plan.IsEmpty
             ? StageOutcome.Unchanged(ProvisionStage.Name, summary, facts)
@@ -50,6 +47,20 @@ internal static class StackWords
                 + $"to delete that data too, see Tear-down in {Advice.Docs("getting-to-aws")}");
     }
 
+    private static string Describe(StackPlan plan, Func<string, string> verb) => plan switch
+    {
+        { IsEmpty: true } => "nothing to change",
+        { Steps: [] } => "outputs updated",
+        _ => Words.List(Counts(plan).Select(count => $"{count.Number} {verb(count.Operation)}")),
+    };
+
+    private static string Done(string operation) => operation switch
+    {
+        "read" => operation,
+        [.., 'e'] => $"{operation}d",
+        _ => $"{operation}ed",
+    };
+
     // A replacement has three steps, and counts once.
     private static IEnumerable<(string Operation, string Number)> Counts(StackPlan plan) =>
         from count in plan.Steps.CountBy(step => step.Operation)
@@ -69,6 +80,8 @@ internal static class StackWords
         ];
 
         var summary = $"{resources} resources, {outputs.Slots.Count} slots in {outputs.Zones.Count()} zones";
+        if (added > 0 && plan.Same > 0) summary += $", {added} added";
+        if (changed > 0) summary += $", {changed} changed";
         if (removed > 0) summary += $", {removed} removed";
         return (plan.IsEmpty ? $"{summary}: nothing to change" : summary, facts);
 

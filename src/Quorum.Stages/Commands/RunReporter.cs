@@ -1,0 +1,61 @@
+using Quorum.Clients.Git;
+using Quorum.Commands.Reporting;
+using Quorum.Foundation;
+using Quorum.Reporting;
+using Quorum.Settings;
+
+namespace Quorum.Commands;
+
+/// <summary>Gathers the results of a run into the report that people read.</summary>
+internal sealed class RunReporter(QuorumSettings settings, RunResults results, RunSubject subject)
+{
+    /// <summary>Returns the checkout's commit as people read it, or null without git.</summary>
+    /// <param name="deploys">Edits count only for a deployment. Other commands, such as PinAmi, make edits themselves.</param>
+    public static string? CommitOf(string root, bool deploys = false)
+    {
+        var checkout = new Checkout(root);
+        var head = checkout.Head();
+        if (head is null) return null;
+
+        // A workflow puts folders of its own into the checkout.
+        var hasEdits = deploys && Invocation.Current is not { IsJob: true } && checkout.IsDirty();
+        return Checkout.Short(head) + (hasEdits ? " with uncommitted changes" : "");
+    }
+
+    /// <param name="failure">What the first failed stage said. It is empty when none failed.</param>
+    public RunReport Report(IReadOnlyList<StageOutcome> outcomes, string failure, DateTimeOffset now)
+    {
+        var proof = results.Rolled?.Proof ?? results.Drill?.Proof;
+        var timeline = results.Rolled?.Report?.Timeline;
+        if (timeline is not null && proof is not null) timeline = timeline with { Gaps = proof.Gaps };
+
+        return new()
+        {
+            ClusterName = settings.ClusterName,
+            Profile = settings.Profile,
+            At = now,
+            Stages = outcomes,
+            Roll = timeline,
+            Infra = results.Infra?.Changes ?? results.PlannedChanges ?? [],
+            Before = results.Rolled?.Before,
+            After = results.StatusAfterRoll,
+            Proof = proof,
+            Smoke = results.Smoke,
+            Failure = failure,
+            Subject = subject with
+            {
+                Commit = CommitOf(settings.Root, deploys: subject.Deployment is not null),
+                DeployedCommit = results.Standing is { } standing ? Checkout.Short(standing.Commit) : null,
+                Findings = [.. Findings()],
+                Facts = [.. results.Drift?.Facts ?? [], .. results.Room?.Facts ?? [], .. results.Endings?.Facts ?? []],
+            },
+        };
+    }
+
+    private IEnumerable<string> Findings()
+    {
+        if (results.Drift is { Changes.Count: > 0 and var changes }) yield return $"{Words.Count(changes, "change")} by hand";
+        if (results.Room?.Tiers.Any(tier => tier.IsUrgent) == true) yield return "too little room on the disks";
+        if (results.Endings is { Due.Count: > 0 and var due }) yield return $"{Words.Count(due, "thing")} to renew";
+    }
+}
