@@ -71,7 +71,7 @@ public sealed class AwsProfileTests
         repository.Event["pull_request"] = JsonNode.Parse(
             """{ "head": { "repo": { "full_name": "octo/quorum" } }, "user": { "login": "octo" } }""");
         var plan = await PlayAsync("plan.yml", "plan / staging", "bash build.sh Plan");
-        foreach (var said in (string[])["nothing to build or push", "\nnothing to change\n", "GetProducts) is not modelled"])
+        foreach (var said in (string[])["nothing to build or push", "Deploy would change nothing", "GetProducts) is not modelled"])
             Assert.Contains(said, plan, StringComparison.Ordinal);
         Assert.DoesNotContain("not known yet", plan, StringComparison.Ordinal);
         Assert.DoesNotContain("s3:PutObject", await account.ActionsAsync($"{Role}-nightly"));

@@ -19,6 +19,7 @@ public sealed partial class EndingsTests : Story
         var status = await Lab.MustAsync("Status");
         Assert.Matches($@"due: the instance {before["es-b1"]} of es-b1 ends on .*\n  → ./build.sh RefreshInstances", status.Output);
         Assert.Equal(["instance", "version"], (await KindsAsync()).Order());
+        Assert.Contains($"warning: the instance {before["es-b1"]} of es-b1 ends on", (await Lab.MustAsync("Plan")).Output);
         var dryRun = await Lab.MustAsync("RefreshInstances --dry-run");
         Assert.Contains($"es-b1: {before["es-b1"]} has instance-retirement scheduled", dryRun.Output);
 
@@ -83,6 +84,28 @@ public sealed partial class EndingsTests : Story
         Assert.Contains("has not confirmed its subscription): open the link", (await Lab.MustAsync("Smoke")).Output);
         await OpenLastLinkAsync();
         Assert.DoesNotContain("alarm-mail", await KindsAsync());
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task ApiKey_InvalidatedOrWithoutItsValue_IsReplacedOnlyAsThePlanSays()
+    {
+        using var logins = await Logins.OfAsync(Lab);
+        logins.Declare("users.yml", "shop: {application: true, api_key: true}");
+        await Lab.MustAsync("Deploy");
+        await Lab.SendAsync("DELETE", "/_security/api_key", """{"name":"shop-a"}""");
+
+        var plan = await Lab.MustAsync("Plan");
+
+        Assert.Contains("Deploy would replace 1 API key;", plan.Output);
+        Assert.Contains("the API key of shop does not work (it was invalidated): Deploy replaces it; then restart", plan.Output);
+        await Lab.MustAsync("Deploy");
+        Assert.Contains("Deploy would change nothing", (await Lab.MustAsync("Plan")).Output);
+
+        var key = await logins.KeyAsync("shop");
+        logins.Declare("users.yml", "shop:\n  application: true\n  api_key:\n");
+        Assert.Contains("api_key of the user shop has no value", (await Lab.RunAsync("Deploy")).Output);
+        Assert.Equal(200, await logins.StatusAsync(key));
     }
 
     [GeneratedRegex(@"http://127\.0\.0\.1\S+")]

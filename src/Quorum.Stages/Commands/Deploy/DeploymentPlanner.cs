@@ -64,6 +64,7 @@ internal sealed class DeploymentPlanner(StageContext context)
         var declared = await _checkout.Declarations.PlanAsync(
             roll.Cluster, cancellation, isNew: present is null, keepsImage: !roll.Rolls);
         var kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, Image, cancellation);
+        var endings = await PlannedEndings.ReadAsync(context, roll.Cluster, cancellation);
 
         List<PlanEffect> ofNodes =
         [
@@ -78,10 +79,12 @@ internal sealed class DeploymentPlanner(StageContext context)
             .. EffectsOf(stack, infra, namesOutputs: ofNodes is []),
             .. PlanEffect.If(declared.Changes, "change cluster/"),
             .. PlanEffect.If(kibana is not null, "change Kibana"),
+            .. endings.Effects(changesFolder: declared.Changes),
         ];
 
         var wayBack = await removals.WayBackAsync(cancellation);
         if (wayBack is not null && effects.Count > 0) effects.Insert(0, new("go back"));
+        string[] goesBack = wayBack is null ? [] : [$"This deployment {RemovalGuard.GoesBack} {wayBack}."];
 
         var kept = await _checkout.KeepAsync(tag, infra, cancellation);
         var resources = infra.Render(DiffOf(infra, stack));
@@ -93,7 +96,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             Kibana = kibana,
             Refusal = obstacles.Refusal,
             Administrator = _checkout.ForAnAdministrator(stack?.Steps ?? []),
-            Warnings = wayBack is null ? [] : [$"This deployment {RemovalGuard.GoesBack} {wayBack}."],
+            Warnings = [.. goesBack, .. endings.Warnings],
         };
     }
 
@@ -157,7 +160,7 @@ internal sealed class DeploymentPlanner(StageContext context)
     {
         if (context.Settings.Cloud != CloudKind.Aws) return infra.RenderDiff();
         if (stack is null) return "What changes is not known, because the preview was refused.\n";
-        if (stack.Changes.Count == 0) return "nothing to change\n";
+        if (stack.Changes.Count == 0) return InfraPlan.NoChange;
 
         var changes = stack.Changes.OrderBy(change => PlanTree.Rank(change.Type));
         var lines = changes.Select(change => $"  {change.Change} {change.Type} {change.Name}\n");

@@ -12,9 +12,11 @@ internal sealed record EndingList(DateTimeOffset Now, IReadOnlyList<Ending> All,
     /// <summary>True when a deployment would renew something, even if nothing else has changed.</summary>
     public bool IsDeployDue => Due.Any(ending => ending.ByDeploy);
 
+    public IEnumerable<string> Warnings => DueLines.Concat(Unread);
+
     /// <summary>The warnings of a smoke test.</summary>
     public IEnumerable<KeyValuePair<string, string>> Facts =>
-        DueLines.Concat(Unread).Select(line => KeyValuePair.Create(StageOutcome.Warning, line));
+        Warnings.Select(line => KeyValuePair.Create(StageOutcome.Warning, line));
 
     /// <summary>
     /// The text that <c>nightly-issue.sh</c> reads. It is empty when nothing is sure, so that an open issue stays open.

@@ -9,7 +9,8 @@ namespace Quorum.Features.Secrets;
 /// <summary>Finds when the logins' API keys end, and which logins have none that works.</summary>
 internal static class KeyEndings
 {
-    private const string Kind = "api-key";
+    public const string Kind = "api-key";
+
     private const int Parts = 3;
 
     public static async Task<IReadOnlyList<Ending>> ReadAsync(
