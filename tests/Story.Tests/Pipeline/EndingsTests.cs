@@ -71,17 +71,17 @@ public sealed partial class EndingsTests : Story
     [Trait(Tier.Name, Tier.Ci)]
     public async Task AlarmMail_Unsubscribed_IsNoticedUntilItIsSubscribedAgain()
     {
-        const string options = "--infra-options alarmEmails=ann@example.org";
+        const string options = "--infra-options alarmEmails=ann@example.org;gitHubRepository=octo@1/search@2";
         await Lab.MustAsync($"ProvisionInfra {options}");
         await OpenLastLinkAsync();
         await Lab.MustAsync($"TestAlarm {options}");
-        Assert.DoesNotContain("ann@", (await Lab.MustAsync("Smoke")).Output);
+        Assert.DoesNotContain("ann@", await NightAsync());
 
         await OpenLastLinkAsync();
 
-        Assert.Matches(@"\(ann@example.org is not subscribed\): ./build.sh ProvisionInfra", (await Lab.MustAsync("Smoke")).Output);
+        Assert.Matches(@"\(ann@example.org is not subscribed\): ./build.sh ProvisionInfra", await NightAsync());
         await Lab.MustAsync($"ProvisionInfra {options}");
-        Assert.Contains("has not confirmed its subscription): open the link", (await Lab.MustAsync("Smoke")).Output);
+        Assert.Contains("has not confirmed its subscription): open the link", await NightAsync());
         await OpenLastLinkAsync();
         Assert.DoesNotContain("alarm-mail", await KindsAsync());
     }
@@ -110,6 +110,14 @@ public sealed partial class EndingsTests : Story
 
     [GeneratedRegex(@"http://127\.0\.0\.1\S+")]
     private static partial Regex Link();
+
+    private async Task<string> NightAsync()
+    {
+        var smoke = await Lab.RunAsAsync("nightly", "Smoke --write-probe false");
+        Assert.True(smoke.Succeeded, smoke.Output);
+        Assert.DoesNotContain("could not be checked", smoke.Output);
+        return smoke.Output;
+    }
 
     private async Task OpenLastLinkAsync()
     {
