@@ -1,13 +1,16 @@
 using Amazon.Runtime;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Iam;
+using Quorum.Secrets;
 
 namespace Quorum.Testing;
 
-// What a story needs in which months pass. Only a lab in memory has it.
+// What a story needs in which months pass.
 internal sealed partial class Lab
 {
-    /// <summary>Lets time pass at once, while every node keeps running. What was due meanwhile happens once, at the end.</summary>
+    /// <summary>
+    /// Lets time pass at once in memory, while every node keeps running. What was due meanwhile happens once, at the end.
+    /// </summary>
     public async Task PassAsync(TimeSpan time)
     {
         _end.Dispose();
@@ -19,7 +22,17 @@ internal sealed partial class Lab
         await Clock.Delay(Settling, Cancellation);
     }
 
-    /// <summary>Runs a command with the rights of a workflow's role. The cluster needs the option <c>gitHubRepository</c>.</summary>
+    /// <summary>Puts certificates into SSM that were signed so long ago that this time is left. It restarts no node.</summary>
+    /// <returns>Their end.</returns>
+    public Task<DateTimeOffset> AgeCertificatesAsync(TimeSpan left) => OnClusterAsync(async cluster =>
+    {
+        var then = new Earlier(Clock, CertificateAuthority.NodeValidity - left);
+        var material = new ClusterMaterial(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, then);
+        var state = await material.StateAsync(Cancellation);
+        return (await material.SignAgainAsync(state!, Cancellation)).Ends;
+    });
+
+    /// <summary>Runs a command in memory as a workflow's role. The cluster needs the option <c>gitHubRepository</c>.</summary>
     /// <param name="role"><c>deploy</c> or <c>nightly</c>.</param>
     public Task<LabRun> RunAsAsync(string role, string command)
     {
@@ -31,5 +44,12 @@ internal sealed partial class Lab
 
         var keys = new SessionAWSCredentials(session.AccessKeyId, session.Secret, session.Token);
         return RunAsync(PrintedAdvice.Words(command), new() { Role = keys });
+    }
+
+    private sealed class Earlier(IClock clock, TimeSpan by) : IClock
+    {
+        public DateTimeOffset Now => clock.Now - by;
+
+        public Task Delay(TimeSpan time, CancellationToken cancellation) => clock.Delay(time, cancellation);
     }
 }

@@ -20,6 +20,8 @@ public sealed class ReleasedStateTests
     private static readonly string[] Names =
         [.. Directory.GetDirectories(Folder).Select(folder => Path.GetFileName(folder)).Except([FirstRelease]).Order()];
 
+    public static TheoryData<string> AllReleases => [.. Names];
+
     public static IEnumerable<TheoryDataRow<string>> Releases =>
         Names.Select((name, row) => new TheoryDataRow<string>(name).WithTrait(Tier.Name, Tier.InTurn(Tier.Ci, row, Names.Length)));
 
@@ -43,6 +45,28 @@ public sealed class ReleasedStateTests
             Assert.Equal($"Book {id}", (string?)book["title"]);
             Assert.Equal(id * 10, (int?)book["pages"]);
         }
+    }
+
+    [Theory]
+    [MemberData(nameof(AllReleases))]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Deploy_OnAReleaseWhoseCertificatesAreDue_RenewsThemUnderItsCa(string release)
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), Place.Process);
+        var build = await OpenAsync(lab, release, "settled.tgz");
+        await build.RunAsync("LocalUp");
+        using var application = await lab.HttpAsync();
+        var due = await lab.AgeCertificatesAsync(TimeSpan.FromDays(60));
+
+        await build.RunAsync("Deploy");
+
+        var lives = await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(default));
+        Assert.NotNull(lives?.State.Renewal);
+        var client = await lab.ClientAsync();
+        var loaded = await Task.WhenAll(client.Nodes.Select(node => client.Only(node).CertificatesAsync(default)));
+        Assert.All(loaded, all => Assert.Equal(lives.NodesEnd, all!.Single(each => each.HasPrivateKey).Expiry));
+        Assert.True(lives.NodesEnd > due.AddDays(300));
+        Assert.Equal(Books, (int?)JsonNode.Parse(await application.GetStringAsync($"/{Index}/_count"))!["count"]);
     }
 
     [Fact]

@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using Quorum.Foundation;
-using Quorum.Secrets;
 
 namespace Quorum.Stories.Certificates;
 
@@ -30,15 +28,9 @@ internal static class ClusterCertificates
     public static async Task<DateTimeOffset> ShortenAsync(Lab lab, TimeSpan left)
     {
         await lab.StopAsync(Slots);
-        var life = await lab.OnClusterAsync(async cluster =>
-        {
-            var secrets = cluster.Secrets;
-            var then = new Earlier(lab.Clock, CertificateAuthority.NodeValidity - left);
-            var material = new ClusterMaterial(secrets.Store, secrets.Names, cluster.Infra, then);
-            return await material.SignAgainAsync((await material.StateAsync(lab.Cancellation))!, lab.Cancellation);
-        });
+        var ends = await lab.AgeCertificatesAsync(left);
         await lab.MustAsync("StartSlots");
-        return life.Ends;
+        return ends;
     }
 
     /// <summary>Stores a new certificate of the team's CA, as the team's own automation would.</summary>
@@ -54,12 +46,5 @@ internal static class ClusterCertificates
     {
         (await application.PostAsync($"/{index}/_refresh", null)).EnsureSuccessStatusCode();
         return (int)JsonNode.Parse(await application.GetStringAsync($"/{index}/_count"))!["count"]!;
-    }
-
-    private sealed class Earlier(IClock clock, TimeSpan by) : IClock
-    {
-        public DateTimeOffset Now => clock.Now - by;
-
-        public Task Delay(TimeSpan time, CancellationToken cancellation) => clock.Delay(time, cancellation);
     }
 }
