@@ -192,11 +192,11 @@ public sealed class Observability : Part
         TreatMissingData = "breaching",
     });
 
-    /// <param name="slot">Null for an alarm of the whole cluster.</param>
     /// <summary>A team's own certificate may last only 30 days, and its alarm must not fire while it is fresh.</summary>
     private Watched Fitted(Watched watched) =>
         watched.Name == "certificate" && Config.HttpsCertificate.Length > 0 ? watched with { Limit = 5 } : watched;
 
+    /// <param name="slot">Null for an alarm of the whole cluster.</param>
     private void Alarm(Watched watched, string? slot)
     {
         var dimensions = new Dictionary<string, string> { ["Cluster"] = Config.ClusterName };

@@ -144,6 +144,24 @@ public sealed class RenewalTests : Story
         Assert.Empty(page.NotRun);
     }
 
+    [Fact]
+    public async Task Commands_AfterTheEnd_FailAtOnceAndNameTheWayOut()
+    {
+        Lab.ConfigureRecovery("70mb");
+        await Lab.MustAsync("Deploy");
+        await Lab.PassAsync(366 * Day);
+        var tasks = await Lab.TasksAsync();
+
+        foreach (var command in (string[])["Plan", "Smoke", "Rollback", "RotateSecrets", "RefreshInstances"])
+        {
+            var run = await Lab.RunAsync(command);
+            Assert.False(run.Succeeded, run.Output);
+            Assert.True(PrintedAdvice.First(run.Output)?.Commands is ["RenewCertificates", ..], run.Output);
+        }
+
+        Assert.Equal(tasks, await Lab.TasksAsync());
+    }
+
     /// <summary>The team's certificate keeps port 9200 open, so the nodes' own matter only among themselves.</summary>
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]

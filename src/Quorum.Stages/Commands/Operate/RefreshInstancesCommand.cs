@@ -23,6 +23,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     {
         var cluster = await run.ClusterAsync();
         await LossAdvice.RequireNoneOfSlotsAsync(run.Context, run.Cancellation);
+        await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
         var chosen = await ChooseAsync(run, cluster);
 
         var roll = new ProvedRoll(run.Context, cluster);

@@ -29,6 +29,7 @@ internal sealed record RotateSecretsCommand : Command
         var (image, version) = await run.Context.DeployedImages.SingleAsync(run.Cancellation);
         await cluster.Secrets.Material.RequireCertificatesAsync(run.Cancellation);
         await LossAdvice.RequireNoneAsync(run.Context, run.Cancellation);
+        await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
 
         var nodes = await cluster.NodesAsync(run.Cancellation);
         var users = cluster.Secrets.Users(login => cluster.Connect(login, nodes));

@@ -69,7 +69,7 @@ internal sealed record CertificateLives(
     public IEnumerable<string> Planned(bool rolls)
     {
         if (IsCaDue)
-            yield return $"extend the CA, which ends on {Ending.Day(Ca.Ends)}; no node restarts for it";
+            yield return $"extend the CA, which ends on {Ending.Day(Ca.Ends)}; that restarts no node, only a Kibana";
 
         if (AreNodesDue)
             yield return $"renew the nodes' certificates, which end on {Ending.Day(NodesEnd)}; the CA stays";
