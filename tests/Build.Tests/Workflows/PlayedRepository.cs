@@ -5,7 +5,7 @@ namespace Build.Tests.Workflows;
 
 /// <param name="Name">With the caller's in front: <c>staging / deploy</c>.</param>
 /// <param name="Result">success, failure, cancelled or skipped.</param>
-internal sealed record PlayedJob(string Name, string Result, string Runner, IReadOnlyList<PlayedStep> Steps);
+internal sealed record PlayedJob(string Name, string Result, string Runner, IReadOnlyList<PlayedStep> Steps, string Summary = "");
 
 /// <param name="What">The action without its version, or the command.</param>
 /// <param name="With">An action's inputs.</param>
@@ -41,6 +41,12 @@ internal sealed class PlayedRepository : IDisposable
 
     /// <summary>A job that runs out of time, e.g. <c>nightly / smoke</c>. GitHub calls it cancelled.</summary>
     public string TimingOut { get; set; } = "";
+
+    /// <inheritdoc cref="PlayedRunner.CancelAt"/>
+    public string? CancelAt { get; set; }
+
+    /// <summary>It is more than 1 for a run that is started again.</summary>
+    public int Attempt { get; set; } = 1;
 
     public JsonObject Event { get; set; } = new() { ["repository"] = new JsonObject { ["default_branch"] = "main" } };
 
@@ -110,9 +116,23 @@ internal sealed class PlayedRepository : IDisposable
         _folder.Write("calls", "");
         _commit = (await GitAsync("--git-dir", Origin, "rev-parse", "main")).Trim();
         var file = _syntax.Read(Path.Combine(_files, ".github/workflows", workflow));
-        await PlayAsync(file, new("", inputs ?? [], Secrets, null, Name, _commit));
+        var given = EventName == "workflow_dispatch" ? Dispatched(file, inputs ?? []) : inputs ?? [];
+        await PlayAsync(file, new("", given, Secrets, null, Name, _commit));
         return [.. _jobs];
     }
+
+    /// <summary>GitHub refuses an input that the workflow does not declare, and adds the defaults of the others.</summary>
+    private static JsonObject Dispatched(JsonNode workflow, JsonObject given)
+    {
+        var trigger = GitHubSyntax.Get(GitHubSyntax.Get(workflow["text"], "on"), "workflow_dispatch");
+        var inputs = WithDefaults(trigger as JsonObject, given);
+        Assert.All(given, input => Assert.True(inputs.ContainsKey(input.Key), $"Unexpected inputs provided: {input.Key}"));
+        return inputs;
+    }
+
+    private static JsonObject WithDefaults(JsonNode? trigger, JsonObject given) =>
+        new(GitHubSyntax.Entries(GitHubSyntax.Get(trigger, "inputs")).Select(input =>
+            KeyValuePair.Create(input.Key, given[input.Key]?.DeepClone() ?? GitHubSyntax.Get(input.Value, "default")?.DeepClone())));
 
     private async Task<Dictionary<string, JsonObject>> PlayAsync(JsonNode workflow, Call call)
     {
@@ -197,17 +217,16 @@ internal sealed class PlayedRepository : IDisposable
         var secrets = (passed?.ToString() == "inherit" && repository == Name ? context["secrets"] : passed) as JsonObject ?? [];
         var call = GitHubSyntax.Get(GitHubSyntax.Get(workflow["text"], "on"), "workflow_call");
         var given = _syntax.Value(GitHubSyntax.Get(text, "with"), context)?.AsObject() ?? [];
-        var inputs = new JsonObject(GitHubSyntax.Entries(GitHubSyntax.Get(call, "inputs")).Select(input =>
-            KeyValuePair.Create(input.Key, given[input.Key]?.DeepClone() ?? GitHubSyntax.Get(input.Value, "default")?.DeepClone())));
-        var jobs = await PlayAsync(workflow, new(name, inputs, secrets, rights, repository, commit));
+        var jobs = await PlayAsync(workflow, new(name, WithDefaults(call, given), secrets, rights, repository, commit));
         var known = new JsonObject
         {
             ["jobs"] = new JsonObject(
             jobs.Select(job => KeyValuePair.Create(job.Key, (JsonNode?)job.Value.DeepClone())))
         };
+        var results = jobs.Values.Select(job => (string?)job["result"]).ToList();
         return new()
         {
-            ["result"] = jobs.Values.Any(job => (string?)job["result"] == "failure") ? "failure" : "success",
+            ["result"] = results.Contains("failure") ? "failure" : results.Contains("cancelled") ? "cancelled" : "success",
             ["outputs"] = new JsonObject(GitHubSyntax.Entries(GitHubSyntax.Get(call, "outputs")).Select(output =>
                 KeyValuePair.Create(output.Key, _syntax.Value(GitHubSyntax.Get(output.Value, "value"), known)))),
         };
@@ -217,14 +236,14 @@ internal sealed class PlayedRepository : IDisposable
     {
         var environment = _syntax.Value(GitHubSyntax.Get(text, "environment"), context)?.ToString() ?? "";
         context["vars"] = Variables(environment);
-        using var runner = new PlayedRunner(Outside, Failing, rights.ContainsKey("id-token"), _account, environment);
+        using var runner = new PlayedRunner(Outside, Failing, rights.ContainsKey("id-token"), _account, environment) { CancelAt = CancelAt };
         context["github"]!["workspace"] = runner.Workspace;
         context["steps"] = new JsonObject();
         var steps = new List<PlayedStep>();
         var status = name == TimingOut
             ? "cancelled"
             : await StepsAsync(job["steps"], GitHubSyntax.Get(text, "steps"), context, runner, steps);
-        _jobs.Add(new(name, status, _syntax.Value(GitHubSyntax.Get(text, "runs-on"), context)!.ToString(), steps));
+        _jobs.Add(new(name, status, _syntax.Value(GitHubSyntax.Get(text, "runs-on"), context)!.ToString(), steps, runner.Summary));
         return new() { ["result"] = status, ["outputs"] = _syntax.Value(GitHubSyntax.Get(text, "outputs"), context) ?? new JsonObject() };
     }
 
@@ -253,6 +272,8 @@ internal sealed class PlayedRepository : IDisposable
                 variables["GITHUB_ACTION_PATH"] = context["github"]!["action_path"]?.DeepClone();
                 variables["GITHUB_REF"] = Ref;
                 variables["GITHUB_REF_NAME"] = Ref.Split('/', 3)[2];
+                variables["GITHUB_RUN_ATTEMPT"] = $"{Attempt}";
+                variables["GITHUB_WORKFLOW_REF"] = context["github"]!["workflow_ref"]!.DeepClone();
                 var folder = _syntax.Value(GitHubSyntax.Get(text, "working-directory"), context)?.ToString() ?? ".";
                 var running = step["uses"] is null ? runner.RunAsync(what, variables, folder) : runner.UseAsync(what, with);
                 (outcome, outputs, var said) = await running;
@@ -264,7 +285,7 @@ internal sealed class PlayedRepository : IDisposable
                 ["conclusion"] = outcome,
                 ["outputs"] = outputs,
             };
-            if (outcome == "failure") status = outcome;
+            if (outcome != "success" && status != "cancelled") status = outcome;
         }
         return status;
     }

@@ -32,6 +32,12 @@ internal sealed partial class PlayedRunner(
 
     public string Workspace => _folder.At("workspace");
 
+    /// <summary>What all steps have written into their summaries.</summary>
+    public string Summary => File.Exists(_folder.At("summary")) ? File.ReadAllText(_folder.At("summary")) : "";
+
+    /// <summary>Somebody cancels the run as soon as a step prints these words.</summary>
+    public string? CancelAt { get; init; }
+
     public async Task<(string Outcome, JsonObject Outputs, string Said)> UseAsync(string action, JsonObject with)
     {
         Assert.Empty(with.Select(input => input.Key).Except(ActionInputs[action].Split(' ')).Select(key => $"{action} has no input {key}"));
@@ -66,10 +72,24 @@ internal sealed partial class PlayedRunner(
             ["PATH"] = $"{_folder.At("bin")}:{path}",
             ["RUNNER_TEMP"] = Directory.CreateDirectory(_folder.At("temp")).FullName,
         };
+        // The build then prints each of its steps, so that a cancel can meet any of them.
+        if (CancelAt is not null) all["QUORUM_PROGRESS"] = "all";
         foreach (var (name, value) in variables) all[name] = value?.ToString() ?? "";
         string[] arguments = ["-e", _folder.Write("step.sh", command)];
-        var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", Path.GetFullPath(folder, Workspace), arguments, all));
-        return (run.ExitCode == 0 ? "success" : "failure", Outputs(await File.ReadAllTextAsync(outputs)), run.Output + run.Error);
+        var start = ProcessRun.Start("/bin/bash", Path.GetFullPath(folder, Workspace), arguments, all);
+        Task? cancelling = null;
+        var run = await ProcessRun.RunAsync(start, CancelAt is null ? [] : [(CancelAt, BeginToCancel)]);
+        if (cancelling is not null) await cancelling;
+
+        var outcome = cancelling is not null ? "cancelled" : run.ExitCode == 0 ? "success" : "failure";
+        return (outcome, Outputs(await File.ReadAllTextAsync(outputs)), run.Output + run.Error);
+
+        // The step's output must still be read while it is cancelled.
+        Task BeginToCancel(int shell)
+        {
+            cancelling = RunnerSignals.CancelAsync(shell);
+            return Task.CompletedTask;
+        }
     }
 
     /// <summary>Writes an entry, <c>"Key": "value",</c>, into a profile's file.</summary>

@@ -36,15 +36,31 @@ public sealed class ReleasedUpdateTests : IDisposable
 
         var outcome = update.Run(dryRun: false);
 
-        var workflows = _today.Where(file => file.Key.StartsWith(".github", StringComparison.Ordinal)).ToList();
-        Assert.NotEmpty(workflows);
-        Assert.All(workflows, file => Assert.Equal(
-            WithoutComments(file.Value.Replace("{{repository}}", TemplateLock.NoRepository).Replace("{{commit}}", Commit)),
-            WithoutComments(File.ReadAllText(_folder.At($"team/{file.Key}")))));
+        AssertTodaysWorkflows();
         var releases = Regex.Matches(Changelog.Packaged.Text, @"(?m)(?<=^## )[0-9.]+").Select(heading => heading.Value);
         Assert.Equal(releases.Where(each => Version.Parse(each) > Version.Parse(version)).Reverse(), ReleasesIn(outcome));
         Assert.Empty(outcome.Facts);
         Assert.Empty(update.Run(dryRun: false).Next);
+    }
+
+    /// <summary>Teams also make repositories from a clone between two releases. This one's lock file had no workflows yet.</summary>
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Repository_FromACloneAfterTheLastRelease_GetsTodaysWorkflows()
+    {
+        const string clone = "b9349990";
+        var update = Unpacked("7851ba21");
+        string[] archive = ["archive", "--output", _folder.At("clone.tar"), clone];
+        var packed = await ProcessRun.RunAsync(ProcessRun.Start("git", ProcessRun.Repository, archive, null));
+        Assert.SkipUnless(packed.ExitCode == 0, $"this clone lacks the commit {clone}");
+        var root = Directory.CreateDirectory(_folder.At("clone")).FullName;
+        await TarFile.ExtractToDirectoryAsync(_folder.At("clone.tar"), root, true, TestContext.Current.CancellationToken);
+        foreach (var (path, text) in WorkflowsOf(Template.Files(root, new(TemplateLock.NoRepository, Commit)), new('a', 40)))
+            _folder.Write(path, text);
+
+        Assert.Empty(update.Run(dryRun: false).Facts);
+
+        AssertTodaysWorkflows();
     }
 
     [Theory]
@@ -125,6 +141,19 @@ public sealed class ReleasedUpdateTests : IDisposable
     [Fact]
     public void Changelog_OfThisVersion_BeginsWithIt() =>
         Assert.Equal(Present, Regex.Match(Changelog.Packaged.Text, @"(?m)(?<=^## )[0-9.]+").Value);
+
+    private void AssertTodaysWorkflows()
+    {
+        var workflows = WorkflowsOf(_today, Commit).ToList();
+        Assert.NotEmpty(workflows);
+        Assert.All(workflows, file => Assert.Equal(WithoutComments(file.Text), WithoutComments(File.ReadAllText(_folder.At(file.Path)))));
+    }
+
+    /// <summary>Returns a template's workflows as they stand in the team's repository.</summary>
+    private static IEnumerable<(string Path, string Text)> WorkflowsOf(SortedDictionary<string, string> template, string commit) =>
+        from file in template
+        where TemplateLock.IsWorkflow(file.Key)
+        select ($"team/{file.Key}", file.Value.Replace("{{repository}}", TemplateLock.NoRepository).Replace("{{commit}}", commit));
 
     private static IEnumerable<string> ReleasesIn(StageOutcome outcome) => outcome.Next
         .SelectMany(step => Regex.Matches(step, "(?<=^once, for )[0-9.]+"))

@@ -11,7 +11,7 @@ internal sealed partial record Write(string Name, string? Resource = null)
 {
     private static readonly string[] NamingFields = ["Name", "service", "serviceName", "family"];
 
-    /// <summary>It sets a slot's service to no task, or ends an instance.</summary>
+    /// <summary>It ends a running task. An instance is only ended when its task has stopped.</summary>
     public bool StopsANode { get; private init; }
 
     /// <summary>It takes, renews or frees the cluster's lock.</summary>
@@ -51,7 +51,7 @@ internal sealed partial record Write(string Name, string? Resource = null)
         var resource = NamingFields.Select(name => fields?[name]).FirstOrDefault(value => value is not null);
         return new(RandomPart.Replace($"{operation} {resource}".TrimEnd(), "*"))
         {
-            StopsANode = operation is "TerminateInstances" or "StopTask" || (int?)fields?["desiredCount"] == 0,
+            StopsANode = operation == "StopTask" || (int?)fields?["desiredCount"] == 0,
         };
     }
 

@@ -161,6 +161,12 @@ public sealed partial class WriterProof : IAsyncDisposable
                 $"The indices {string.Join(", ", _indices)} are kept; read them when the cluster answers",
                 e);
         }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            // Nothing ever removes an index that is kept, and a cancel alone is no evidence.
+            _keep = lost.Count > 0 || disagreements.Count > 0;
+            throw;
+        }
         // Keep the indices as evidence when something is lost or differs.
         _keep = lost.Count > 0 || disagreements.Count > 0;
         await RemoveAsync();

@@ -1,0 +1,112 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Build.Tests.Workflows;
+
+namespace Build.Tests.Aws;
+
+/// <summary>The real workflows with the real build, over several commits: runs are cancelled, and old ones come back.</summary>
+[Trait(Tier.Name, Tier.Scheduled)]
+public sealed partial class PipelineHistoryTests : IAsyncLifetime
+{
+    private const string Profile = ".nuke/parameters.staging.json";
+
+    private AwsAccount _account = null!;
+    private PlayedRepository _repository = null!;
+    private PlayedRunner _desk = null!;
+
+    /// <summary>A person deploys staging, and sets its environment up.</summary>
+    public async ValueTask InitializeAsync()
+    {
+        _account = await AwsAccount.StartAsync();
+        _repository = await PlayedRepository.CreateAsync(_account);
+        _desk = await _repository.DeskAsync();
+        _desk.Configure(Profile, $"\"DeployAccount\": \"{AwsAccount.Id}\", \"DeployRegion\": \"{AwsAccount.Region}\"");
+        _desk.Configure(Profile, $"\"InfraOptions\": \"{AwsAccount.InfraOptions}{AwsAccount.Quick};gitHubEnvironment=staging\"");
+        await PushAsync($"""sed -i 's/"digest": null/"digest": "sha256:{new string('a', 64)}"/' images/elasticsearch/base.lock.json""");
+        await AtTheDeskAsync("./build.sh Deploy --profile staging");
+
+        _repository.Set("staging", "AWS_REGION", AwsAccount.Region);
+        _repository.Set("staging", "AWS_ACCOUNT_ID", AwsAccount.Id);
+        _repository.Set("staging", "DEPLOY_ROLE_ARN", $"arn:aws:iam::{AwsAccount.Id}:role/quorum-staging-{AwsAccount.Region}-deploy");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _desk?.Dispose();
+        _repository?.Dispose();
+        if (_account is not null) await _account.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Deploy_CancelledByTheRunnersSignals_StopsReportsAndLetsTheNextRunFinish()
+    {
+        Assert.SkipUnless(ProcessRun.CanInterrupt, "This process ignores SIGINT, and so would the build.");
+        string[] points = ["stop es-", "PushToEcr"];
+        foreach (var (number, point) in points.Index())
+        {
+            await PushAsync($"echo 'logger.line{number}: info' >>images/elasticsearch/config/elasticsearch.yml");
+            _repository.CancelAt = point;
+            var cancelled = await DeployAsync("cancelled");
+            _repository.CancelAt = null;
+            var next = await DeployAsync("success");
+
+            TestContext.Current.TestOutputHelper!.WriteLine($"{Said(cancelled)}\n{Said(next)}");
+            Assert.Contains("Interrupted", Said(cancelled), StringComparison.Ordinal);
+            Assert.Matches("^## ❌ [\\s\\S]*(interrupted|cancelled)", cancelled.Summary);
+            Assert.Matches("[23] slots rolled", Said(next)); // a build that had gone on would have left none
+        }
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {points.Length} workflow runs cancelled by signals");
+    }
+
+    [Fact]
+    public async Task OlderCommit_ThatWouldRemoveSomething_IsRefusedUntilItsSummarysCommandIsRun()
+    {
+        var older = (await AtTheDeskAsync("git rev-parse HEAD")).Trim();
+        await PushAsync("mkdir -p cluster/index-templates\necho 'index_patterns: [events-*]' >cluster/index-templates/events.yml");
+        await DeployAsync("success");
+
+        var refused = await DeployAsync("failure", new() { ["commit"] = older[..8] });
+        var advised = Input.Matches(refused.Summary).ToDictionary(input => input.Groups[1].Value, input => input.Groups[2].Value);
+        var inputs = new JsonObject(advised.Select(input => KeyValuePair.Create(input.Key, (JsonNode?)input.Value)));
+        _repository.Attempt = 2;
+        await DeployAsync("failure", inputs);
+        _repository.Attempt = 1;
+        var confirmed = await DeployAsync("success", inputs);
+
+        Assert.Equal(new() { ["options-for"] = "staging", ["confirm"] = "quorum-staging", ["commit"] = older }, advised);
+        Assert.Contains("events", refused.Summary, StringComparison.Ordinal);
+        Assert.Contains($"to the older commit {older[..8]}", confirmed.Summary, StringComparison.Ordinal);
+    }
+
+    private static string Said(PlayedJob job) =>
+        job.Steps.Single(step => step.What.Contains("build.sh Deploy", StringComparison.Ordinal)).Said;
+
+    private async Task<PlayedJob> DeployAsync(string expected, JsonObject? inputs = null)
+    {
+        _repository.EventName = inputs is null ? "push" : "workflow_dispatch";
+        var jobs = await _repository.PlayAsync("deploy.yml", inputs);
+        var job = jobs.Single(each => each.Name == "staging / deploy");
+        Assert.True(job.Result == expected, $"{job.Result}: {string.Join('\n', job.Steps)}");
+        return job;
+    }
+
+    private Task<string> PushAsync(string edit) => AtTheDeskAsync($"""
+        {edit}
+        git add -A -- ':!build.sh'
+        git -c user.name=t -c user.email=t@example.org commit -qm change
+        git push -q origin main
+        """);
+
+    private async Task<string> AtTheDeskAsync(string command)
+    {
+        var variables = _account.Administrator.Where(variable => variable.Value is not null)
+            .Select(variable => KeyValuePair.Create(variable.Key, (JsonNode?)variable.Value));
+        var (outcome, _, said) = await _desk.RunAsync(command, new(variables));
+        Assert.True(outcome == "success", $"{command}\n{said}");
+        return said;
+    }
+
+    [GeneratedRegex(@" -f ([a-z-]+)=([^\s`]+)")]
+    private static partial Regex Input { get; }
+}

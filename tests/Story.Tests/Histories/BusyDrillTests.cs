@@ -1,0 +1,23 @@
+using Quorum.Commands;
+using Quorum.Commands.Recover;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+
+namespace Quorum.Stories.Histories;
+
+public sealed class BusyDrillTests : Story
+{
+    /// <summary>The nightly opens no issue for a drill that is busy.</summary>
+    [Fact]
+    public async Task RestoreDrill_WhileAnotherRunHoldsTheLock_IsBusy()
+    {
+        using var other = new StageContext(Lab.Settings, Lab.Clock);
+        await using var hold = await other.Lock.HoldAsync(Lab.Cancellation);
+        using var own = new StageContext(Lab.Settings, Lab.Clock) { Say = _ => { } };
+        var drill = new SingleRun(own);
+
+        await Assert.ThrowsAsync<RollLockedException>(() => drill.RunAsync(new RestoreDrillCommand(null), Lab.Cancellation));
+
+        Assert.Contains($"is changing {Lab.ClusterName}", drill.Results.Busy, StringComparison.Ordinal);
+    }
+}

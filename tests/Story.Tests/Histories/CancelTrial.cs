@@ -1,0 +1,133 @@
+using System.Text.Json.Nodes;
+using Quorum.Stories.Interruptions;
+using Quorum.Stories.Interruptions.Ends;
+using Quorum.Testing.Machine;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>How a cancel meets a run at one of its writes.</summary>
+internal enum Cancel
+{
+    /// <summary>The signal comes while the write is on its way.</summary>
+    During,
+
+    /// <summary>The signal comes a moment later, while the run waits.</summary>
+    After,
+
+    /// <summary>The run is killed there, as one is that has not ended in time.</summary>
+    Killed,
+}
+
+/// <summary>Cancels one situation's command as GitHub does, and starts the next run at once.</summary>
+internal sealed class CancelTrial(Lab lab, Situation situation, SavedState start, Origin origin)
+{
+    /// <summary>GitHub's second signal comes after this time, and ends the build without a report.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(7.5);
+
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
+
+    private Facts _whole = new();
+
+    public List<(Point Point, Cancel Cancel)> Histories { get; private set; } = [];
+
+    /// <summary>Plants the fault that the signal ends at the step's shell.</summary>
+    public bool LosesTheSignal { get; set; }
+
+    private bool IsLockHeld =>
+        Origin.ParametersOf(lab).TryGetValue($"{lab.Settings.ParameterPath}/roll/lock", out var held)
+        && (string?)JsonNode.Parse(held)!["token"] is { Length: > 0 };
+
+    /// <summary>Runs the command once without a cancel, which shows its writes and its end.</summary>
+    public static async Task<CancelTrial> BeginAsync(Lab lab, Situation situation)
+    {
+        await situation.SetUp(lab);
+        var start = await lab.SaveAsync();
+        await lab.RestoreAsync(start);
+        var origin = await Origin.ReadAsync(lab);
+
+        await lab.RestoreAsync(start);
+        var times = new List<DateTimeOffset>();
+        var runner = new Runner { BeforeEachWrite = () => times.Add(lab.Clock.Now) };
+        await runner.RunAsync(() => lab.MustAsync(situation.Command));
+        times.Add(lab.Clock.Now);
+
+        var points = Point.AllOf(runner.Writes, situation.Others).Where(point => !point.IsWritten);
+        return new(lab, situation, start, origin)
+        {
+            _whole = await Facts.ReadAsync(lab, origin),
+            Histories = [.. from point in points from cancel in CancelsAt(point) select (point, cancel)],
+        };
+
+        // The law of interruptions kills a run at each write. Here it matters only that the next one meets its lock.
+        IEnumerable<Cancel> CancelsAt(Point point)
+        {
+            yield return Cancel.During;
+            if (times[point.Place + 1] - times[point.Place] > Moment) yield return Cancel.After;
+            if (point.Write.IsOfTheLock || point.Write.StopsANode) yield return Cancel.Killed;
+        }
+    }
+
+    /// <exception cref="PromiseBrokenException">The law does not hold.</exception>
+    public async Task PlayAsync(Point point, Cancel cancel)
+    {
+        await lab.RestoreAsync(start);
+        if (cancel == Cancel.Killed) await KillAsync(point);
+        else await SignalAsync(point, cancel);
+
+        var isLockLeft = IsLockHeld;
+        LabRun? next = null;
+        await new Runner().RunAsync(async () => next = await lab.RunAsync(situation.Command));
+        Require(next!.Succeeded, "the next run failed");
+        var hasWaited = next.Output.Contains("Waiting for the lock of", StringComparison.Ordinal);
+        Require(hasWaited == isLockLeft, "the next run must say that it waits for the lock, and only when it does");
+
+        var differences = (await Facts.ReadAsync(lab, origin)).DifferencesFrom(_whole);
+        Require(differences is [], string.Join('\n', differences));
+    }
+
+    private Task KillAsync(Point point) =>
+        new Runner(point.Place, isWritten: true).RunAsync(() => lab.RunAsync(situation.Command));
+
+    private async Task SignalAsync(Point point, Cancel cancel)
+    {
+        using var signal = new CancellationTokenSource();
+        var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var (writes, writesBefore, signalledAt) = (0, int.MaxValue, DateTimeOffset.MaxValue);
+        var runner = new Runner { BeforeEachWrite = CountWrite };
+
+        LabRun? run = null;
+        var running = runner.RunAsync(async () => run = await lab.RunAsync(situation.Command, ctrlC: signal.Token));
+        await Task.WhenAny(running, reached.Task);
+        Require(reached.Task.IsCompleted, "the command wrote less than before");
+        if (cancel == Cancel.After)
+        {
+            await Task.WhenAny(running, lab.Clock.Delay(Moment, lab.Cancellation));
+            Signal();
+        }
+        await running;
+
+        var stop = runner.Writes.Skip(writesBefore).FirstOrDefault(write => write.StopsANode);
+        Require(stop is null, $"a node was stopped after the cancel, by {stop?.Name}");
+        Require(lab.Clock.Now - signalledAt < Grace, $"the run went on for {lab.Clock.Now - signalledAt}");
+        Require(!IsLockHeld, "the lock was not freed");
+        Require(run!.Succeeded || SaysWhatIsNext(run), "the run did not say that it was cancelled, and how to go on");
+
+        void CountWrite()
+        {
+            if (writes++ != point.Place) return;
+
+            reached.SetResult();
+            if (cancel == Cancel.During) Signal();
+        }
+
+        void Signal()
+        {
+            (writesBefore, signalledAt) = (writes, lab.Clock.Now);
+            if (!LosesTheSignal) signal.Cancel();
+        }
+    }
+
+    private static bool SaysWhatIsNext(LabRun run) =>
+        run.Output.Contains("continues where it stopped", StringComparison.Ordinal);
+}
