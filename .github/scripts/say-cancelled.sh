@@ -3,7 +3,7 @@
 set -euo pipefail
 : "${WHAT:?}"
 
-text='The build ended without a report. Start the workflow again: the next run finishes whatever this one has begun.'
+text='The build ended without a report, and a node may still be stopped. Start the workflow again: the next run finishes the work.'
 echo "::warning title=$WHAT cancelled::$text"
 printf '## ❌ %s cancelled\n\n%s\n' "$WHAT" "$text" >>"${GITHUB_STEP_SUMMARY:-/dev/null}"
 echo result=failed >>"$GITHUB_OUTPUT"

@@ -183,6 +183,10 @@ jobs:
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+      - if: cancelled() && steps.refresh.outcome != 'skipped' && steps.refresh.outputs.result == ''
+        run: .quorum/.github/scripts/say-cancelled.sh
+        env:
+          WHAT: Refresh of the instances of ${{ inputs.profile }}
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always() && steps.refresh.outcome != 'skipped'
         with:
