@@ -40,16 +40,17 @@ public sealed class RefreshAmiTests
             repository.Set(environment, "NIGHTLY_ROLE_ARN", role);
         }
 
-        // The other jobs ask public registries.
+        // The other jobs ask public registries. The player's own build.sh would count as a change unless it is committed.
         await RunAsync("""
             sed -i -E 's/^  (base-image|patch|packages):$/&\n    if: ${{ false }}/' .github/workflows/refresh-pins.yml
             [ "$(grep -c ' false }' .github/workflows/refresh-pins.yml)" = 3 ]
-            git add .github .nuke/parameters.*.json infra/ami.lock.json
+            git add build.sh .github .nuke/parameters.*.json infra/ami.lock.json
             git commit -qm "Two clusters"
             git push -q origin main
             """);
 
-        var jobs = await repository.PlayAsync("refresh.yml");
+        // The job renew needs nodes, and these stacks have none.
+        var jobs = await repository.PlayAsync("refresh.yml", without: "renew");
 
         Assert.All(jobs, job => Assert.True(job.Result != "failure", $"{job.Name}: {string.Join('\n', job.Steps)}"));
         Assert.Equal(
