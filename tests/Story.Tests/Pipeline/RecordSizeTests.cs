@@ -5,7 +5,7 @@ namespace Quorum.Pipeline.Tests;
 /// <summary>A record in SSM stays within its parameter, however much a command has to do.</summary>
 public sealed class RecordSizeTests : Story
 {
-    /// <summary>The names of these snapshots are together as long as those of 100 snapshots that a policy takes.</summary>
+    /// <summary>The names of these snapshots are together as long as those of some 90 snapshots that a policy takes.</summary>
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Restore_FromManySnapshots_BringsEveryIndexBack()
