@@ -7,7 +7,6 @@ using Quorum.Features.Secrets.Certificates;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Rollout;
-using Quorum.Secrets;
 
 namespace Quorum.Commands.Operate;
 
