@@ -10,6 +10,9 @@ public sealed class RetentionTests
     private const string Deleting = """{"policy":{"phases":{"delete":{"min_age":"#","actions":{"delete":{}}}}}}""";
     private const string Snapshots = """{"retention":{#}}""";
 
+    private static readonly Dictionary<Id, Definition> Components =
+        new[] { Keeping("week", "7d"), Keeping("year", "365d") }.ToDictionary(component => component.Id);
+
     [Theory]
     [InlineData("ilm", Deleting, "365d", "7d")]
     [InlineData("ilm", Deleting, "2d", "47h")]
@@ -19,6 +22,8 @@ public sealed class RetentionTests
     [InlineData("slm", Snapshots, "\"min_count\":5", "")]
     [InlineData("index-templates", """{"template":{"lifecycle":{#}}}""", "", "\"data_retention\":\"7d\"")]
     [InlineData("component-templates", """{"template":{"settings":{#}}}""", "", "\"index.lifecycle.name\":\"week\"")]
+    [InlineData("index-templates", """{"composed_of":[#]}""", "\"year\"", "\"week\"")]
+    [InlineData("index-templates", """{"composed_of":[#]}""", "\"week\",\"year\"", "\"year\",\"week\"")]
     [InlineData("settings", "\"#\"", "-1", "90d")]
     public void Change_ThatKeepsLess_IsACutAndItsOppositeIsNone(string folder, string json, string more, string less)
     {
@@ -28,8 +33,12 @@ public sealed class RetentionTests
         Assert.Empty(Cuts(less, more));
         Assert.Empty(Cuts(less, less));
 
-        IEnumerable<string> Cuts(string stored, string wanted) => Retention.Cuts(new(Verb.Update, id, With(wanted), With(stored), null));
+        IEnumerable<string> Cuts(string stored, string wanted) =>
+            Retention.Cuts(new(Verb.Update, id, With(wanted), With(stored), null), Components, Components);
 
         Definition With(string part) => new(id, JsonNode.Parse(json.Replace("#", part, StringComparison.Ordinal))!);
     }
+
+    private static Definition Keeping(string name, string time) =>
+        new(new(Kind.Component, name), new JsonObject { ["template.lifecycle.data_retention"] = time });
 }

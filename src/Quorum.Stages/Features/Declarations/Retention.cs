@@ -28,13 +28,16 @@ internal static class Retention
         ["data_streams.lifecycle.retention.max"] = ForEver,
     };
 
+    /// <param name="present">All that the cluster has. A template takes its retention from its components too.</param>
+    /// <param name="future">All that it will have.</param>
     /// <returns>A line for each value that would keep less. It completes "a deployment would".</returns>
-    public static IEnumerable<string> Cuts(Change change)
+    public static IEnumerable<string> Cuts(
+        Change change, IReadOnlyDictionary<Id, Definition> present, IReadOnlyDictionary<Id, Definition> future)
     {
         if (!change.Acts || change.Wanted is null) return [];
 
-        var before = ValuesOf(change.Stored);
-        var after = ValuesOf(change.Wanted);
+        var before = ValuesOf(change.Stored, present);
+        var after = ValuesOf(change.Wanted, future);
 
         // A new lifecycle policy deletes nothing until a template names it, and that template is judged.
         if (change.Id.Kind == Kind.Ilm && (change.Stored is null || !Deletes(after))) return [];
@@ -49,12 +52,19 @@ internal static class Retention
             select $"shorten a retention of {change.Id}: {path} {old ?? "(none)"} → {next ?? "(none)"}";
     }
 
-    private static Dictionary<string, string> ValuesOf(Definition? definition)
+    private static Dictionary<string, string> ValuesOf(Definition? definition, IReadOnlyDictionary<Id, Definition> all)
     {
         if (definition is null) return [];
+        if (definition.Id.Kind == Kind.Setting)
+            return JsonTree.Flat(new JsonObject { [definition.Id.Name] = definition.Body.DeepClone() });
 
-        var isSetting = definition.Id.Kind == Kind.Setting;
-        return JsonTree.Flat(isSetting ? new JsonObject { [definition.Id.Name] = definition.Body.DeepClone() } : definition.Body);
+        // A later component wins over an earlier one, and the template wins over all.
+        var names = definition.Body["composed_of"] as JsonArray ?? [];
+        var components = names.Select(name => all.GetValueOrDefault(new(Kind.Component, $"{name}"))).OfType<Definition>();
+        var values = new Dictionary<string, string>();
+        foreach (var (path, value) in components.Append(definition).SelectMany(part => JsonTree.Flat(part.Body)))
+            values[path] = value;
+        return values;
     }
 
     private static bool Deletes(Dictionary<string, string> policy) =>

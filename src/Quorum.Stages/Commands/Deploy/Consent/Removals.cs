@@ -48,13 +48,14 @@ internal sealed class Removals(StageContext context)
             var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Smoke, declared, cancellation);
             if (content is null) return [];
 
-            var changes = ChangeSet.Between(content, declared, ProfileNames.Of(context.Settings)).Changes;
+            var set = ChangeSet.Between(content, declared, ProfileNames.Of(context.Settings));
+            var changes = set.Changes;
             return
             [
                 .. Line("disable", changes, change => change.Verb == Verb.Disable),
                 .. Line("remove", changes, change => change.Verb == Verb.Remove),
                 .. Line("end the API key of", changes, EndsAKey),
-                .. changes.SelectMany(Retention.Cuts),
+                .. changes.SelectMany(change => Retention.Cuts(change, set.Before, set.After)),
             ];
         }
         catch (Exception unread) when (unread is ElasticsearchException or StageException)
