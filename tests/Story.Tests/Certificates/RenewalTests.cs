@@ -1,3 +1,4 @@
+using Quorum.Cluster.Endings;
 using Quorum.Features.Endings;
 using static Quorum.Stories.Certificates.ClusterCertificates;
 
@@ -22,8 +23,10 @@ public sealed class RenewalTests : Story
         var ends = (await EndsAsync(Lab)).Min();
         await Lab.PassAsync(240 * Day);
         Assert.Matches("RollService +Unchanged", await AsAsync("deploy", "Deploy"));
+        Assert.False(await WouldTheWeeklyRunDeployAsync());
 
         await Lab.PassAsync(5 * Day);
+        Assert.True(await WouldTheWeeklyRunDeployAsync());
         Assert.Contains($"oldest certificate ends on {Ending.Day(ends)}: ./build.sh Deploy", await AsAsync("nightly", "Smoke"));
         var plan = await AsAsync("nightly", "Plan");
         Assert.Contains($"renew the nodes' certificates, which end on {Ending.Day(ends)}", plan);
@@ -31,6 +34,7 @@ public sealed class RenewalTests : Story
         Assert.Contains("the nodes' certificates now last until", await AsAsync("deploy", "Deploy"));
 
         Assert.Matches("RollService +Unchanged", await AsAsync("deploy", "Deploy"));
+        Assert.False(await WouldTheWeeklyRunDeployAsync());
         Assert.Contains("only renewed the certificates", (await Lab.RunAsync("Rollback")).Output);
         await Lab.PassAsync(200 * Day);
         Assert.Equal(Lab.BookCount, await CountAsync(application));
@@ -189,6 +193,9 @@ public sealed class RenewalTests : Story
         Assert.True(run.Succeeded, run.Output);
         return run.Output;
     }
+
+    private Task<bool> WouldTheWeeklyRunDeployAsync() =>
+        Lab.OnClusterAsync(async cluster => (await new EndingsReader(cluster).ReadAsync(Lab.Cancellation)).IsDeployDue);
 
     private async Task AssertFreshAsync() =>
         Assert.All(await EndsAsync(Lab), ends => Assert.True(ends > Lab.Clock.Now + (364 * Day), $"one ends on {ends}"));

@@ -12,6 +12,7 @@ using Quorum.Provisioning;
 using Quorum.Rollout;
 using Quorum.Settings;
 using Quorum.Stories;
+using Quorum.Stories.Certificates;
 
 namespace Quorum.Pipeline.Tests;
 
@@ -29,11 +30,7 @@ public sealed class TakeOverTests : Story
     {
         var file = Path.Combine(ProcessRun.Repository, name);
         Assert.SkipWhen(name.StartsWith("../", StringComparison.Ordinal) && !File.Exists(file), $"{name} is kept outside the repository");
-        Lab.Copy.Configure(("ClusterName", "quorum-local"), ("DeployRegion", "us-east-1"));
-        await using (var archive = new GZipStream(File.OpenRead(file), CompressionMode.Decompress))
-            await TarFile.ExtractToDirectoryAsync(archive, Directory.CreateDirectory(Lab.At(".nuke/temp")).FullName, false);
-        // The process id in it is of another machine, and the clean-up must not kill whoever has it here.
-        File.Delete(Path.Combine(Lab.Copy.LocalFolder, "pid"));
+        await UnpackAsync(file);
 
         var settings = UpgradeTests.To(Lab, "8.19.26");
         var released = Applied(Lab);
@@ -46,6 +43,23 @@ public sealed class TakeOverTests : Story
         Assert.Contains("Book 7", (await (await Lab.ClientAsync()).GetDocumentAsync(Index, "7", default)).Text);
         await Lab.OnClusterAsync(
             (context, cluster) => new RestoreDrillCommand(Index).RunOnAsync(context, cluster));
+    }
+
+    [Fact]
+    [FromNothing(slotsPerZone: 2)]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task FirstRelease_WhoseCertificatesAreDue_RenewsThemWithItsNextDeploy()
+    {
+        await UnpackAsync(Path.Combine(ProcessRun.Repository, "tests/cases/released/4be3468/settled.tgz"));
+        Lab.Set("ElasticsearchVersion", "8.19.26");
+        await Lab.MustAsync("LocalUp");
+        using var application = await Lab.HttpAsync();
+        var due = await Lab.AgeCertificatesAsync(TimeSpan.FromDays(60));
+
+        await Lab.MustAsync("Deploy");
+
+        Assert.All(await ClusterCertificates.EndsAsync(Lab), ends => Assert.True(ends > due.AddDays(300)));
+        Assert.Equal(20, await ClusterCertificates.CountAsync(application, Index));
     }
 
     [Fact]
@@ -186,5 +200,14 @@ public sealed class TakeOverTests : Story
         var client = await lab.ClientAsync();
         await client.RefreshAsync(Index, default);
         return (int)await client.CountAsync(Index, default);
+    }
+
+    private async Task UnpackAsync(string file)
+    {
+        Lab.Copy.Configure(("ClusterName", "quorum-local"), ("DeployRegion", "us-east-1"));
+        await using (var archive = new GZipStream(File.OpenRead(file), CompressionMode.Decompress))
+            await TarFile.ExtractToDirectoryAsync(archive, Directory.CreateDirectory(Lab.At(".nuke/temp")).FullName, false);
+        // The process id in it is of another machine, and the clean-up must not kill whoever has it here.
+        File.Delete(Path.Combine(Lab.Copy.LocalFolder, "pid"));
     }
 }
