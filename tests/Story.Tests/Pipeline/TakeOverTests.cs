@@ -47,7 +47,6 @@ public sealed class TakeOverTests : Story
 
     [Fact]
     [FromNothing(slotsPerZone: 2)]
-    [Trait(Tier.Name, Tier.Scheduled)]
     public async Task FirstRelease_WhoseCertificatesAreDue_RenewsThemWithItsNextDeploy()
     {
         await UnpackAsync(Path.Combine(ProcessRun.Repository, "tests/cases/released/4be3468/settled.tgz"));
