@@ -8,6 +8,8 @@ namespace Quorum.Infra;
 /// </summary>
 public static class EcsAmi
 {
+    internal const string IdPattern = @"^ami-[0-9a-f]{8,17}\z";
+
     /// <summary>Returns the name of the parameter that holds the AMI id.</summary>
     public static string Parameter(bool arm) =>
         $"/aws/service/ecs/optimized-ami/amazon-linux-2023/{(arm ? "arm64/" : "")}recommended/image_id";
@@ -22,5 +24,5 @@ public static class EcsAmi
     public static string[] ParameterArns(string region) =>
         [ParameterArn(region, arm: false), ParameterArn(region, arm: true)];
 
-    public static bool IsId(string text) => Regex.IsMatch(text, @"^ami-[0-9a-f]{8,17}\z");
+    public static bool IsId(string text) => Regex.IsMatch(text, IdPattern);
 }

@@ -1,4 +1,3 @@
-using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using Quorum.Infra.Config;
 using static Quorum.Infra.Config.InfraConfigValidator;
@@ -7,72 +6,11 @@ namespace Quorum.Infra;
 
 /// <summary>
 /// Holds the whole configuration of the infrastructure. It is made from the keys of <c>Pulumi.&lt;stack&gt;.yaml</c> or
-/// from the pipeline's settings. Each settable property is a key, and docs/infrastructure.md describes the keys in this
-/// order. The validator and the JSON schema both read the attributes.
+/// from the pipeline's settings.
 /// </summary>
-public sealed record InfraConfig
+public sealed partial record InfraConfig
 {
-    public required string ClusterName { get; init; }
-    public required string Region { get; init; }
-    public required string AccountId { get; init; }
-
-    public IReadOnlyList<string> ZoneLetters { get; init; } = ["a", "b", "c"];
-    [Range(1, 30)] public int SlotsPerZone { get; init; } = 1;
-    public bool DedicatedMasters { get; init; }
-    public string InstanceType { get; init; } = "m6i.large";
-    public string MasterInstanceType { get; init; } = "m6i.large";
-    [Range(MinVolume, MaxVolume)] public int VolumeSize { get; init; } = 100;
-    [Range(MinIops, MaxIops)] public int VolumeIops { get; init; } = 3000;
-    [Range(MinThroughput, MaxThroughput)] public int VolumeThroughput { get; init; } = 125;
-    [Range(MinVolume, MaxVolume)] public int MasterVolumeSize { get; init; } = 20;
-    public string AmiId { get; init; } = "";
-
-    /// <summary>
-    /// Declares the groups in JSON; see docs/node-groups.md. When it is empty, the keys above declare the slots alone,
-    /// which is called the short form.
-    /// </summary>
-    public string NodeGroups { get; init; } = "";
-
-    /// <summary>Says what the stack keeps beyond the declared slots. The pipeline writes it.</summary>
-    public string KeptSlots { get; init; } = "";
-
-    public string VpcCidr { get; init; } = "10.42.0.0/16";
-    [AllowedValues("zone", "one")] public string NatGateways { get; init; } = "zone";
-    public string VpcId { get; init; } = "";
-    public IReadOnlyList<string> SubnetIds { get; init; } = [];
-    public bool InterfaceEndpoints { get; init; }
-    public bool ContainerInsights { get; init; } = true;
-    public bool LoadBalancer { get; init; } = true;
-    public IReadOnlyList<string> ClientCidrs { get; init; } = [];
-    public IReadOnlyList<string> EndpointPrincipals { get; init; } = [];
-    public bool Bastion { get; init; } = true;
-    public string BastionInstanceType { get; init; } = "t3.micro";
-    public string BastionAmiId { get; init; } = "";
-    public string BastionSshCidr { get; init; } = "";
-    public string ReindexFrom { get; init; } = "";
-
-    // CloudWatch Logs accepts only these values.
-    [AllowedValues(
-        1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653)]
-    public int LogRetentionDays { get; init; } = 30;
-    public string KmsKey { get; init; } = "aws";
-    public string HttpsCertificate { get; init; } = "";
-    public string PermissionsBoundary { get; init; } = "own";
-    [Range(1, 3650)] public int SnapshotVersionDays { get; init; } = 30;
-    public IReadOnlyList<string> RestoreFrom { get; init; } = [];
-    public IReadOnlyList<string> RestoreKeys { get; init; } = [];
-    public string AlarmTopicArn { get; init; } = "";
-    public IReadOnlyList<string> AlarmEmails { get; init; } = [];
-    public string RepositoryName { get; init; } = "quorum/elasticsearch";
-    public bool Kibana { get; init; }
-
-    public string GitHubRepository { get; init; } = "";
-    public string GitHubEnvironment { get; init; } = "production";
-    public string GitHubBranch { get; init; } = "main";
-    public bool GitHubPlans { get; init; }
-    public bool CreateGitHubProvider { get; init; } = true;
-    public string StateBackend { get; init; } = "";
-    public string SecretsProvider { get; init; } = "";
+    internal static readonly InfraConfig Defaults = new() { ClusterName = "", Region = "", AccountId = "" };
 
     public IReadOnlyList<string> Zones => [.. ZoneLetters.Select(letter => Region + letter)];
 
@@ -128,7 +66,7 @@ public sealed record InfraConfig
     public static InfraConfig FromKeys(Func<string, string?> value)
     {
         var problems = new List<ConfigProblem>();
-        var config = new InfraConfig { ClusterName = "", Region = "", AccountId = "" };
+        var config = Defaults;
         foreach (var key in InfraConfigKeys.All)
         {
             var text = value(key.Name);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Quorum.Infra.Config;
 
 namespace Quorum.Infra;
 
@@ -18,6 +19,8 @@ public sealed class InfraConfigKey(PropertyInfo property)
     public bool Required { get; } = property.IsDefined(typeof(RequiredMemberAttribute));
 
     internal PropertyInfo Property => property;
+
+    internal OptionAttribute Option { get; } = property.GetCustomAttribute<OptionAttribute>()!;
 
     /// <summary>Says what the key's text must look like.</summary>
     public string Right
@@ -48,6 +51,8 @@ public sealed class InfraConfigKey(PropertyInfo property)
         return changed;
     }
 
+    internal bool IsSetIn(InfraConfig config) => Get(config) != Get(InfraConfig.Defaults);
+
     private object? Parse(string text)
     {
         if (type == typeof(int))
@@ -63,8 +68,8 @@ public static class InfraConfigKeys
 {
     public static readonly IReadOnlyList<InfraConfigKey> All =
     [
-        .. typeof(InfraConfig).GetProperties()
-            .Where(property => property.CanWrite)
+        .. typeof(InfraConfig).GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+            .Where(property => property.IsDefined(typeof(OptionAttribute)))
             .Select(property => new InfraConfigKey(property)),
     ];
 

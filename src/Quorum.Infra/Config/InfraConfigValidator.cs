@@ -21,14 +21,14 @@ internal static class InfraConfigValidator
     private const int MaxRestoreSources = 2;
 
     private const string BucketOrFolder = @"^(?!.{256})[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_.=-]+)*/?\z";
-    private const string KeyArn = @"^arn:aws[a-z-]*:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+\z";
-    private const string PolicyArn = @"^arn:aws[a-z-]*:iam::([0-9]{12}|aws):policy/[A-Za-z0-9_+=,.@/-]{1,512}\z";
-    private const string TopicArn = @"^arn:aws[a-z-]*:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+\z";
-    private const string AwsId = @"([0-9a-f]{8}|[0-9a-f]{17})\z";
+    internal const string KeyArn = @"^arn:aws[a-z-]*:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+\z";
+    internal const string PolicyArn = @"^arn:aws[a-z-]*:iam::([0-9]{12}|aws):policy/[A-Za-z0-9_+=,.@/-]{1,512}\z";
+    internal const string TopicArn = @"^arn:aws[a-z-]*:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+\z";
+    internal const string AwsId = @"([0-9a-f]{8}|[0-9a-f]{17})\z";
     private const string GitHubName = @"^[A-Za-z0-9._/-]{1,255}\z";
 
-    private const string Principal = @"^arn:aws:iam::[0-9]{12}:(root|(user|role)/[A-Za-z0-9_+=,.@/-]{1,512})\z";
-    private const string MailAddress = @"^(?=.{1,254}\z)[A-Za-z0-9._%+'-]+@([A-Za-z0-9-]+\.)+[A-Za-z0-9-]{2,}\z";
+    internal const string Principal = @"^arn:aws:iam::[0-9]{12}:(root|(user|role)/[A-Za-z0-9_+=,.@/-]{1,512})\z";
+    internal const string MailAddress = @"^(?=.{1,254}\z)[A-Za-z0-9._%+'-]+@([A-Za-z0-9-]+\.)+[A-Za-z0-9-]{2,}\z";
     private const string EcrName = @"^(?=.{2,256}\z)[a-z0-9]+([._-][a-z0-9]+)*(/[a-z0-9]+([._-][a-z0-9]+)*)*\z";
 
     private static readonly IPNetwork[] Private =
@@ -42,8 +42,8 @@ internal static class InfraConfigValidator
         ClusterName,
         RegionAndAccount,
         RepositoryName,
+        Declared,
         Slots,
-        NatGateways,
         HttpsCertificate,
         KmsKey,
         RestoreSources,
@@ -52,7 +52,6 @@ internal static class InfraConfigValidator
         PermissionsBoundary,
         GitHub,
         Sizes,
-        Retention,
         Instances,
         ZonesAndAddresses,
         Clients,
@@ -125,22 +124,9 @@ internal static class InfraConfigValidator
     private static IEnumerable<Rule> Slots(InfraConfig config)
     {
         yield return new(
-            config.AmiId == "" || EcsAmi.IsId(config.AmiId),
-            "amiId", config.AmiId,
-            "an AMI id, e.g. ami-0123456789abcdef0, or nothing");
-        yield return new(
-            config.BastionAmiId == "" || EcsAmi.IsId(config.BastionAmiId),
-            "bastionAmiId", config.BastionAmiId,
-            "an AMI id, e.g. ami-0123456789abcdef0, or nothing");
-        yield return new(
             KeptSlots.Read(config.KeptSlots) is not null,
             "keptSlots", "(unreadable)",
             "what ./build.sh ProvisionInfra writes");
-    }
-
-    private static IEnumerable<Rule> NatGateways(InfraConfig config)
-    {
-        yield return Declared<AllowedValuesAttribute>(config, "natGateways", _ => "zone (one in each zone) or one");
     }
 
     private static IEnumerable<Rule> HttpsCertificate(InfraConfig config)
@@ -164,7 +150,6 @@ internal static class InfraConfigValidator
     {
         var key = config.KmsKey;
         var isArn = Is(key, KeyArn);
-        yield return new(key is "aws" or "own" || isArn, "kmsKey", key, "aws, own, or the ARN of a key");
 
         // AWS refuses a key, topic or policy of another region or account only in the middle of an apply.
         yield return new(
@@ -190,7 +175,6 @@ internal static class InfraConfigValidator
     {
         var topic = config.AlarmTopicArn;
         var isArn = Is(topic, TopicArn);
-        yield return new(topic == "" || isArn, "alarmTopicArn", topic, "the ARN of an SNS topic, or nothing");
         yield return new(
             !isArn || PartOf(topic, ArnRegion) == config.Region,
             "alarmTopicArn", topic,
@@ -200,20 +184,13 @@ internal static class InfraConfigValidator
     private static IEnumerable<Rule> AlarmEmails(InfraConfig config)
     {
         foreach (var (address, count) in config.AlarmEmails.CountBy(each => each, StringComparer.OrdinalIgnoreCase))
-        {
-            yield return new(Is(address, MailAddress), "alarmEmails", address, "a mail address, e.g. ops@example.org");
             yield return new(count == 1, "alarmEmails", address, "each address only once");
-        }
     }
 
     private static IEnumerable<Rule> PermissionsBoundary(InfraConfig config)
     {
         var boundary = config.PermissionsBoundary;
         var isArn = Is(boundary, PolicyArn);
-        yield return new(
-            boundary is "own" or "off" || isArn,
-            "permissionsBoundary", boundary,
-            "own, off, or the ARN of a policy");
         yield return new(
             !isArn || PartOf(boundary, ArnAccount) == "aws" || PartOf(boundary, ArnAccount) == config.AccountId,
             "permissionsBoundary", boundary,
@@ -241,32 +218,18 @@ internal static class InfraConfigValidator
 
     private static IEnumerable<Rule> Sizes(InfraConfig config)
     {
-        yield return InRange(config, "slotsPerZone");
-        yield return InRange(config, "volumeSize");
-
         var iops = config.VolumeIops;
         var mostIops = (long)config.VolumeSize * IopsPerGiB;
-        yield return InRange(config, "volumeIops");
         yield return new(
             iops is <= MinIops or > MaxIops || iops <= mostIops,
             "volumeIops", $"{iops}",
             $"at most {IopsPerGiB} for each GiB of volumeSize: {mostIops}");
 
         var throughput = config.VolumeThroughput;
-        yield return InRange(config, "volumeThroughput");
         yield return new(
             throughput is < MinThroughput or > MaxThroughput || throughput * IopsPerThroughput <= iops,
             "volumeThroughput", $"{throughput}",
             $"at most a quarter of volumeIops: {iops / IopsPerThroughput}");
-
-        if (HasMasterGroup(config)) yield return InRange(config, "masterVolumeSize");
-    }
-
-    private static IEnumerable<Rule> Retention(InfraConfig config)
-    {
-        yield return Declared<AllowedValuesAttribute>(
-            config, "logRetentionDays", days => $"one of {string.Join(", ", days.Values)}");
-        yield return InRange(config, "snapshotVersionDays");
     }
 
     private static IEnumerable<Rule> Instances(InfraConfig config)
@@ -314,11 +277,6 @@ internal static class InfraConfigValidator
             "different private IPv4 blocks with no host bits set, e.g. 10.7.0.0/16,10.8.0.0/16; or nothing");
 
         var principals = string.Join(',', config.EndpointPrincipals);
-        yield return new(
-            config.EndpointPrincipals.All(arn => Is(arn, Principal)),
-            "endpointPrincipals", principals,
-            "ARNs of accounts, roles or users, separated by commas, e.g. arn:aws:iam::123456789012:root; or nothing");
-
         const string needsBalancer = "nothing, or with it loadBalancer=true";
         yield return new(clients == "" || config.LoadBalancer, "clientCidrs", clients, needsBalancer);
         yield return new(principals == "" || config.LoadBalancer, "endpointPrincipals", principals, needsBalancer);
@@ -327,10 +285,6 @@ internal static class InfraConfigValidator
     private static IEnumerable<Rule> ExistingVpc(InfraConfig config)
     {
         var subnets = config.SubnetIds;
-        yield return new(
-            config.VpcId == "" || Is(config.VpcId, $"^vpc-{AwsId}"),
-            "vpcId", config.VpcId,
-            "the id of a VPC, e.g. vpc-0123456789abcdef0, or nothing");
         yield return new(config.VpcId != "" || subnets.Count == 0, "vpcId", config.VpcId, "the VPC of subnetIds");
 
         var makesOwnVpc = config.VpcId == "" && subnets.Count == 0;
@@ -386,16 +340,30 @@ internal static class InfraConfigValidator
         return new(right is null, key, type, right ?? "");
     }
 
-    private static Rule InRange(InfraConfig config, string key) =>
-        Declared<RangeAttribute>(config, key, range => $"a whole number from {range.Minimum} to {range.Maximum}");
+    /// <summary>Returns the rules that the attributes of the keys declare.</summary>
+    private static IEnumerable<Rule> Declared(InfraConfig config) => InfraConfigKeys.All
+        .Where(key => key.IsSetIn(config))
+        // A cluster without dedicated masters may keep any size for them in its profile.
+        .Where(key => key.Property.Name != nameof(config.MasterVolumeSize) || HasMasterGroup(config))
+        .SelectMany(key => Declared(config, key));
 
-    /// <summary>Returns the rule that an attribute on the key's property declares.</summary>
-    private static Rule Declared<T>(InfraConfig config, string name, Func<T, string> right)
-        where T : ValidationAttribute
+    private static IEnumerable<Rule> Declared(InfraConfig config, InfraConfigKey key)
     {
-        var key = InfraConfigKeys.Find(name)!;
-        var attribute = key.Property.GetCustomAttribute<T>()!;
-        return new(attribute.IsValid(key.Property.GetValue(config)), name, key.Get(config), right(attribute));
+        var value = key.Property.GetValue(config);
+        var text = key.Get(config);
+        if (key.Property.GetCustomAttribute<RangeAttribute>() is { } range)
+            yield return new(range.IsValid(value), key.Name, text, $"a whole number from {range.Minimum} to {range.Maximum}");
+
+        if (key.Property.GetCustomAttribute<AllowedValuesAttribute>() is { } allowed)
+        {
+            var choices = string.Join(", ", allowed.Values);
+            yield return new(allowed.IsValid(value), key.Name, text, $"one of {choices}");
+        }
+
+        if (key.Property.GetCustomAttribute<MatchesAttribute>() is not { } form) yield break;
+
+        foreach (var item in value as IReadOnlyList<string> ?? [text])
+            yield return new(Is(item, form.Pattern), key.Name, item, form.Right);
     }
 
     private static bool HasMasterGroup(InfraConfig config) =>

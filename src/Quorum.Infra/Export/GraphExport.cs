@@ -161,10 +161,9 @@ public static class GraphExport
     private static string Serialize(
         InfraConfig config, string stack, List<GraphNode> nodes, Dictionary<string, object?> outputs)
     {
-        // The graph of a cluster that does not use these options does not mention them.
-        var keys = config.ToKeys()
-            .Where(pair => pair is not (("kibana", "false") or ("alarmEmails" or "reindexFrom", "")))
-            .ToDictionary();
+        var keys = InfraConfigKeys.All
+            .Where(key => !key.Option.Quiet || key.IsSetIn(config))
+            .ToDictionary(key => key.Name, key => key.Get(config));
         var graph = new
         {
             Project = InfraProgram.Project,

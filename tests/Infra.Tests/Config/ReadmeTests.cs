@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Infra.Tests.Policies;
 using Quorum.Infra;
 
 namespace Infra.Tests.Config;
@@ -8,13 +9,26 @@ public sealed class ReadmeTests
 {
     private static readonly string Text = Configs.Data("infra-readme.md");
 
+    /// <summary>QUORUM_ACCEPT=1 writes the table.</summary>
     [Fact]
     public void Configuration_EveryKey_IsDescribedWithItsDefault()
     {
-        var config = new InfraConfig { ClusterName = "", Region = "", AccountId = "" };
-        Assert.Equal(
-            InfraConfigKeys.All.Select(key => (key.Name, key.Required ? "required" : key.Get(config) is "" ? "empty" : key.Get(config))),
-            Find(@"^\| `([a-z][A-Za-z]+)` \| (required|empty|`[^`]+`) \|").Select(row => (row[1].Value, row[2].Value.Trim('`'))));
+        const string head = "| Key | Default | Meaning |\n| --- | --- | --- |\n";
+        var file = Path.Combine(SecurityDocumentTests.Docs, "infrastructure.md");
+        var table = head + string.Concat(InfraConfigKeys.All.Select(Row));
+        if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1")
+            File.WriteAllText(file, Regex.Replace(Read(), Regex.Escape(head) + @"(\|.*\n)*", _ => table));
+
+        Assert.Contains(table + "\n", Read());
+
+        string Read() => File.ReadAllText(file).ReplaceLineEndings("\n");
+
+        static string Row(InfraConfigKey key)
+        {
+            var value = key.Get(InfraConfig.Defaults);
+            var usual = value == "" ? "empty" : $"`{value}`";
+            return $"| `{key.Name}` | {(key.Required ? "required" : usual)} | {key.Option.Meaning} |\n";
+        }
     }
 
     [Fact]

@@ -44,18 +44,13 @@ public sealed class SecurityClaimsTests
         Assert.Equal(answer, (await RolePolicies.Full).Allows(role, action, words[0], context) ? "allowed" : "refused");
     }
 
-    // Another value for each option that does not replace the whole cluster.
+    // Another value for each option whose declared example would not show what it can change.
     private const string Others =
         """
-        slotsPerZone=3 dedicatedMasters=false instanceType=m6i.xlarge masterInstanceType=t3.large volumeSize=200 volumeIops=4000
-        volumeThroughput=250 masterVolumeSize=30 amiId=ami-0123456789abcdef0 natGateways=one interfaceEndpoints=false
-        containerInsights=false loadBalancer=false bastion=false bastionInstanceType=t3.small bastionSshCidr=198.51.100.0/24
-        logRetentionDays=60 kmsKey=aws permissionsBoundary=off snapshotVersionDays=60 alarmTopicArn= repositoryName=other/elasticsearch
-        gitHubRepository=octo-org@1234/other@9999 gitHubEnvironment=live gitHubBranch=release gitHubPlans=true createGitHubProvider=false
-        clientCidrs=10.9.0.0/16 endpointPrincipals=arn:aws:iam::222222222222:root alarmEmails= reindexFrom=10.7.0.15:9200
-        restoreFrom=other-snapshots restoreKeys=arn:aws:kms:us-west-2:222222222222:key/other
-        stateBackend=s3://other secretsProvider=awskms://alias/other httpsCertificate=/team/https kibana=true
-        bastionAmiId=ami-0123456789abcdef1
+        slotsPerZone=3 dedicatedMasters=false instanceType=m6i.xlarge volumeSize=200 volumeIops=4000 volumeThroughput=250
+        masterVolumeSize=30 natGateways=one interfaceEndpoints=false containerInsights=false loadBalancer=false bastion=false
+        logRetentionDays=60 kmsKey=aws permissionsBoundary=off snapshotVersionDays=60 alarmTopicArn= alarmEmails=
+        repositoryName=other/elasticsearch createGitHubProvider=false httpsCertificate=/team/https
         nodeGroups={"master":{},"hot":{"Roles":"data","InstanceType":"r7g.large"}}
         keptSlots={"leaving":[],"volumes":[],"seeds":["es-a1"],"targets":[],"newProcessor":[]}
         """;
@@ -66,17 +61,17 @@ public sealed class SecurityClaimsTests
     {
         string[] replacing = ["clusterName", "region", "accountId", "zoneLetters", "vpcCidr", "vpcId", "subnetIds"];
         var others = Others.Split([' ', '\n']).ToDictionary(pair => pair.Split('=')[0], pair => pair.Split('=', 2)[1]);
-        Assert.Equal(InfraConfigKeys.All.Select(key => key.Name).Except(replacing).Order(), others.Keys.Order());
         var needing = new List<string>();
-        foreach (var key in InfraConfigKeys.All.Where(key => others.ContainsKey(key.Name)))
+        foreach (var key in InfraConfigKeys.All.Where(key => !replacing.Contains(key.Name)))
         {
             var before = key.Name switch
             {
                 "bastion" => Config with { BastionSshCidr = "" },
                 "loadBalancer" => Config with { ClientCidrs = [], EndpointPrincipals = [] },
-                _ => Config,
+                _ => Config.WithNeedsOf(key),
             };
-            var diff = GraphDiff.Between(await before.GraphAsync(), await key.Set(before, others[key.Name])!.GraphAsync());
+            var after = others.TryGetValue(key.Name, out var other) ? key.Set(before, other)! : before.WithExample(key);
+            var diff = GraphDiff.Between(await before.GraphAsync(), await after.GraphAsync());
             Assert.False(diff.IsEmpty, key.Name);
             var touched = diff.Added.Concat(diff.Removed).Concat(diff.Changed.Select(pair => pair.Key));
             if (touched.Any(resource => ProvisioningRights.ByHand.Contains(resource.Type))) needing.Add(key.Name);

@@ -24,7 +24,7 @@ internal sealed record Edit(string Name, Action<Lab> Apply)
 
 /// <summary>
 /// Has edits for every setting of the schema, for the image's files and for <c>cluster/</c>. A new setting gets a value
-/// from its type, its range or its choices. Where those give none, <see cref="Uncovered"/> names it.
+/// from its example, type, range or choices. Where those give none, <see cref="Uncovered"/> names it.
 /// </summary>
 internal static class Edits
 {
@@ -61,31 +61,13 @@ internal static class Edits
         ["BaseImage"] = ["registry.example.org/elasticsearch:8.17.2"],
         ["SkipRules"] = ["bastion"],
         ["AllowVersions"] = ["released-earlier"],
-        ["zoneLetters"] = ["a,b,d"],
         ["dedicatedMasters"] = ["true"],
-        ["masterInstanceType"] = ["m6i.xlarge"],
-        ["amiId"] = ["ami-0123456789abcdef0"],
         ["vpcId"] = [$"vpc-0123456789abcdef0;subnetIds={Subnet}f0,{Subnet}f1,{Subnet}f2"],
         ["subnetIds"] = [$"{Subnet}f3,{Subnet}f4,{Subnet}f5"],
         ["loadBalancer"] = ["true"],
-        ["clientCidrs"] = ["10.7.0.0/16"],
-        ["endpointPrincipals"] = ["arn:aws:iam::111111111111:root"],
-        ["bastionInstanceType"] = ["t3.small"],
-        ["bastionAmiId"] = ["ami-0123456789abcdef1"],
-        ["bastionSshCidr"] = ["203.0.113.7/32"],
-        ["reindexFrom"] = ["10.7.0.15:9200"],
         ["kmsKey"] = ["own", $"arn:aws:kms:eu-central-1:{Account}:key/company"],
         ["httpsCertificate"] = [$"/quorum/{Lab.ClusterName}/https"],
         ["permissionsBoundary"] = ["off", $"arn:aws:iam::{Account}:policy/company"],
-        ["restoreFrom"] = ["my-backups/prod"],
-        ["restoreKeys"] = [$"arn:aws:kms:eu-central-1:{Account}:key/backups"],
-        ["alarmTopicArn"] = [$"arn:aws:sns:eu-central-1:{Account}:pager"],
-        ["alarmEmails"] = ["ops@example.org"],
-        ["gitHubRepository"] = ["octo-org@1234/search@9012"],
-        ["gitHubEnvironment"] = ["live"],
-        ["gitHubBranch"] = ["trunk"],
-        ["stateBackend"] = ["s3://state/search"],
-        ["secretsProvider"] = ["awskms://alias/state"],
         ["allow"] = ["es-z9-data"],
         ["refresh"] = ["false"],
         [$"{Group}Roles"] = ["\"master data ingest\""],
@@ -95,16 +77,6 @@ internal static class Edits
         [$"{Group}Heap"] = ["\"2g\""],
         [$"{Group}Attributes"] = ["""{"storage":"fast"}"""],
         [$"{Group}LoadBalancer"] = ["false"],
-    };
-
-    private static readonly Dictionary<string, string> Needs = new()
-    {
-        ["masterInstanceType"] = "dedicatedMasters",
-        ["masterVolumeSize"] = "dedicatedMasters",
-        ["subnetIds"] = "vpcId",
-        ["clientCidrs"] = "loadBalancer",
-        ["endpointPrincipals"] = "loadBalancer",
-        ["restoreKeys"] = "restoreFrom",
     };
 
     /// <summary>One definition of each kind, with a # where a second commit changes a number.</summary>
@@ -152,12 +124,15 @@ internal static class Edits
     {
         if (LeftOut.ContainsKey(key.Name)) return [];
 
-        var edits = Samples.TryGetValue(key.Name, out var values)
+        var declared = InfraConfigKeys.Find(key.Name)?.Option;
+        var example = declared?.Example?.Replace("123456789012", Account);
+        var values = Samples.GetValueOrDefault(key.Name) ?? (example is null ? null : [example]);
+        var edits = values is not null
             ? values.Select(value => new Edit($"{key.Name}={value}", lab => key.Set(lab, value)))
             : Derived(key);
-        if (!Needs.TryGetValue(key.Name, out var other)) return edits;
+        if (declared?.Needs is not { } other) return edits;
 
-        var needed = EditsOf(Schema.Single(each => each.Name == other)).First();
+        var needed = EditsOf(Schema.Single(each => each.Name == (Setting.OfKey(other)?.Parameter ?? other))).First();
         return edits.Select(edit => edit.After(needed));
     }
 

@@ -12,15 +12,14 @@ public static partial class InfraOptions
 {
     public const string Parameter = "InfraOptions";
 
-    /// <summary>Only the pipeline sets this key.</summary>
-    private const string PipelineKey = "keptSlots";
-
-    internal static IEnumerable<string> Keys =>
+    private static readonly Option[] All =
     [
-        .. InfraConfigKeys.All.Select(key => key.Name).Where(key => Setting.OfKey(key) is null && key != PipelineKey),
-        "allow",
-        "refresh",
+        .. InfraConfigKeys.All.Where(key => !key.Option.ByPipeline).Select(OfInfrastructure),
+        new("allow", new(typeof(IReadOnlyList<string>)), "names", SetAllow),
+        new("refresh", new(typeof(bool)), "refresh=true or refresh=false", SetRefresh),
     ];
+
+    internal static IEnumerable<string> Keys => All.Select(option => option.Key).Where(key => Setting.OfKey(key) is null);
 
     /// <summary>
     /// Applies the pairs to settings that are made in code. Only <see cref="SettingsReader"/> checks the rules.
@@ -47,7 +46,7 @@ public static partial class InfraOptions
             // On the embedded AWS, each step of a roll would wait a minute for a load balancer.
             LoadBalancer = settings.Cloud == CloudKind.Aws,
         };
-        var options = settings.Provision;
+        settings = settings with { Infra = infra };
 
         var seen = new HashSet<string>();
         foreach (var pair in Pairs(text))
@@ -55,49 +54,19 @@ public static partial class InfraOptions
             if (pair.Split('=', 2) is not [{ Length: > 0 } key, { Length: > 0 } value])
                 Refuse(pair, "expected key=value, e.g. natGateways=one");
             else if (!seen.Add(key)) Refuse(pair, $"give {key} only once");
-            else if (key == "allow") options = options with { Allow = TypedText.Items(value) };
-            else if (key == "refresh") SetRefresh(pair, value);
-            else SetInfraKey(pair, key, value);
+            else if (Setting.OfKey(key) is { } setting) Refuse(key, $"is given by the parameter {setting.Parameter}");
+            else if (Find(key) is not { } option) Refuse(key, $"expected one of {Words.List(Keys)}");
+            else if (option.Set(settings, value) is { } changed) settings = changed;
+            else Refuse(pair, $"expected {option.Right}");
         }
 
-        return settings with { Infra = infra, Provision = options };
-
-        void SetRefresh(string pair, string value)
-        {
-            if (TypedText.Truth(value) is { } refresh) options = options with { Refresh = refresh };
-            else Refuse(pair, "expected refresh=true or refresh=false");
-        }
-
-        void SetInfraKey(string pair, string key, string value)
-        {
-            if (Setting.OfKey(key) is { } setting)
-            {
-                Refuse(key, $"is given by the parameter {setting.Parameter}");
-                return;
-            }
-
-            var known = key == PipelineKey ? null : InfraConfigKeys.Find(key);
-            if (known is null)
-            {
-                Refuse(key, $"expected one of {Words.List(Keys)}");
-                return;
-            }
-
-            var changed = known.Set(infra, Normalized(key, value));
-            if (changed is null) Refuse(pair, $"expected {known.Right}");
-            else infra = changed;
-        }
+        return settings;
 
         void Refuse(string value, string right) => problems.Add(new(Parameter, value, right));
     }
 
     /// <returns>Null for an unknown key.</returns>
-    internal static ValueForm? FormOf(string key) => key switch
-    {
-        "allow" => new(typeof(IReadOnlyList<string>)),
-        "refresh" => new(typeof(bool)),
-        _ => InfraConfigKeys.Find(key) is { } known ? ValueForm.Of(known.Property) : null,
-    };
+    internal static ValueForm? FormOf(string key) => Find(key)?.Form;
 
     /// <summary>
     /// Merges the options of a profile with those of one command. A later source changes the keys that it names, and
@@ -137,28 +106,33 @@ public static partial class InfraOptions
     private static string SpaceBeforeKnownKey(Match separator) =>
         FormOf(separator.Groups["key"].Value) is null ? separator.Value : " ";
 
-    /// <summary>Returns the value in the form that the infrastructure reads.</summary>
-    private static string Normalized(string key, string value)
-    {
-        if (FormOf(key)?.Type == typeof(bool) && TypedText.Truth(value) is { } truth) return truth ? "true" : "false";
-        if (!IsList(key)) return value;
+    private static Option? Find(string key) => Array.Find(All, option => option.Key == key);
 
-        var items = key == "alarmEmails" ? MailAddresses(value) : ListItems(value);
+    private static Option OfInfrastructure(InfraConfigKey key)
+    {
+        return new(key.Name, ValueForm.Of(key.Property), key.Right, Set);
+
+        QuorumSettings? Set(QuorumSettings settings, string value) =>
+            key.Set(settings.Infra, Normalized(key, value)) is { } infra ? settings with { Infra = infra } : null;
+    }
+
+    private static QuorumSettings SetAllow(QuorumSettings settings, string names) =>
+        settings with { Provision = settings.Provision with { Allow = TypedText.Items(names) } };
+
+    private static QuorumSettings? SetRefresh(QuorumSettings settings, string value) =>
+        TypedText.Truth(value) is { } refresh ? settings with { Provision = settings.Provision with { Refresh = refresh } } : null;
+
+    /// <summary>Returns the value in the form that the infrastructure reads.</summary>
+    private static string Normalized(InfraConfigKey key, string value)
+    {
+        if (key.Property.PropertyType == typeof(bool) && TypedText.Truth(value) is { } truth) return truth ? "true" : "false";
+        if (!IsList(key.Name)) return value;
+
+        var items = key.Option.SeparatingPlus is { } plus
+            ? Regex.Replace(value, plus, ",").Split(',', StringSplitOptions.RemoveEmptyEntries)
+            : TypedText.Items(value);
         return items.Length == 0 ? value : string.Join(',', items);
     }
-
-    private static string[] ListItems(string value)
-    {
-        if (!value.Contains("arn:", StringComparison.Ordinal)) return TypedText.Items(value);
-
-        // The name of an IAM role may have a plus sign in it.
-        var withCommas = value.Replace("+arn:", ",arn:", StringComparison.Ordinal);
-        return withCommas.Split(',', StringSplitOptions.RemoveEmptyEntries);
-    }
-
-    /// <summary>A plus sign before the @ is part of the address, as in <c>ops+search@example.org</c>.</summary>
-    private static string[] MailAddresses(string value) =>
-        PlusAfterDomain().Replace(value, ",").Split(',', StringSplitOptions.RemoveEmptyEntries);
 
     private static bool IsListPair(string pair) => pair.Contains('=') && IsList(KeyOf(pair));
 
@@ -169,6 +143,6 @@ public static partial class InfraOptions
     [GeneratedRegex(@"[,+](?=\s*(?<key>\w+)=)")]
     private static partial Regex JoinedKey();
 
-    [GeneratedRegex(@"(?<=@[^,+]*)\+")]
-    private static partial Regex PlusAfterDomain();
+    /// <param name="Set">Returns null when the text cannot be read. <paramref name="Right"/> then says what can.</param>
+    private sealed record Option(string Key, ValueForm Form, string Right, Func<QuorumSettings, string, QuorumSettings?> Set);
 }

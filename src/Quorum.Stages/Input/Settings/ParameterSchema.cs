@@ -92,7 +92,14 @@ public static partial class ParameterSchema
     private static JsonObject Options()
     {
         var keys = new JsonObject();
-        foreach (var key in InfraOptions.Keys) keys[key] = Value(key, InfraOptions.FormOf(key)!);
+        foreach (var key in InfraOptions.Keys)
+        {
+            var value = Value(key, InfraOptions.FormOf(key)!);
+            var declared = InfraConfigKeys.Find(key)?.Option;
+            if (declared is not null) value["description"] = Link().Replace(declared.Meaning, "${text}");
+            if (declared?.Example is { } example) value["examples"] ??= Array(example);
+            keys[key] = value;
+        }
 
         return new()
         {
@@ -194,4 +201,7 @@ public static partial class ParameterSchema
 
     [GeneratedRegex("""\"(type|examples)": \[[^\]]*\]""")]
     private static partial Regex OneLineList();
+
+    [GeneratedRegex(@"\[(?<text>[^\]]+)\]\([^)]+\)")]
+    private static partial Regex Link();
 }

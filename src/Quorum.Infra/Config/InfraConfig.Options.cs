@@ -1,0 +1,211 @@
+using System.ComponentModel.DataAnnotations;
+using Quorum.Infra.Config;
+using static Quorum.Infra.Config.InfraConfigValidator;
+
+namespace Quorum.Infra;
+
+// Each key is one declaration here. Only a rule that compares several keys stands in the validator.
+public sealed partial record InfraConfig
+{
+    [Option("2 to 24 lower-case letters, digits and single hyphens")]
+    public required string ClusterName { get; init; }
+
+    [Option("AWS region, the same as `aws:region`; none of China's, GovCloud's or the isolated ones")]
+    public required string Region { get; init; }
+
+    [Option("the 12 digits of the account; the provider works in no other")]
+    public required string AccountId { get; init; }
+
+    [Option("three zones of the region; slots are named after them", Example = "a,b,d")]
+    public IReadOnlyList<string> ZoneLetters { get; init; } = ["a", "b", "c"];
+
+    [Option("slots with data in each zone, 1 to 30")]
+    [Range(1, 30)]
+    public int SlotsPerZone { get; init; } = 1;
+
+    [Option("one more slot in each zone, number 0, master-eligible and without data")]
+    public bool DedicatedMasters { get; init; }
+
+    [Option("of the data slots; at least 4 GiB of memory")]
+    public string InstanceType { get; init; } = "m6i.large";
+
+    [Option(
+        "of the dedicated masters; same processor architecture",
+        Example = "m6i.xlarge",
+        Needs = "dedicatedMasters")]
+    public string MasterInstanceType { get; init; } = "m6i.large";
+
+    [Option("GiB of each data volume (gp3), 10 to 65536")]
+    [Range(MinVolume, MaxVolume)]
+    public int VolumeSize { get; init; } = 100;
+
+    [Option("of each volume, [as far as its size allows](node-groups.md#keys)")]
+    [Range(MinIops, MaxIops)]
+    public int VolumeIops { get; init; } = 3000;
+
+    [Option("the same in MiB/s")]
+    [Range(MinThroughput, MaxThroughput)]
+    public int VolumeThroughput { get; init; } = 125;
+
+    [Option("GiB of a dedicated master's volume", Needs = "dedicatedMasters")]
+    [Range(MinVolume, MaxVolume)]
+    public int MasterVolumeSize { get; init; } = 20;
+
+    [Option(
+        "AMI of the slots; empty: [the pinned or recommended one](getting-to-aws.md#8-amis). The deploy role "
+            + "starts Amazon's AMIs, and your own if they carry the tag `quorum:cluster` with the cluster's name",
+        Example = "ami-0123456789abcdef0")]
+    [Matches(EcsAmi.IdPattern, "an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
+    public string AmiId { get; init; } = "";
+
+    [Option(
+        "[groups of slots](node-groups.md) with their own roles and machines, as an object or as JSON text; the "
+            + "keys above are then their defaults")]
+    public string NodeGroups { get; init; } = "";
+
+    [Option("written by the pipeline, not by you: leaving slots and kept volumes", ByPipeline = true)]
+    public string KeptSlots { get; init; } = "";
+
+    [Option("private block of the VPC, /16 to /20")]
+    public string VpcCidr { get; init; } = "10.42.0.0/16";
+
+    [Option("`zone`: one in each zone; `one`: a single one, whose zone's loss cuts all slots off the registry")]
+    [AllowedValues("zone", "one")]
+    public string NatGateways { get; init; } = "zone";
+
+    [Option("an existing VPC to take instead of making one: [your own network](#your-own-network)")]
+    [Matches($"^vpc-{AwsId}", "the id of a VPC, e.g. vpc-0123456789abcdef0, or nothing")]
+    public string VpcId { get; init; } = "";
+
+    [Option("with `vpcId`: an existing private subnet for each of `zoneLetters`, in that order", Needs = "vpcId")]
+    public IReadOnlyList<string> SubnetIds { get; init; } = [];
+
+    [Option("interface endpoints, so that slots need no NAT for ECR, ECS, logs and Systems Manager")]
+    public bool InterfaceEndpoints { get; init; }
+
+    [Option("CloudWatch Container Insights of the ECS cluster")]
+    public bool ContainerInsights { get; init; } = true;
+
+    [Option(
+        "internal network load balancer, TCP 9200 passed through to [the slots that serve "
+            + "clients](node-groups.md#the-load-balancer)")]
+    public bool LoadBalancer { get; init; } = true;
+
+    [Option(
+        "private blocks of other networks whose clients may reach the load balancer",
+        Example = "10.7.0.0/16",
+        Needs = "loadBalancer")]
+    public IReadOnlyList<string> ClientCidrs { get; init; } = [];
+
+    [Option(
+        "ARNs of accounts, roles or users that may reach it by PrivateLink",
+        Example = "arn:aws:iam::222222222222:root",
+        Needs = "loadBalancer",
+        SeparatingPlus = @"\+(?=arn:)")]
+    [Matches(Principal, "ARNs of accounts, roles or users, e.g. arn:aws:iam::123456789012:root; or nothing")]
+    public IReadOnlyList<string> EndpointPrincipals { get; init; } = [];
+
+    [Option("the bastion")]
+    public bool Bastion { get; init; } = true;
+
+    [Option("its type, from its next instance on", Example = "t3.small")]
+    public string BastionInstanceType { get; init; } = "t3.micro";
+
+    [Option(
+        "its AMI; empty: [the pinned one](getting-to-aws.md#8-amis), or the slots' if they have its "
+            + "architecture",
+        Example = "ami-0123456789abcdef1")]
+    [Matches(EcsAmi.IdPattern, "an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
+    public string BastionAmiId { get; init; } = "";
+
+    [Option(
+        "who may reach it by SSH; empty: nobody, only Session Manager; never wider than /8",
+        Example = "203.0.113.7/32")]
+    public string BastionSshCidr { get; init; } = "";
+
+    [Option(
+        "one `IPv4:port` that the slots may reach, to [reindex from it](from-opensearch.md)",
+        Example = "10.7.0.15:9200",
+        Quiet = true)]
+    public string ReindexFrom { get; init; } = "";
+
+    [Option("one of the periods that CloudWatch Logs knows")]
+    [AllowedValues(
+        1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653)]
+    public int LogRetentionDays { get; init; } = 30;
+
+    [Option("`aws`: keys managed by AWS; `own`: a key of this stack; or the ARN of an existing key")]
+    [Matches($@"^own\z|{KeyArn}", "aws, own, or the ARN of a key")]
+    public string KmsKey { get; init; } = "aws";
+
+    [Option("the SSM parameter with [your own certificate for port 9200](https-certificate.md)")]
+    public string HttpsCertificate { get; init; } = "";
+
+    [Option(
+        "what the cluster's roles may be given at most. `own`: a policy of this stack, the union of their "
+            + "rights; `off`: none; or the ARN of a policy of the account")]
+    [Matches($@"^off\z|{PolicyArn}", "own, off, or the ARN of a policy")]
+    public string PermissionsBoundary { get; init; } = "own";
+
+    [Option("days after which superseded versions of snapshot files are deleted")]
+    [Range(1, 3650)]
+    public int SnapshotVersionDays { get; init; } = 30;
+
+    [Option(
+        "up to two buckets or folders (`my-backups/prod`), in any region, that the nodes may read to "
+            + "[restore](restore.md) or [move in](move-in.md)",
+        Example = "my-backups/prod")]
+    public IReadOnlyList<string> RestoreFrom { get; init; } = [];
+
+    [Option(
+        "ARNs of the KMS keys that encrypt those buckets",
+        Example = "arn:aws:kms:eu-central-1:123456789012:key/backups",
+        Needs = "restoreFrom")]
+    public IReadOnlyList<string> RestoreKeys { get; init; } = [];
+
+    [Option("an SNS topic of yours that alarms notify", Example = "arn:aws:sns:eu-central-1:123456789012:pager")]
+    [Matches(TopicArn, "the ARN of an SNS topic, or nothing")]
+    public string AlarmTopicArn { get; init; } = "";
+
+    [Option(
+        "addresses that [get the alarms](alarms.md)",
+        Example = "ops@example.org",
+        SeparatingPlus = @"(?<=@[^,+]*)\+",
+        Quiet = true)]
+    [Matches(MailAddress, "a mail address, e.g. ops@example.org")]
+    public IReadOnlyList<string> AlarmEmails { get; init; } = [];
+
+    [Option("ECR repository that the execution role may pull from")]
+    public string RepositoryName { get; init; } = "quorum/elasticsearch";
+
+    [Option("a role, a security group and a tunnel for [Kibana](kibana.md)", Quiet = true)]
+    public bool Kibana { get; init; }
+
+    [Option(
+        "`owner@owner-id/repository@repository-id`; empty: no trust in GitHub",
+        Example = "octo-org@1234/search@9012")]
+    public string GitHubRepository { get; init; } = "";
+
+    [Option("environment whose workflow may take the deploy role", Example = "live")]
+    public string GitHubEnvironment { get; init; } = "production";
+
+    [Option("branch whose workflow may take the nightly role", Example = "trunk")]
+    public string GitHubBranch { get; init; } = "main";
+
+    [Option("`true`: pull requests of this repository may take the nightly role too, to plan; for a staging cluster")]
+    public bool GitHubPlans { get; init; }
+
+    [Option("`false` when the account already has GitHub's OIDC provider")]
+    public bool CreateGitHubProvider { get; init; } = true;
+
+    [Option(
+        "[where Pulumi keeps its state](getting-to-aws.md#4-the-profile); the workflows' roles may use this "
+            + "stack's part. Empty: as `pulumi login` chose",
+        Example = "s3://state/search")]
+    public string StateBackend { get; init; } = "";
+
+    [Option(
+        "what encrypts the state's secrets; the workflows' roles may use the key. Empty: Pulumi's default",
+        Example = "awskms://alias/state")]
+    public string SecretsProvider { get; init; } = "";
+}
