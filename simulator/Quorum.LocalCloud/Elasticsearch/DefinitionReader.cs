@@ -88,10 +88,14 @@ internal static class DefinitionReader
         {
             if (IsIn(FieldProcessors, type) && (options as JsonObject)?["field"] is null)
                 throw Unparsed("[field] required property is missing");
+            if (type == "script" && (options as JsonObject)?["id"] is { } id && !HasScript($"{id}"))
+                throw RestError.Missing($"unable to find script [{id}] in cluster state");
             if (!Takes(call, new(FieldProcessors, OtherProcessors), "the processor", type))
                 throw Unparsed($"No processor type exists with name [{type}]");
         }
         return body;
+
+        bool HasScript(string id) => call.Node.Cluster?.Definitions.ContainsKey(Script + id) == true;
 
         static RestError Unparsed(string reason) => new(400, "parse_exception", reason);
     }
@@ -122,7 +126,7 @@ internal static class DefinitionReader
         return true;
     }
 
-    private static JsonObject Fields(JsonNode? node, string what, string optional, string? required = null)
+    public static JsonObject Fields(JsonNode? node, string what, string optional, string? required = null)
     {
         var map = node as JsonObject ?? throw RestError.Parse($"[{what}] Expected START_OBJECT");
         if (map.FirstOrDefault(field => field.Key != required && !IsIn(optional, field.Key)).Key is { } unknown)

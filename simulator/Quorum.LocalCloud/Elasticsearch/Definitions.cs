@@ -10,6 +10,7 @@ internal static class Definitions
 {
     public const string Template = "/_index_template/", Component = "/_component_template/";
     public const string Ilm = "/_ilm/policy/", Pipeline = "/_ingest/pipeline/";
+    public const string Synonyms = "/_synonyms/", Script = "/_scripts/";
 
     /// <summary>What was stored, and what is built in. The real server, too, puts back what somebody has deleted of that.</summary>
     public static Dictionary<string, JsonNode> Of(ClusterState state, string api)
@@ -54,9 +55,13 @@ internal static class Definitions
             Component => Of(state, Template).Where(each => Required(each.Value).Contains(name)).Select(each => each.Key),
             Ilm => IndicesWith("index.lifecycle.name"),
             Pipeline => IndicesWith("index.default_pipeline").Union(IndicesWith("index.final_pipeline")),
+            Synonyms => state.Indices.Where(index => index.Settings.Any(NamesTheSet)).Select(index => index.Name),
             _ => state.Indices.Select(Rest.StreamOf).OfType<string>().Distinct().Where(stream => TemplateFor(state, stream).Key == name),
         });
         if (users.Length > 0) throw RestError.Argument($"[{name}] cannot be removed as it is still in use by [{users}]");
+
+        bool NamesTheSet(KeyValuePair<string, string> setting) =>
+            setting.Key.EndsWith(".synonyms_set", StringComparison.Ordinal) && setting.Value == name;
 
         IEnumerable<string> IndicesWith(string setting) =>
             state.Indices.Where(index => index.Settings.GetValueOrDefault(setting) == name).Select(index => index.Name);

@@ -94,6 +94,8 @@ public sealed partial class Rest
         .. ApiKeyRoutes,
         .. ServiceTokenRoutes,
         .. DefinitionRoutes,
+        .. SynonymRoutes,
+        .. ScriptRoutes,
         .. DataStreamRoutes,
         .. AliasRoutes,
         .. OutlineRoutes,

@@ -120,6 +120,8 @@ internal sealed class ApiTour(RecordedCluster cluster)
         (string Path, string Body)[] definitions =
         [
             ("/_ilm/policy/month", """{"policy":{"phases":{"delete":{"min_age":"30d","actions":{"delete":{}}}}}}"""),
+            ("/_synonyms/words", """{"synonyms_set":[{"synonyms":"tv, television"}]}"""),
+            ("/_scripts/one", """{"script":{"lang":"painless","source":"1"}}"""),
             ("/_ingest/pipeline/mark", Pipeline),
             ("/_component_template/part", """{"template":{"settings":{"index.lifecycle.name":"month"}}}"""),
             ("/_index_template/events", Template),
@@ -129,6 +131,9 @@ internal sealed class ApiTour(RecordedCluster cluster)
             await Call(() => Client.DefineAsync(path, Json(body), default));
             await Call(() => Client.DefinitionsAsync(path, default));
         }
+        await Call(() => Client.SynonymSetNamesAsync(default));
+        await Call(() => Client.SynonymSetAsync("words", default));
+        await Call(() => Client.StoredScriptsAsync(default));
         await Call(() => Client.SimulateAsync("/_index_template", Json(Template.Replace("500", "501")), default));
         var trial = Json($$$"""{"pipeline":{{{Pipeline}}},"docs":[{"_source":{}}]}""");
         await Call(() => Client.SimulateAsync("/_ingest/pipeline", trial, default));

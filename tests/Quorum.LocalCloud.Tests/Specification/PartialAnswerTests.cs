@@ -16,6 +16,7 @@ public sealed class PartialAnswerTests(ITestOutputHelper output)
         ["tokens of a node"] = """{"nodes_credentials":{"_nodes":{"total":3,"successful":2,"failed":1}}}""",
         ["shard"] = """{"_shards":{"total":3,"successful":2,"failed":1}}""",
         ["absent shard"] = """{"_shards":{"total":3,"successful":2,"skipped":0,"failed":0}}""",
+        ["analyzers"] = """{"reload_analyzers_details":{"_shards":{"total":3,"successful":2,"failed":1}}}""",
         ["timeout"] = """{"timed_out":true}""",
         ["early end"] = """{"terminated_early":true}""",
         ["not acknowledged"] = """{"acknowledged":false}""",

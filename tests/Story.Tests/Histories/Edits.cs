@@ -85,6 +85,8 @@ internal static class Edits
         ["settings"] = """{"persistent":{"search.max_buckets":2000#}}""",
         ["slm"] = """{"schedule":"0 # 12 * * ?","name":"<noon-{now/d}>","repository":"quorum"}""",
         ["ilm"] = """{"policy":{"phases":{"delete":{"min_age":"#0d","actions":{"delete":{}}}}}}""",
+        ["synonyms"] = """{"synonyms_set":[{"synonyms":"tv, channel#"}]}""",
+        ["scripts"] = """{"script":{"lang":"mustache","source":{"size":#}}}""",
         ["ingest"] = """{"processors":[{"set":{"field":"edition","value":#}}]}""",
         ["component-templates"] = """{"template":{"settings":{"number_of_shards":#}}}""",
         ["index-templates"] = """{"index_patterns":["shop-*"],"template":{"settings":{"number_of_shards":#}}}""",

@@ -29,8 +29,14 @@ internal sealed partial class Holdings
         foreach (var (name, _) in settings.Where(setting => !setting.Key.StartsWith(Receipt.Prefix, StringComparison.Ordinal)))
             holdings._amounts[$"setting {name}"] = 1;
 
-        foreach (var kind in Kind.InOrder.Except([Kind.Setting]))
+        foreach (var kind in Kind.InOrder.Except([Kind.Setting, Kind.Synonyms, Kind.Script]))
             foreach (var definition in kind.Read((await lab.GetAsync(kind.Api)).AsObject())) holdings.Add(definition);
+
+        var sets = (await lab.GetAsync("/_synonyms"))["results"]!.AsArray();
+        foreach (var set in sets) holdings._amounts[$"synonym set {set!["synonyms_set"]}"] = 1;
+
+        var scripts = (await lab.GetAsync("/_cluster/state/metadata"))["metadata"]!["stored_scripts"] as JsonObject;
+        foreach (var (name, _) in scripts ?? []) holdings._amounts[$"stored script {name}"] = 1;
 
         var keys = (await lab.GetAsync("/_security/api_key"))["api_keys"]!.AsArray();
         foreach (var key in keys.Where(key => $"{key!["invalidated"]}" != "true")) holdings._amounts[$"key {key!["id"]}"] = 1;

@@ -28,6 +28,7 @@ public static class Privileges
         ("read_pipeline", "cluster:admin/ingest/pipeline/get cluster:admin/ingest/pipeline/simulate"),
         ("manage_ingest_pipelines", "cluster:admin/ingest/pipeline/*"),
         ("manage_pipeline", "cluster:admin/ingest/pipeline/*"),
+        ("manage_search_synonyms", "cluster:admin/synonyms/* cluster:admin/synonyms_sets/* cluster:admin/synonym_rules/*"),
         ("read_slm", "cluster:admin/slm/get cluster:admin/slm/status"),
         ("manage_slm", "cluster:admin/slm/*"),
         ("manage_own_api_key", $"{ApiKeyChoice.Actions}/create {ApiKeyChoice.Actions}/update"),

@@ -19,6 +19,7 @@ internal static class PartialAnswer
         ["_nodes"] = FailedNodes,
         ["nodes_credentials"] = value => FailedNodes(Child(value, "_nodes")),
         [Shards] = FailedShards,
+        ["reload_analyzers_details"] = value => FailedShards(Child(value, Shards)) is { } failed ? $"{failed} to load the synonyms" : null,
         [TimedOut] = When(JsonValueKind.True, "its time ran out"),
         ["terminated_early"] = When(JsonValueKind.True, "it was ended early"),
         ["acknowledged"] = When(JsonValueKind.False, "not every node confirmed the change in time"),

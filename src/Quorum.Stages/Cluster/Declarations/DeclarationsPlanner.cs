@@ -34,7 +34,8 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (content is null) return ("", false);
 
         var triedLogins = await LoginProbe.TryAsync(cluster, content, declared, cancellation);
-        string[] notCompared = triedLogins ? [] : ["not compared: the users' passwords, which this run cannot try"];
+        List<string> notCompared = triedLogins ? [] : ["not compared: the users' passwords, which this run cannot try"];
+        if (content.HidesSynonyms) notCompared.Add("not compared: the synonym sets, which Quorum may read after the next Deploy");
 
         var set = ChangesThatFit(content);
         var simulationWarnings = await SimulateAsync(cluster, content, keepsImage, cancellation);

@@ -26,6 +26,7 @@ internal sealed record ExportCommand : Command
 
         var folder = Path.Combine(run.Settings.Root, ClusterFolder.Name);
         var (files, leftOut) = Collect(run.Context, folder, content, declared);
+        if (content.HidesSynonyms) leftOut.Add($"left out the synonym sets: Quorum may read them after {Advice.Deploy}");
         if (write)
         {
             foreach (var (path, body) in files) Write(Path.Combine(folder, path), body);

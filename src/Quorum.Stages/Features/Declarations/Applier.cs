@@ -72,8 +72,9 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         foreach (var step in steps)
         {
             // A user takes several requests, so a part of a refused one may have been applied.
+            // A synonym set is stored before the indices find out whether they can load it.
             var why = await TryAsync(step, cancellation);
-            if (why is null || step[0].Id.Kind == Kind.User) done.Push(step);
+            if (why is null || step[0].Id.Kind == Kind.User || step[0].Id.Kind == Kind.Synonyms) done.Push(step);
             if (why is null) continue;
 
             await UndoAsync(done, why, cancellation);
@@ -127,7 +128,7 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
             else await DefineAsync(step, cancellation);
             return null;
         }
-        catch (ElasticsearchException error) when (!error.IsTemporary || NodeVerdict.IsParserCrash(error))
+        catch (ElasticsearchException error) when (!error.IsTemporary || NodeVerdict.IsParserCrash(error) || IsNotLoaded(step, error))
         {
             return DescribeRefusal(step, error);
         }
@@ -137,6 +138,10 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
             return $"{refused.Message} → {refused.WayOut}";
         }
     }
+
+    /// <summary>Such a set must not stay: a shard that cannot load it does not start again.</summary>
+    private static bool IsNotLoaded(Change[] step, ElasticsearchException error) =>
+        step[0].Id.Kind == Kind.Synonyms && error.Type == ElasticsearchException.TypePartial;
 
     private async Task DefineAsync(Change[] step, CancellationToken cancellation)
     {

@@ -1,3 +1,4 @@
+using Quorum.Features.Declarations.Known;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Declarations;
@@ -19,8 +20,17 @@ internal sealed record Change(
     /// <summary>What the change does not reach. The plan shows it below the differences.</summary>
     public string? Note { get; init; }
 
-    public IEnumerable<string> Differences =>
-        Wanted is null || Stored is null ? [] : JsonTree.Differences(Stored.Body, Wanted.Body);
+    public IEnumerable<string> Differences
+    {
+        get
+        {
+            if (Wanted is null || Stored is null) return [];
+
+            return Id.Kind == Kind.Synonyms
+                ? SynonymRules.Differences(Stored.Body, Wanted.Body)
+                : JsonTree.Differences(Stored.Body, Wanted.Body);
+        }
+    }
 
     public override string ToString() => $"{Verb.ToString().ToLowerInvariant()} {Id}{(Why is null ? "" : $": {Why}")}";
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorum.Elasticsearch;
@@ -22,6 +23,9 @@ internal sealed partial class ClusterContent
 
     /// <summary>The kinds for which this Elasticsearch has no API, such as roles without security.</summary>
     public HashSet<Kind> Unsupported { get; } = [];
+
+    /// <summary>The roles of an earlier release may not read synonym sets. Deploy renews them before it applies a file.</summary>
+    public bool HidesSynonyms { get; private set; }
 
     public List<IndexSettings> Indices { get; } = [];
 
@@ -61,6 +65,7 @@ internal sealed partial class ClusterContent
         var content = new ClusterContent();
         await content.ReadSettingsAndReceiptsAsync(client, cancellation);
         if (content.Receipts.Count > 0) await content.ReadDefinitionsAsync(client, cancellation);
+        await content.ReadSynonymsAsync(client, [], all: false, cancellation);
         return content;
     }
 
@@ -76,6 +81,7 @@ internal sealed partial class ClusterContent
         if (declared.Count == 0 && content.Receipts.Count == 0 && !always) return null;
 
         await content.ReadDefinitionsAsync(client, cancellation);
+        await content.ReadSynonymsAsync(client, declared, all: always, cancellation);
 
         var mayRemove = content.Receipts.Keys.Except(declared.Select(definition => definition.Id)).Any();
         var concernsIndices =
@@ -133,12 +139,37 @@ internal sealed partial class ClusterContent
 
     private async Task ReadDefinitionsAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        foreach (var kind in Kind.InOrder.Except([Kind.Setting])) await ReadDefinitionsAsync(client, kind, cancellation);
+        foreach (var kind in Kind.InOrder.Except([Kind.Setting, Kind.Synonyms])) await ReadDefinitionsAsync(client, kind, cancellation);
+    }
+
+    /// <summary>Each set costs a request, so only those are read that a file or a receipt names, unless all are asked for.</summary>
+    private async Task ReadSynonymsAsync(
+        ElasticsearchClient client, IReadOnlyList<Definition> declared, bool all, CancellationToken cancellation)
+    {
+        var named = declared.SelectMany(definition => definition.Uses.Append(definition.Id)).Concat(Receipts.Keys);
+        var names = named.Where(id => id.Kind == Kind.Synonyms).Select(id => id.Name).ToHashSet();
+        try
+        {
+            if (all) names.UnionWith(await client.SynonymSetNamesAsync(cancellation) ?? []);
+            foreach (var id in names.Select(name => new Id(Kind.Synonyms, name)))
+            {
+                var body = await client.SynonymSetAsync(id.Name, cancellation);
+                if (body is null) Unsupported.Add(id.Kind);
+                else if (body.Count > 0) Stored[id] = new(id, body);
+            }
+        }
+        catch (ElasticsearchException denied)
+            when (denied.Status == HttpStatusCode.Forbidden && Receipts.Keys.All(id => id.Kind != Kind.Synonyms))
+        {
+            HidesSynonyms = true;
+        }
     }
 
     private async Task ReadDefinitionsAsync(ElasticsearchClient client, Kind kind, CancellationToken cancellation)
     {
-        var answer = await client.DefinitionsAsync(kind.Api, cancellation);
+        var answer = kind == Kind.Script
+            ? await client.StoredScriptsAsync(cancellation)
+            : await client.DefinitionsAsync(kind.Api, cancellation);
         if (answer is null)
         {
             Unsupported.Add(kind);

@@ -45,7 +45,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
         get
         {
             if (Id.Kind == Kind.User || Id.Kind == Kind.OtherUser) return Named(Kind.Role, "roles");
-            if (Id.Kind == Kind.Pipeline) return CalledPipelines();
+            if (Id.Kind == Kind.Pipeline) return CalledPipelines().Concat(StoredScripts.CallsIn(Body).Select(call => call.Script));
             if (Id.Kind == Kind.Ilm) return AwaitedPolicies();
             if (Id.Kind == Kind.Template || Id.Kind == Kind.Component) return UsedByTemplate();
             return [];
@@ -55,10 +55,11 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
     /// <summary>
     /// The definitions that must exist. A pipeline needs none, because it may compute the name of the next pipeline,
     /// or work without it. What a lifecycle policy waits for is checked apart, because Quorum's own policy counts too.
+    /// So is a synonym set, because a cluster that does not exist yet is known to have none.
     /// </summary>
     public IEnumerable<Id> Needs => Id.Kind == Kind.Pipeline || Id.Kind == Kind.Setting || Id.Kind == Kind.Ilm
         ? []
-        : Uses.Where(id => id.Name != Account?.OwnRole?.Name);
+        : Uses.Where(id => id.Kind != Kind.Synonyms && id.Name != Account?.OwnRole?.Name);
 
     public bool Matches(string index)
     {
@@ -77,6 +78,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
             "index.lifecycle.name" or "lifecycle.name" => new(Kind.Ilm, value),
             "index.default_pipeline" or "default_pipeline" => new(Kind.Pipeline, value),
             "index.final_pipeline" or "final_pipeline" => new(Kind.Pipeline, value),
+            _ when indexSetting.Split('.') is [.., "analysis", "filter", _, "synonyms_set"] => new(Kind.Synonyms, value),
             _ => null,
         };
     }
@@ -105,7 +107,9 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
     private IEnumerable<Id> UsedByTemplate()
     {
         var settings = JsonTree.Leaves(Body["template"]?["settings"]);
-        var usedBySettings = settings.Select(leaf => UsedBySetting(leaf.Path, $"{leaf.Value}")).OfType<Id>();
+        var usedBySettings = settings
+            .SelectMany(leaf => JsonTree.Texts(leaf.Value).Select(value => UsedBySetting(leaf.Path, value)))
+            .OfType<Id>();
 
         var components = Named(Kind.Component, "composed_of");
         var optional = Named(Kind.Component, "ignore_missing_component_templates");

@@ -10,6 +10,8 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
     public static readonly Kind
         Setting = new("settings", "setting", "/_cluster/settings"),
         Ilm = new("ilm", "lifecycle policy", "/_ilm/policy", "policy"),
+        Synonyms = new("synonyms", "synonym set", "/_synonyms"),
+        Script = new("scripts", "stored script", "/_scripts"),
         Pipeline = new("ingest", "ingest pipeline", "/_ingest/pipeline"),
         Component = new("component-templates", "component template", "/_component_template", "component_template"),
         Template = new("index-templates", "index template", "/_index_template", "index_template"),
@@ -19,7 +21,7 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
         OtherUser = User with { Noun = "native user" };
 
     /// <summary>The order in which the kinds are applied. Each comes after the kinds that it may refer to.</summary>
-    public static readonly Kind[] InOrder = [Setting, Slm, Ilm, Pipeline, Component, Template, Role, User];
+    public static readonly Kind[] InOrder = [Setting, Slm, Ilm, Synonyms, Script, Pipeline, Component, Template, Role, User];
 
     public static readonly string[] SetByElasticsearch =
     [
@@ -32,7 +34,8 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
     /// <summary>
     /// Whether applying this kind needs rights that the deploy user must not have. A lifecycle policy runs with the
     /// rights of its author, who must be allowed to delete indices. Whoever writes roles or users can take every
-    /// right. A template can give people's indices any alias, and a pipeline can change their documents.
+    /// right. A template can give people's indices any alias, a pipeline or a script can change their documents, and
+    /// synonyms change what they find.
     /// </summary>
     public bool NeedsSuperuser => this != Setting && this != Slm;
 

@@ -29,6 +29,8 @@ internal static class PastedBody
             body.Remove("in_use_by");
         }
 
+        if (kind == Kind.Script && body.Remove("found")) body.Remove("_id");
+
         foreach (var added in Kind.SetByElasticsearch) body.Remove(added);
         return RefuseLegacy(kind, body, file) ? null : body;
     }

@@ -19,6 +19,8 @@ internal sealed partial class Review(SourceFile file, Version version)
         [Kind.Component] = $"template{{}}! {Common}",
         [Kind.Template] = "index_patterns! template{} composed_of priority data_stream{} allow_auto_create "
             + $"ignore_missing_component_templates {Common}",
+        [Kind.Synonyms] = SynonymsReview.Fields,
+        [Kind.Script] = ScriptReview.Fields,
         [Kind.Slm] = SnapshotPolicyReview.Fields,
         [Kind.Role] = RoleReview.Fields,
     };
@@ -41,6 +43,8 @@ internal sealed partial class Review(SourceFile file, Version version)
         if (id.Kind == Kind.Ilm) new LifecycleReview(file, _fields).Check(body["policy"]!);
         if (id.Kind == Kind.Slm) new SnapshotPolicyReview(file, _fields, version).Check(body);
         if (id.Kind == Kind.Role) new RoleReview(file, _fields).Check(body);
+        if (id.Kind == Kind.Synonyms) new SynonymsReview(file, _fields).Check(body.AsObject());
+        if (id.Kind == Kind.Script) new ScriptReview(file, _fields).Check(body["script"]!);
         CheckPatterns(definition);
         foreach (var (path, value) in JsonTree.Leaves(body)) CheckSecret(path, value);
 

@@ -86,6 +86,7 @@ public static class ClusterRoles
     [
         "indices:admin/index_template/get", "indices:admin/template/get", "cluster:admin/component_template/get",
         "cluster:admin/ingest/pipeline/get", "cluster:admin/xpack/security/role/get", "cluster:admin/xpack/security/user/get",
+        "cluster:admin/synonyms/get", "cluster:admin/synonyms_sets/get", // stored scripts are in the cluster's state
     ];
 
     // When an API key expires. No answer holds a key or its hash.

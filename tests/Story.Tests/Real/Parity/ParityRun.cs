@@ -13,7 +13,7 @@ internal static class ParityRun
     /// <returns>The routes that were not compared, because the test nodes lack them.</returns>
     public static async Task<IReadOnlyList<SimulatedRoute>> PlayAsync(Comparison both, IReadOnlyList<SimulatedRoute> routes)
     {
-        var lacked = routes.Where(route => RouteSamples.LackedByTestNodes.Any(route.Path.Contains)).ToList();
+        var lacked = routes.Where(route => RouteSamples.LackedByTestNodes.Any($"{route}".Contains)).ToList();
         var fixture = new Fixture(both);
         try
         {

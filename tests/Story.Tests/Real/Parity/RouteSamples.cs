@@ -13,9 +13,12 @@ internal static class RouteSamples
     private const string Template = """{"index_patterns":["parity-template-*"]}""";
     private const string Scroll = $$"""{"scroll_id":["{{Request.LastScroll}}"]}""";
 
-    /// <summary>Parts of the paths that the test nodes do not have, so nothing can be compared.</summary>
+    /// <summary>Parts of the routes that the test nodes do not have, so nothing can be compared.</summary>
     public static readonly string[] LackedByTestNodes =
-        ["/_xpack", "/_data_stream", "/_ilm/explain", "/_ilm/move", "/_execute", "/_slm/start", "/_slm/stop", "/_mount"];
+    [
+        "/_xpack", "/_data_stream", "/_ilm/explain", "/_ilm/move", "/_execute", "/_slm/start", "/_slm/stop", "/_mount",
+        "PUT /_synonyms", "DELETE /_synonyms", // both need delete-by-query
+    ];
 
     private static readonly Dictionary<string, RouteSample> Samples = new()
     {
@@ -40,6 +43,7 @@ internal static class RouteSamples
         ["PUT /_ilm/policy/{name}"] = new("""{"policy":{"phases":{}}}"""),
         ["PUT /_ingest/pipeline/{name}"] = new("""{"processors":[]}"""),
         ["GET /_ingest/pipeline/_simulate"] = new("""{"pipeline":{"processors":[]},"docs":[{"_source":{}}]}"""),
+        ["PUT /_scripts/{name}"] = new("""{"script":{"lang":"of-no-plugin","source":"1"}}"""),
         ["POST /_search/scroll"] = new($$"""{"scroll_id":"{{Request.LastScroll}}","scroll":"10s"}"""),
         ["DELETE /_search/scroll"] = new(Scroll),
         ["GET /{index?}/_search"] = new(Query: "?size=100"),

@@ -53,6 +53,7 @@ internal sealed class FitCheck
             .. Declared(Kind.Ilm).SelectMany(OfAwaitedPolicies),
             .. _declared.Select(OfBuiltInName),
             .. withSettings.SelectMany(template => AnalysisFiles.Missing(template, _cluster)),
+            .. withSettings.SelectMany(OfSynonymSets),
             .. indices.Concat(ofComponents).Select(OfPlacement),
             .. indices.Select(OfRollover),
         ];
@@ -116,6 +117,17 @@ internal sealed class FitCheck
             $"the policy waits for a snapshot of {awaited}, which does not exist",
             $"write {RepositoryGoal.Nightly.Id}, or add cluster/{Kind.Slm.Folder}/{awaited.Name}.json",
             IsRefused: _content.IsKnown);
+
+    /// <summary>A node takes such a template. Its indices are then red, or silently have no synonyms.</summary>
+    private IEnumerable<Misfit> OfSynonymSets(Definition template) =>
+        from set in template.Uses
+        where set.Kind == Kind.Synonyms && !_all.ContainsKey(set)
+        let isCertain = _content.IsKnown && !_content.HidesSynonyms
+        select new Misfit(
+            template,
+            isCertain ? $"there is no {set}" : $"no file declares {set}, and the cluster was not asked for it",
+            $"correct the name, or add cluster/{set.Kind.Folder}/{set.Name}.json",
+            IsRefused: isCertain);
 
     /// <summary>A running cluster tells its built-in definitions itself. For a new one they come from a list.</summary>
     private Misfit? OfBuiltInName(Definition definition)

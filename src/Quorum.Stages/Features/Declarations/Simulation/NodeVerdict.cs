@@ -9,6 +9,7 @@ internal static class NodeVerdict
     public static bool IsRefusal(ElasticsearchException error) =>
         error.Status == HttpStatusCode.BadRequest
         || error.Reason.Contains("non-compliant", StringComparison.Ordinal)
+        || error.Reason.StartsWith("unable to find script", StringComparison.Ordinal)
         || IsParserCrash(error);
 
     /// <summary>Some parsers answer 500 to a value of the wrong type. Asking again gives the same answer.</summary>

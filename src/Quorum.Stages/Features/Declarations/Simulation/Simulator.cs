@@ -68,7 +68,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
         CancellationToken cancellation)
     {
         var kind = definition.Id.Kind;
-        if (kind == Kind.Pipeline) return await AskAsync(kind, ForPipeline(definition), cancellation);
+        if (kind == Kind.Pipeline) return await AskAsync(kind, ForPipeline(definition, changed.Select(id => after[id])), cancellation);
         if (kind == Kind.Component) return await AskAsync(Kind.Template, ForComponent(definition), cancellation);
         if (kind != Kind.Template) return null;
 
@@ -89,10 +89,10 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
         }
     }
 
-    private static JsonObject ForPipeline(Definition pipeline)
+    private static JsonObject ForPipeline(Definition pipeline, IEnumerable<Definition> changed)
     {
         var emptyDocument = new JsonObject { ["_source"] = new JsonObject() };
-        return new() { ["pipeline"] = pipeline.Body.DeepClone(), ["docs"] = new JsonArray(emptyDocument) };
+        return new() { ["pipeline"] = StoredScripts.Inlined(pipeline, changed), ["docs"] = new JsonArray(emptyDocument) };
     }
 
     /// <summary>
