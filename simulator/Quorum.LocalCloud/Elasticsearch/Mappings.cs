@@ -23,7 +23,8 @@ internal static partial class Mappings
         foreach (var (key, value) in over as JsonObject ?? [])
         {
             if (mappings[key] is JsonObject inner && value is JsonObject) Overlay(inner, value);
-            else mappings[key] = value?.DeepClone();
+            else if (value is null) mappings.Remove(key);
+            else mappings[key] = value.DeepClone();
         }
     }
 

@@ -34,8 +34,10 @@ public sealed partial class Rest
     private object CatShards(RestCall call, ClusterState state)
     {
         static object? Waiting(ShardCopy copy, object? value) => copy.Active ? null : value;
-        static object? LastWrite(ShardCopy copy) =>
-            copy.Active && !copy.Group.Index.Outline.IsClosed ? copy.Group.NextSequence - 1 : null;
+        // Elasticsearch 7 asks a hidden index for its numbers only when it is named.
+        bool IsSkipped(IndexState index) => index.Outline.IsClosed
+            || (call.Node.Version.Major < 8 && call["index"] is null && index.Settings.GetValueOrDefault("index.hidden") == "true");
+        object? LastWrite(ShardCopy copy) => copy.Active && !IsSkipped(copy.Group.Index) ? copy.Group.NextSequence - 1 : null;
         static object? Size(ShardCopy copy) => copy.Active ? new ByteSize(copy.Stored!.Bytes) : null;
         return CatTable.Make(call, Copies(state, call),
             new("index i idx", c => c.Group.Index.Name),

@@ -178,14 +178,18 @@ public sealed partial class Rest
                 ("index", name));
     }
 
-    /// <param name="open">The index whose settings change; null for a new one.</param>
-    private static void CheckIndexSetting(RestCall call, string key, IndexState? open = null)
+    private static bool IsUnknownSetting(RestCall call, string key)
     {
         var (major, minor) = (call.Node.Version.Major, call.Node.Version.Minor);
         // A version without a list of its own may have more settings.
         var knowsAll = KnownSettings.For(major, minor).Version == new Version(major, minor);
-        if (knowsAll ? !Vocabulary.IndexSettings.Has(key) : Vocabulary.IndexSettings.Meant(key) is not null)
-            throw RestError.Argument($"unknown setting [{key}] {NodeSettings.PleaseCheck}");
+        return knowsAll ? !Vocabulary.IndexSettings.Has(key) : Vocabulary.IndexSettings.Meant(key) is not null;
+    }
+
+    /// <param name="open">The index whose settings change; null for a new one.</param>
+    private static void CheckIndexSetting(RestCall call, string key, IndexState? open = null)
+    {
+        if (IsUnknownSetting(call, key)) throw RestError.Argument($"unknown setting [{key}] {NodeSettings.PleaseCheck}");
         if (!Matches(ObeyedIndexSettings, key))
             call.StoresOnly(Matches(["index.analysis.*"], key) ? "index.analysis" : $"the setting {key}");
         if (open is { Outline.IsClosed: false } && Vocabulary.CoreIndexSettings.Has(key)
@@ -250,6 +254,7 @@ public sealed partial class Rest
     {
         var json = call.Json();
         var changes = IndexChanges(json["settings"] ?? json);
+        var removals = TakeArchivedRemovals(changes);
         foreach (var (key, value) in changes) CheckPlacement(key, value);
         return UpdateAsync(call, state =>
         {
@@ -258,7 +263,8 @@ public sealed partial class Rest
             var all = new Dictionary<string, string?>(changes);
             if (changes.GetValueOrDefault(IndexState.WriteBlockSetting, "true") != "true")
                 all[IndexState.VerifiedSetting] = null;
-            return Each(indices, index => model.PutIndexSettings(call.Node, index, all));
+            var byIndex = indices.ToDictionary(index => index, index => WithArchivedRemoved(index, all, removals));
+            return Each(indices, index => model.PutIndexSettings(call.Node, index, byIndex[index]));
         });
     }
 

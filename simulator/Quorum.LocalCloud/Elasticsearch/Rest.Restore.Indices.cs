@@ -93,7 +93,7 @@ public sealed partial class Rest
             throw Unrestorable(call, $"cannot remove setting [{needed}] on restore");
 
         var settings = index.Settings.Where(each => unremovable.Contains(each.Key) || !Matches(ignored, each.Key))
-            .ToDictionary();
+            .ToDictionary(each => ArchivedIfUnknown(call, each.Key), each => each.Value);
         settings.TryAdd(ProvidedName, index.Name);
         settings[ReplicasSetting] = $"{index.Replicas}";
         foreach (var (key, value) in IndexChanges(json["index_settings"]))

@@ -27,7 +27,7 @@ public sealed partial class ClusterModel
         var oldest = state.Nodes.Min(node => node.Version);
         index.Settings[IndexState.CreatedSetting] = oldest.IndexVersion.ToString(CultureInfo.InvariantCulture);
         foreach (var (key, value) in settings ?? new Dictionary<string, string>())
-            index.Settings[key.StartsWith("index.", StringComparison.Ordinal) ? key : "index." + key] = value;
+            index.Settings[key.Split('.')[0] is "index" or "archived" ? key : "index." + key] = value;
         Parse(index);
         index.Replicas = WantedReplicas(state, index);
         foreach (var group in index.Shards)

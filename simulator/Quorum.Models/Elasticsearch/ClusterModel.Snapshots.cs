@@ -53,13 +53,17 @@ public sealed partial class ClusterModel
         return [.. indices.Select(index =>
             new SnapshotIndex(
                 index.Name, index.Replicas, new Dictionary<string, string>(index.Settings),
-                [.. index.Shards.Select(Live)])
+                [.. index.Shards.Select(Saved)])
             {
                 Outline = index.Outline,
             })];
 
-        static IReadOnlyList<Document> Live(ShardGroup group) =>
-            [.. (group.Primary.Stored?.Documents.Values ?? []).Where(document => !document.Deleted)];
+        // A restore keeps the number of the last write, also when that was a deletion.
+        static IReadOnlyList<Document> Saved(ShardGroup group) =>
+        [
+            .. (group.Primary.Stored?.Documents.Values ?? [])
+                .Where(document => !document.Deleted || document.SequenceNumber == group.NextSequence - 1),
+        ];
     }
 
     /// <summary>Adds or replaces a snapshot lifecycle policy.</summary>
