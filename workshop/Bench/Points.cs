@@ -8,6 +8,7 @@ internal static class Points
         ["first-cluster"] = FirstCluster.RunAsync,
         ["deploy"] = Deployments.RunAsync,
         ["roll"] = Rolls.RunAsync,
+        ["move"] = Moves.RunAsync,
         ["access"] = WaysIn.RunAsync,
         ["tests"] = Suite.RunAsync,
         ["push"] = Pushes.RunAsync,

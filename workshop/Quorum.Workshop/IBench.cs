@@ -8,7 +8,7 @@ namespace Quorum.Workshop;
 public interface IBench : IStage
 {
     [Parameter(
-        "Bench: what to measure, names joined by +: first-cluster, deploy, roll, access, tests, push, rehearsal, context, "
+        "Bench: what to measure, names joined by +: first-cluster, deploy, roll, move, access, tests, push, rehearsal, context, "
         + "many-slots, large-cluster, warm-start, embedded-aws; all when not given")]
     [ReadAs(ParameterKind.Names)]
     string? BenchPoints => TryGetValue(() => BenchPoints);

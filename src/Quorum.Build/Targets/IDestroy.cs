@@ -13,8 +13,8 @@ public interface IDestroy : ILocalCloud
     sealed string? DeleteData => TryGetValue(() => DeleteData);
 
     [Parameter(
-        "Destroy, Curl, Deploy, RestoreData: the cluster's name; it answers Destroy's question, "
-        + "lets Curl send a write, lets RestoreData give up data, "
+        "Destroy, Curl, Deploy, RestoreData, MoveIn: the cluster's name; it answers Destroy's question, "
+        + "lets Curl send a write, lets RestoreData and MoveIn give up data, "
         + "and lets Deploy remove things from a checkout that is behind")]
     sealed string? Confirm => TryGetValue(() => Confirm);
 

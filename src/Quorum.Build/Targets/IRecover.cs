@@ -36,7 +36,7 @@ public interface IRecover : ILocalCloud
     [ReadAs(ParameterKind.Names)]
     sealed string? MoveIndices => TryGetValue(() => MoveIndices);
 
-    [Parameter("MoveIn: the indices that are left out, joined by +, e.g. shop-test-*")]
+    [Parameter("MoveIn: the indices and aliases that are left out, joined by +, e.g. shop-test-*")]
     [ReadAs(ParameterKind.Names)]
     sealed string? MoveExcept => TryGetValue(() => MoveExcept);
 
@@ -48,6 +48,9 @@ public interface IRecover : ILocalCloud
 
     [Parameter("MoveIn: the last round, which compares the indices and lets them take writes; stop the writers first")]
     sealed bool MoveLast => TryGetValue<bool?>(() => MoveLast) ?? false;
+
+    [Parameter("MoveIn: gives the move up; 'delete' or 'keep' the indices that have come")]
+    sealed string? MoveGiveUp => TryGetValue(() => MoveGiveUp);
 
     [Parameter("WipeSlot: the slot whose volume is emptied, e.g. es-a1")]
     sealed string? SlotToWipe => TryGetValue(() => SlotToWipe);

@@ -123,7 +123,9 @@ internal sealed class TargetCommands(BuildInput input)
         MoveExcept: Text(nameof(IRecover.MoveExcept)),
         MoveSnapshot: Text(nameof(IRecover.MoveSnapshot)),
         MoveOldCluster: Text(nameof(IRecover.MoveOldCluster)),
-        MoveLast: input.IsOn(nameof(IRecover.MoveLast)));
+        MoveLast: input.IsOn(nameof(IRecover.MoveLast)),
+        MoveGiveUp: Text(nameof(IRecover.MoveGiveUp)),
+        Confirm: Text(nameof(IDestroy.Confirm)));
 
     public WipeSlotCommand WipeSlot => new(SlotToWipe: Text(nameof(IRecover.SlotToWipe)));
 

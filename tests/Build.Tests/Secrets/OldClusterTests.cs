@@ -23,7 +23,7 @@ public sealed class OldClusterTests
         var request = MoveRequest.Read("backups/prod/", null, null, null, $"http://127.0.0.1:{server.Port}", isLast: false);
         using var old = new OldCluster(request.OldCluster!, name => name == variable ? Secret : null, SystemClock.Instance);
 
-        var refused = await Assert.ThrowsAsync<MoveRefusedException>(() => old.IndicesAsync(request, CancellationToken.None));
+        var refused = await Assert.ThrowsAsync<MoveRefusedException>(() => old.ReadAsync(request, CancellationToken.None));
 
         Assert.Matches("from-opensearch", refused.WayOut);
         Assert.Equal([$"GET {header}"], sent);

@@ -77,11 +77,13 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.RefreshCountsAsync("mended", default));
         await Call(() => Client.CloseIndexAsync("mended", default));
         await Call(() => Client.OpenIndexAsync("mended", default));
-        await Call(() => Client.AddAliasesAtOnceAsync([new() { ["index"] = "mended", ["alias"] = "moved" }], default));
+        var alias = new JsonObject { ["index"] = "mended", ["alias"] = "moved" };
+        await Call(() => Client.ChangeAliasesAsync([new() { ["add"] = alias.DeepClone() }], default));
+        await Call(() => Client.DescribeIndicesAsync(["mended"], default));
         await Call(() => Client.RestoreAsync("backup", "first", new([]) { Settings = order.Settings }, default));
         await Call(() => Client.ChangeSettingsOfAsync(["mended"], order.Settings, default));
-        await Call(() => Client.PrimaryFactsAsync(default));
-        await Call(() => Client.RestoredShardsAsync(default));
+        await Call(() => Client.PrimaryFactsAsync([], default));
+        await Call(() => Client.RestoredShardsAsync(["mended"], default));
         await Call(() => Client.AllowWritesAsync("mended", default));
         await Client.DeleteIndexAsync("mended", default);
     }

@@ -22,10 +22,10 @@ public sealed class MovePlanTests
     [InlineData("index.version.created", "7172999", "^$")]
     public void Index_WithThisSettingOnTheOldCluster_GetsItsReasonAndRemedy(string setting, string value, string expected)
     {
-        var plan = Plan("shop", "books") with { Old = new Dictionary<string, OldIndex> { ["shop"] = Old(new() { [setting] = value }) } };
+        var plan = Plan("shop", "books") with { Old = Old(new() { [setting] = value }, Shard, "books") };
 
         Assert.Matches(expected, Told(plan));
-        Assert.DoesNotContain(plan.Obstacles(), obstacle => obstacle.Index == "books");
+        Assert.DoesNotContain(ObstaclesOf(plan), obstacle => obstacle.Index == "books");
     }
 
     /// <summary>The law: only an index that this move made, and that is as the move left it, may be overwritten.</summary>
@@ -56,7 +56,7 @@ public sealed class MovePlanTests
     {
         var part = Plan("books");
         var older = Plan("books", "shop").Snapshot with { Snapshot = "older", StartTimeInMillis = 1 };
-        var old = new Dictionary<string, OldIndex> { ["shop"] = Old([]) };
+        var old = Old([], Shard, "books");
 
         Assert.Matches("lacks shop", Assert.Throws<MoveRefusedException>(() => MoveSnapshot.Choose([older, part.Snapshot], All)).Message);
         Assert.Matches("^shop: an earlier round", Told(Moved(part)));
@@ -86,14 +86,56 @@ public sealed class MovePlanTests
     [Fact]
     public void Proof_OfAnIndex_FindsEachDifference()
     {
-        var proof = new MoveProof(Old([]).Settings, [Shard], [new("shop", 0, "snapshot", "last", GiB, 0)]);
+        var plan = Moved(Plan("shop"));
+        ShardOrigin[] origins = [new("shop", 0, "snapshot", "last", GiB, 0)];
         ShardFacts[] others = [Shard with { LastWrite = 10 }, Shard with { LastWrite = null }, Shard with { Documents = 4 }];
 
-        Assert.Null(proof.AgainstSnapshot("last", new(1, GiB)) ?? proof.AgainstOld(Old([]), [Shard]));
-        Assert.NotNull(proof.AgainstSnapshot("last", new(1, GiB + 1)));
-        Assert.NotNull(proof.AgainstSnapshot("another", new(1, GiB)));
-        Assert.NotNull(proof.AgainstOld(Old(new() { ["index.creation_date"] = "7" }), [Shard]));
-        Assert.All(others, other => Assert.NotNull(proof.AgainstOld(Old([]), [other])));
+        Assert.Null(MoveProof.AgainstSnapshot("shop", origins, "last", new(1, GiB)) ?? Against(Old([], Shard)));
+        Assert.NotNull(MoveProof.AgainstSnapshot("shop", origins, "last", new(1, GiB + 1)));
+        Assert.NotNull(MoveProof.AgainstSnapshot("shop", origins, "another", new(1, GiB)));
+        Assert.NotNull(Against(Old(new() { ["index.creation_date"] = "7" }, Shard)));
+        Assert.All(others, other => Assert.NotNull(Against(Old([], other))));
+
+        Obstacle? Against(OldState old) => MoveProof.AgainstOld(plan.Site.Indices["shop"], plan.Primaries, old);
+    }
+
+    /// <summary>A snapshot beside writers can hold the last write and lack an earlier one.</summary>
+    [Fact]
+    public void Copy_WithTheOldClustersLastWrite_IsKeptOnlyWhileTheSnapshotHasItsSize()
+    {
+        var old = Old([], Shard);
+        var plan = Moved(Plan("shop")) with { Old = old, Here = old.Indices, Request = All with { IsLast = true } };
+        var larger = plan.Snapshot with { IndexDetails = new() { ["shop"] = new(1, GiB + 1) } };
+
+        Assert.Empty(plan.Pending);
+        Assert.Equal(["shop"], (plan with { Snapshot = larger }).Pending);
+    }
+
+    [Fact]
+    public void Mark_OfAnyText_IsNoneOrCanBeWrittenAndShown()
+    {
+        var random = new Random(70);
+        string[] parts = ["", Source, "plain", "aliases", "7", "-1", " 1", "1e3", "999999999999999999", "99999999999999999999"];
+        var texts = Enumerable.Range(0, 5000).Select(_ => string.Join('_', random.GetItems(parts, random.Next(7))));
+        var marks = texts.Select(text => MoveMark.Of(Marked(text))).OfType<MoveMark>().ToList();
+
+        Assert.NotEmpty(marks);
+        Assert.All(marks, mark => Assert.Equal(mark, MoveMark.Of(Marked($"{mark}"))));
+        Assert.All(marks, mark => Assert.NotNull(OpenMove.Among([Marked($"{mark}")])));
+
+        static IndexSettings Marked(string text) => new("shop", new Dictionary<string, string> { [MoveMark.Setting] = text });
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("ä")]
+    public void Names_OfAnyLength_AreBatchedWithinARequestLine(string letter)
+    {
+        var names = Enumerable.Range(1, 127).Select(length => string.Concat(Enumerable.Repeat(letter, length))).ToList();
+        var batches = ElasticsearchClient.InBatches(names).ToList();
+
+        Assert.Equal(names, batches.SelectMany(batch => batch.Split(',')));
+        Assert.All(batches, batch => Assert.InRange(Uri.EscapeDataString(batch).Length, 1, 3900));
     }
 
     [Fact]
@@ -108,9 +150,18 @@ public sealed class MovePlanTests
     }
 
     private static string Told(MovePlan plan) =>
-        string.Join('\n', plan.Obstacles().Select(obstacle => $"{obstacle.Index}: {obstacle.What}; {obstacle.Remedy}"));
+        string.Join('\n', ObstaclesOf(plan).Select(obstacle => $"{obstacle.Index}: {obstacle.What}; {obstacle.Remedy}"));
 
-    private static OldIndex Old(JsonObject settings) => new("shop", new([], settings), []);
+    private static List<Obstacle> ObstaclesOf(MovePlan plan) =>
+        [.. new RoundObstacles(plan).Find(), .. plan.Old is null ? [] : new LastRoundObstacles(plan, plan.Old).Find()];
+
+    /// <summary>Only the index shop has these settings.</summary>
+    private static OldState Old(JsonObject settings, ShardFacts shard, params string[] others)
+    {
+        var plain = others.Select(name => new IndexDescription(name, new([], []), []));
+        IndexDescription[] all = [new("shop", new([], settings), []), .. plain];
+        return new(all.ToDictionary(index => index.Name), all.ToLookup(index => index.Name, index => shard with { Index = index.Name }));
+    }
 
     private static MovePlan Plan(params string[] indices)
     {
@@ -126,7 +177,7 @@ public sealed class MovePlanTests
     private static MovePlan Moved(MovePlan plan, string? source = Source, string block = "true", long? lastWrite = 9)
     {
         var settings = new Dictionary<string, string> { [MoveMark.Block] = block };
-        if (source is not null) settings[MoveMark.Setting] = $"{new MoveMark(source, Taken: 1, HasAliases: false, Writes: 10)}";
+        if (source is not null) settings[MoveMark.Setting] = $"{new MoveMark(source, Taken: 1, HasAliases: false, Writes: 10, GiB)}";
 
         var indices = new Dictionary<string, IndexSettings> { ["shop"] = new("shop", settings) };
         return plan with

@@ -47,6 +47,7 @@ internal static class Situations
         new("restore-all", $"RestoreData {Confirmed}") { SetUp = LoseEverythingAsync, Others = ["Deploy", Shop] },
         new("move-round", Move) { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("move-last", $"{Move} --move-last true") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
+        new("move-give-up", $"MoveIn --move-give-up delete {Confirmed}") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("application", $"{Shop} --login-key true"),
         new("application-rotate", $"{Shop} --login-action rotate") { SetUp = lab => lab.MustAsync(Shop) },
         new("application-remove", $"{Shop} --login-action remove") { SetUp = lab => lab.MustAsync(Shop) },

@@ -58,6 +58,7 @@ internal sealed class MoveCases(Lab lab, string index)
         await lab.SendAsync("PUT", $"/{index}/_block/write");
         await RefusedAsync(lab, $"{Round(2)} --dry-run", "it was written to here");
         var refused = await RefusedAsync(lab, Round(2), "it was written to here");
+        await RefusedAsync(lab, $"MoveIn --move-give-up delete --confirm {Lab.ClusterName}", "writes that only this cluster has");
         await RequireAsync(index, "1=first 2=first 3=here");
         await RequireNothingUnderWayAsync();
 
@@ -70,6 +71,27 @@ internal sealed class MoveCases(Lab lab, string index)
 
         await lab.SendAsync("DELETE", $"/{index}");
         return "refused, and the write is kept; after the advised delete the round came";
+    }
+
+    public async Task<string> RestoredLaterAsync()
+    {
+        await BeginAsync();
+        await lab.MustAsync("Snapshot");
+        await lab.MustAsync($"{Round(2)} --move-last");
+        await lab.SendAsync("DELETE", $"/{index}");
+
+        var restored = await lab.MustAsync($"RestoreData --restore-indices {index}");
+        var status = await lab.MustAsync("Status");
+        Require(restored.Output.Contains("between two rounds", StringComparison.Ordinal), $"the restore is silent: {restored.Output}");
+        Require(status.Output.Contains($"move under way: {index}", StringComparison.Ordinal), $"Status is silent: {status.Output}");
+
+        var keep = PrintedAdvice.AllCommands(restored.Output).First(words => words[0] == "MoveIn");
+        await lab.MustAsync([.. keep, "--confirm", Lab.ClusterName]);
+        await PutAsync(5, "here");
+        await RequireAsync(index, "1=first 2=first 3=first 5=here");
+
+        await lab.SendAsync("DELETE", $"/{index}");
+        return "the restore and Status named the outdated copy, and the printed command let it take writes";
     }
 
     public static async Task<LabRun> RefusedAsync(Lab lab, string command, params string[] reasons)
@@ -96,7 +118,7 @@ internal sealed class MoveCases(Lab lab, string index)
     private async Task RequireNothingUnderWayAsync()
     {
         var status = await lab.RunAsync("Status");
-        Require(!status.Output.Contains("MoveIn", StringComparison.Ordinal), $"Status still names the round: {status.Output}");
+        Require(!status.Output.Contains("--move-from", StringComparison.Ordinal), $"Status still names the round: {status.Output}");
         Require((await lab.GetAsync("/_snapshot")).AsObject().Count == 1, "the old cluster's repository is still registered");
     }
 

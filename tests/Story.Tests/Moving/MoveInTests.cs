@@ -1,3 +1,5 @@
+using Quorum.Testing.Machine;
+
 namespace Quorum.Stories.Moving;
 
 /// <summary>Rounds of a move on simulated nodes. Trials play the same cases on real ones.</summary>
@@ -11,6 +13,31 @@ public sealed class MoveInTests : Story
 
     [Fact]
     public Task Round_OntoAnIndexThatWasWrittenTo_IsRefused() => new MoveCases(Lab, "carts").WrittenToAsync();
+
+    [Fact]
+    public Task Copy_RestoredAfterTheMove_IsNamedAndCanBeKept() => new MoveCases(Lab, "bills").RestoredLaterAsync();
+
+    [Fact]
+    public async Task GivingUp_AfterARunnerDiedInItsRound_LeavesNothing()
+    {
+        var move = new MoveCases(Lab, "stock");
+        await move.BeginAsync();
+        var runner = new Runner();
+        await runner.RunAsync(() => Lab.RunAsync(PrintedAdvice.Words(move.Round(2)), new() { Printed = KillInTheRestore }));
+        await Lab.Clock.Delay(TimeSpan.FromMinutes(2), Lab.Cancellation);
+
+        var givenUp = await Lab.MustAsync($"MoveIn --move-give-up delete --confirm {Lab.ClusterName}");
+
+        Assert.Matches("dropped the unfinished MoveIn", givenUp.Output);
+        Assert.DoesNotMatch("MoveIn", (await Lab.MustAsync("Status")).Output);
+        Assert.Empty((await Lab.GetAsync("/stock*?expand_wildcards=all")).AsObject());
+        Assert.Single((await Lab.GetAsync("/_snapshot")).AsObject());
+
+        void KillInTheRestore(string printed)
+        {
+            if (printed.Contains("restoring", StringComparison.Ordinal)) runner.Kill();
+        }
+    }
 
     [Fact]
     public async Task Plan_OfALaterRound_SaysWhatComesAndChangesNothing()

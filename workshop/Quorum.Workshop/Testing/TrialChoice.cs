@@ -23,7 +23,7 @@ internal sealed partial class TrialChoice(string? given, bool isSimulated)
     private static readonly string[] NeedOwnRunner =
     [
         "drill-disk", "drill-cut", "ecs-alone", "day-flood-stage", "laptop", "recorded-",
-        "move-refusals-", "move-million-", "version-cannot-start", "wipe-slot",
+        "move-laws-", "move-refusals-", "move-million-", "version-cannot-start", "wipe-slot",
     ];
 
     private readonly bool _isHosted = Environment.GetEnvironmentVariable("RUNNER_ENVIRONMENT") == "github-hosted";

@@ -3,6 +3,7 @@ using Quorum.Cluster;
 using Quorum.Cluster.Endings;
 using Quorum.Cluster.Losses;
 using Quorum.Elasticsearch;
+using Quorum.Features.Moving;
 using Quorum.Features.Room;
 using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Features.UnderWay;
@@ -10,6 +11,7 @@ using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Reporting;
 using Quorum.Rollout;
+using Quorum.Secrets;
 using Quorum.Smoke;
 
 namespace Quorum.Commands.Inspect;
@@ -73,6 +75,21 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         return status with { Endings = endings.All, Errors = [.. status.Errors, .. endings.Unread] };
     }
 
+    private static async Task<ClusterStatus> WithMoveAsync(ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        if (status.Health is not (HealthStatus.Green or HealthStatus.Yellow)) return status;
+
+        try
+        {
+            var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            return status with { Move = OpenMove.Among(await client.IndexSettingsAsync(cancellation)) };
+        }
+        catch (ElasticsearchException unread)
+        {
+            return status with { Errors = [.. status.Errors, unread.Message] };
+        }
+    }
+
     private async Task ShowClusterAsync(CommandRun run)
     {
         var cluster = await run.DeployedClusterAsync();
@@ -100,6 +117,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
                 var status = await cluster.Status.ReadAsync(run.Cancellation, room: room);
                 status = status with { Deployed = run.Results.Standing?.Text };
                 status = await WithEndingsAsync(status, cluster, run.Cancellation);
+                status = await WithMoveAsync(status, cluster, run.Cancellation);
                 return await LossAdvice.AddAsync(status, run.Context, run.Cancellation);
             }
             catch (NoInstanceException none)

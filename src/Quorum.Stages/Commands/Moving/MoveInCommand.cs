@@ -6,16 +6,23 @@ using Quorum.Snapshots;
 
 namespace Quorum.Commands.Moving;
 
-/// <summary>Runs one round of a move from another cluster's snapshots.</summary>
+/// <summary>Runs one round of a move from another cluster's snapshots, or gives the move up.</summary>
 internal sealed record MoveInCommand(
-    string? MoveFrom, string? MoveIndices, string? MoveExcept, string? MoveSnapshot, string? MoveOldCluster, bool MoveLast)
+    string? MoveFrom,
+    string? MoveIndices,
+    string? MoveExcept,
+    string? MoveSnapshot,
+    string? MoveOldCluster,
+    bool MoveLast,
+    string? MoveGiveUp,
+    string? Confirm)
     : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
     public override string Example => "--move-from my-backups/prod/ --move-indices books";
 
-    private MoveRequest Request => MoveRequest.Read(MoveFrom, MoveIndices, MoveExcept, MoveSnapshot, MoveOldCluster, MoveLast);
+    private MoveRequest Request => MoveRequest.Read(MoveFrom, MoveIndices, MoveExcept, MoveSnapshot, MoveOldCluster, MoveLast, MoveGiveUp);
 
     public override void Check() => _ = Request;
 
@@ -25,35 +32,36 @@ internal sealed record MoveInCommand(
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
-        var source = await SourceAsync(run);
-        return await WithRoundAsync(run, source, round => round.RunAsync());
+        var client = await ClientAsync(run);
+        if (MoveGiveUp is not null) return await new GivingUp(run, client, Request).RunAsync(Confirm);
+
+        return await WithRoundAsync(run, client, round => round.RunAsync());
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
-        var source = await SourceAsync(run);
+        var client = await ClientAsync(run);
+        if (MoveGiveUp is not null) return await new GivingUp(run, client, Request).PreviewAsync();
 
         // The repository is registered while it is read. That needs the lock, also in a dry run.
         await using var hold = await run.Context.Lock.HoldAsync(run.Cancellation);
-        return await WithRoundAsync(run, source, round => round.PreviewAsync());
+        return await WithRoundAsync(run, client, round => round.PreviewAsync());
     }
 
-    private async Task<RestoreSource> SourceAsync(CommandRun run)
+    private static async Task<ElasticsearchClient> ClientAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        if (await cluster.HasFormedAsync(run.Cancellation)) return new(Request.From, run.Settings, "--move-from");
+        if (await cluster.HasFormedAsync(run.Cancellation)) return await cluster.ClientAsync(ClusterUse.Admin, run.Cancellation);
 
         throw new StageException($"{cluster.Infra.ClusterName} is not deployed: a move needs a cluster.", Advice.Deploy);
     }
 
-    private async Task<StageOutcome> WithRoundAsync(CommandRun run, RestoreSource source, Func<MoveRound, Task<StageOutcome>> work)
+    private async Task<StageOutcome> WithRoundAsync(CommandRun run, ElasticsearchClient client, Func<MoveRound, Task<StageOutcome>> work)
     {
         var request = Request;
-        var cluster = await run.ClusterAsync();
-        var client = await cluster.ClientAsync(ClusterUse.Admin, run.Cancellation);
-        using var old = request.OldCluster is null
-            ? null
-            : new OldCluster(request.OldCluster, Environment.GetEnvironmentVariable, run.Context.Clock);
+        var source = new RestoreSource(request.From, run.Settings, "--move-from");
+        var variable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
+        using var old = request.OldCluster is null ? null : new OldCluster(request.OldCluster, variable, run.Context.Clock);
         try
         {
             await source.OpenAsync(client, run.Cancellation);

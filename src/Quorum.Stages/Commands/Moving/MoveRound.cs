@@ -1,7 +1,7 @@
 using Quorum.Clients.Access;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Features.Moving;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using Quorum.Snapshots;
 
@@ -20,14 +20,17 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
     private RestoreWatch Watch => new(client, run.Context.Clock, run.Progress);
 
-    private MovedIndices Moved => new(client, source, request, Watch, run.Cancellation);
+    private MovedIndices Moved => field ??= new(client, source, request, Watch, run.Cancellation);
+
+    private CatchUp CatchUp => new(client, Watch, Warn, run.Cancellation);
 
     private string Took => Durations.Text(run.Context.Clock.Now - _began);
 
     public async Task<StageOutcome> PreviewAsync()
     {
-        var plan = await PlanAsync();
-        return StageOutcome.Planned(Name, $"would bring {RestoreSelection.Listed(plan.Pending)} from {plan.Snapshot.Snapshot}");
+        var (plan, _) = await PlanAsync(isPreview: true);
+        var summary = $"would bring {RestoreSelection.Listed(plan.Pending)} from {plan.Snapshot.Snapshot}";
+        return StageOutcome.Planned(Name, summary).With([.. _warnings]);
     }
 
     public async Task<StageOutcome> RunAsync()
@@ -40,11 +43,17 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         }
 
         await Moved.SettleAsync();
-        var plan = await PlanAsync();
+        var (plan, findings) = await PlanAsync(isPreview: false);
         var failed = await Moved.RestoreAsync(plan, run.Progress);
         await RequireNoneAsync(plan, failed, "These indices did not come. The others did, and refuse writes:");
 
-        var outcome = request.IsLast ? await EndMoveAsync(plan) : await EndRoundAsync(plan);
+        var origins = await client.RestoredShardsAsync(plan.Pending, run.Cancellation);
+        var gaps = await GapsAsync(plan);
+        var adjusted = await CatchUp.SettingsAsync(gaps, findings.UnknownSettings);
+        var copies = (await client.IndexSettingsAsync(run.Cancellation)).IntersectBy(plan.Indices, index => index.Name).ToList();
+        await WarnOfCopiesAsync(copies, findings);
+
+        var outcome = request.IsLast ? await EndMoveAsync(plan, copies, origins, gaps) : await EndRoundAsync(plan, origins, adjusted);
         return outcome.With("Snapshot", plan.Snapshot.Snapshot).With([.. _warnings]);
     }
 
@@ -58,85 +67,100 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         return false;
     }
 
-    private async Task<MovePlan> PlanAsync()
+    private async Task<(MovePlan Plan, MoveFindings Findings)> PlanAsync(bool isPreview)
     {
         run.Progress.Report(new("plan", "reading", Detail: request.From));
-        var reader = new MoveReader(client, source, request, run.Cancellation);
-        var plan = await reader.ReadAsync(old);
-        var obstacles = await reader.ObstaclesAsync(plan);
-        foreach (var line in plan.Lines(obstacles)) run.Output.Say(line);
+        var plan = await new MoveReader(client, source, request, run.Cancellation).ReadAsync(old);
+        var findings = await MoveFindings.ReadAsync(plan, client, old, run.Context.Artifacts, run.Cancellation);
+        List<Obstacle> obstacles = isPreview || request.IsLast ? [.. findings.Obstacles, .. findings.OfTheLastRound] : findings.Obstacles;
+        foreach (var line in PlanText.Lines(plan, obstacles)) run.Output.Say(line);
 
-        if (obstacles.Count > 0) throw MoveRefusedException.For("Nothing was restored, because these cannot come:", obstacles, plan);
-        return plan;
+        if (obstacles.Count > 0)
+        {
+            foreach (var shortfall in findings.Shortfalls) run.Output.Say($"  note    {shortfall}");
+            var stopsThisRound = request.IsLast || findings.Obstacles.Count > 0;
+            var headline = stopsThisRound ? "Nothing was restored, because these cannot come:" : "These would stop the last round:";
+            throw MoveRefusedException.For(headline, obstacles, plan);
+        }
+
+        if (plan.Indices.Count == 0)
+            throw new MoveRefusedException(
+                $"The old cluster has no open index that is chosen, and that {plan.Snapshot.Snapshot} holds.",
+                "check that --move-old-cluster names the cluster that took the snapshot, and that its login may see the indices");
+
+        findings.Shortfalls.ForEach(Warn);
+        foreach (var same in findings.OfTheLastRound.GroupBy(obstacle => obstacle.What, obstacle => obstacle.Index))
+            Warn($"{RestoreSelection.Listed(same)} will stop the last round: {same.Key}; --dry-run says what to do");
+        return (plan, findings);
     }
 
-    private async Task<StageOutcome> EndRoundAsync(MovePlan plan)
+    /// <summary>Only the restored copies are read again, because the others are as the plan saw them.</summary>
+    private async Task<List<DefinitionGap>> GapsAsync(MovePlan plan)
     {
-        var origins = await client.RestoredShardsAsync(run.Cancellation);
-        await Moved.CountWritesAsync();
-        await AwaitReplicasAsync(plan);
+        if (old is null) return [];
 
-        // The old cluster's settings also name the lifecycle policies, which come only in the last round.
-        var settings = plan.Old?.Values.Select(index => index.Settings).ToList() ?? await SettingsAsync(plan);
-        await new Handover(client, plan, Warn, run.Cancellation).WarnOfNeedsAsync(settings);
+        var restored = await client.DescribeIndicesAsync(plan.Pending, run.Cancellation);
+        var now = plan with { Here = restored.UnionBy(plan.Here, index => index.Key).ToDictionary() };
+        return [.. plan.Indices.Select(now.GapOf).OfType<DefinitionGap>()];
+    }
+
+    /// <summary>Names what the plan could not know.</summary>
+    private async Task WarnOfCopiesAsync(List<IndexSettings> copies, MoveFindings findings)
+    {
+        var archived = Moved.Archived.Where(name => !findings.UnknownSettings.Any(told => name.EndsWith(told, StringComparison.Ordinal)));
+        foreach (var setting in archived) Warn($"the setting {setting} was removed, because the nodes do not take it");
+
+        var single = copies.Where(index => index["index.number_of_replicas"] == "0").Select(index => index.Name).ToList();
+        if (single.Count > 0) Warn($"{RestoreSelection.Listed(single)} had no replica on the old cluster, and so has none here");
+        if (old is not null) return;
+
+        var definitions = new MissingDefinitions(client, run.Context.Artifacts, run.Cancellation);
+        await definitions.CheckAsync(copies);
+        definitions.Warnings.ForEach(Warn);
+        foreach (var lack in definitions.Obstacles) Warn($"{lack.What} of {lack.Index}; {lack.Remedy}");
+    }
+
+    private async Task<StageOutcome> EndRoundAsync(MovePlan plan, ILookup<string, ShardOrigin> origins, List<string> adjusted)
+    {
+        await Moved.DeleteAsync(plan.Expired);
+        await Moved.NoteArrivalsAsync(plan.Snapshot);
+        await AwaitReplicasAsync(plan);
 
         var pending = plan.Pending;
-        var snapshot = plan.Snapshot.Snapshot;
-        var copied = RestoreSite.Size(pending.SelectMany(index => origins[index]).Sum(origin => origin.BytesRecovered));
-        var outcome = pending.Count == 0
-            ? StageOutcome.Unchanged(Name, $"all indices have come from {snapshot} already")
-            : StageOutcome.Changed(Name, $"the round took {Took}, and copied {copied} of {RestoreSelection.Listed(pending)}");
+        var size = RestoreSite.Size(origins.Sum(index => index.Sum(origin => origin.BytesRecovered)));
+        var copied = pending.Count == 0 ? "nothing" : $"{size} of {RestoreSelection.Listed(pending)}";
+        var outcome = pending.Count + adjusted.Count + plan.Expired.Count == 0
+            ? StageOutcome.Unchanged(Name, $"all that {plan.Snapshot.Snapshot} holds has come already")
+            : StageOutcome.Changed(Name, $"the round took {Took}, and copied {copied}");
 
-        var next = Advice.Again.With("--move-snapshot", "NAME");
+        var next = request.Snapshot is null ? Advice.Again : Advice.Again.With("--move-snapshot", "NAME");
+        var last = Advice.Again.With("--move-snapshot", "NAME").With("--move-last");
         return outcome.Advising(
-            $"for another round, take a new snapshot on the old cluster, then {(request.Snapshot is null ? Advice.Again : next)}\n"
-                + $"the indices refuse writes until the last: stop the writers, take a snapshot, then {next.With("--move-last")}");
+            $"for another round, take a new snapshot on the old cluster, then {next}\n"
+                + $"the indices refuse writes until the last: once --dry-run passes, stop the writers, take a snapshot, then {last}");
     }
 
-    private async Task<StageOutcome> EndMoveAsync(MovePlan plan)
+    private async Task<StageOutcome> EndMoveAsync(
+        MovePlan plan, List<IndexSettings> copies, ILookup<string, ShardOrigin> origins, List<DefinitionGap> gaps)
     {
-        var indices = await SettingsAsync(plan);
-        var origins = await client.RestoredShardsAsync(run.Cancellation);
+        const string incomplete = "The move is not complete, and all its indices still refuse writes. These differ:";
+        await RequireNoneAsync(plan, await CatchUp.MappingsAsync(gaps), incomplete);
         await AwaitReplicasAsync(plan);
 
-        // The old cluster is asked as late as can be, so that a writer that is still running shows.
-        var primaries = await client.PrimaryFactsAsync(run.Cancellation);
-        await ProveAsync(plan, indices.ConvertAll(index => new MoveProof(index, [.. primaries[index.Name]], [.. origins[index.Name]])));
-
-        var handover = new Handover(client, plan, Warn, run.Cancellation);
-        await handover.AddAliasesAsync();
-        await handover.WarnOfNeedsAsync(indices);
-        await new RestoredLifecycles(client, run.Context.Clock, Warn).SettleAsync(indices, run.Cancellation);
-
-        await run.Work.AimAsync($"{Release}{indices.Count}");
-        await Moved.ReleaseAsync();
-        return await ForApplicationsAsync($"the last round took {Took}; ready for writes: {RestoreSelection.Listed(plan.Indices)}");
-    }
-
-    private async Task ProveAsync(MovePlan plan, List<MoveProof> proofs)
-    {
-        var oldPrimaries = old is null ? null : await old.PrimariesAsync(run.Cancellation);
-        var differences = proofs.Select(DifferenceOf).OfType<Obstacle>().ToList();
-        await RequireNoneAsync(plan, differences, "The move is not complete, and all its indices still refuse writes. These differ:");
-
-        foreach (var proof in proofs)
-        {
-            var hasSizes = proof.KnowsAllOrigins && plan.DetailOf(proof.Index.Name).ShardCount > 0;
-            var ofSnapshot = hasSizes ? "the snapshot's size to the byte" : "no size to compare with the snapshot's";
-            var ofOld = old is null ? "" : "; each shard has the old cluster's count and last write";
-            run.Output.Say($"{proof.Index.Name}: {proof}; {ofSnapshot}{ofOld}");
-        }
-
+        var comparison = new LastComparison(client, plan, origins, run.Cancellation);
+        await RequireNoneAsync(plan, await comparison.DifferencesAsync(copies, old), incomplete);
+        foreach (var line in await comparison.LinesAsync()) run.Output.Say(line);
         if (old is null) Warn($"the old cluster was not compared: whatever it took after {plan.Snapshot.Snapshot} began may be missing");
 
-        Obstacle? DifferenceOf(MoveProof proof)
-        {
-            var index = proof.Index.Name;
-            var difference = proof.AgainstSnapshot(plan.Snapshot.Snapshot, plan.DetailOf(index));
-            if (difference is not null || oldPrimaries is null) return difference;
+        // An alias may have the name of an expired copy, and a policy may need an alias.
+        await Moved.DeleteAsync(plan.Expired);
+        var handover = new Handover(client, plan, Warn, run.Cancellation);
+        await handover.GiveAliasesAsync();
+        await handover.GivePoliciesAsync(copies);
 
-            return proof.AgainstOld(plan.Old!.GetValueOrDefault(index), [.. oldPrimaries[index]]);
-        }
+        await run.Work.AimAsync($"{Release}{copies.Count}");
+        await Moved.ReleaseAsync();
+        return await ForApplicationsAsync($"the last round took {Took}; ready for writes: {RestoreSelection.Listed(plan.Indices)}");
     }
 
     /// <summary>A round that fails leaves its indices as any other round does, so that the next can follow.</summary>
@@ -144,7 +168,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         if (obstacles.Count == 0) return;
 
-        await Moved.CountWritesAsync();
+        await Moved.NoteArrivalsAsync(plan.Snapshot);
         throw MoveRefusedException.For(headline, obstacles, plan);
     }
 
@@ -168,12 +192,6 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         var whyYellow = await Watch.ReplicasAsync(plan.Indices, run.Cancellation);
         if (whyYellow is not null) Warn(whyYellow);
-    }
-
-    private async Task<List<IndexSettings>> SettingsAsync(MovePlan plan)
-    {
-        var all = await client.IndexSettingsAsync(run.Cancellation);
-        return [.. all.IntersectBy(plan.Indices, index => index.Name)];
     }
 
     private void Warn(string text) => _warnings.Add(new(StageOutcome.Warning, text));

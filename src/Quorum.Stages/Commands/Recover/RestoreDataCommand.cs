@@ -2,6 +2,7 @@ using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
 using Quorum.Commands.Deploy.Consent;
 using Quorum.Elasticsearch;
+using Quorum.Features.Moving;
 using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -192,6 +193,7 @@ internal sealed record RestoreDataCommand(
 
         foreach (var proof in proofs) run.Output.Say($"{proof.Index}: {proof}");
 
+        await WarnOfAMoveAsync(session, proofs);
         await session.FinishAsync(plans);
         RequireProved(proofs, record);
         if (record.Undo is not null) run.Output.Say($"The replaced state is kept in snapshot {record.Undo}");
@@ -220,6 +222,15 @@ internal sealed record RestoreDataCommand(
 
         await restore.RunAsync(plan, session.Run.Cancellation);
         return noted;
+    }
+
+    private static async Task WarnOfAMoveAsync(RestoreSession session, List<RestoreProof> proofs)
+    {
+        var indices = await session.Client.IndexSettingsAsync(session.Run.Cancellation);
+        if (OpenMove.Among(indices.IntersectBy(proofs.Select(proof => proof.Index), index => index.Name)) is not { } move) return;
+
+        session.Warn($"the snapshot is from between two rounds of a move, so it has brought {move}; "
+            + $"a later one may hold more; to allow writes all the same: {OpenMove.Keeping(move.Indices)}");
     }
 
     private static string? Joined(string[] names) => names.Length == 0 ? null : string.Join('+', names);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Quorum.Features.Moving;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Smoke;
@@ -94,6 +95,14 @@ public static class StatusView
 
             // A renewal needs a cluster that works, and its command would compete with the problem's.
             if (status.Problem is null) lines.AddRange(due.Renewal.Select(Step));
+        }
+
+        if (status.Move is { } move)
+        {
+            // These lines have no arrow, because giving up is a choice and not the next step.
+            lines.Add($"move under way: {move}; writes are refused until the last round");
+            lines.Add($"  to give it up: {OpenMove.Deleting([])}");
+            lines.Add($"  to use what has come: {OpenMove.Keeping([])}");
         }
 
         return lines;

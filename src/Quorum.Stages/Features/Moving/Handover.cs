@@ -1,21 +1,12 @@
-using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
-using Quorum.Snapshots;
+using Quorum.Features.Snapshots.Choice;
 
 namespace Quorum.Features.Moving;
 
-/// <summary>Gives the moved indices their aliases, and names what else they need before applications use them.</summary>
+/// <summary>Gives the proved copies what the rounds have held back. Without the old cluster, the last restore has brought it.</summary>
 internal sealed class Handover(ElasticsearchClient client, MovePlan plan, Action<string> warn, CancellationToken cancellation)
 {
-    private static readonly (string Setting, string Kind, string Path)[] References =
-    [
-        ("index.default_pipeline", "pipeline", "/_ingest/pipeline"),
-        ("index.final_pipeline", "pipeline", "/_ingest/pipeline"),
-        ("index.lifecycle.name", "lifecycle policy", "/_ilm/policy"),
-    ];
-
-    /// <summary>Copies the old cluster's aliases. A name that is in use here stays as it is.</summary>
-    public async Task AddAliasesAsync()
+    public async Task GiveAliasesAsync()
     {
         if (plan.Old is null)
         {
@@ -23,43 +14,23 @@ internal sealed class Handover(ElasticsearchClient client, MovePlan plan, Action
             return;
         }
 
-        var added = new List<JsonObject>();
-        foreach (var index in plan.Indices)
-        {
-            foreach (var (alias, options) in plan.Old[index].Aliases)
-            {
-                if (!plan.Site.Names.Contains(alias)) added.Add(AliasOn(index, alias, options!));
-                else if (!plan.Site.Aliases.GetValueOrDefault(alias, []).Contains(index))
-                    warn($"{index} came without the alias {alias}, because that name is in use here");
-            }
-        }
+        // An application that has started early may have taken a name since the plan.
+        var site = plan.Site with { Aliases = await client.AliasesAsync(cancellation), Names = await client.NamesInUseAsync(cancellation) };
+        var aliases = new AliasPlan(plan with { Site = site }, plan.Old);
+        if (aliases.Obstacles.Count > 0)
+            throw MoveRefusedException.For("No index takes writes yet, because these names are taken:", aliases.Obstacles, plan);
 
-        if (added.Count > 0) await client.AddAliasesAtOnceAsync(added, cancellation);
+        if (aliases.Actions.Count > 0) await client.ChangeAliasesAsync(aliases.Actions, cancellation);
     }
 
-    public async Task WarnOfNeedsAsync(IReadOnlyList<IndexSettings> indices)
+    public async Task GivePoliciesAsync(List<IndexSettings> copies)
     {
-        foreach (var (setting, kind, path) in References)
-        {
-            var byName = indices.Where(index => index[setting] is not (null or "" or "_none")).ToLookup(index => index[setting]!);
-            if (byName.Count == 0) continue;
+        var originals = plan.Originals.ConvertAll(index => index.Settings);
+        var managed = originals.Where(index => !string.IsNullOrEmpty(index[DefinitionGap.Policy]));
+        foreach (var names in managed.GroupBy(index => index[DefinitionGap.Policy], index => index.Name))
+            await client.ChangeSettingsOfAsync(names, new() { [DefinitionGap.Policy] = names.Key }, cancellation);
 
-            var present = await client.DefinitionsAsync(path, cancellation) ?? [];
-            foreach (var users in byName.Where(users => !present.ContainsKey(users.Key)))
-                warn($"this cluster lacks the {kind} {users.Key} of {NamesOf(users)}; declare it in cluster/");
-        }
-
-        var single = indices.Where(index => index["index.number_of_replicas"] == "0").ToList();
-        if (single.Count > 0) warn($"{NamesOf(single)} had no replica on the old cluster, and so has none here");
-    }
-
-    private static string NamesOf(IEnumerable<IndexSettings> indices) => RestoreSelection.Listed(indices.Select(index => index.Name));
-
-    private static JsonObject AliasOn(string index, string alias, JsonNode options)
-    {
-        var action = options.DeepClone().AsObject();
-        action["index"] = index;
-        action["alias"] = alias;
-        return action;
+        if (managed.Any()) copies = [.. (await client.IndexSettingsAsync(cancellation)).IntersectBy(plan.Indices, index => index.Name)];
+        await new RestoredLifecycles(client, client.Clock, warn).SettleAsync(copies, cancellation);
     }
 }

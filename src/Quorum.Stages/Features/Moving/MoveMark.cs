@@ -13,19 +13,28 @@ namespace Quorum.Features.Moving;
 /// <param name="Taken">When the snapshot began, in milliseconds since 1970.</param>
 /// <param name="HasAliases">The index's aliases are the snapshot's.</param>
 /// <param name="Writes">The writes that the index had seen when it arrived. Null until they are counted.</param>
-internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long? Writes = null)
+/// <param name="Bytes">The index's size in that snapshot. Null until it is noted, and in the marks that have only four parts.</param>
+internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long? Writes = null, long? Bytes = null)
 {
     public const string Setting = "index.routing.allocation.exclude.quorum_move";
     public const string Block = "index.blocks.write";
 
-    /// <summary>The settings that end the move of an index.</summary>
-    public static JsonObject Release => new() { [Setting] = null, [Block] = null };
+    /// <summary>A restore keeps a setting that the nodes do not take under such a name. The index then refuses other changes.</summary>
+    public const string Archived = "archived.*";
 
+    private static readonly long LastMillisecond = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
+    /// <summary>The settings that end the move of an index.</summary>
+    public static JsonObject Release => new() { [Setting] = null, [Block] = null, [Archived] = null };
+
+    /// <param name="source">Null means any.</param>
     /// <returns>Null unless a move from this source made the index.</returns>
-    public static MoveMark? Of(IndexSettings? index, string source)
+    public static MoveMark? Of(IndexSettings? index, string? source = null)
     {
-        if (index?[Setting]?.Split('_') is not [var from, var taken, var aliases, var writes] || from != source) return null;
-        return new(source, Number(taken) ?? 0, aliases == "aliases", Number(writes));
+        if (index?[Setting]?.Split('_') is not [var from, var taken, var aliases, var writes, .. var more]) return null;
+        if (from != (source ?? from) || Number(taken) is not { } time || time > LastMillisecond) return null;
+
+        return new(from, time, aliases == "aliases", Number(writes), Number(more.FirstOrDefault()));
     }
 
     /// <returns>Null when a primary does not answer.</returns>
@@ -35,7 +44,10 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
         return lastWrites.Count == 0 || lastWrites.Contains(null) ? null : lastWrites.Sum(last => last + 1);
     }
 
-    public override string ToString() => $"{Source}_{Taken}_{(HasAliases ? "aliases" : "plain")}_{Writes}";
+    public bool ShowsLaterWrites(long? writes) => writes is not null && Writes is not null && writes != Writes;
 
-    private static long? Number(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+    public override string ToString() => $"{Source}_{Taken}_{(HasAliases ? "aliases" : "plain")}_{Writes}_{Bytes}";
+
+    private static long? Number(string? text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

@@ -5,57 +5,55 @@ using Quorum.Foundation;
 namespace Quorum.Features.Moving;
 
 /// <summary>
-/// Compares one index of the last round. It reads no document, so the pause does not grow with the data. Elasticsearch
+/// Compares a copy with its snapshot and its original. It reads no document, so the pause does not grow with the data. Elasticsearch
 /// has checked each restored file's checksum, and an equal sequence number shows that the old shard has had no write since.
 /// </summary>
-internal sealed record MoveProof(IndexSettings Index, IReadOnlyList<ShardFacts> Primaries, IReadOnlyList<ShardOrigin> Origins)
+internal static class MoveProof
 {
-    private const string Created = "index.creation_date";
+    public static Remedy NewSnapshot => "stop all writers of the old cluster, take a new snapshot there, and run the last round with that";
 
-    /// <summary>A shard that was rebalanced at once no longer tells where its files came from.</summary>
-    public bool KnowsAllOrigins => Origins.Count == Primaries.Count;
+    /// <summary>Snapshots from before 7.13 tell no sizes, and a shard that was rebalanced at once does not tell its origin.</summary>
+    public static bool KnowsSizes(IndexDetail saved, IEnumerable<ShardOrigin> origins) =>
+        saved.ShardCount > 0 && origins.Count() >= saved.ShardCount;
 
     /// <returns>Null when nothing differs.</returns>
-    public Obstacle? AgainstSnapshot(string snapshot, IndexDetail saved)
+    public static Obstacle? AgainstSnapshot(string index, IReadOnlyList<ShardOrigin> origins, string snapshot, IndexDetail saved)
     {
-        Remedy again = $"restore it once more: {Advice.Again}";
-        if (MoveMark.WritesOf(Primaries) is null)
-            return new(Index.Name, "a shard of it does not answer here", again);
-        if (Origins.Any(origin => origin.Snapshot != snapshot))
-            return new(Index.Name, $"a shard has not come from {snapshot}", again);
+        if (origins.Any(origin => origin.Snapshot != snapshot))
+            return new(index, $"a shard has not come from {snapshot}", Obstacle.Delete(index));
 
-        // Snapshots from before 7.13 do not tell their sizes.
-        var restored = new IndexDetail(Origins.Count, Origins.Sum(origin => origin.BytesTotal));
-        if (saved.ShardCount == 0 || !KnowsAllOrigins || restored == saved) return null;
+        var restored = new IndexDetail(origins.Count, origins.Sum(origin => origin.BytesTotal));
+        if (!KnowsSizes(saved, origins) || restored == saved) return null;
 
-        return new(Index.Name, $"it has {Describe(restored)}, and the snapshot {Describe(saved)}", Obstacle.Delete(Index.Name));
+        return new(index, $"it has {Describe(restored)}, and the snapshot {Describe(saved)}", Obstacle.Delete(index));
     }
 
+    /// <param name="primaries">This cluster's.</param>
+    /// <param name="old">With null, the copy only has to answer.</param>
     /// <returns>Null when nothing differs.</returns>
-    public Obstacle? AgainstOld(OldIndex? old, IReadOnlyList<ShardFacts> oldPrimaries)
+    public static Obstacle? AgainstOld(IndexSettings copy, ILookup<string, ShardFacts> primaries, OldState? old)
     {
-        Remedy newSnapshot = "stop all writers of the old cluster, take a new snapshot there, and run the last round with that";
-        if (old is null || old.Definition[Created] != Index[Created] || oldPrimaries.Count != Primaries.Count)
-            return new(Index.Name, "the old cluster lacks it, or has another index of that name", newSnapshot);
+        var index = copy.Name;
+        if (MoveMark.WritesOf(primaries[index]) is null)
+            return new(index, "a shard of it does not answer here", $"see {Advice.Status}, then {Advice.Again}");
+        if (old is null) return null;
+        if (old.OriginalOf(copy) is null || old.Primaries[index].Count() != primaries[index].Count())
+            return new(index, "the old cluster lacks it, or has another index of that name", $"check the address; {NewSnapshot}");
 
-        foreach (var (here, there) in Primaries.Zip(oldPrimaries))
+        foreach (var (here, there) in primaries[index].Zip(old.Primaries[index]))
         {
             if (there.LastWrite is null)
-                return new(Index.Name, $"shard {there.Shard} does not answer on the old cluster", "make it green there");
-            if (there.LastWrite != here.LastWrite || there.Documents != here.Documents)
-                return new(Index.Name, $"shard {here.Shard} has {Describe(here)}, and on the old cluster {Describe(there)}", newSnapshot);
+                return new(index, $"shard {there.Shard} does not answer on the old cluster", "make it green there");
+            if (there.LastWrite != here.LastWrite)
+                return new(index, $"shard {here.Shard} has had {Writes(here)}, and on the old cluster {Writes(there)}", NewSnapshot);
+            if (there.Documents != here.Documents)
+                return new(index, $"shard {here.Shard} has another number of documents on the old cluster", NewSnapshot);
         }
 
         return null;
     }
 
-    public override string ToString()
-    {
-        var documents = Words.Count(Primaries.Sum(shard => shard.Documents ?? 0), "document");
-        return $"{documents} in {Words.Count(Primaries.Count, "shard")}";
-    }
-
     private static string Describe(IndexDetail detail) => $"{detail.SizeInBytes} bytes in {Words.Count(detail.ShardCount, "shard")}";
 
-    private static string Describe(ShardFacts shard) => $"{shard.Documents} documents after {shard.LastWrite + 1} writes";
+    private static string Writes(ShardFacts shard) => Words.Count(shard.LastWrite + 1 ?? 0, "write");
 }

@@ -12,34 +12,29 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
 
     public async Task<MovePlan> ReadAsync(OldCluster? old)
     {
-        var oldIndices = old is null ? null : await old.IndicesAsync(request, cancellation);
-
         // These go at once, because the writers are waiting in the last round.
+        var readingOld = old?.ReadAsync(request, cancellation);
+        var readingHere = old is null ? null : client.DescribeIndicesAsync(names: null, cancellation);
         var listing = ListAsync();
         var readingSite = RestoreSite.ReadAsync(client, cancellation);
-        await Task.WhenAll(listing, readingSite);
+        await Task.WhenAll(readingOld ?? Task.CompletedTask, readingHere ?? Task.CompletedTask, listing, readingSite);
 
         var chosen = MoveSnapshot.Choose(await listing, request);
         var site = await readingSite;
         MoveSnapshot.RequireReadable(chosen, await VersionIdAsync(chosen.Snapshot), site.Oldest);
 
         var withSizes = await client.SnapshotContentsAsync(Repository, chosen.Snapshot, cancellation);
-        var primaries = await client.PrimaryFactsAsync(cancellation);
-        return new(request, source.Key, withSizes.Single(), site, primaries) { Old = oldIndices };
-    }
-
-    /// <summary>Adds what only a node can judge to the plan's obstacles.</summary>
-    public async Task<List<Obstacle>> ObstaclesAsync(MovePlan plan)
-    {
-        var obstacles = plan.Obstacles();
-        foreach (var index in plan.Pending.Where(index => plan.MarkOf(index) is null))
+        var primaries = await client.PrimaryFactsAsync(site.Indices.Values.Where(index => request.Means(index.Name)), cancellation);
+        return new(request, source.Key, withSizes.Single(), site, primaries)
         {
-            if (plan.Old?.GetValueOrDefault(index) is not { } old) continue;
-            if (await ImageFit.CheckAsync(client, old, cancellation) is { } missing) obstacles.Add(missing);
-        }
-
-        return obstacles;
+            Old = readingOld is null ? null : await readingOld,
+            Here = readingHere is null ? [] : await readingHere,
+            Saved = (await listing).SelectMany(WholeIndices).ToHashSet(),
+        };
     }
+
+    private static IEnumerable<string> WholeIndices(SnapshotContent snapshot) =>
+        snapshot.State is "SUCCESS" or "PARTIAL" ? snapshot.Indices.Except(snapshot.Failures.Select(failure => failure.Index)) : [];
 
     private async Task<IReadOnlyList<SnapshotContent>> ListAsync()
     {

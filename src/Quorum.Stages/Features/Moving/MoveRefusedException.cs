@@ -13,7 +13,7 @@ internal sealed class MoveRefusedException(string message, Remedy remedy) : Stag
         var remedies = obstacles.GroupBy(obstacle => $"{obstacle.Remedy}").Select(RemedyOf);
         var remedy = Remedy.Join(remedies);
 
-        var leftOut = plan.Request.Except.Union(obstacles.Select(obstacle => obstacle.Index)).ToList();
+        var leftOut = plan.Request.Except.Union(obstacles.Select(obstacle => obstacle.Index.ToLowerInvariant())).ToList();
         var without = Advice.Again.With("--move-except", string.Join('+', leftOut));
         if (plan.Indices.Except(leftOut).Any()) remedy = remedy.Then($"or go on without them: {without}");
         return new(headline + string.Concat(reasons), remedy);

@@ -16,16 +16,21 @@ internal sealed class MovedIndices(
     /// <summary>The old cluster's writers may have been stopped by a block, which must not outlive the move.</summary>
     private static readonly string[] NeverRestored = ["index.blocks.*", "index.verified_*"];
 
+    /// <summary>The archived settings that this run has removed.</summary>
+    public SortedSet<string> Archived { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Ends what an interrupted round has begun, so that the plan can see each index.</summary>
     public async Task SettleAsync()
     {
-        var unsettled = (await MarkedAsync()).FindAll(each => each.Index.IsClosed || each.Mark.Writes is null);
+        var marked = await MarkedAsync();
+        await RemoveArchivedAsync(marked);
+        var unsettled = marked.FindAll(each => each.Index.IsClosed || each.Mark.Writes is null);
         if (unsettled.Count == 0) return;
 
         // What does not start is restored again, or named by the plan.
         await ReopenAsync();
         await AwaitPrimariesAsync([.. unsettled.Select(each => each.Index.Name)]);
-        await CountWritesAsync();
+        await NoteArrivalsAsync(snapshot: null);
     }
 
     /// <summary>Restores the plan's indices, and waits for their primaries.</summary>
@@ -35,29 +40,44 @@ internal sealed class MovedIndices(
         var pending = plan.Pending;
         if (pending.Count == 0) return [];
 
-        foreach (var names in pending.Where(index => plan.MarkOf(index) is not null).Chunk(ElasticsearchClient.NamesPerPath))
-            await client.CloseIndexAsync(string.Join(',', names), cancellation);
+        var copies = pending.FindAll(index => plan.MarkOf(index) is not null);
+        var remade = copies.FindAll(plan.HasOtherShards);
+        await DeleteAsync(remade);
+        foreach (var some in ElasticsearchClient.InBatches(copies.Except(remade))) await client.CloseIndexAsync(some, cancellation);
 
         var refused = await StartAsync(plan, [.. pending]);
         progress.Report(new(plan.Snapshot.Snapshot, "restoring", Detail: RestoreSelection.Listed(pending)));
         if (refused.Count > 0) await ReopenAsync();
         else await client.WaitAsync("wait_for_status=green", ShortRound, cancellation, pending[0]);
 
-        return [.. refused, .. await AwaitPrimariesAsync(pending)];
+        var failed = await AwaitPrimariesAsync(pending);
+        await RemoveArchivedAsync(await MarkedAsync());
+        return [.. refused, .. failed];
     }
 
-    /// <summary>Notes how many writes each new arrival has seen. The next round expects the same number.</summary>
-    public async Task CountWritesAsync()
+    /// <summary>Notes the writes and the size of each new arrival. By these, the next round sees a change on either side.</summary>
+    /// <param name="snapshot">The round's, or null before it is chosen.</param>
+    public async Task NoteArrivalsAsync(SnapshotContent? snapshot)
     {
-        var primaries = await client.PrimaryFactsAsync(cancellation);
-        foreach (var (index, mark) in await MarkedAsync())
+        var marked = await MarkedAsync();
+        var primaries = await client.PrimaryFactsAsync(marked.Select(each => each.Index), cancellation);
+        foreach (var (index, mark) in marked.Where(each => each.Index.IsOn(MoveMark.Block)))
         {
-            var writes = MoveMark.WritesOf(primaries[index.Name]);
-            if (mark.Writes is not null || writes is null || !index.IsOn(MoveMark.Block)) continue;
+            var detail = mark.Taken == snapshot?.StartTimeInMillis ? snapshot.IndexDetails.GetValueOrDefault(index.Name) : null;
+            var noted = mark with
+            {
+                Writes = mark.Writes ?? MoveMark.WritesOf(primaries[index.Name]),
+                Bytes = mark.Bytes ?? detail?.SizeInBytes,
+            };
+            if (noted.Writes is null || noted == mark) continue;
 
-            var counted = mark with { Writes = writes };
-            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{counted}" }, cancellation);
+            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{noted}" }, cancellation);
         }
+    }
+
+    public async Task DeleteAsync(IEnumerable<string> copies)
+    {
+        foreach (var some in ElasticsearchClient.InBatches(copies)) await client.DeleteIndexAsync(some, cancellation);
     }
 
     /// <summary>Returns the number of indices whose move has not ended.</summary>
@@ -73,11 +93,10 @@ internal sealed class MovedIndices(
     /// <summary>Elasticsearch refuses a whole call for one index, so the names are then tried in halves.</summary>
     private async Task<List<Obstacle>> StartAsync(MovePlan plan, string[] names)
     {
-        // Between rounds, a lifecycle policy would roll the index over or delete it.
         var order = new RestoreOrder(names)
         {
             Aliases = request.IsLast && plan.TakesSnapshotsAliases,
-            Ignored = request.IsLast ? NeverRestored : [.. NeverRestored, "index.lifecycle.name"],
+            Ignored = request.IsLast && plan.Old is null ? NeverRestored : [.. NeverRestored, DefinitionGap.Policy],
         };
         var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, order.Aliases);
         var settings = new JsonObject { [MoveMark.Setting] = $"{mark}", [MoveMark.Block] = "true" };
@@ -131,6 +150,17 @@ internal sealed class MovedIndices(
             var isHalfRestored = failed.Contains(index.Name) && mark.Writes is null && index.IsOn(MoveMark.Block);
             if (isHalfRestored) await client.DeleteIndexAsync(index.Name, cancellation);
         }
+    }
+
+    private Task RemoveArchivedAsync(List<(IndexSettings Index, MoveMark Mark)> marked)
+    {
+        var archived = marked.SelectMany(each => each.Index.All.Keys, (each, setting) => (each.Index.Name, Setting: setting))
+            .Where(each => MoveRequest.Matches(MoveMark.Archived, each.Setting))
+            .ToList();
+        Archived.UnionWith(archived.Select(each => each.Setting));
+
+        var indices = archived.Select(each => each.Name).Distinct();
+        return client.ChangeSettingsOfAsync(indices, new() { [MoveMark.Archived] = null }, cancellation);
     }
 
     private async Task ReopenAsync()

@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Features.Moving;
 
-/// <summary>Why one index cannot come, and what to do about it.</summary>
+/// <summary>Why one index or alias cannot come, and what to do about it.</summary>
 internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Problem(What, Remedy)
 {
     public static Remedy Reindex => "reindex it into a new index on the old cluster, and take a new snapshot";
@@ -15,12 +15,12 @@ internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Prob
 
     public static Remedy AddRoom => $"add nodes or larger volumes and {Advice.Deploy}";
 
+    public static Remedy Delete(string index, string api = "") =>
+        $"if nothing that it holds here is needed, delete it here: {Curl("DELETE", $"{api}/{Uri.EscapeDataString(index)}")}";
+
     /// <summary>The command lacks the word of consent on purpose: Curl asks for it.</summary>
-    public static Remedy Delete(string index)
-    {
-        var delete = Advice.To("Curl", $"/{Uri.EscapeDataString(index)}").With("--curl-method", "DELETE").With("--curl-as", "elastic");
-        return $"if nothing that it holds here is needed, delete it here: {delete}";
-    }
+    public static Advice Curl(string method, string path) =>
+        Advice.To("Curl", path).With("--curl-method", method).With("--curl-as", "elastic");
 
     /// <summary>Chooses the remedy for what Elasticsearch has said about an index that it did not restore.</summary>
     public static Obstacle InWordsOfNode(string index, string said)

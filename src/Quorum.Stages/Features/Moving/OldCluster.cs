@@ -1,15 +1,24 @@
-using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Moving;
 
-/// <summary>An index as the old cluster has it now.</summary>
-internal sealed record OldIndex(string Name, IndexDefinition Definition, JsonObject Aliases)
+/// <summary>The old cluster as it is now.</summary>
+/// <param name="Indices">Those that the login may see.</param>
+/// <param name="Primaries">Those of every index, whatever the login may see.</param>
+internal sealed record OldState(IReadOnlyDictionary<string, IndexDescription> Indices, ILookup<string, ShardFacts> Primaries)
 {
-    public IndexSettings Settings =>
-        new(Name, Definition.Settings.ToDictionary(setting => setting.Key, setting => $"{setting.Value}"));
+    public const string Created = "index.creation_date";
+
+    public bool IsOpen(string index) => Indices.GetValueOrDefault(index) is { Definition.IsClosed: false };
+
+    public bool HasLost(string index) => !Indices.ContainsKey(index) && !Primaries.Contains(index);
+
+    /// <summary>A restore gives an index a new UUID, but keeps the time of its creation.</summary>
+    /// <returns>Null when the old cluster has no index of that name, or another one.</returns>
+    public IndexDescription? OriginalOf(IndexSettings copy) =>
+        Indices.TryGetValue(copy.Name, out var original) && original.Definition[Created] == copy[Created] ? original : null;
 }
 
 /// <summary>The cluster that the data leaves. It gets only GET requests, and none for a document.</summary>
@@ -19,42 +28,31 @@ internal sealed class OldCluster(Uri address, Func<string, string?> variable, IC
 
     private ElasticsearchClient Client => field ??= new(_http, [address], clock: clock);
 
-    public Task<Dictionary<string, OldIndex>> IndicesAsync(MoveRequest request, CancellationToken cancellation) =>
-        AskAsync(async () =>
-        {
-            var root = await Client.DefinitionsAsync("/", cancellation);
-            if ($"{root?["version"]?["distribution"]}" == "opensearch") throw MoveSnapshot.OfOpenSearch(address.Authority);
-
-            var all = await Client.DefinitionsAsync("/*,-.*?flat_settings=true&expand_wildcards=all", cancellation);
-            if (all is null || root?["version"] is null) throw Unreadable("it does not answer as Elasticsearch does");
-
-            var meant = all.Where(index => request.Means(index.Key) && index.Value!["data_stream"] is null);
-            return meant.ToDictionary(index => index.Key, index => Read(index.Key, index.Value!));
-        });
-
-    public Task<ILookup<string, ShardFacts>> PrimariesAsync(CancellationToken cancellation) =>
-        AskAsync(() => Client.PrimaryFactsAsync(cancellation));
-
-    public void Dispose() => _http.Dispose();
-
-    private static OldIndex Read(string name, JsonNode index)
+    public Task<OldState> ReadAsync(MoveRequest request, CancellationToken cancellation) => AskAsync(async client =>
     {
-        return new(name, new(Part("mappings"), Part("settings")), Part("aliases"));
+        var root = await client.DefinitionsAsync("/", cancellation);
+        if ($"{root?["version"]?["distribution"]}" == "opensearch") throw MoveSnapshot.OfOpenSearch(address.Authority);
+        if (root?["version"] is null) throw Unreadable("it does not answer as Elasticsearch does");
 
-        JsonObject Part(string part) => index[part] as JsonObject ?? [];
-    }
+        var indices = await client.DescribeIndicesAsync(names: null, cancellation);
+        var meant = indices.Values.Where(index => request.Means(index.Name)).Select(index => index.Settings);
+        return new OldState(indices, await client.PrimaryFactsAsync(meant, cancellation));
+    });
 
-    private async Task<T> AskAsync<T>(Func<Task<T>> ask)
+    /// <exception cref="StageException">The old cluster has refused, or has not answered.</exception>
+    public async Task<T> AskAsync<T>(Func<ElasticsearchClient, Task<T>> ask)
     {
         try
         {
-            return await ask();
+            return await ask(Client);
         }
         catch (ElasticsearchException e)
         {
             throw Unreadable(e.Message);
         }
     }
+
+    public void Dispose() => _http.Dispose();
 
     private StageException Unreadable(string why) => new(
         $"The old cluster at {address.Authority} cannot be read: {why}",

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Quorum.Elasticsearch;
 using Quorum.Features.Endings;
+using Quorum.Features.Moving;
 using Quorum.Features.Room;
 using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Features.UnderWay;
@@ -57,6 +58,10 @@ public sealed record ClusterStatus(
     /// <summary>All that ends, with the first at the top. Only <c>Status</c> reads it.</summary>
     [JsonInclude]
     internal IReadOnlyList<Ending> Endings { get; init; } = [];
+
+    /// <summary>The move whose last round has not run. Only <c>Status</c> reads it, and not in a red cluster.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal OpenMove? Move { get; init; }
 
     /// <summary>Which commit the cluster has. Only <c>Status</c> reads it.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -61,7 +61,7 @@ internal static class AllWorks
         new(["MoveIn"], "finishes the round", Cure.Nothing,
             FinishedBy("MoveIn").If("it is a later round of that move", Overlaps.IsALaterRound),
             Refuses("MoveIn").If("it would follow a last round that has begun to allow writes", Overlaps.MeetsTheRelease),
-            DroppedBy("MoveIn").If("it is any other round of that move", Overlaps.IsTheSameMove),
+            DroppedBy("MoveIn").If("it is any other round of that move, or gives it up", Overlaps.IsTheSameMove),
             AllowsRolls),
 
         Login("Application"),

@@ -9,6 +9,9 @@ internal static class Overlaps
     public const string DeletingTheData = "deleting the data";
 
     private const string LoginAction = "--login-action", LastRound = "--move-last", Indices = "--restore-indices";
+    private const string GiveUp = "--move-give-up";
+
+    private static readonly string[] MoveOptions = ["--move-from", "--move-indices", "--move-except"];
 
     public static bool MeetsTheDeletion(Advice _, WorkRecord earlier) => earlier.Goal == DeletingTheData;
 
@@ -21,15 +24,16 @@ internal static class Overlaps
         return Agree(arriving, earlier, "--restore-prefix") && begun.All(asked.Contains);
     }
 
-    public static bool IsTheSameMove(Advice arriving, WorkRecord earlier) =>
-        Agree(arriving, earlier, "--move-from", "--move-indices", "--move-except");
+    /// <summary>A command that gives up means every move, as far as its options do not narrow that.</summary>
+    public static bool IsTheSameMove(Advice arriving, WorkRecord earlier) => MoveOptions.All(option =>
+        Agree(arriving, earlier, option) || (ValueOf(arriving, GiveUp) is not null && ValueOf(arriving, option) is null));
 
     /// <summary>A later round does all that an earlier one has left. Only a last round finishes a last round.</summary>
     public static bool IsALaterRound(Advice arriving, WorkRecord earlier)
     {
         var isLast = arriving.Options.Any(option => option.Name == LastRound);
         var wasLast = earlier.Options?.Any(option => option.Name == LastRound) ?? false;
-        return IsTheSameMove(arriving, earlier) && (isLast || !wasLast);
+        return IsTheSameMove(arriving, earlier) && Agree(arriving, earlier, GiveUp) && (isLast || !wasLast);
     }
 
     public static bool MeetsTheRelease(Advice arriving, WorkRecord earlier) =>

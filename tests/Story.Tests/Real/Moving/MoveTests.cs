@@ -7,22 +7,27 @@ namespace Quorum.Stories.Real.Moving;
 /// <summary>Moves from a real old node into three real nodes. What they printed is in <c>artifacts/move-in</c>.</summary>
 internal static class MoveTests
 {
-    private const int Documents = 1_000_000;
+    private const int Seeds = 10;
 
-    public static readonly IReadOnlyList<RealTrial> Into8 = Sequence("7.17.29", "7.17-8.19");
-    public static readonly IReadOnlyList<RealTrial> Into9 = Sequence("8.17.2", "8.17-9.5");
+    public static readonly IReadOnlyList<RealTrial> Into8 = Sequence("7.17.29", "7.17-8.19", firstSeed: 1000);
+    public static readonly IReadOnlyList<RealTrial> Into9 = Sequence("8.17.2", "8.17-9.5", firstSeed: 2000);
 
-    private static RealTrial[] Sequence(string from, string pair) =>
+    private static RealTrial[] Sequence(string from, string pair, int firstSeed) =>
     [
         new($"move-deploy-{pair}", "three nodes to move into", DeployAsync),
         Trial($"move-interrupted-{pair}", "Status names an interrupted round, and its command finishes it",
             async lab => new(await new MoveCases(lab, "orders").InterruptedAsync())),
         Trial($"move-written-{pair}", "a round refuses an index that was written to here",
             async lab => new(await new MoveCases(lab, "carts").WrittenToAsync())),
+        Trial($"move-restored-{pair}", "a copy that comes back from a snapshot shows in Status, and can be kept",
+            async lab => new(await new MoveCases(lab, "bills").RestoredLaterAsync())),
+        Trial($"move-laws-{pair}", "generated moves keep the four laws",
+            lab => WithOldNodeAsync(lab, from, async (old, here) =>
+                new(await GeneratedMove.PlayAsync(lab, old, here, Enumerable.Range(firstSeed, Seeds))))),
         Trial($"move-refusals-{pair}", "what cannot come is named, and a write after the last snapshot is found",
             lab => WithOldNodeAsync(lab, from, (old, here) => RefusalsAsync(lab, old, here))),
         Trial($"move-million-{pair}", "a million documents move beside a writer, and each is as it was written",
-            lab => WithOldNodeAsync(lab, from, (old, here) => new TimedMove(lab, old, here).RunAsync(Documents))),
+            lab => WithOldNodeAsync(lab, from, async (old, here) => new((await new TimedMove(lab, old, here).ShopAsync()).Saw))),
     ];
 
     private static async Task<Sight> DeployAsync(Lab lab)
@@ -49,7 +54,7 @@ internal static class MoveTests
     {
         Assert.SkipUnless(lab.IsReal, "simulated nodes cannot read a real node's snapshots");
 
-        await using var old = new OldNode(lab);
+        await using var old = new OldNode(lab) { Prepare = container => AmazonsModule.AddTo(container, version, lab.At(container)) };
         await old.StartAsync(version);
         using var here = await PlainClient.OpenAsync(lab, 0);
         return await play(old, here);
@@ -69,7 +74,9 @@ internal static class MoveTests
         await MoveCases.RefusedAsync(lab, blind, remedies);
         await here.UntilGreenAsync();
 
-        var last = $"{move} --move-except pinned+worded --move-last";
+        if (await HasOutdatedFilterAsync(old)) await MoveCases.RefusedAsync(lab, $"{move} --dry-run", "typed: the nodes refuse");
+
+        var last = $"{move} --move-except pinned+worded+typed --move-last";
         await shop.ChangeOneAsync();
         await MoveCases.RefusedAsync(lab, last, "stop all writers");
         Require(!(await here.TrySendAsync("PUT", $"/{Shop.Index}/_doc/early", "{}")).IsSuccess, "an unproved index takes writes");
@@ -82,6 +89,10 @@ internal static class MoveTests
         await here.SendAsync("DELETE", $"/{Shop.Index}");
         return new($"a word list and an attribute named, with and without the address; one late change found; then {compared} documents");
     }
+
+    /// <summary>Only Elasticsearch 7 has this query.</summary>
+    private static async Task<bool> HasOutdatedFilterAsync(OldNode old) =>
+        (await old.Client.TrySendAsync("PUT", $"/{Shop.Index}/_alias/typed", """{"filter":{"type":{"value":"_doc"}}}""")).IsSuccess;
 
     private static async Task AddMisfitsAsync(OldNode old)
     {

@@ -1,14 +1,13 @@
 using Docker.DotNet;
 using Docker.DotNet.Models;
+using Quorum.Stories.Moving;
 using Quorum.Stories.Real.Seeds;
 
 namespace Quorum.Stories.Real.Moving;
 
-/// <summary>A cluster of one real node that Quorum did not make. The lab's nodes can read its snapshots.</summary>
-internal sealed class OldNode : IAsyncDisposable
+/// <summary>A cluster of one real node that Quorum did not make.</summary>
+internal sealed class OldNode : OldSide, IAsyncDisposable
 {
-    public const string Bucket = "old-backups";
-
     /// <summary>Only this node has the word list and the attribute.</summary>
     public const string WordList = "stop-words.txt", Attribute = "box";
 
@@ -24,9 +23,16 @@ internal sealed class OldNode : IAsyncDisposable
         Client = new(new HttpClient(handler) { BaseAddress = new(Address), Timeout = TimeSpan.FromMinutes(10) }, lab);
     }
 
-    public string Address => $"http://127.0.0.1:{_port}";
+    public override string Address => $"http://127.0.0.1:{_port}";
 
-    public PlainClient Client { get; }
+    public override PlainClient Client { get; }
+
+    /// <summary>Gets the container's id before it starts.</summary>
+    public Action<string>? Prepare { get; init; }
+
+    protected override string BucketPath => "/backups";
+
+    public static string ImageOf(string version) => $"quorum.test/elasticsearch:{version}";
 
     public async Task StartAsync(string version)
     {
@@ -36,7 +42,7 @@ internal sealed class OldNode : IAsyncDisposable
 
         var created = await _engine.Containers.CreateContainerAsync(new CreateContainerParameters
         {
-            Image = $"quorum.test/elasticsearch:{version}",
+            Image = ImageOf(version),
             Env =
             [
                 "discovery.type=single-node", "network.host=127.0.0.1", $"http.port={_port}", $"transport.port={TestPorts.Free()}",
@@ -50,19 +56,10 @@ internal sealed class OldNode : IAsyncDisposable
             },
         });
         _container = created.ID;
+        Prepare?.Invoke(_container);
         await _engine.Containers.StartContainerAsync(_container, new ContainerStartParameters());
         await _lab.UntilAsync(AnswersAsync);
     }
-
-    /// <returns>What <c>--move-from</c> needs to find the repository.</returns>
-    public async Task<string> AddRepositoryAsync(string name)
-    {
-        await Client.SendAsync("PUT", $"/_snapshot/{name}", $$$"""{"type":"fs","settings":{"location":"/backups/prod/{{{name}}}"}}""");
-        return $"{Bucket}/prod/{name}/";
-    }
-
-    public Task SnapshotAsync(string repository, string name) =>
-        Client.SendAsync("PUT", $"/_snapshot/{repository}/{name}?wait_for_completion=true");
 
     public async ValueTask DisposeAsync()
     {

@@ -1,26 +1,32 @@
 using System.Diagnostics;
 using Quorum.Roll;
 using Quorum.Stories.Real.Seeds;
+using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Moving;
 
-/// <summary>Moves a shop that is being written to, and then times one plain snapshot and restore of the same data.</summary>
+/// <summary>Both times are in seconds, from the start of a snapshot until all replicas have started.</summary>
+internal sealed record MoveTimes(double Pause, double Plain, string Saw);
+
+/// <summary>Times the pause of a move, and then one plain snapshot and restore of the same data. <c>Bench</c> compiles it too.</summary>
 internal sealed class TimedMove(Lab lab, OldNode old, PlainClient here)
 {
-    private const int RoundsBeforeTheLast = 3;
+    public const int Products = 1_000_000, Days = 300;
 
-    public async Task<Sight> RunAsync(int documents)
+    private const int RoundsBeforeTheLast = 3, LinesPerDay = 100;
+
+    /// <summary>One large index moves while it is being written to.</summary>
+    public async Task<MoveTimes> ShopAsync()
     {
         var shop = new Shop(old.Client);
-        await shop.FillAsync(documents);
-        var move = $"MoveIn --move-from {await old.AddRepositoryAsync("rounds")} --move-indices shop-* --move-old-cluster {old.Address}";
+        await shop.FillAsync(Products);
+        var move = await MoveAsync("shop");
 
         using var stop = new CancellationTokenSource();
         var writing = shop.WriteUntilAsync(stop.Token);
-        var rounds = new List<Times>();
         try
         {
-            for (var round = 1; round <= RoundsBeforeTheLast; round++) rounds.Add(await RoundAsync($"round-{round}", move));
+            for (var round = 1; round <= RoundsBeforeTheLast; round++) await RoundAsync("shop", $"round-{round}", move);
         }
         finally
         {
@@ -28,50 +34,67 @@ internal sealed class TimedMove(Lab lab, OldNode old, PlainClient here)
             await writing;
         }
 
-        var pause = await RoundAsync("last", $"{move} --move-last");
-        var plain = await PlainAsync();
+        var pause = await RoundAsync("shop", "last", $"{move} --move-last");
         var compared = await shop.CompareAsync(here);
         await here.SendAsync("PUT", $"/{Shop.Alias}/_doc/new?wait_for_active_shards=all", """{"price":1}""");
-
-        return new(
-            $"{compared} documents, each as written, {shop.LaterWrites} writes meanwhile; snapshot + restore: "
-                + $"rounds {string.Join(", ", rounds)}; pause {pause}; plain {plain}; the pause is {pause.Total / plain.Total:0.00} of it",
-            Seconds: pause.Total);
+        return new(pause, await PlainAsync("shop"), $"{compared} documents, each as written, {shop.LaterWrites} writes meanwhile");
     }
 
-    private Task<Times> RoundAsync(string snapshot, string command) => TimeAsync("rounds", snapshot, () => lab.MustAsync(command));
-
-    /// <summary>It uses an empty repository, and ends as a round does: when the replicas have started.</summary>
-    private async Task<Times> PlainAsync()
+    /// <summary>Many small indices behind one alias move, and only the newest changes after the first round.</summary>
+    public async Task<MoveTimes> DailyAsync()
     {
-        var location = $"{TaskDefinitionSpec.ContainerSnapshotPath}/{await old.AddRepositoryAsync("plain")}";
-        await here.SendAsync("PUT", "/_snapshot/plain", $$$"""{"type":"fs","settings":{"readonly":true,"location":"{{{location}}}"}}""");
-        var times = await TimeAsync("plain", "all", RestoreAsync);
-        await here.SendAsync("DELETE", "/plain");
-        await here.SendAsync("DELETE", "/_snapshot/plain");
-        return times;
-
-        async Task RestoreAsync()
+        var lines = string.Concat(Enumerable.Range(0, LinesPerDay).Select(line => $"{{\"index\":{{}}}}\n{{\"line\":{line}}}\n"));
+        const string definition = """{"aliases":{"days":{}},"mappings":{"properties":{"line":{"type":"long"}}}}""";
+        for (var day = 1; day <= Days; day++)
         {
-            var order = $$"""{"indices":"{{Shop.Index}}","include_aliases":false,"rename_pattern":".+","rename_replacement":"plain"}""";
-            await here.SendAsync("POST", "/_snapshot/plain/all/_restore", order);
-
-            const string green = "/_cluster/health/plain?wait_for_status=green";
-            await lab.UntilAsync(async () => (await here.TrySendAsync("GET", green, null)).IsSuccess);
+            await old.Client.SendAsync("PUT", $"/daily-{day:000}", definition);
+            await old.Client.SendAsync("POST", $"/daily-{day:000}/_bulk", lines);
         }
+
+        var move = await MoveAsync("daily");
+        await RoundAsync("daily", "first", move);
+        await old.Client.SendAsync("POST", $"/daily-{Days}/_bulk", lines);
+        var pause = await RoundAsync("daily", "last", $"{move} --move-last");
+
+        var count = (int)(await here.GetAsync("/days/_count"))["count"]!;
+        Require(count == (Days + 1) * LinesPerDay, $"the alias finds {count} lines");
+        return new(pause, await PlainAsync("daily"), $"{count} lines");
     }
 
-    private async Task<Times> TimeAsync(string repository, string snapshot, Func<Task> restore)
+    private async Task<string> MoveAsync(string stem) =>
+        $"MoveIn --move-from {await old.AddRepositoryAsync(stem)} --move-indices {stem}-* --move-old-cluster {old.Address}";
+
+    private async Task<double> RoundAsync(string repository, string snapshot, string command)
     {
         var watch = Stopwatch.StartNew();
         await old.SnapshotAsync(repository, snapshot);
-        var taken = watch.Elapsed.TotalSeconds;
-        await restore();
-        return new(taken, watch.Elapsed.TotalSeconds);
+        await lab.MustAsync(command);
+        return watch.Elapsed.TotalSeconds;
     }
 
-    private sealed record Times(double Snapshot, double Total)
+    /// <summary>It uses an empty repository, and leaves both clusters without these indices.</summary>
+    private async Task<double> PlainAsync(string stem)
     {
-        public override string ToString() => $"{Snapshot:0.0} + {Total - Snapshot:0.0} = {Total:0.0} s";
+        const string green = "/_cluster/health?wait_for_status=green";
+        var location = $"{TaskDefinitionSpec.ContainerSnapshotPath}/{await old.AddRepositoryAsync($"plain-{stem}")}";
+        await here.SendAsync("PUT", "/_snapshot/plain", $$$"""{"type":"fs","settings":{"readonly":true,"location":"{{{location}}}"}}""");
+        await DeleteAsync(here, stem);
+
+        var watch = Stopwatch.StartNew();
+        await old.SnapshotAsync($"plain-{stem}", "all");
+        await here.SendAsync("POST", "/_snapshot/plain/all/_restore", $$"""{"indices":"{{stem}}-*"}""");
+        await lab.UntilAsync(async () => (await here.TrySendAsync("GET", green, null)).IsSuccess);
+        var seconds = watch.Elapsed.TotalSeconds;
+
+        await DeleteAsync(here, stem);
+        await DeleteAsync(old.Client, stem);
+        await here.SendAsync("DELETE", "/_snapshot/plain");
+        return seconds;
+    }
+
+    private static async Task DeleteAsync(PlainClient cluster, string stem)
+    {
+        var indices = await cluster.IndicesAsync($"{stem}-");
+        await cluster.SendAsync("DELETE", $"/{string.Join(',', indices.Keys)}");
     }
 }

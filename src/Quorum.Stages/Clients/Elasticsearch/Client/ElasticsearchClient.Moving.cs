@@ -6,27 +6,58 @@ namespace Quorum.Elasticsearch;
 // This part brings indices in from another cluster.
 public sealed partial class ElasticsearchClient
 {
-    /// <summary>Returns the primaries of each index, in the order of their numbers.</summary>
-    internal async Task<ILookup<string, ShardFacts>> PrimaryFactsAsync(CancellationToken cancellation)
+    /// <param name="names">Null means every index whose name does not begin with a dot, outside data streams.</param>
+    internal async Task<Dictionary<string, IndexDescription>> DescribeIndicesAsync(
+        IEnumerable<string>? names, CancellationToken cancellation)
     {
-        const string path = "/_cat/shards?format=json&bytes=b&h=index,shard,prirep,docs,store,seq_no.max";
-        var copies = await GetAsync<List<ShardFacts>>(path, cancellation);
-        return copies.Where(copy => copy.Prirep == "p").OrderBy(copy => copy.Shard).ToLookup(copy => copy.Index);
+        var targets = names is null ? ["*,-.*"] : InBatches(names).Select(Escape);
+        var answers = await Task.WhenAll(targets.Select(some => GetAsync<JsonObject>($"/{some}?{AllFlat}", cancellation)));
+        return answers.SelectMany(answer => answer)
+            .Where(index => index.Value!["data_stream"] is null)
+            .ToDictionary(index => index.Key, index => Describe(index.Key, index.Value!));
+
+        static IndexDescription Describe(string name, JsonNode index) =>
+            new(name, new(Part(index, "mappings"), Part(index, "settings")), Part(index, "aliases"));
+
+        static JsonObject Part(JsonNode index, string part) => index[part] as JsonObject ?? [];
     }
 
-    /// <summary>Returns the copies that came from a snapshot, by index.</summary>
-    internal async Task<ILookup<string, ShardOrigin>> RestoredShardsAsync(CancellationToken cancellation)
+    /// <summary>Returns the primaries of every index, in the order of their numbers.</summary>
+    /// <param name="needed">The indices whose numbers are needed. 7.17 tells those of a hidden index only when it is named.</param>
+    internal async Task<ILookup<string, ShardFacts>> PrimaryFactsAsync(IEnumerable<IndexSettings> needed, CancellationToken cancellation)
     {
-        const string path = "/_cat/recovery?format=json&bytes=b&h=index,shard,type,snapshot,bytes_total,bytes_recovered";
-        var copies = await GetAsync<List<ShardOrigin>>(path, cancellation);
+        const string query = "?format=json&bytes=b&h=index,shard,prirep,docs,store,seq_no.max";
+        var hidden = needed.Where(index => index.IsOn("index.hidden") && !index.IsClosed).Select(index => index.Name);
+        var all = await GetAsync<List<ShardFacts>>($"/_cat/shards{query}", cancellation);
+        var silent = all.Where(copy => copy is { Prirep: "p", LastWrite: null }).Select(copy => copy.Index);
+        var named = await RowsOfAsync<ShardFacts>("/_cat/shards", hidden.Intersect(silent), query, cancellation);
+
+        return named.Concat(all)
+            .Where(copy => copy.Prirep == "p")
+            .DistinctBy(copy => (copy.Index, copy.Shard))
+            .OrderBy(copy => copy.Shard)
+            .ToLookup(copy => copy.Index);
+    }
+
+    /// <summary>Returns those copies of the indices that came from a snapshot.</summary>
+    internal async Task<ILookup<string, ShardOrigin>> RestoredShardsAsync(IEnumerable<string> indices, CancellationToken cancellation)
+    {
+        const string query = "?format=json&bytes=b&h=index,shard,type,snapshot,bytes_total,bytes_recovered";
+        var copies = await RowsOfAsync<ShardOrigin>("/_cat/recovery", indices, query, cancellation);
         return copies.Where(copy => copy.Type == "snapshot").ToLookup(copy => copy.Index);
     }
 
-    /// <summary>Adds all the aliases in one step. Each has its index, its name and its options.</summary>
-    internal Task AddAliasesAtOnceAsync(IEnumerable<JsonObject> aliases, CancellationToken cancellation)
+    /// <summary>Carries out all the actions in one step.</summary>
+    internal Task ChangeAliasesAsync(IEnumerable<JsonObject> actions, CancellationToken cancellation)
     {
-        var actions = aliases.Select(alias => new JsonObject { ["add"] = alias.DeepClone() });
-        var body = new JsonObject { ["actions"] = new JsonArray([.. actions]) };
+        var body = new JsonObject { ["actions"] = new JsonArray([.. actions.Select(action => action.DeepClone())]) };
         return ChangeAsync(HttpMethod.Post, "/_aliases", body, cancellation);
+    }
+
+    private async Task<IEnumerable<T>> RowsOfAsync<T>(
+        string table, IEnumerable<string> indices, string query, CancellationToken cancellation)
+    {
+        var readings = InBatches(indices).Select(some => GetAsync<List<T>>($"{table}/{Escape(some)}{query}", cancellation));
+        return (await Task.WhenAll(readings)).SelectMany(rows => rows);
     }
 }

@@ -62,8 +62,11 @@ public sealed record RestoreOrder(IReadOnlyList<string> Names, string? As = null
 // This part restores from a snapshot.
 public sealed partial class ElasticsearchClient
 {
-    /// <summary>A request line holds 4 KiB, and a name up to 255 bytes, or three times as many when it is escaped.</summary>
-    internal const int NamesPerPath = 5;
+    /// <summary>A request line holds 4 KiB, which includes the API and the query.</summary>
+    private const int NameBytesPerPath = 3500;
+
+    /// <summary>The master changes this many indices well within a request's time.</summary>
+    private const int NamesPerPath = 100;
 
     /// <param name="snapshot">A snapshot's name. Null lists all snapshots, without the sizes of their indices.</param>
     public async Task<IReadOnlyList<SnapshotContent>> SnapshotContentsAsync(
@@ -102,8 +105,16 @@ public sealed partial class ElasticsearchClient
     /// <param name="names">Any number of indices and data streams.</param>
     internal async Task ChangeSettingsOfAsync(IEnumerable<string> names, JsonObject settings, CancellationToken cancellation)
     {
-        foreach (var some in names.Select(Escape).Chunk(NamesPerPath))
-            await ChangeAsync(HttpMethod.Put, $"/{string.Join(',', some)}/_settings", settings, cancellation);
+        foreach (var some in InBatches(names))
+            await ChangeAsync(HttpMethod.Put, $"/{Escape(some)}/_settings", settings, cancellation);
+    }
+
+    /// <summary>Joins the names by commas, into as few texts as fit into a path each.</summary>
+    internal static IEnumerable<string> InBatches(IEnumerable<string> names)
+    {
+        var all = names.ToList();
+        var longest = all.Select(name => Escape($"{name},").Length).DefaultIfEmpty(1).Max();
+        return all.Chunk(Math.Clamp(NameBytesPerPath / longest, 1, NamesPerPath)).Select(some => string.Join(',', some));
     }
 
     /// <summary>Makes the cluster forget the repository. Its files stay.</summary>

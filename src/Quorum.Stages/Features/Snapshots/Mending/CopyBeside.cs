@@ -15,7 +15,7 @@ internal sealed record CopyBeside(string Prefix, bool IsMade)
             var copy = prefix + index.Name;
             if (!site.Seen.Names.Contains(copy)) return new(prefix, IsMade: false);
 
-            var origins = await site.Client.RestoredShardsAsync(cancellation);
+            var origins = await site.Client.RestoredShardsAsync([copy], cancellation);
             var primaries = await site.PrimariesAsync(copy, cancellation);
             var isOfTheSnapshot = origins[copy].Any(origin => origin.Snapshot == index.Snapshot.Snapshot);
             if (isOfTheSnapshot && primaries.TrueForAll(primary => primary.Serves)) return new(prefix, IsMade: true);

@@ -31,18 +31,15 @@ public sealed partial class RestoreSource
     {
         var place = SourcePlace.Parse(from) ?? throw new StageException($"{from} names no snapshots.", $"give {SourcePlace.Expected}");
         var path = $"{place.Name}/{place.Folder}";
-        Key = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(path)))[..12];
-
-        // A repository's name cannot hold a slash.
-        var isInFolder = place is { Name: not null, Folder: not "" };
-        var name = isInFolder ? $"quorum-from-{place.Name}-{Key}" : $"quorum-from-{place.Name ?? place.Folder}";
+        var name = NameOf(from);
+        Key = KeyOf(from);
         if (settings.Cloud == CloudKind.Aws)
         {
             Repository = new(name, "s3", InBucket(place, settings));
             return;
         }
 
-        if (isInFolder) RequireLocalFolder(path, settings);
+        if (IsInFolder(place)) RequireLocalFolder(path, settings);
         if (place.Folder == "") _copy = (FolderOf(place.Name!, settings, option), Path.Combine(settings.LocalSnapshotFolder, name));
 
         var location = $"{TaskDefinitionSpec.ContainerSnapshotPath}/{(_copy is null ? path.TrimStart('/') : name)}";
@@ -53,6 +50,20 @@ public sealed partial class RestoreSource
 
     /// <summary>Identifies the bucket and the folder.</summary>
     internal string Key { get; }
+
+    /// <summary>Returns the <see cref="Key"/> of a source, which the nodes need not be able to read.</summary>
+    internal static string KeyOf(string from)
+    {
+        var place = SourcePlace.Parse(from)!;
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{place.Name}/{place.Folder}")))[..12];
+    }
+
+    /// <summary>Returns the name of a source's repository, which cannot hold a slash.</summary>
+    internal static string NameOf(string from)
+    {
+        var place = SourcePlace.Parse(from)!;
+        return IsInFolder(place) ? $"quorum-from-{place.Name}-{KeyOf(from)}" : $"quorum-from-{place.Name ?? place.Folder}";
+    }
 
     /// <returns>False when it was registered already.</returns>
     public async Task<bool> OpenAsync(ElasticsearchClient client, CancellationToken cancellation)
@@ -78,6 +89,8 @@ public sealed partial class RestoreSource
             // Elasticsearch keeps a repository that a running restore or a mounted index reads from.
         }
     }
+
+    private static bool IsInFolder(SourcePlace place) => place is { Name: not null, Folder: not "" };
 
     private static void CopyFolder(string from, string to)
     {

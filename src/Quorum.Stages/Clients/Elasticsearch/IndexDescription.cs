@@ -1,0 +1,12 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Clients.Elasticsearch;
+
+/// <summary>All that a cluster says about an index, apart from its documents.</summary>
+/// <param name="Aliases">The options of each alias, by its name.</param>
+internal sealed record IndexDescription(string Name, IndexDefinition Definition, JsonObject Aliases)
+{
+    public IndexSettings Settings { get; } =
+        new(Name, Definition.Settings.ToDictionary(setting => setting.Key, setting => $"{setting.Value}"));
+}

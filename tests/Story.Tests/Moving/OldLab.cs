@@ -1,0 +1,43 @@
+using Quorum.Features.Moving;
+using Quorum.Roll;
+using Quorum.Secrets;
+using Quorum.Stories.Real.Seeds;
+
+namespace Quorum.Stories.Moving;
+
+/// <summary>A second lab in memory that plays the old cluster, with TLS and a login.</summary>
+internal sealed class OldLab(Lab own, PlainClient client, Uri node) : OldSide, IAsyncDisposable
+{
+    /// <summary>Simulated nodes of a version without a list of settings take those of any plugin.</summary>
+    public const string WithPlugins = "8.15.5";
+
+    public override string Address => node.GetLeftPart(UriPartial.Authority);
+
+    public override PlainClient Client => client;
+
+    protected override string BucketPath => $"{TaskDefinitionSpec.ContainerSnapshotPath}/{Bucket}";
+
+    public static async Task<OldLab> BesideAsync(Lab lab, string version = WithPlugins)
+    {
+        var port = $"{TestPorts.Free()}";
+        var own = await Lab.OpenAsync(Shape.Empty.With(("ClusterName", "old"), ("ElasticsearchVersion", version), ("LocalPort", port)));
+        await own.MustAsync("Deploy");
+        var bucket = Directory.CreateDirectory(Path.Combine(lab.Settings.LocalSnapshotFolder, Bucket));
+        Directory.CreateSymbolicLink(Path.Combine(own.Settings.LocalSnapshotFolder, Bucket), bucket.FullName);
+
+        var nodes = await own.OnClusterAsync(async cluster => await cluster.NodesAsync(own.Cancellation));
+        var login = await own.OnClusterAsync(cluster => cluster.LoginAsync(ClusterUse.Admin, own.Cancellation));
+        File.WriteAllText(own.At("ca.pem"), login!.CaPem);
+
+        var old = new OldLab(own, new(await own.HttpAsync(), lab), nodes[0]);
+        old.Login.Variables[OldLogin.CaFile] = own.At("ca.pem");
+        old.Login.Variables[OldLogin.Password] = login.Password;
+        return old;
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        client.Dispose();
+        return own.DisposeAsync();
+    }
+}

@@ -1,0 +1,33 @@
+using Quorum.Stories.Real.Seeds;
+
+namespace Quorum.Stories.Moving;
+
+/// <summary>A cluster that data leaves. The lab's nodes can read its snapshots.</summary>
+internal abstract class OldSide
+{
+    public const string Bucket = "old-backups";
+
+    /// <summary>Amazon's rollover puts this setting on its indices. Elasticsearch does not know it.</summary>
+    public const string AmazonsSetting = "index.opendistro.index_state_management.rollover_alias";
+
+    public abstract string Address { get; }
+
+    public abstract PlainClient Client { get; }
+
+    /// <summary>Has the variables with its login.</summary>
+    public RunWatch Login { get; } = new();
+
+    /// <summary>Where its nodes see <see cref="Bucket"/>.</summary>
+    protected abstract string BucketPath { get; }
+
+    /// <returns>What <c>--move-from</c> needs to find the repository.</returns>
+    public async Task<string> AddRepositoryAsync(string name)
+    {
+        var location = $"{BucketPath}/prod/{name}";
+        await Client.SendAsync("PUT", $"/_snapshot/{name}", $$$"""{"type":"fs","settings":{"location":"{{{location}}}"}}""");
+        return $"{Bucket}/prod/{name}/";
+    }
+
+    public Task SnapshotAsync(string repository, string name) =>
+        Client.SendAsync("PUT", $"/_snapshot/{repository}/{name}?wait_for_completion=true");
+}

@@ -1,0 +1,37 @@
+using System.IO.Compression;
+using Quorum.Stories.Moving;
+
+namespace Quorum.Stories.Real.Moving;
+
+/// <summary>Builds a module that lets a real node take <see cref="OldSide.AmazonsSetting"/>. It needs <c>javac</c>.</summary>
+internal static class AmazonsModule
+{
+    private const string Source = $$"""
+        import java.util.List;
+        import org.elasticsearch.common.settings.Setting;
+
+        public class Amazon extends org.elasticsearch.plugins.Plugin {
+            public List<Setting<?>> getSettings() {
+                return List.of(Setting.simpleString("{{OldSide.AmazonsSetting}}", Setting.Property.IndexScope, Setting.Property.Dynamic));
+            }
+        }
+        """;
+
+    /// <param name="container">It must not have started yet.</param>
+    /// <param name="folder">Takes the files that are made on the way.</param>
+    public static void AddTo(string container, string version, string folder)
+    {
+        var home = $"{container}:/usr/share/elasticsearch";
+        var classes = Path.Combine(folder, "classes");
+        var module = Directory.CreateDirectory(Path.Combine(folder, "amazon")).FullName;
+        File.WriteAllText($"{folder}/Amazon.java", Source);
+        ProcessRun.Must("docker", "cp", $"{home}/lib", folder);
+        ProcessRun.Must("javac", "--release", "17", "-proc:none", "-cp", $"{folder}/lib/*", "-d", classes, $"{folder}/Amazon.java");
+
+        ZipFile.CreateFromDirectory(classes, Path.Combine(module, "amazon.jar"));
+        File.WriteAllLines(
+            Path.Combine(module, "plugin-descriptor.properties"),
+            ["name=amazon", "description=test", "version=1", "classname=Amazon", "java.version=17", $"elasticsearch.version={version}"]);
+        ProcessRun.Must("docker", "cp", module, $"{home}/modules");
+    }
+}

@@ -1,0 +1,35 @@
+using Quorum.Stories.Real.Moving;
+using Quorum.Stories.Real.Seeds;
+
+namespace Quorum.Bench;
+
+/// <summary>How long <c>MoveIn</c> needs the writers stopped, beside one plain snapshot and restore.</summary>
+internal static class Moves
+{
+    private const string Point = "The writers' pause, from 7.17 into 3 real nodes", Peer = "snapshot and restore";
+    private const string OldVersion = "7.17.29";
+    private const double AimedShare = 0.2;
+
+    public static async Task RunAsync(Measurements bench)
+    {
+        if (await bench.Shell.WhyNotAsync("docker", "image", "inspect", OldNode.ImageOf(OldVersion)) is { } missing)
+        {
+            bench.Add(new(Point, "all", "s", []) { Skipped = missing });
+            return;
+        }
+
+        await using var lab = await Lab.OpenAsync(Shape.Deployed, Place.Real);
+        await using var old = new OldNode(lab);
+        await old.StartAsync(OldVersion);
+        using var here = await PlainClient.OpenAsync(lab, 0);
+        var move = new TimedMove(lab, old, here);
+
+        var shop = await move.ShopAsync();
+        bench.Add(new(Point, $"{TimedMove.Products:N0} documents", "s", [shop.Pause], Peer, [shop.Plain]));
+
+        var daily = await move.DailyAsync();
+        var what = $"{TimedMove.Days} indices, one changed";
+        bench.Add(new(Point, what, "s", [daily.Pause], Peer, [daily.Plain]) { Aim = AimedShare * daily.Plain });
+        bench.Texts["What the moves printed"] = lab.Printed;
+    }
+}
