@@ -1,6 +1,7 @@
 using System.Net;
 using Amazon.Runtime;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Internet;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
@@ -20,6 +21,7 @@ public static class LostConnection
         ArgumentNullException.ThrowIfNull(settings);
         return error switch
         {
+            _ when CaBundle.Explain(error) is { } untrusted => untrusted,
             _ when settings.Cloud == CloudKind.Aws && MissingAccess.ToAws(error) is { } noLogin => noLogin,
             StageException => error,
             UnauthorizedAccessException denied => MissingAccess.ToFile(denied),

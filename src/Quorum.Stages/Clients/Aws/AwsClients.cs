@@ -9,6 +9,7 @@ using Amazon.SecurityToken;
 using Amazon.SimpleSystemsManagement;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
+using Quorum.Clients.Internet;
 using Quorum.Settings;
 
 namespace Quorum.Aws;
@@ -72,7 +73,7 @@ public sealed class AwsClients : IDisposable
     {
         var isLocal = _settings.Cloud == CloudKind.Local;
         var key = Role ?? (isLocal ? LocalCredentials : _user);
-        var wire = Wire.Through(new SocketsHttpHandler { UseProxy = !isLocal });
+        var wire = Wire.Through(CaBundle.Handler(new() { UseProxy = !isLocal }));
         var signing = new SigningHandler(key, service == Route53 ? Route53Region : _settings.Region, service) { InnerHandler = wire };
         return new(signing) { BaseAddress = new(isLocal ? _settings.LocalEndpoint : EndpointOnAws(service)), Timeout = SignedCallLimit };
     }
@@ -95,6 +96,7 @@ public sealed class AwsClients : IDisposable
             (config.ServiceURL, config.DefaultAWSCredentials) = (_settings.LocalEndpoint, LocalCredentials);
         else (config.RegionEndpoint, config.DefaultAWSCredentials) = (RegionEndpoint.GetBySystemName(_settings.Region), _user);
         config.DefaultAWSCredentials = role ?? Role ?? config.DefaultAWSCredentials;
+        if (_settings.Cloud == CloudKind.Aws) config.HttpClientFactory ??= new SdkHttp();
         return config;
     }
 

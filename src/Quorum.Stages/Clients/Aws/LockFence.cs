@@ -1,6 +1,7 @@
 using System.Net;
 using Amazon.Runtime;
 using Amazon.Runtime.Internal;
+using Quorum.Clients.Internet;
 
 namespace Quorum.Clients.Aws;
 
@@ -29,24 +30,13 @@ internal sealed class LockFence(CallPermit permit) : PipelineHandler
     }
 
     /// <summary>Makes HTTP clients like the SDK's own, which also run the check.</summary>
-    internal sealed class Http : HttpClientFactory
+    internal sealed class Http : SdkHttp
     {
-        public override HttpClient CreateHttpClient(IClientConfig clientConfig)
-        {
-            var sockets = new SocketsHttpHandler
-            {
-                AllowAutoRedirect = clientConfig.AllowAutoRedirect,
-                ConnectTimeout = clientConfig.ConnectTimeout ?? Timeout.InfiniteTimeSpan,
-            };
-            return new(new CheckingHandler { InnerHandler = Wire.Through(sockets) });
-        }
-
-        public override bool UseSDKHttpClientCaching(IClientConfig clientConfig) => true;
-
-        public override bool DisposeHttpClientsAfterUse(IClientConfig clientConfig) => false;
-
         public override string GetConfigUniqueString(IClientConfig clientConfig) =>
-            $"{nameof(LockFence)} {clientConfig.AllowAutoRedirect} {clientConfig.ConnectTimeout} {Wire.Rehearsed is null}";
+            $"{base.GetConfigUniqueString(clientConfig)} {Wire.Rehearsed is null}";
+
+        protected override HttpMessageHandler Around(HttpMessageHandler wire) =>
+            new CheckingHandler { InnerHandler = Wire.Through(wire) };
     }
 
     private sealed class CheckingHandler : DelegatingHandler

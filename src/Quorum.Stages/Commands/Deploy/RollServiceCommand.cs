@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Clients.Internet;
 using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
 using Quorum.Commands.Deploy.Consent;
@@ -120,7 +121,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
             await cluster.Connections.Bastion.AwaitAsync(isNew, run.Progress, run.Cancellation);
         }
 
-        using var downloads = new HttpClient(Wire.Through(new SocketsHttpHandler()));
+        using var downloads = new HttpClient(Wire.Through(CaBundle.Handler()));
         var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, downloads, run.Context.Clock);
         var facts = await reader.ReadForARollAsync(image.ByDigest, run.Cancellation);
         return Preflight.Require(facts, Preflight.BeforeTheRoll, skipped, run.Progress);

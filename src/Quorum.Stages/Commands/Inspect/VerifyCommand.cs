@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Clients.Internet;
 using Quorum.Elasticsearch;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
@@ -34,7 +35,7 @@ internal sealed record VerifyCommand : Command
 
         var running = await context.DeployedImages.VersionsAsync(run.Cancellation);
         var client = running.Count == 0 ? null : await ConnectAsync(cluster, run.Cancellation);
-        using var downloads = new HttpClient(Wire.Through(new SocketsHttpHandler()));
+        using var downloads = new HttpClient(Wire.Through(CaBundle.Handler()));
         var reader = new VerifyReader(context.Aws, context.Settings, cluster.Infra, downloads, context.Clock);
         var facts = await reader.ReadAsync(running, client, writes, run.Cancellation);
 

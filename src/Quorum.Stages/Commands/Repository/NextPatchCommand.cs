@@ -1,3 +1,4 @@
+using Quorum.Clients.Internet;
 using Quorum.Foundation;
 using Quorum.Images;
 
@@ -13,5 +14,5 @@ internal sealed record NextPatchCommand : Command
     public override Task<StageOutcome> RunAsync(CommandRun run) => PinAsync(run, write: true);
 
     private static Task<StageOutcome> PinAsync(CommandRun run, bool write) =>
-        new BasePinner(new HttpClient(), run.Context.Clock).NextPatchAsync(run.Settings, run.Cancellation, write);
+        new BasePinner(new(CaBundle.Handler()), run.Context.Clock).NextPatchAsync(run.Settings, run.Cancellation, write);
 }

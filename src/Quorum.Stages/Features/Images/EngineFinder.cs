@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Docker.DotNet;
+using Quorum.Clients.Internet;
 using Quorum.Features.Images;
 using Quorum.Foundation;
 using Quorum.Settings;
@@ -117,7 +118,7 @@ public sealed class EngineFinder(string? host = null)
 
         try
         {
-            using var http = new HttpClient { Timeout = RegistryLimit };
+            using var http = new HttpClient(CaBundle.Handler()) { Timeout = RegistryLimit };
             using var answer = await http.GetAsync(new Uri($"https://{PublicRegistry.Split(image).Host}/v2/"), cancellation);
             return answer.StatusCode is HttpStatusCode.OK or HttpStatusCode.Unauthorized;
         }

@@ -6,6 +6,7 @@ using Polly;
 using Polly.Retry;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
+using Quorum.Clients.Internet;
 using Quorum.Features.Images;
 using Quorum.Foundation;
 using Quorum.Images;
@@ -42,7 +43,7 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
         .Build();
 
     private readonly HttpClient _http =
-        new(Wire.Through(new HttpClientHandler())) { BaseAddress = Endpoint(repository), Timeout = CallLimit };
+        new(Wire.Through(CaBundle.Handler())) { BaseAddress = Endpoint(repository), Timeout = CallLimit };
 
     internal ChangeWatch Changes { get; init; } = new();
 

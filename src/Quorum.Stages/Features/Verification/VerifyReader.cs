@@ -5,6 +5,7 @@ using Amazon.SecurityToken.Model;
 using Quorum.Aws;
 using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Internet;
 using Quorum.Elasticsearch;
 using Quorum.Features.Alarms;
 using Quorum.Foundation;
@@ -71,6 +72,10 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
     {
         var identity = await TryAsync<GetCallerIdentityResponse>(
             async () => await aws.Sts.GetCallerIdentityAsync(new GetCallerIdentityRequest(), cancellation));
+
+        // The check of the account would blame the credentials.
+        if (identity.Error?.Contains(CaBundle.Words, StringComparison.Ordinal) == true) throw new HttpRequestException(identity.Error);
+
         return new()
         {
             AccountId = settings.AccountId,

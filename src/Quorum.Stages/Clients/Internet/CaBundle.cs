@@ -1,0 +1,97 @@
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Quorum.Foundation;
+
+namespace Quorum.Clients.Internet;
+
+/// <summary>
+/// Trusts the CAs of <c>AWS_CA_BUNDLE</c> beside the machine's, and says why a certificate is refused. A company's proxy
+/// signs for every host with its own CA. The AWS CLI and Pulumi read the variable, but the SDK for .NET does not.
+/// </summary>
+internal sealed class CaBundle : DelegatingHandler
+{
+    public const string Variable = "AWS_CA_BUNDLE";
+
+    /// <summary>Each refusal has these words. A check or a roll keeps only the message.</summary>
+    public const string Words = "has a certificate that this machine does not trust";
+
+    private readonly string? _file;
+
+    public CaBundle(SocketsHttpHandler sockets, string? file) : base(sockets)
+    {
+        _file = file;
+        sockets.SslOptions.RemoteCertificateValidationCallback = Accepts;
+    }
+
+    /// <summary>The file that the variable names, or null.</summary>
+    private static string? Given => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } file ? file : null;
+
+    /// <summary>Makes the last handler of a client for AWS or a registry. The cluster's clients trust its own CA alone.</summary>
+    public static CaBundle Handler(SocketsHttpHandler? sockets = null) => new(sockets ?? new(), Given);
+
+    /// <returns>Null unless the error tells of a certificate that was refused here.</returns>
+    public static StageException? Explain(Exception error)
+    {
+        if (!error.Message.Contains(Words, StringComparison.Ordinal)) return null;
+
+        return new(
+            error.Message,
+            $"if your company's proxy or registry signs with its own CA, set {Variable} to a PEM file with its root certificate\n"
+                + $"then: {Advice.Again}",
+            error);
+    }
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await base.SendAsync(request, cancellationToken);
+        }
+        catch (HttpRequestException failed) when (failed.HttpRequestError == HttpRequestError.SecureConnectionError)
+        {
+            // The message of .NET only says "see inner exception".
+            var message = $"TLS with {request.RequestUri?.Host} failed: {failed.GetBaseException().Message}";
+            throw new HttpRequestException(failed.HttpRequestError, message, failed.InnerException);
+        }
+    }
+
+    private bool Accepts(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    {
+        if (errors == SslPolicyErrors.None) return true;
+        if (certificate is not X509Certificate2 shown || chain is null) return false;
+        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+            throw new AuthenticationException($"its certificate is for another host ({shown.Subject}).");
+
+        if (_file is not null)
+        {
+            chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+            chain.ChainPolicy.CustomTrustStore.AddRange(Read(_file));
+            if (chain.Build(shown)) return true;
+        }
+
+        if (chain.ChainStatus.Any(each => each.Status == X509ChainStatusFlags.NotTimeValid))
+            throw new AuthenticationException("its certificate or its CA has expired or has not begun, by this machine's clock.");
+
+        var bundle = _file is null ? $"{Variable} is not set" : $"{Variable} ({_file}) lacks its root";
+        throw Untrusted($"It is signed by {shown.Issuer}, and {bundle}.");
+    }
+
+    private static X509Certificate2Collection Read(string file)
+    {
+        var cas = new X509Certificate2Collection();
+        try
+        {
+            cas.ImportFromPemFile(file);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            throw Untrusted($"{Variable} ({file}) cannot be read: {error.Message}");
+        }
+
+        return cas.Count > 0 ? cas : throw Untrusted($"{Variable} ({file}) has no certificate in the format PEM.");
+    }
+
+    private static AuthenticationException Untrusted(string why) => new($"it {Words}. {why}");
+}

@@ -1,0 +1,77 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+
+namespace Build.Tests.Aws;
+
+/// <summary>A company's proxy on loopback. It opens each tunnel's TLS with its own certificate, and answers by itself.</summary>
+internal sealed class InspectingProxy : IDisposable
+{
+    private const string Length = "Content-Length:";
+
+    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly SslServerAuthenticationOptions _tls;
+    private readonly Func<string, string> _answer;
+
+    /// <param name="issued">As <see cref="TeamCa.Issue"/> returns it.</param>
+    /// <param name="answer">Gets a request's body, and returns that of the answer.</param>
+    public InspectingProxy(string[] issued, Func<string, string> answer)
+    {
+        var own = X509Certificate2.CreateFromPem(issued[3], issued[2]);
+        var chain = SslStreamCertificateContext.Create(own, [X509Certificate2.CreateFromPem(issued[1])], offline: true);
+        _tls = new() { ServerCertificateContext = chain };
+        _answer = answer;
+        _listener.Start();
+        _ = AcceptAsync();
+    }
+
+    public string Url => $"http://{_listener.LocalEndpoint}";
+
+    /// <summary>The bodies of the requests that it could read.</summary>
+    public ConcurrentQueue<string> Seen { get; } = new();
+
+    public void Dispose() => _listener.Dispose();
+
+    private async Task AcceptAsync()
+    {
+        while (true) _ = AnswerAsync(await _listener.AcceptTcpClientAsync());
+    }
+
+    private async Task AnswerAsync(TcpClient client)
+    {
+        await using var tls = new SslStream(client.GetStream());
+        try
+        {
+            await ReadAsync(client.GetStream());
+            await client.GetStream().WriteAsync("HTTP/1.1 200 OK\r\n\r\n"u8.ToArray());
+            await tls.AuthenticateAsServerAsync(_tls);
+
+            var request = await ReadAsync(tls);
+            Seen.Enqueue(request);
+            var body = _answer(request);
+            var head = $"HTTP/1.1 200 OK\r\nConnection: close\r\nDocker-Content-Digest: sha256:{new string('a', 64)}";
+            await tls.WriteAsync(Encoding.UTF8.GetBytes($"{head}\r\n{Length} {body.Length}\r\n\r\n{body}"));
+        }
+        catch (Exception error) when (error is IOException or AuthenticationException)
+        {
+            // The client has refused the certificate.
+        }
+    }
+
+    private static async Task<string> ReadAsync(Stream stream)
+    {
+        using var reader = new StreamReader(stream, leaveOpen: true);
+        char[] body = [];
+        while ((await reader.ReadLineAsync() ?? throw new EndOfStreamException()) is { Length: > 0 } line)
+        {
+            if (line.StartsWith(Length, StringComparison.Ordinal)) body = new char[int.Parse(line[Length.Length..], null)];
+        }
+
+        if (body.Length > 0) await reader.ReadBlockAsync(body);
+        return new(body);
+    }
+}
