@@ -3,7 +3,7 @@
 set -euo pipefail
 
 sudo apt-get update -qq
-sudo apt-get install -y -qq --no-install-recommends fish zsh
+sudo apt-get install -y -qq --no-install-recommends docker-registry fish zsh
 
 # botocore has AWS's API models, which judge our requests. Elastic's client writes while its key is rotated.
 # Ubuntu lets pip install only into a virtual environment.

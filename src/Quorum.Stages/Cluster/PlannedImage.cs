@@ -28,7 +28,7 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
 
     /// <summary>Kibana's image, or null when the cluster has no Kibana.</summary>
     public PlannedImage? Kibana =>
-        field ??= settings is { Kibana: true, AreOfKibana: false } ? new(context, settings.OfKibana) : null;
+        field ??= settings is { Kibana: true, AreOfKibana: false } ? new(context, BaseLock.KibanaOf(settings)) : null;
 
     public static ImageSource ReadSource(QuorumSettings settings)
     {

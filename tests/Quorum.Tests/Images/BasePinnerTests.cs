@@ -36,6 +36,7 @@ public sealed class BasePinnerTests
     [Theory]
     [InlineData("r.test/es/elasticsearch:8.17.2", "HEAD https://r.test/v2/es/elasticsearch/manifests/8.17.2")]
     [InlineData("127.0.0.1:5000/es:1", "HEAD http://127.0.0.1:5000/v2/es/manifests/1")]
+    [InlineData("localhost.r.test/es:1", "HEAD https://localhost.r.test/v2/es/manifests/1")]
     [InlineData("elasticsearch:8.17.2", "HEAD https://registry-1.docker.io/v2/library/elasticsearch/manifests/8.17.2")]
     [InlineData("bitnami/elasticsearch:8.17.2", "HEAD https://registry-1.docker.io/v2/bitnami/elasticsearch/manifests/8.17.2")]
     public async Task Resolve_Reference_AsksItsRegistry(string reference, string asked)
@@ -154,6 +155,49 @@ public sealed class BasePinnerTests
 
         IEnumerable<string> Pinned() =>
             BaseLock.Read(root.Path).Images.Keys.Where(image => image.Contains("/kibana/kibana:")).Select(image => image.Split(':')[1]);
+    }
+
+    [Theory]
+    [InlineData(HttpStatusCode.OK, "r.test:5000/copy")]
+    [InlineData(HttpStatusCode.NotFound, "docker.elastic.co")]
+    [InlineData(HttpStatusCode.Forbidden, "docker.elastic.co")]
+    public async Task Kibana_PinnedAtElasticBesideAMirror_StaysUntilTheMirrorsIsPinned(HttpStatusCode inTheMirror, string source)
+    {
+        using var root = new TempFolder().Write("images/elasticsearch/base.lock.json", """{"images":{}}""");
+        const string mirrored = "r.test:5000/copy/elasticsearch/elasticsearch:8.17.2";
+        var settings = EngineFinderTests.Settings(root.Path) with { BaseImage = mirrored, SkipRules = [ImageSignature.Rule] };
+        BaseLock.Write(root.Path, settings.OfficialKibanaImage, Digest, default);
+        using var registry = new Registry(request =>
+        {
+            var answer = WithDigest(Digest);
+            if ($"{request.RequestUri}".Contains("/copy/kibana/")) answer.StatusCode = inTheMirror;
+            return answer;
+        });
+        Assert.Equal(settings.OfficialKibanaImage, BaseLock.KibanaOf(settings).BaseImage);
+
+        await new BasePinner(new HttpClient(registry), new ManualClock()).RunAsync(settings, default);
+
+        Assert.Equal($"{source}/kibana/kibana:8.17.2", BaseLock.KibanaOf(settings).BaseImage);
+    }
+
+    [Theory]
+    [InlineData("auth", "dTpw", "Basic dTpw")]
+    [InlineData("identitytoken", "r0", "scope=s&grant_type=refresh_token&refresh_token=r0&client_id=quorum")]
+    public async Task Resolve_MirrorWithTokens_GetsOneWithTheLogin(string field, string value, string expected)
+    {
+        using var registry = new Registry(request =>
+        {
+            var sent = request.Content is null ? $"{request.Headers.Authorization}" : new StreamReader(request.Content.ReadAsStream()).ReadToEnd();
+            if (sent == "Bearer t0") return WithDigest(Digest);
+            if (sent == expected) return new(HttpStatusCode.OK) { Content = new StringContent("""{"access_token":"t0"}""") };
+
+            const string challenge = "Bearer realm=\"https://auth.test\",scope=\"s\"";
+            return new(HttpStatusCode.Unauthorized) { Headers = { { "WWW-Authenticate", challenge } } };
+        });
+        var logins = $$"""{ "auths": { "r.test": { "{{field}}": "{{value}}" } } }""";
+        var pinner = new BasePinner(new HttpClient(registry), new ManualClock()) { Logins = new(_ => logins) };
+
+        Assert.Equal(Digest, await pinner.FindAsync("r.test/es:1", default));
     }
 
     /// <summary>The registry has two more patches of 8.17, and 8.18.</summary>

@@ -30,7 +30,7 @@ internal sealed record PushToEcrCommand : Command
         var account = await run.Context.RequireAccountAsync(run.Progress, run.Cancellation);
 
         var (outcome, image) = await EnsureAsync(run, run.Settings, built);
-        var kibana = built.Kibana is null ? null : await EnsureAsync(run, run.Settings.OfKibana, built.Kibana);
+        var kibana = built.Kibana is null ? null : await EnsureAsync(run, BaseLock.KibanaOf(run.Settings), built.Kibana);
 
         run.Results.Pushed = image with { Kibana = kibana?.Value };
         return outcome.With(account, upgrade).WithKibana(kibana?.Outcome);

@@ -10,24 +10,14 @@ internal sealed class BaseImageSupply(QuorumSettings settings, LocalEngine engin
 {
     private const string TestRegistry = "quorum.test/";
 
-    // Elastic names its two images like this. A copy of its registry keeps these names.
-    private const string ElasticsearchPath = "/elasticsearch/elasticsearch:";
-    private const string KibanaPath = "/kibana/kibana:";
-
-    /// <summary>
-    /// Names Kibana's image beside <c>BaseImage</c> if that is in a copy of Elastic's registry, and otherwise the
-    /// official image.
-    /// </summary>
-    public string KibanaToPull => settings.BaseImage.Contains(ElasticsearchPath, StringComparison.Ordinal)
-        ? settings.BaseImage.Replace(ElasticsearchPath, KibanaPath, StringComparison.Ordinal)
-        : settings.OfKibana.BaseImage;
+    public string KibanaToPull => settings.OfKibana.BaseImage;
 
     public async Task<bool> HasElasticsearchAsync(CancellationToken cancellation) =>
         await engine.FirstOfAsync(settings.BaseImages, cancellation) is not null;
 
     /// <returns>Null when the engine has no image of Kibana.</returns>
     public Task<string?> FindKibanaAsync(CancellationToken cancellation) =>
-        engine.FirstOfAsync(new[] { settings.OfKibana.BaseImage, KibanaToPull }.Distinct(), cancellation);
+        engine.FirstOfAsync(new[] { settings.OfficialKibanaImage, KibanaToPull }.Distinct(), cancellation);
 
     /// <summary>Tests must never reach a real registry, whichever version they ask for.</summary>
     /// <returns>Null when it may be pulled.</returns>

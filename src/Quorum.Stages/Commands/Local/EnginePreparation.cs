@@ -67,7 +67,6 @@ internal sealed class EnginePreparation(
     private async Task<Pull> PullAsync(string image, CancellationToken cancellation) =>
         isDryRun ? new(true, $"would pull {image}") : await _images.PullAsync(image, progress, cancellation);
 
-    // The docker command can log in to a registry, which a pull through the engine's API cannot.
     private PreparedEngine WithoutImage(Pull failed, string runtime)
     {
         var byHand = $"docker pull {settings.BaseImage}";

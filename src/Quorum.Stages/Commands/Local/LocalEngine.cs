@@ -2,6 +2,8 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Docker.DotNet;
 using Docker.DotNet.Models;
+using Quorum.Features.Images;
+using Quorum.Features.Images.Logins;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Reporting;
@@ -90,7 +92,8 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         async Task PullAndNameAsync(IProgress<JSONMessage> sink, CancellationToken limit)
         {
             var source = new ImagesCreateParameters { FromImage = repository, Tag = digest ?? tag };
-            await engine.Client.Images.CreateImageAsync(source, null, sink, limit);
+            var login = await DockerLogins.OfThisProcess.FindAsync(PublicRegistry.HostOf(image), limit);
+            await engine.Client.Images.CreateImageAsync(source, login?.ForEngine, sink, limit);
             if (digest is null || messages.Error is not null) return;
 
             var name = new ImageTagParameters { RepositoryName = repository, Tag = tag };

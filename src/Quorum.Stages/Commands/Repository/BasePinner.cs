@@ -1,5 +1,6 @@
 using System.Net;
 using Quorum.Features.Images;
+using Quorum.Features.Images.Logins;
 using Quorum.Features.Kibana;
 using Quorum.Foundation;
 using Quorum.Rollout;
@@ -13,6 +14,8 @@ namespace Quorum.Images;
 /// </summary>
 public sealed class BasePinner(HttpClient http, IClock clock)
 {
+    internal DockerLogins Logins { get; init; } = DockerLogins.OfThisProcess;
+
     /// <param name="write">False in a dry run: only says what would be written.</param>
     /// <exception cref="StageException">
     /// The registry lacks the tag, requires a login, or cannot be reached; the file is unchanged.
@@ -23,9 +26,27 @@ public sealed class BasePinner(HttpClient http, IClock clock)
     // The workflow that refreshes the pins names no profile, so a pin that is there counts too.
     private async Task<StageOutcome?> PinKibanaAsync(QuorumSettings settings, bool write, CancellationToken cancellation)
     {
-        var repository = settings.OfKibana.BaseImage.Split(':')[0];
-        var isPinned = BaseLock.Read(settings.Root).Images.Keys.Any(image => image.Split(':')[0] == repository);
-        return settings.Kibana || isPinned ? await PinAsync(settings.OfKibana, write, cancellation) : null;
+        var pins = BaseLock.Read(settings.Root);
+        var kibana = settings.OfKibana;
+        var hasOfficial = pins.HasRepositoryOf(settings.OfficialKibanaImage);
+        var hasOwn = pins.HasRepositoryOf(kibana.BaseImage);
+        if (!settings.Kibana && !hasOfficial && !hasOwn) return null;
+
+        // A team whose mirror has only Elasticsearch goes on with the Kibana that it has.
+        var keepsOfficial = hasOfficial && !hasOwn && !await OffersAsync(kibana.BaseImage, cancellation);
+        if (keepsOfficial) kibana = kibana with { BaseImage = settings.OfficialKibanaImage };
+        return await PinAsync(kibana, write, cancellation);
+    }
+
+    // Some registries ask for a login where they lack a repository.
+    private Task<bool> OffersAsync(string reference, CancellationToken cancellation)
+    {
+        var (host, name, tag) = PublicRegistry.Split(reference);
+        return AskAsync(host, async registry =>
+        {
+            using var answer = await registry.SendAsync(HttpMethod.Head, $"{name}/manifests/{tag}", cancellation);
+            return answer.IsSuccessStatusCode;
+        }, cancellation);
     }
 
     private async Task<StageOutcome> PinAsync(QuorumSettings settings, bool write, CancellationToken cancellation)
@@ -34,7 +55,8 @@ public sealed class BasePinner(HttpClient http, IClock clock)
         var image = settings.BaseImage;
         var digest = await FindAsync(image, cancellation)
             ?? throw new StageException(
-                $"{PublicRegistry.Split(image).Host} has no {image}.", "Correct BaseImage or ElasticsearchVersion.");
+                $"{PublicRegistry.Split(image).Host} has no {image}.",
+                "Correct BaseImage or ElasticsearchVersion, or have the image copied to your mirror.");
         var signed = await SignedByAsync(settings, digest, cancellation);
         var before = BaseLock.Read(settings.Root).Images.GetValueOrDefault(image)?.Digest;
         (string, string)[] facts = [("base", image), ("digest", digest), ("before", before ?? "none"), ("signature", signed)];
@@ -89,8 +111,7 @@ public sealed class BasePinner(HttpClient http, IClock clock)
             if (answer.StatusCode == HttpStatusCode.NotFound) return null;
             if (answer.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
                 throw new StageException(
-                    $"{host} requires a login for {reference}.",
-                    "PinBaseImage reads public images only; write the digest of a private one into base.lock.json by hand.");
+                    $"{host} requires a login for {reference}, and got none that it accepts.", DockerLogins.HowToLogIn(host));
             var digest = answer.Headers.TryGetValues("Docker-Content-Digest", out var values) ? values.First() : "";
             return answer.IsSuccessStatusCode && BaseLock.Digest().IsMatch(digest)
                 ? digest
@@ -117,7 +138,7 @@ public sealed class BasePinner(HttpClient http, IClock clock)
     {
         try
         {
-            return await ask(new PublicRegistry(http, host));
+            return await ask(new PublicRegistry(http, host, Logins));
         }
         catch (Exception error) when (error is HttpRequestException or OperationCanceledException && !cancellation.IsCancellationRequested)
         {

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Quorum.Foundation;
 using Quorum.Input.Settings;
+using Quorum.Settings;
 
 namespace Quorum.Images;
 
@@ -28,6 +29,25 @@ public sealed partial record BaseLock(Dictionary<string, LockedBase> Images)
                 $"BaseImage {reference} has no digest in {FileName} ({locked?.Why ?? "it is not there"}).",
                 Advice.To(Pin).With("--base-image", reference))
             : locked?.Digest;
+    }
+
+    /// <summary>Says whether any version of this image is pinned.</summary>
+    internal bool HasRepositoryOf(string reference)
+    {
+        var repository = reference[..(reference.LastIndexOf(':') + 1)];
+        return Images.Keys.Any(image => image.StartsWith(repository, StringComparison.Ordinal));
+    }
+
+    /// <summary>Earlier releases pinned Elastic's own Kibana beside a mirror. That pin holds until the mirror's image has one.</summary>
+    internal static QuorumSettings KibanaOf(QuorumSettings settings)
+    {
+        var kibana = settings.OfKibana;
+        var official = settings.OfficialKibanaImage;
+        if (kibana.BaseImage == official || settings.LocalKibanaImage is not null) return kibana;
+
+        var pins = Read(settings.Root).Images;
+        var keepsOfficial = pins.ContainsKey(official) && !pins.ContainsKey(kibana.BaseImage);
+        return keepsOfficial ? kibana with { BaseImage = official } : kibana;
     }
 
     /// <summary>Replaces one entry and keeps the file sorted, so that a refresh changes few lines.</summary>

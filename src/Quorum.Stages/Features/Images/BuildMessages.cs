@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Docker.DotNet.Models;
 using Quorum.Features.Images;
+using Quorum.Features.Images.Logins;
 using Quorum.Foundation;
 
 namespace Quorum.Images;
@@ -24,6 +25,12 @@ public sealed partial class BuildMessages(IProgress<StageProgress> progress) : E
         (
             "no such host|i/o timeout|connection refused",
             "The engine cannot reach the base image's registry: check its network and proxy."),
+        (
+            "no basic auth credentials|unauthorized:|401 Unauthorized|authorization failed",
+            DockerLogins.HowToLogIn("REGISTRY")),
+        (
+            "certificate signed by unknown authority",
+            "The engine does not trust the CA of the registry or the proxy: put it into /etc/docker/certs.d/REGISTRY/ca.crt."),
         ("no match for platform|no matching manifest", "Give a BaseImage that has this platform, or change ImagePlatform."),
         ("COPY failed|ADD failed|build context|compute cache key", "A path in COPY or ADD is not in the context: look at .dockerignore."),
         (

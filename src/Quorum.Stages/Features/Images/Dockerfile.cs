@@ -14,6 +14,9 @@ internal sealed partial record Instruction(int Line, int LastLine, string Text)
     /// <summary>The destination of COPY or ADD. It is null for any other instruction.</summary>
     public string? Target => Paths.LastOrDefault();
 
+    /// <summary>The image or stage that FROM or <c>COPY --from</c> names. It is null for any other instruction.</summary>
+    public string? Image => NamedImage().Match(Text) is { Success: true } found ? Unquoted(found.Groups["image"].Value) : null;
+
     /// <summary>The text after the instruction's name.</summary>
     public string Arguments => Text[(Text.IndexOf(' ') + 1)..].TrimStart();
 
@@ -45,6 +48,9 @@ internal sealed partial record Instruction(int Line, int LastLine, string Text)
 
     [GeneratedRegex(@"^(COPY|ADD) +(?!.*(--from=|<<))(--\S+ +)*(?<words>.+)$", RegexOptions.IgnoreCase)]
     private static partial Regex Copy();
+
+    [GeneratedRegex(@"^(FROM +(--\S+ +)*|COPY +(--\S+ +)*--from=)(?<image>\S+)", RegexOptions.IgnoreCase)]
+    private static partial Regex NamedImage();
 
     [GeneratedRegex(@"^(?<name>[\w.-]+) +(?<value>.+)|\G *""?(?<name>[\w.-]+)""?=(?<value>(""(\\.|[^""\\])*""|'[^']*'|\\.|\S)*)")]
     private static partial Regex Assignment();

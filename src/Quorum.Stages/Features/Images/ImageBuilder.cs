@@ -1,6 +1,7 @@
 using System.Text;
 using Docker.DotNet.Models;
 using Quorum.Features.Images;
+using Quorum.Features.Images.Logins;
 using Quorum.Features.Images.Proxy;
 using Quorum.Foundation;
 
@@ -65,6 +66,23 @@ public sealed class ImageBuilder(DockerEngine engine, BuildContext context, stri
         return context.WithDockerfile(dockerfile.WithFirstSteps([$"ARG {BuildProxy.JavaVariable}"]));
     }
 
+    /// <summary>The engine gets the logins of the registries that this build names, and no others.</summary>
+    private async Task<List<AuthConfig>> LoginsAsync(IDictionary<string, string> arguments, CancellationToken cancellation)
+    {
+        var dockerfile = new Dockerfile(Encoding.UTF8.GetString(context.Dockerfile));
+        var images = dockerfile.Instructions.Select(step => step.Image).OfType<string>().Where(image => !image.Contains('$'));
+        if (arguments.TryGetValue("BASE_IMAGE", out var baseImage)) images = images.Append(baseImage);
+
+        var logins = new List<AuthConfig>();
+        foreach (var host in images.Select(PublicRegistry.HostOf).Distinct())
+        {
+            var login = await new DockerLogins(Variable).FindAsync(host, cancellation);
+            if (login is not null) logins.Add(login.ForEngine);
+        }
+
+        return [.. logins.DistinctBy(login => login.ServerAddress)];
+    }
+
     private async Task<IReadOnlyList<BuildStep>> OnceAsync(
         BuildContext sent,
         ImageBuildParameters parameters,
@@ -82,9 +100,10 @@ public sealed class ImageBuilder(DockerEngine engine, BuildContext context, stri
                     return;
                 }
 
+                var logins = await LoginsAsync(parameters.BuildArgs!, limit);
                 await using var archive = sent.OpenTar();
                 await engine.Client.Images.BuildImageFromDockerfileAsync(
-                    parameters, archive, [], new Dictionary<string, string>(), sink, limit);
+                    parameters, archive, logins, new Dictionary<string, string>(), sink, limit);
             },
             cancellation);
         messages.Finish(engine.Name, failure);

@@ -94,9 +94,17 @@ public sealed record QuorumSettings
     {
         Product = "kibana",
         RepositoryName = Infra.KibanaRepositoryName,
-        BaseImage = LocalKibanaImage ?? $"docker.elastic.co/kibana/kibana:{ElasticsearchVersion}",
+        BaseImage = LocalKibanaImage ?? MirroredKibanaImage ?? OfficialKibanaImage,
         Platform = EnginePlatform ?? Platforms[0],
     };
+
+    internal string OfficialKibanaImage => $"docker.elastic.co/kibana/kibana:{ElasticsearchVersion}";
+
+    /// <summary>A mirror of Elastic's registry keeps the names of both images. This is null for any other base image.</summary>
+    private string? MirroredKibanaImage =>
+        BaseImage.Split(["/elasticsearch/elasticsearch:", "/kibana/kibana:"], StringSplitOptions.None) is [var mirror, _]
+            ? $"{mirror}/kibana/kibana:{ElasticsearchVersion}"
+            : null;
 
     /// <summary>Kibana's base image as the Docker engine of the embedded AWS has it; null elsewhere.</summary>
     internal string? LocalKibanaImage { get; init; }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Docker.DotNet;
+using Quorum.Features.Images.Logins;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Images.Proxy;
@@ -52,8 +53,7 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string Exceptions)
 
     private static BuildProxy? OfConfiguration(Func<string, string?> variable)
     {
-        var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
-        var file = Path.Combine(variable("DOCKER_CONFIG") ?? Path.Combine(home, ".docker"), "config.json");
+        var file = new DockerLogins(variable).ConfigurationFile;
         if (!File.Exists(file)) return null;
 
         try

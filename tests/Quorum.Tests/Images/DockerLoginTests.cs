@@ -1,0 +1,79 @@
+using System.Buffers.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.Features.Images.Logins;
+using Quorum.Foundation;
+using Quorum.Images;
+
+namespace Quorum.Tests.Images;
+
+public sealed class DockerLoginTests : IDisposable
+{
+    private readonly TempFolder _folder = new();
+    private string? _secret;
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("r.test", """{"auths":{"https://r.test/v2/":{"auth":"dTpw"}}}""", "p")]
+    [InlineData("r.test", """{"auths":{"r.test":{"username":"u","password":"p"}}}""", "p")]
+    [InlineData("registry-1.docker.io", """{"auths":{"https://index.docker.io/v1/":{"auth":"dTpw"}}}""", "p")]
+    [InlineData("r.test", """{"auths":{"r.test:5000":{"auth":"dTpw"},"r.test.other.test":{"auth":"dTpw"}}}""", null)]
+    [InlineData("r.test", """{"credsStore":"that-is-not-installed"}""", null)]
+    [InlineData("r.test", "[not JSON", null)]
+    public async Task Login_InDockersFile_IsFoundForItsOwnRegistryAlone(string host, string file, string? password)
+    {
+        _folder.Write("config.json", file);
+
+        var login = await new DockerLogins(Variable).FindAsync(host, default);
+
+        Assert.Equal(password, login?.ForEngine.Password);
+    }
+
+    [Fact]
+    public async Task Secret_WithAnyPartMissing_IsReadOrRefusedWithoutBeingShown()
+    {
+        const string whole = """{"auths":{"r.test":{"auth":"dTpwcHBw"},"s":null}}""";
+        var cuts = from start in Enumerable.Range(0, whole.Length)
+                   from count in Enumerable.Range(0, whole.Length - start)
+                   select whole.Remove(start, count);
+        var errors = new HashSet<string?>();
+
+        foreach (var cut in cuts)
+        {
+            _secret = cut;
+            var error = await Record.ExceptionAsync(() => new DockerLogins(Variable).FindAsync("r.test", default));
+            errors.Add(error?.GetBaseException().Message);
+        }
+
+        Assert.Equal([null, "DOCKER_AUTH_CONFIG is not a configuration of Docker."], errors.Order());
+    }
+
+    [Fact]
+    public async Task Build_SendsTheLoginsOfTheRegistriesThatItNames()
+    {
+        string[] named = ["base.test:5000", "copy.test", "stage.test"];
+        _secret = JsonSerializer.Serialize(new { auths = named.Append("other.test").ToDictionary(host => host, _ => new { auth = "dTpw" }) });
+        _folder.Write("Dockerfile", "FROM --platform=linux/amd64 stage.test/a AS a\nFROM ${BASE_IMAGE}\nCOPY --from=copy.test/b:1 /b /b\n");
+        using var fake = new FakeEngine(request => request.EndsWith("/build", StringComparison.Ordinal)
+            ? FakeEngine.Build("""{"aux":{"ID":"sha256:abc"}}""")
+            : new(200, """{"Architecture":"amd64","Arch":"amd64"}"""));
+        using var engine = fake.Open();
+        var builder = new ImageBuilder(engine, BuildContext.Read(_folder.Path)) { Variable = Variable };
+        var arguments = new Dictionary<string, string> { ["BASE_IMAGE"] = "base.test:5000/es:1@sha256:abc" };
+        var quiet = new SynchronousProgress<StageProgress>(_ => { });
+
+        await builder.BuildAsync(new("linux/amd64", "q/es", "t"), arguments, arguments, quiet, default);
+
+        var header = Regex.Match(string.Concat(fake.Heads), @"(?<=X-Registry-Config: )\S+").Value;
+        Assert.Equal(named, JsonNode.Parse(Base64Url.DecodeFromChars(header))!.AsObject().Select(login => login.Key).Order());
+    }
+
+    private string? Variable(string name) => name switch
+    {
+        "DOCKER_CONFIG" => _folder.Path,
+        DockerLogins.Variable => _secret,
+        _ => null,
+    };
+}
