@@ -16,7 +16,7 @@ permissions: {}
 
 jobs:
   smoke:
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 30
     environment: nightly # its own read-only role, no reviewers
     permissions:
@@ -66,7 +66,7 @@ jobs:
 
   # Staging's newest snapshot, by the role that deploys there: reading what users wrote, as a drill must, is no right of production's nightly role.
   restore:
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 60
     environment: staging
     concurrency:
@@ -119,7 +119,7 @@ jobs:
   issue:
     needs: [smoke, restore]
     if: always() # a job that runs out of time counts as cancelled
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 5
     permissions:
       contents: read # to check the code out

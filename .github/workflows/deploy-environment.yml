@@ -66,6 +66,9 @@ on:
       PULUMI_ACCESS_TOKEN:
         description: Only where Pulumi's own service keeps the state
         required: false
+      DOCKER_AUTH_CONFIG:
+        description: Only where the registry of the base images wants a login
+        required: false
     outputs:
       result:
         description: succeeded or failed, also after a cancel; empty when the environment is not set up
@@ -81,7 +84,10 @@ permissions: {}
 
 jobs:
   deploy:
-    runs-on: ${{ inputs.runner }}
+    # The repository's variables take the place of GitHub's two runners. Any other label of the caller stays.
+    runs-on: ${{ inputs.runner == 'ubuntu-24.04-arm' && (vars.QUORUM_RUNNER_ARM || vars.QUORUM_RUNNER)
+      || inputs.runner == 'ubuntu-24.04' && vars.QUORUM_RUNNER
+      || inputs.runner }}
     timeout-minutes: 350 # above the roll's own deadline: the tool decides, not the runner
     environment: ${{ inputs.environment }}
     concurrency:
@@ -161,6 +167,7 @@ jobs:
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+          DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }}
       - id: unreported
         if: cancelled() && vars.DEPLOY_ROLE_ARN != '' && steps.deploy.outputs.result == ''
         run: .quorum/.github/scripts/say-cancelled.sh

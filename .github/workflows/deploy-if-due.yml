@@ -29,7 +29,7 @@ jobs:
             environment: staging
           - profile: prod
             environment: nightly # production's read-only role, without its reviewers
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 30
     environment: ${{ matrix.environment }}
     permissions:
@@ -72,7 +72,7 @@ jobs:
   start:
     needs: look
     if: ${{ !cancelled() }} # a certificate that ends very soon fails the smoke test
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 5
     permissions:
       actions: write # to start the deployment

@@ -51,6 +51,7 @@ jobs:
       contents: read # to check the code out
       id-token: write # to assume the deploy role by OIDC
     secrets:
+      DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }} # only for a registry mirror with a login
       PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state
     with:
       environment: staging
@@ -72,6 +73,7 @@ jobs:
       contents: read # to check the code out
       id-token: write # to assume the deploy role by OIDC
     secrets:
+      DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }} # only for a registry mirror with a login
       PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state
     with:
       environment: production

@@ -21,7 +21,7 @@ jobs:
       fail-fast: false
       matrix:
         profile: [staging, prod]
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 20
     permissions:
       contents: read # to check the code out
@@ -47,7 +47,7 @@ jobs:
   # Compared with what staging has, when the environment 'plan' names a role that can only read it. No fork's code gets one.
   staging:
     if: github.event.pull_request.head.repo.full_name == github.repository && github.event.pull_request.user.login != 'dependabot[bot]'
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 20
     environment: plan
     permissions:

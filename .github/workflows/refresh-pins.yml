@@ -7,13 +7,17 @@ on:
         description: Folder of the calling repository that has the cluster's build.sh
         type: string
         default: .
+    secrets:
+      DOCKER_AUTH_CONFIG:
+        description: Only where the registry of the base images wants a login
+        required: false
 
 permissions: {}
 
 # What looks things up runs packages, and may not push. What may push runs none, and has no AWS role.
 jobs:
   base-image:
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 20
     permissions:
       contents: read # to check the code out
@@ -26,6 +30,8 @@ jobs:
           global-json-file: ${{ inputs.folder }}/global.json
       - run: exec bash build.sh PinBaseImage
         working-directory: ${{ inputs.folder }}
+        env:
+          DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }}
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: base-image
@@ -34,7 +40,7 @@ jobs:
 
   # A new minor or major is for a person to choose: it can need another version in between, and work on old indices.
   patch:
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 20
     permissions:
       contents: read # to check the code out
@@ -47,6 +53,8 @@ jobs:
           global-json-file: ${{ inputs.folder }}/global.json
       - run: exec bash build.sh NextPatch
         working-directory: ${{ inputs.folder }}
+        env:
+          DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }}
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: elasticsearch
@@ -58,7 +66,7 @@ jobs:
 
   # The first run makes the lock files; a restore after an update keeps them up to date.
   packages:
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 20
     permissions:
       contents: read # to check the code out
@@ -94,7 +102,7 @@ jobs:
             environment: staging
           - profile: prod
             environment: nightly # production's read-only role, without its reviewers
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 20
     environment: ${{ matrix.environment }}
     permissions:
@@ -169,7 +177,7 @@ jobs:
             file: infra/ami.lock.json
             title: "AMI of prod: the one that AWS recommends now"
             body: Merging this changes the slots' launch templates. Instances that run keep their AMI until they are replaced.
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 5
     permissions:
       contents: write # to push the branch of the pull request

@@ -20,6 +20,8 @@ jobs:
       contents: write # to push the branches; only a job that runs no package gets it
       id-token: write # to assume the read-only roles by OIDC
       pull-requests: write # to open them
+    secrets:
+      DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }} # only for a registry mirror with a login
 
   renew:
     uses: ./.github/workflows/deploy-if-due.yml

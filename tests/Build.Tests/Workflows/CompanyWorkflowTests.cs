@@ -1,0 +1,62 @@
+using System.Text.Json.Nodes;
+using Quorum.Workshop.Packing;
+
+namespace Build.Tests.Workflows;
+
+/// <summary>Follows a team's workflows to every job that they call. GitHub's own evaluator says where each one runs.</summary>
+public sealed class CompanyWorkflowTests
+{
+    private const string Secret = "DOCKER_AUTH_CONFIG", Passed = "${{ secrets.DOCKER_AUTH_CONFIG }}";
+
+    private static readonly string[] AskTheRegistry = ["Deploy", "PinBaseImage", "NextPatch"];
+
+    [Theory]
+    [Trait(Tier.Name, Tier.Ci)]
+    [InlineData(null, null, null, "ubuntu-24.04", "ubuntu-24.04-arm")]
+    [InlineData("ours", null, null, "ours", "ours")]
+    [InlineData("ours", "our-arm", null, "ours", "our-arm")]
+    [InlineData("ours", "our-arm", "edited", "ours", "edited")]
+    public async Task EveryJob_RunsWhereTheVariablesSay(string? runner, string? arm, string? edited, string usual, string production)
+    {
+        var syntax = await (await TestContext.Current.GetFixture<SharedCheckout>())!.Syntax;
+        var calls = Calls().ToList();
+        var parsed = calls.Select(call => call.Job.File.Path).Distinct().ToDictionary(path => path, syntax.Read);
+
+        Assert.Contains(calls, call => call.Caller.Name == "production");
+        foreach (var (caller, job) in calls)
+        {
+            var byDefault = job.File.Root["on"]["workflow_call"]["inputs"]["runner"]["default"].Text;
+            var input = caller.Body["with"]["runner"].Text is { } given ? edited ?? given : byDefault;
+            var context = new JsonObject
+            {
+                ["inputs"] = new JsonObject { ["runner"] = input },
+                ["vars"] = new JsonObject { ["QUORUM_RUNNER"] = runner, ["QUORUM_RUNNER_ARM"] = arm },
+            };
+            var text = GitHubSyntax.Get(GitHubSyntax.Get(parsed[job.File.Path]["text"], "jobs"), job.Name);
+
+            var label = syntax.Value(GitHubSyntax.Get(text, "runs-on"), context);
+
+            Assert.Equal((job.At, caller.Name == "production" ? production : usual), (job.At, $"{label}"));
+        }
+    }
+
+    [Fact]
+    public void MirrorsLogin_ReachesTheStepsThatAskTheRegistryAndNoOthers()
+    {
+        var steps = Calls().SelectMany(call => call.Job.Steps.Select(step => (call.Caller, Step: step))).ToLookup(
+            each => WorkflowFile.TargetsOf(each.Step["run"].Text ?? "").Intersect(AskTheRegistry).Any());
+
+        Assert.NotEmpty(steps[true]);
+        Assert.All(steps[true], each => Assert.Equal(Passed, each.Caller.Body["secrets"][Secret].Text));
+        Assert.All(steps[true], each => Assert.Equal(Passed, each.Step["env"][Secret].Text));
+        Assert.DoesNotContain(steps[false], each => each.Step["env"][Secret].Exists);
+    }
+
+    private static IEnumerable<(Job Caller, Job Job)> Calls() =>
+        from file in Template.Files(ProcessRun.Repository, new("makers/quorum", "abc"))
+        where file.Key.StartsWith(".github/workflows/", StringComparison.Ordinal)
+        from caller in new WorkflowFile(file.Key, file.Value.Replace("uses: {{", "uses: ")).Jobs
+        let path = Path.Combine(ProcessRun.Repository, ".github", "workflows", Path.GetFileName(caller.Body["uses"].Text!.Split('@')[0]))
+        from job in new WorkflowFile(path, File.ReadAllText(path)).Jobs
+        select (caller, job);
+}
