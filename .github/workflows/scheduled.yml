@@ -20,6 +20,7 @@ jobs:
           fetch-depth: 0 # the tests of a team's repository start from the first release
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
       - run: .github/scripts/install-test-tools.sh
+      - run: .github/scripts/install-provider.sh
       - run: .github/scripts/pull-official-images.sh
       - run: exec ./build.sh TestScheduled
       - if: ${{ !cancelled() }}

@@ -39,6 +39,7 @@ public sealed class CiRunTests
         using var folder = new TemporaryFolder();
         folder.Write(".ci/run", File.ReadAllText(Path.Combine(ProcessRun.Repository, ".ci", "run")));
         folder.Write(".ci/install-tools", "");
+        folder.Write(".github/scripts/install-provider.sh", "");
         folder.Write("build.sh", build);
         folder.Write("tests/containers/with-engine", engine);
         ProcessRun.Must("chmod", "-R", "+x", folder.Path);

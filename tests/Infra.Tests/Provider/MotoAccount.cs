@@ -1,0 +1,143 @@
+using System.Diagnostics;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Local;
+using Quorum.Infra;
+
+namespace Infra.Tests.Provider;
+
+/// <summary>
+/// An account in moto, to which OpenTofu applies our graph with Terraform's AWS provider. Pulumi's provider wraps that
+/// code, so it shows what is refused, replaced or planned away. No rights are enforced, and no instance runs.
+/// </summary>
+internal sealed class MotoAccount : IDisposable
+{
+    private const string Installer = ".github/scripts/install-provider.sh", Source = "registry.terraform.io/hashicorp/aws";
+
+    private static readonly string Tools = Path.Combine(ProcessRun.Repository, ".nuke", "temp", "tools", "provider");
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(200);
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly int _port = TestPorts.Free();
+    private readonly InfraConfig _owner;
+    private readonly Process _moto;
+    private JsonNode _schema = null!;
+
+    private MotoAccount(InfraConfig owner)
+    {
+        _owner = owner;
+        var server = Path.Combine(ProcessRun.Repository, "tests", "Infra.Tests", "Provider", "start-moto.py");
+        _moto = Process.Start(Start("python/bin/python", server, "--host", "127.0.0.1", "--port", $"{_port}"))!;
+
+        // Moto logs each request, and would stop at a full pipe.
+        _moto.BeginOutputReadLine();
+        _moto.BeginErrorReadLine();
+    }
+
+    /// <param name="owner">Gives the account's id and the region.</param>
+    public static async Task<MotoAccount> StartAsync(InfraConfig owner)
+    {
+        Assert.SkipUnless(File.Exists(Path.Combine(Tools, "installed")), $"{Installer} installs OpenTofu, the provider and moto.");
+        var account = new MotoAccount(owner);
+        try
+        {
+            await account.PrepareAsync();
+            return account;
+        }
+        catch
+        {
+            account.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Reads the account again, and compares it with the graph of this configuration.</summary>
+    public async Task<List<PlannedStep>> PlanAsync(InfraConfig config)
+    {
+        _folder.Write("graph.tf.json", new TofuFile(await ProgramRun.OfAsync(config), _schema).Write());
+        await TofuAsync("plan", "-out=plan", "-concise");
+        var plan = JsonNode.Parse(await TofuAsync("show", "-json", "plan"))!;
+        return [.. plan["resource_changes"]!.AsArray().Select(change => PlannedStep.Of(change!)).OfType<PlannedStep>()];
+    }
+
+    /// <returns>The steps that were taken.</returns>
+    public async Task<List<PlannedStep>> ApplyAsync(InfraConfig config)
+    {
+        var steps = await PlanAsync(config);
+
+        // The provider mostly sleeps between its looks.
+        await TofuAsync("apply", "-parallelism=40", "-concise", "plan");
+        return steps;
+    }
+
+    /// <summary>Returns what the provider knows of an applied resource, such as its <c>id</c> and <c>arn</c>.</summary>
+    public JsonNode Applied(string name)
+    {
+        var resources = JsonNode.Parse(File.ReadAllText(_folder.At("terraform.tfstate")))!["resources"]!.AsArray();
+        return resources.Single(resource => $"{resource!["name"]}" == name)!["instances"]![0]!["attributes"]!;
+    }
+
+    /// <summary>Calls AWS as somebody else would, by boto3's names: <c>CallAsync("ec2", "create_vpc", new { CidrBlock })</c>.</summary>
+    public async Task<JsonNode> CallAsync(string service, string operation, object request)
+    {
+        const string script = """
+            import boto3, json, sys
+            service, operation, request = sys.argv[1:]
+            answer = getattr(boto3.client(service), operation)(**json.loads(request))
+            print(json.dumps(answer, default=str))
+            """;
+        return JsonNode.Parse(await RunAsync("python/bin/python", "-c", script, service, operation, JsonSerializer.Serialize(request)))!;
+    }
+
+    public void Dispose()
+    {
+        _moto.Kill();
+        _moto.WaitForExit();
+        _moto.Dispose();
+        _folder.Dispose();
+    }
+
+    private async Task PrepareAsync()
+    {
+        _folder.Write("provider.tf.json", $$"""{ "terraform": { "required_providers": { "aws": { "source": "{{Source}}" } } } }""");
+        await TofuAsync("init", $"-plugin-dir={Tools}/tofu/plugins");
+        var schemas = JsonNode.Parse(await TofuAsync("providers", "schema", "-json"), null, new() { MaxDepth = 256 })!;
+        _schema = schemas["provider_schemas"]![Source]!;
+
+        while (LocalPorts.IsFree(_port))
+        {
+            Assert.False(_moto.HasExited, $"moto did not start: delete {Tools}, and run {Installer}");
+            await Task.Delay(Poll);
+        }
+    }
+
+    private Task<string> TofuAsync(params string[] arguments) => RunAsync("tofu/bin/tofu", arguments);
+
+    private async Task<string> RunAsync(string tool, params string[] arguments)
+    {
+        var run = await ProcessRun.RunAsync(Start(tool, arguments));
+        Assert.True(run.ExitCode == 0, $"{tool} {arguments[0]} failed: {run.Error}");
+        return run.Output;
+    }
+
+    private ProcessStartInfo Start(string tool, params string[] arguments)
+    {
+        var moto = $"http://127.0.0.1:{_port}";
+        return ProcessRun.Start(Path.Combine(Tools, tool), _folder.Path, arguments, new Dictionary<string, string?>
+        {
+            ["HOME"] = _folder.Path,
+            ["AWS_ENDPOINT_URL"] = moto,
+            // Some clients put a prefix before the endpoint's host. With moto as their proxy, they too stay on this machine.
+            ["HTTP_PROXY"] = moto,
+            ["HTTPS_PROXY"] = moto,
+            ["NO_PROXY"] = "127.0.0.1",
+            ["AWS_EC2_METADATA_DISABLED"] = "true",
+            ["AWS_ACCESS_KEY_ID"] = "moto",
+            ["AWS_SECRET_ACCESS_KEY"] = "moto",
+            ["AWS_DEFAULT_REGION"] = _owner.Region,
+            ["MOTO_ACCOUNT_ID"] = _owner.AccountId,
+            ["CHECKPOINT_DISABLE"] = "1",
+            ["TF_CLI_ARGS"] = "-no-color",
+        });
+    }
+}

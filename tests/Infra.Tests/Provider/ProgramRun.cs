@@ -1,0 +1,49 @@
+using System.Collections.Concurrent;
+using Pulumi;
+using Pulumi.Testing;
+using Quorum.Infra;
+using Quorum.Infra.Export;
+using Quorum.Provisioning;
+
+namespace Infra.Tests.Provider;
+
+/// <summary>Runs our program, and keeps what its graph leaves out: the options, and the values that the mock made up.</summary>
+internal sealed class ProgramRun(InfraConfig config) : MockCloud(config), IMocks
+{
+    public InfraConfig Config { get; } = config;
+
+    public ResourceGraph Graph { get; private set; } = null!;
+
+    public ConcurrentDictionary<string, ResourceOptions> Options { get; } = new();
+
+    /// <summary>By resource: the id, the ARN and the other attributes that AWS would choose.</summary>
+    public ConcurrentDictionary<string, Dictionary<string, string>> MadeUp { get; } = new();
+
+    public static async Task<ProgramRun> OfAsync(InfraConfig config)
+    {
+        Assert.Empty(config.Validate());
+        var run = new ProgramRun(config);
+        run.Graph = ResourceGraph.Parse(await GraphExport.ExportAsync(config, "dev", run.DefineAsync, run));
+        return run;
+    }
+
+    async Task<(string? id, object state)> IMocks.NewResourceAsync(MockResourceArgs args)
+    {
+        var (id, state) = await NewResourceAsync(args);
+        MadeUp[args.Name!] = ((IReadOnlyDictionary<string, object>)state)
+            .Where(pair => pair.Value is string && !args.Inputs.ContainsKey(pair.Key))
+            .Prepend(new("id", id!))
+            .ToDictionary(pair => pair.Key, pair => (string)pair.Value);
+        return (id, state);
+    }
+
+    private Task<IDictionary<string, object?>> DefineAsync(ComponentResourceOptions options)
+    {
+        options.ResourceTransformations.Add(made =>
+        {
+            Options[made.Resource.GetResourceName()] = made.Options;
+            return null;
+        });
+        return InfraProgram.DefineAsync(Config, options);
+    }
+}

@@ -1,0 +1,152 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.Features.Stacks.Engines;
+using Quorum.Provisioning;
+
+namespace Infra.Tests.Provider;
+
+/// <summary>Writes a graph as OpenTofu's JSON. Each name comes from the provider's schema, and one that it lacks fails.</summary>
+/// <param name="schema">The provider's part of <c>tofu providers schema -json</c>.</param>
+internal sealed class TofuFile(ProgramRun program, JsonNode schema)
+{
+    /// <summary>Moto takes these inputs and does not give them back, so a plan cannot compare them.</summary>
+    private static readonly Dictionary<string, string[]> LostByMoto = new()
+    {
+        ["aws_autoscaling_group"] = ["defaultInstanceWarmup"],
+        ["aws_lb"] = ["enforceSecurityGroupInboundRulesOnPrivateLinkTraffic"],
+        ["aws_vpc_security_group_egress_rule"] = ["description"],
+        ["aws_vpc_security_group_ingress_rule"] = ["description"],
+    };
+
+    private readonly JsonObject _locals = [];
+
+    private JsonObject Types => schema["resource_schemas"]!.AsObject();
+
+    /// <summary>The provider sends alarms and dashboards as CBOR, which moto does not speak.</summary>
+    public static bool Takes(GraphResource resource) =>
+        resource is { Custom: true, Type: not ("aws:cloudwatch/metricAlarm:MetricAlarm" or "aws:cloudwatch/dashboard:Dashboard") };
+
+    public string Write()
+    {
+        var resources = program.Graph.Resources.Where(Takes)
+            .Select(resource => new JsonObject { [TypeOf(resource)] = new JsonObject { [NameOf(resource)] = Body(resource) } });
+        var file = new JsonObject
+        {
+            ["provider"] = new JsonObject { ["aws"] = Provider() },
+            ["resource"] = new JsonArray([.. resources]),
+            ["locals"] = _locals,
+        };
+        return file.ToString();
+    }
+
+    private JsonObject Provider()
+    {
+        const string prefix = "aws:";
+        var settings = new JsonObject { ["s3UsePathStyle"] = true, ["skipMetadataApiCheck"] = true, ["maxRetries"] = 2 };
+        foreach (var (key, setting) in PulumiSession.Configuration(program.Config))
+        {
+            if (!key.StartsWith(prefix, StringComparison.Ordinal)) continue;
+
+            settings[key[prefix.Length..]] = setting.Value is ['[' or '{', ..] ? JsonNode.Parse(setting.Value) : setting.Value;
+        }
+
+        return Block(settings, schema["provider"]!["block"]!, Literal);
+    }
+
+    private JsonObject Body(GraphResource resource)
+    {
+        var block = Types[TypeOf(resource)]!["block"]!;
+        var needed = resource.Dependencies.SelectMany(ResourcesOf).Where(Takes).DistinctBy(each => each.Urn).ToList();
+        var body = Block(JsonObject.Create(resource.Inputs)!, block, text => WithReferences(text, needed));
+
+        // Two references cannot be seen in a text: one is encoded, and the other is a number.
+        if (resource.Text("userData") is { } encoded)
+        {
+            _locals[NameOf(resource)] = WithReferences(Encoding.UTF8.GetString(Convert.FromBase64String(encoded)), needed);
+            body["user_data"] = $"${{base64encode(local.{NameOf(resource)})}}";
+        }
+
+        if (program.Graph.TemplateOf(resource) is { } template) body["launch_template"]!["version"] = Reference(template, "latestVersion");
+
+        var ignored = program.Options[resource.Name].IgnoreChanges
+            .Concat(LostByMoto.GetValueOrDefault(TypeOf(resource), []))
+            .Select(input => NameIn(block, input));
+        body["lifecycle"] = JsonSerializer.SerializeToNode(new { ignore_changes = ignored });
+        body["depends_on"] = JsonSerializer.SerializeToNode(needed.Select(Address));
+        return body;
+    }
+
+    /// <summary>A component stands for all of its resources.</summary>
+    private IEnumerable<GraphResource> ResourcesOf(string urn) => program.Graph.ByUrn(urn) is { Custom: true } resource
+        ? [resource]
+        : program.Graph.Resources.Where(child => child.Parent == urn).SelectMany(child => ResourcesOf(child.Urn));
+
+    private static JsonObject Block(JsonObject inputs, JsonNode block, Func<string, string> write)
+    {
+        var body = new JsonObject();
+        foreach (var (input, value) in inputs)
+        {
+            var name = NameIn(block, input);
+            body[name] = Value(value, block["block_types"]?[name]?["block"], write);
+        }
+
+        return body;
+    }
+
+    /// <param name="block">Null for an attribute, whose keys are data.</param>
+    private static JsonNode? Value(JsonNode? value, JsonNode? block, Func<string, string> write) => value switch
+    {
+        JsonArray items => new JsonArray([.. items.Select(item => Value(item, block, write))]),
+        JsonObject inputs when block is not null => Block(inputs, block, write),
+        JsonObject map => new JsonObject(map.Select(pair => KeyValuePair.Create(Literal(pair.Key), Value(pair.Value, null, write)))),
+        JsonValue plain when plain.TryGetValue(out string? text) => write(text),
+        _ => value?.DeepClone(),
+    };
+
+    /// <summary>Pulumi gives a list a plural name, and shortens a few others.</summary>
+    private static string NameIn(JsonNode block, string input)
+    {
+        var name = Snake(input);
+        string[] singulars = [Regex.Replace(name, "s$", ""), Regex.Replace(name, "es$", ""), Regex.Replace(name, "ies$", "y")];
+        string[] forms = [name, .. singulars, $"alarm_{name}", $"{name}_arn"];
+        return forms.FirstOrDefault(form => (block["attributes"]?[form] ?? block["block_types"]?[form]) is not null)
+            ?? throw new InvalidOperationException($"The provider has no {name} in {block.GetPath()}.");
+    }
+
+    private string TypeOf(GraphResource resource)
+    {
+        var parts = resource.Type.Split(':', '/');
+        var module = parts[1];
+        var name = Snake(parts[^1]).Replace("open_id", "openid", StringComparison.Ordinal);
+        string[] forms = name == "load_balancer" ? ["aws_lb"] : [$"aws_{module}_{name}", $"aws_{name}"];
+        return forms.FirstOrDefault(Types.ContainsKey) ?? throw new InvalidOperationException($"The provider has no {resource.Type}.");
+    }
+
+    private string WithReferences(string text, List<GraphResource> needed)
+    {
+        var references = new Dictionary<string, string>();
+        foreach (var resource in needed)
+        {
+            foreach (var (attribute, value) in program.MadeUp[resource.Name]) references.TryAdd(value, Reference(resource, attribute));
+        }
+
+        if (references.Count == 0) return Literal(text);
+
+        // An ARN may contain an id, so the longest value is tried first.
+        var values = references.Keys.OrderByDescending(value => value.Length).Select(Regex.Escape);
+        return Regex.Replace(Literal(text), $@"(?<![\w-])({string.Join('|', values)})(?![\w-])", found => references[found.Value]);
+    }
+
+    private string Reference(GraphResource resource, string attribute) => $"${{{Address(resource)}.{Snake(attribute)}}}";
+
+    private string Address(GraphResource resource) => $"{TypeOf(resource)}.{NameOf(resource)}";
+
+    private static string NameOf(GraphResource resource) => Regex.Replace(resource.Name, @"[^\w-]", "_");
+
+    private static string Snake(string name) => JsonNamingPolicy.SnakeCaseLower.ConvertName(name);
+
+    /// <summary>OpenTofu reads every text as a template.</summary>
+    private static string Literal(string text) => Regex.Replace(text, @"([$%])\{", "$1$1{");
+}

@@ -1,0 +1,36 @@
+"""Starts moto's server, with three corrections. Without them, the plan after an apply would not be empty."""
+from xml.etree import ElementTree
+
+from moto.ec2.models.launch_templates import LaunchTemplateBackend
+from moto.route53.responses import Route53
+from moto.s3.responses import S3Response
+from moto.server import main
+
+
+def around(owner, method):
+    original = getattr(owner, method)
+    return lambda wrapper: setattr(owner, method, lambda *arguments: wrapper(original, *arguments))
+
+
+@around(Route53, "_get_bool_param")
+def a_zone_with_a_vpc_is_private(original, call, name, *default):
+    has_vpc = name == "HostedZoneConfig.PrivateZone" and call._get_param("VPC.VPCId") is not None
+    return has_vpc or original(call, name, *default)
+
+
+@around(LaunchTemplateBackend, "create_launch_template")
+def a_templates_own_tags_are_not_in_its_data(original, backend, name, description, data, tags):
+    data["TagSpecifications"] = [each for each in data.get("TagSpecifications", []) if each["ResourceType"] != "launch-template"]
+    return original(backend, name, description, data, tags)
+
+
+@around(S3Response, "_bucket_response_put")
+def a_bucket_keeps_the_tags_of_its_creation(original, call, request, bucket, query):
+    answer = original(call, request, bucket, query)
+    if call.body and not query:
+        tags = ElementTree.fromstring(call.body).iterfind("{*}Tags/{*}Tag")
+        call.backend.put_bucket_tagging(bucket, {tag.findtext("{*}Key"): tag.findtext("{*}Value") for tag in tags})
+    return answer
+
+
+main()
