@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Quorum.LocalCloud.Balancer;
@@ -36,6 +37,11 @@ internal static class ApplyArea
         app.MapOwn("POST", "resources/delete/{*name}", context => ChangeAsync(world, context, provider.Delete));
         app.MapOwn("PUT", "refusals/{name}", context => Answer(() => provider.Refused.Add(NameIn(context))));
         app.MapOwn("DELETE", "refusals/{name}", context => Answer(() => provider.Refused.Remove(NameIn(context))));
+        app.MapOwn("PUT", "company", async context =>
+        {
+            var rules = await JsonSerializer.DeserializeAsync<CompanyRules>(context.Request.Body, Graph.Json);
+            return world.Do(() => new { company = provider.Company = rules });
+        });
 
         Task<object> Answer(Func<object> answer) => Task.FromResult(world.Do(answer));
         static string NameIn(HttpContext context) => $"{context.Request.RouteValues["name"]}";

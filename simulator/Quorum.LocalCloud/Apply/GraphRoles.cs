@@ -24,6 +24,7 @@ internal static class GraphRoles
             select new Role(
                 role.AwsName, role.Text("assumeRolePolicy") ?? "{}", [.. inline, .. managed], Managed(role.Text("permissionsBoundary")))
             {
+                Path = role.Text("path") ?? "/",
                 MaxSessionSeconds = role.Number("maxSessionDuration") ?? Role.DefaultSessionSeconds,
             };
         return new(

@@ -42,6 +42,8 @@ internal sealed class LookupArea(ResourceStore store)
 
         operations.AddService(RestCall.Route53, "route53", call => [new($"route53:{call.Operation}", Right.Any)]);
         operations.Add(RestCall.Route53, "ListHostedZonesByVPC", area.Zones);
+        operations.Add(RestCall.Route53, "GetHostedZone", area.VpcsOfAZone);
+        operations.Add(RestCall.Route53, "ListResourceRecordSets", area.Records);
     }
 
     /// <summary>Returns the id by which the provider imports the resource, or null when that follows from its name.</summary>
@@ -141,6 +143,26 @@ internal sealed class LookupArea(ResourceStore store)
                 ?? throw new AwsException("NotFoundException", "The key does not exist");
             return new { KeyMetadata = new { KeyId = key.Id, Description = key.Text("description"), KeyState = "Enabled" } };
         });
+    }
+
+    private GraphResource ZoneOf(AwsRequest call) => store.Graph.ById(ResourceTypes.Zone, call.Required(RestCall.Path).Split('/')[2])
+        ?? throw new AwsException("NoSuchHostedZone", "No hosted zone has this id.", 404);
+
+    private XElement VpcsOfAZone(AwsRequest call)
+    {
+        var ids = AwsRequest.Items(ZoneOf(call).Inputs["vpcs"]).Select(vpc => new XElement("VPCId", $"{vpc!["vpcId"]}"));
+        return new("GetHostedZoneResponse", new XElement("VPCs", ids.Select(id => new XElement("VPC", id))));
+    }
+
+    private XElement Records(AwsRequest call)
+    {
+        var zone = ZoneOf(call);
+        var stack = store.Graph.Around(zone);
+        var declared = stack.OfType("aws:route53/record:Record").Where(record => record.Text("zoneId") == zone.Id);
+        var slots = stack.OfType(ResourceTypes.Group).Where(group => group.Slot.Length > 0);
+        var names = declared.Select(record => record.AwsName).Concat(slots.Select(group => $"{group.Slot}.{zone.AwsName}"));
+        var records = names.Select(name => new XElement("ResourceRecordSet", new XElement("Name", $"{name}.")));
+        return new("ListResourceRecordSetsResponse", new XElement("ResourceRecordSets", records));
     }
 
     private XElement Zones(AwsRequest call)

@@ -9,12 +9,18 @@ internal sealed class Provider(World world, ResourceStore store)
     /// <summary>A rehearsal names resources here whose every change AWS refuses, as for a quota.</summary>
     public HashSet<string> Refused { get; } = [];
 
+    /// <summary>Null in an account without such rules. They end with the process.</summary>
+    public CompanyRules? Company { get; set; }
+
     public ResourceEffects Effects => new(world, world.Get<Inventory>(), store.Graph);
 
     private AccountRules Rules => new(world, store.Graph);
 
     public void Create(GraphResource resource)
     {
+        if (Company?.Against(resource).ToList() is [_, ..] lacks)
+            throw new RefusedException($"AccessDenied {CompanyRules.Denial}: it lacks {string.Join(", ", lacks)}");
+
         Require(resource, Rules.AgainstMaking(resource).Concat(Rules.AgainstSharing(resource)));
 
         if (store.Find(resource.Urn) is null || ResourceTypes.Overwritten.Contains(resource.Type)) Put(resource);

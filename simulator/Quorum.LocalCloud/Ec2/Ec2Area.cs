@@ -18,7 +18,7 @@ internal static class Ec2Area
     {
         var inventory = world.Get<Inventory>();
         // The calls that only read have no resource level.
-        operations.AddService(AwsXml.Ec2, "ec2", r => r.Operation.StartsWith("Describe", StringComparison.Ordinal)
+        operations.AddService(AwsXml.Ec2, "ec2", r => r.Operation != "TerminateInstances"
             ? [new($"ec2:{r.Operation}", Right.Any)]
             : [.. r.Texts("InstanceId").Select(id => inventory.RightOn(id, r.Region, $"ec2:{r.Operation}", "aws:ResourceTag/"))]);
         operations.Add(AwsXml.Ec2, "DescribeInstances", r => new
@@ -53,6 +53,7 @@ internal static class Ec2Area
                 new { attributeName = "vpc-max-elastic-ips", attributeValueSet = new[] { new { attributeValue = ElasticIpQuota } } },
             },
         });
+        operations.Add(AwsXml.Ec2, "GetEbsDefaultKmsKeyId", _ => new { kmsKeyId = "alias/aws/ebs" });
         operations.Add(AwsXml.Ec2, "TerminateInstances", r =>
         {
             var found = Selected(r).ToList();

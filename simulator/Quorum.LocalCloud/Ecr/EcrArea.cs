@@ -125,6 +125,7 @@ internal static class EcrArea
             "GetAuthorizationToken" => [new($"ecr:{request.Operation}", Right.Any)],
             "DescribeImageScanFindings" => [On(request.Text("repositoryName")), .. request.World.Get<RegistryScanning>().Rights],
             "DescribeRepositories" => [.. request.Texts("repositoryNames").DefaultIfEmpty("*").Select(name => On(name))],
+            "TagResource" => [new("ecr:TagResource", request.Text("resourceArn") ?? "")],
             "CreateRepository" when request.Items("tags").Count > 0 =>
                 [On(request.Text("repositoryName")), On(request.Text("repositoryName"), "TagResource")],
             _ => request.Text("repositoryName") is { } name ? [On(name)] : null,

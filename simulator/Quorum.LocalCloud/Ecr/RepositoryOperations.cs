@@ -16,7 +16,8 @@ internal static partial class RepositoryOperations
         add("CreateRepository", r =>
         {
             var name = EcrArea.RepositoryOf(r);
-            if (r.Body["encryptionConfiguration"]?["encryptionType"]?.ToString() is { } type and not "AES256")
+            var key = r.Body["encryptionConfiguration"]?["kmsKey"]?.ToString();
+            if (r.Body["encryptionConfiguration"]?["encryptionType"]?.ToString() is { } type && type != EncryptionWith(key))
                 throw AwsException.NotModelled($"encryptionType {type}", Invalid);
             if (store.Repositories.ContainsKey(name))
                 throw new AwsException(
@@ -26,6 +27,7 @@ internal static partial class RepositoryOperations
             var repository = new Repository
             {
                 Name = name, Region = r.Region, CreatedAt = world.UtcNow, Mutability = Mutability(r), ScanOnPush = ScanOnPush(r),
+                KmsKey = key,
             };
             store.Keep(repository);
             return new { repository = Show(repository) };
@@ -36,6 +38,11 @@ internal static partial class RepositoryOperations
             var all = names.Count == 0 ? store.Repositories.Values.ToList() : [.. names.Select(name => store[name])];
             var (page, nextToken) = EcrArea.Page(r, all, isNamed: names.Count > 0);
             return new { repositories = page.Select(Show), nextToken };
+        });
+        add("TagResource", r =>
+        {
+            _ = store[r.Required("resourceArn", Invalid).Split(":repository/")[^1]];
+            return new { };
         });
         add("PutImageTagMutability", r =>
         {
@@ -86,9 +93,11 @@ internal static partial class RepositoryOperations
                 ? null
                 : repository.Mutability.Exclusions.Select(filter => new { filterType = "WILDCARD", filter }),
             imageScanningConfiguration = new { scanOnPush = repository.ScanOnPush },
-            encryptionConfiguration = new { encryptionType = "AES256" },
+            encryptionConfiguration = new { encryptionType = EncryptionWith(repository.KmsKey), kmsKey = repository.KmsKey },
         };
     }
+
+    private static string EncryptionWith(string? key) => key is null ? "AES256" : "KMS";
 
     private static bool ScanOnPush(AwsRequest request) => (bool?)request.Body["imageScanningConfiguration"]?["scanOnPush"] == true;
 

@@ -125,7 +125,7 @@ internal static class EcsArea
         Add("StartTask", r =>
         {
             r.Refuse(
-                Unsupported, "group", "networkConfiguration", "overrides", "propagateTags", "referenceId", "tags", "volumeConfigurations");
+                Unsupported, "group", "networkConfiguration", "overrides", "propagateTags", "referenceId", "volumeConfigurations");
             var (cluster, names, by) = (ClusterOf(r), r.Texts("containerInstances"), r.Text("startedBy") ?? "");
             var definition = model.ActiveTaskDefinition(r.Required("taskDefinition", "InvalidParameterException"));
             if (names.Count is 0 or > MaxStarted)
@@ -145,6 +145,16 @@ internal static class EcsArea
             return new { tasks, failures };
         });
         Add("DescribeTasks", r => Describe(r, "tasks", "task", MaxDescribed, model.FindTask, EcsAnswers.Task));
+
+        // Later tags need a right of their own and mean nothing else here.
+        Add("TagResource", r =>
+        {
+            var arn = r.Required("resourceArn", "InvalidParameterException");
+            var isService = model.Clusters.SelectMany(cluster => cluster.Services).Any(service => service.Arn == arn);
+            return isService || model.FindTaskDefinition(arn) is not null
+                ? new { }
+                : throw AwsException.NotModelled($"TagResource of {arn}", Unsupported);
+        });
 
         // The model's errors become the wire's.
         void Add(string operation, Func<AwsRequest, object> handler) => operations.Add(Target, operation, request =>

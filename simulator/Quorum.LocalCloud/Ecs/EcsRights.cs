@@ -21,6 +21,7 @@ internal static class EcsRights
         string Part(string kind, string? nameOrArn) => Arn($"{kind}/{cluster}/{Last(nameOrArn ?? "")}");
         List<Right> Each(string kind, IEnumerable<string?> parts) =>
             [.. parts.Select(part => new Right(action, Part(kind, part), inCluster))];
+        Right[] TagsOn(string arn) => request.Items("tags").Count > 0 ? [new("ecs:TagResource", arn)] : [];
         // A condition holds one value here, so each subnet is asked for by itself.
         List<Right> OnService(string? name) => request.Body["networkConfiguration"]?["awsvpcConfiguration"] is not { } network
             ? Each("service", [name])
@@ -43,9 +44,7 @@ internal static class EcsRights
             [
                 new(action, Arn($"task-definition/{request.Text("family")}:*"), Compatibilities(request)),
                 .. Passed(request.Body),
-                .. request.Items("tags").Count > 0
-                    ? [new Right("ecs:TagResource", Arn($"task-definition/{request.Text("family")}:*"))]
-                    : Array.Empty<Right>(),
+                .. TagsOn(Arn($"task-definition/{request.Text("family")}:*")),
             ],
             "ListServices" or "ListTasks" => [new(action, Right.Any, inCluster)],
             "DeregisterContainerInstance" or "ListContainerInstances" => [new(action, Arn("cluster/" + cluster))],
@@ -56,13 +55,17 @@ internal static class EcsRights
             "CreateService" =>
             [
                 .. OnService(request.Text("serviceName")),
-                .. request.Items("tags").Count > 0
-                    ? [new Right("ecs:TagResource", Part("service", request.Text("serviceName")))]
-                    : Array.Empty<Right>(),
+                .. TagsOn(Part("service", request.Text("serviceName"))),
             ],
+            "TagResource" => [new(action, request.Text("resourceArn") ?? "")],
             "DescribeTasks" => Each("task", request.Texts("tasks")),
             "StartTask" => request.World.Get<EcsModel>().FindTaskDefinition(request.Text("taskDefinition") ?? "") is { } definition
-                ? [new(action, definition.Arn, inCluster), .. Passed(JsonNode.Parse(definition.Spec.Document!)!)]
+                ?
+                [
+                    new(action, definition.Arn, inCluster),
+                    .. Passed(JsonNode.Parse(definition.Spec.Document!)!),
+                    .. TagsOn(Part("task", "*")),
+                ]
                 : [new(action, Arn($"task-definition/{Last(request.Text("taskDefinition") ?? "")}"), inCluster)],
             _ => null,
         };

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
+using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Iam;
 using Quorum.LocalCloud.Protocol;
@@ -75,6 +76,8 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
         var (result, changed) = world.Do(() =>
         {
             Authorize(request, target);
+            if (TagLimits.Problem(TagLimits.TagsOf(request.Body)) is { } wrong) throw new AwsException("ValidationException", wrong);
+
             var before = world.State.Version;
             var bytes = answer();
             var hasChanged = world.State.Version != before;
@@ -93,6 +96,10 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
         world.Find<CallRecord>()?.Add(sessions?.Find(request.AccessKeyId)?.Role ?? "", action, rights);
         // Anyone may call GetCallerIdentity.
         if (action != "sts:GetCallerIdentity") sessions?.Require(request, rights);
+
+        if (world.Find<Provider>()?.Company?.Against(request).ToList() is [_, ..] lacks)
+            throw new AwsException(
+                "AccessDeniedException", $"{action} is denied {CompanyRules.Denial}: it lacks {string.Join(", ", lacks)}");
     }
 
     private (string Region, string AccessKeyId) Identify(HttpRequest request, byte[] body, string operation)

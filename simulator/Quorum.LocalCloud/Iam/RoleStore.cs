@@ -10,7 +10,9 @@ public sealed record Role(string Name, string Trust, IReadOnlyList<string> Polic
 {
     public const int DefaultSessionSeconds = 3600;
 
-    public string Arn => $"arn:aws:iam::{World.Account}:role/{Name}";
+    public string Arn => $"arn:aws:iam::{World.Account}:role{Path}{Name}";
+
+    public string Path { get; init; } = "/";
 
     /// <summary>The longest session that may be asked for.</summary>
     public int MaxSessionSeconds { get; init; } = DefaultSessionSeconds;

@@ -29,6 +29,8 @@ public sealed class Repository
 
     public bool ScanOnPush { get; set; }
 
+    public string? KmsKey { get; init; }
+
     public string? LifecyclePolicy { get; set; }
 
     /// <summary>Blobs that were pushed or mounted into this repository: a blob of another repository is not visible here.</summary>

@@ -24,6 +24,8 @@ internal static class RestCall
     public static string OperationOf(HttpRequest request) => request.Method switch
     {
         "GET" when request.Path == "/2013-04-01/hostedzonesbyvpc" => "ListHostedZonesByVPC",
+        "GET" when request.Path.StartsWithSegments("/2013-04-01/hostedzone") =>
+            request.Path.Value!.EndsWith("/rrset", StringComparison.Ordinal) ? "ListResourceRecordSets" : "GetHostedZone",
         "GET" when request.Query.ContainsKey("versions") => "ListObjectVersions",
         "POST" when request.Query.ContainsKey("delete") => "DeleteObjects",
         "PUT" when request.Query.ContainsKey("publicAccessBlock") => "PutPublicAccessBlock",

@@ -79,6 +79,13 @@ internal static partial class SsmArea
         });
         operations.Add(Target, "DeleteParameter", r => store.Delete(ParameterStore.NameOf(r.Required("Name"))) ? null : throw NotFound(r));
 
+        // Tags need a right of their own and mean nothing else here.
+        operations.Add(Target, "AddTagsToResource", r =>
+        {
+            if (r.Text("ResourceType") != "Parameter") throw AwsException.NotModelled($"Tagging a {r.Text("ResourceType")}");
+            return store.Find(r.Required("ResourceId")) is null ? throw new AwsException("InvalidResourceId", "No such parameter.") : null;
+        });
+
         Parameter? Find(AwsRequest r, string nameOrArn)
         {
             var name = ParameterStore.NameOf(nameOrArn);
@@ -113,7 +120,10 @@ internal static partial class SsmArea
 
     private static object Put(ParameterStore store, AwsRequest request)
     {
-        request.Refuse(Invalid, "Tags", "AllowedPattern", "Policies");
+        request.Refuse(Invalid, "AllowedPattern", "Policies");
+        if (request.Flag("Overwrite") && request.Items("Tags").Count > 0)
+            throw new AwsException(Invalid, "Tags and Overwrite cannot be used together. Use AddTagsToResource.");
+
         var name = ParameterStore.NameOf(request.Required("Name"));
         CheckName(name);
         var existing = store.Find(name);

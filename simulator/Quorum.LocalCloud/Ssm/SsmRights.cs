@@ -18,8 +18,9 @@ internal static class SsmRights
         "GetParameters" => Parameters(request, [.. request.Texts("Names")]),
         // Under a key of the customer's the caller must be able to encrypt.
         "PutParameter" when request.Text("Type") == Parameter.Secure && request.Text("KeyId") is { } key && !IsAwsKey(key) =>
-            [.. Parameters(request, request.Text("Name")), new("kms:Encrypt", key, Through(request.Region))],
-        "PutParameter" => Parameters(request, request.Text("Name")),
+            [.. Writing(request), new("kms:Encrypt", key, Through(request.Region))],
+        "PutParameter" => Writing(request),
+        "AddTagsToResource" => Parameters(request, request.Text("ResourceId")),
         // The resource is the path, not what is found below it.
         "GetParametersByPath" => Parameters(request, request.Text("Path")?.TrimEnd('/')),
         "SendCommand" =>
@@ -32,6 +33,12 @@ internal static class SsmRights
         "TerminateSession" or "ResumeSession" => [OnSession(request, request.Text("SessionId") ?? "")],
         _ => [new($"ssm:{request.Operation}", Right.Any)],
     };
+
+    private static Right[] Writing(AwsRequest request)
+    {
+        var put = Parameters(request, request.Text("Name"))[0];
+        return request.Items("Tags").Count > 0 ? [put, put with { Action = "ssm:AddTagsToResource" }] : [put];
+    }
 
     private static Right[] StartSession(AwsRequest request)
     {

@@ -1,0 +1,36 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+
+namespace Quorum.LocalCloud.Protocol;
+
+/// <summary>Reads tags, and holds them to the limits that ECS, IAM and SSM have in their API models.</summary>
+internal static partial class TagLimits
+{
+    private const int MostTags = 50, LongestKey = 128, LongestValue = 256;
+
+    /// <param name="holder">A call or a resource. The services differ in the case of these names.</param>
+    public static List<(string Key, string Value)> TagsOf(JsonNode holder) => (holder["tags"] ?? holder["Tags"]) switch
+    {
+        JsonObject map => [.. map.Select(tag => (tag.Key, $"{tag.Value}"))],
+        JsonArray list => [.. list.Select(tag => ($"{tag!["key"] ?? tag["Key"]}", $"{tag["value"] ?? tag["Value"]}"))],
+        _ => [],
+    };
+
+    /// <returns>Null when AWS takes the tags.</returns>
+    public static string? Problem(List<(string Key, string Value)> tags)
+    {
+        if (tags.Count > MostTags) return $"A resource can have {MostTags} tags.";
+        if (tags.DistinctBy(tag => tag.Key).Count() < tags.Count) return "A key is among the tags twice.";
+
+        return tags.Where(IsWrong).Select(tag => $"The tag '{tag.Key}' is not valid.").FirstOrDefault();
+    }
+
+    private static bool IsWrong((string Key, string Value) tag) =>
+        tag.Key.Length is 0 or > LongestKey
+        || tag.Value.Length > LongestValue
+        || tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)
+        || !Allowed.IsMatch(tag.Key + tag.Value);
+
+    [GeneratedRegex(@"^[\p{L}\p{Z}\p{N}_.:/=+\-@]*\z")]
+    private static partial Regex Allowed { get; }
+}
