@@ -1,3 +1,4 @@
+using Pulumi;
 using Quorum.Infra.Components;
 
 namespace Quorum.Infra;
@@ -10,4 +11,8 @@ public interface IOwnResources
 {
     /// <param name="cluster">Make it the parent of what you add, or of your component.</param>
     void AddTo(Cluster cluster);
+
+    /// <summary>Sees each resource before it is made, as a transformation of Pulumi does.</summary>
+    /// <returns>The resource's new arguments and options, or null to leave it as it is.</returns>
+    ResourceTransformationResult? Transform(InfraConfig config, ResourceTransformationArgs resource) => null;
 }

@@ -22,7 +22,7 @@ public static class InfraProgram
     /// </summary>
     /// <returns>The exit code.</returns>
     public static Task<int> RunAsync() =>
-        Deployment.RunAsync(() => DefineAsync(Configuration(), options: null, Assembly.GetEntryAssembly()));
+        Deployment.RunAsync(() => DefineAsync(Configuration(), options: null, OwnResourcesOf(Assembly.GetEntryAssembly())));
 
     /// <exception cref="RunException">The configuration is wrong; every problem is listed.</exception>
     public static InfraConfig Configuration()
@@ -41,22 +41,28 @@ public static class InfraProgram
     /// <returns>The stack's outputs, which the pipeline reads as <c>InfraOutputs</c>.</returns>
     public static Task<IDictionary<string, object?>> DefineAsync(
         InfraConfig config, ComponentResourceOptions? options = null) =>
-        DefineAsync(config, options, program: null);
+        DefineAsync(config, options, team: []);
 
     internal static async Task<IDictionary<string, object?>> DefineAsync(
-        InfraConfig config, ComponentResourceOptions? options, Assembly? program)
+        InfraConfig config, ComponentResourceOptions? options, IReadOnlyList<IOwnResources> team)
     {
-        var cluster = await Cluster.CreateAsync(config, options);
+        // The team's transformations come first, so that the graph's export sees what they have made of a resource.
+        options ??= new();
+        foreach (var (place, own) in team.Index())
+            options.ResourceTransformations.Insert(place, resource => own.Transform(config, resource));
 
-        var types = program?.GetTypes() ?? [];
-        foreach (var type in types.Where(type => !type.IsAbstract && type.IsAssignableTo(typeof(IOwnResources))))
-        {
-            var ownResources = (IOwnResources)Activator.CreateInstance(type)!;
-            ownResources.AddTo(cluster);
-        }
+        var cluster = await Cluster.CreateAsync(config, options);
+        foreach (var own in team) own.AddTo(cluster);
 
         return cluster.Outputs;
     }
+
+    internal static List<IOwnResources> OwnResourcesOf(Assembly? program) =>
+    [
+        .. from type in program?.GetTypes() ?? []
+           where !type.IsAbstract && type.IsAssignableTo(typeof(IOwnResources))
+           select (IOwnResources)Activator.CreateInstance(type)!,
+    ];
 
     private static Assembly? LoadProgramOfTheBuild()
     {

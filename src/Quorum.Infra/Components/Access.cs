@@ -100,6 +100,7 @@ public sealed class Access : Part
         var policy = new Pulumi.Aws.Iam.Policy($"policy-{name}", new()
         {
             Name = Config.RoleName(name),
+            Path = IamPath,
             Description = description,
             Tags = Tags($"policy-{name}"),
             PolicyDocument = document,
@@ -119,6 +120,7 @@ public sealed class Access : Part
         var args = new RoleArgs
         {
             Name = Config.RoleName(name),
+            Path = IamPath,
             Description = description,
             AssumeRolePolicy = Document([trust, .. alsoTrusted]),
             Tags = Tags($"role-{name}"),
@@ -133,6 +135,7 @@ public sealed class Access : Part
     private InstanceProfile AddProfile(string name, Role role) => new($"profile-{name}", new()
     {
         Name = Config.RoleName(name),
+        Path = IamPath,
         Role = role.Name,
         Tags = Tags($"profile-{name}"),
     }, Child);

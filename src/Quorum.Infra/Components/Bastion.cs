@@ -3,6 +3,7 @@ using Pulumi;
 using Pulumi.Aws.AutoScaling;
 using Pulumi.Aws.Ec2;
 using Pulumi.Aws.Ssm;
+using Quorum.Infra.Config;
 using Quorum.Infra.Sessions;
 
 namespace Quorum.Infra.Components;
@@ -13,10 +14,11 @@ namespace Quorum.Infra.Components;
 /// </summary>
 public sealed class Bastion : Part
 {
+    internal const string TemplateName = "bastion-template";
+
     // The ECS-optimised image is based on the minimal one, which has no AWS CLI. The agent is stopped during the
     // installation, so that commands wait until the CLI is there.
     private const string InstallsTheCli = """
-        #!/bin/bash
         systemctl stop amazon-ssm-agent
         until command -v aws >/dev/null || dnf install -y -q awscli-2; do sleep 5; done
         systemctl start amazon-ssm-agent
@@ -34,29 +36,34 @@ public sealed class Bastion : Part
 
     public static string GroupName(InfraConfig config) => $"{config.ClusterName}-bastion";
 
+    private Dictionary<string, string> InstanceTags => Tags("bastion", ("quorum:role", "bastion"));
+
+    private string BootCommands => Config.BootCommands.Count == 0 ? "" : $"until {BootScript.Command(Config)}; do sleep 30; done\n";
+
     private LaunchTemplate AddTemplate(SlotContext context)
     {
         var type = Config.BastionInstanceType;
         var hasOwnAmi = Config.BastionAmiId.Length > 0;
         var ami = hasOwnAmi ? Config.BastionAmiId : context.AmiOf(type);
-        var machine = Machine(GroupName(Config), type, ami, context.Access.BastionProfile!, hops: 1);
-        var script = InstallsTheCli.ReplaceLineEndings("\n");
+        var machine = Machine(GroupName(Config), type, ami, context.Access.BastionProfile!, hops: 1, context.Encryption.KeyArn);
+        var script = $"#!/bin/bash\n{BootCommands}{InstallsTheCli}".ReplaceLineEndings("\n");
         machine.UserData = Convert.ToBase64String(Encoding.UTF8.GetBytes(script));
         machine.VpcSecurityGroupIds = context.Firewall.Bastion!.Id;
-        machine.Tags = Tags("bastion-template");
+        machine.Tags = Tags(TemplateName);
+        if (Config.Tags.Count > 0) TagAtLaunch(machine, "bastion", InstanceTags);
 
         // Without a pin the image is ignored, or each AMI that AWS recommends would be a change that nobody has made.
         var options = Child;
-        if (!hasOwnAmi && !Config.PinsAmiOf(type)) options.IgnoreChanges.Add("imageId");
+        var keepsItsImage = !hasOwnAmi && !Config.PinsAmiOf(type) && !Config.Moving.Contains(TemplateName);
+        if (keepsItsImage) options.IgnoreChanges.Add("imageId");
 
-        return new("bastion-template", machine, options);
+        return new(TemplateName, machine, options);
     }
 
     private void AddGroup(SlotContext context, LaunchTemplate template)
     {
         var subnets = context.Network.PrivateSubnets.Select(subnet => subnet.Id).ToArray();
-        var tags = Tags("bastion", ("quorum:role", "bastion"));
-        var args = OneInstance(GroupName(Config), template, subnets, tags);
+        var args = OneInstance(GroupName(Config), template, subnets, InstanceTags);
         _ = new Group("bastion-group", args, After(context.BeforeTheFirstBoot));
     }
 

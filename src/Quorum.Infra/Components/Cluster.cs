@@ -72,6 +72,7 @@ public sealed class Cluster : ComponentResource
         };
 
         if (config.AlarmEmails.Count > 0) Outputs["alarmEmails"] = string.Join(',', config.AlarmEmails);
+        if (config.IgnoreTags.Count > 0) Outputs["ignoredTags"] = config.IgnoreTags.ToArray();
 
         if (config.Kibana)
         {
@@ -149,7 +150,7 @@ public sealed class Cluster : ComponentResource
         {
             Name = Config.ClusterName,
             Settings = new ClusterSettingArgs { Name = "containerInsights", Value = insights },
-            Tags = new Dictionary<string, string>
+            Tags = new Dictionary<string, string>(Config.Tags)
             {
                 ["Name"] = Config.ClusterName,
                 ["quorum:cluster"] = Config.ClusterName,

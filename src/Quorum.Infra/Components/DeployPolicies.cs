@@ -58,6 +58,8 @@ internal static class DeployPolicies
             Allow("ParametersOfThisClusterOnly", "ssm:GetParameter GetParameters GetParametersByPath",
                 [config.Arn("ssm", $"parameter{config.ParameterPath}"), ParameterArn(config, "*")]),
             Allow("VerifyUsesTheRolesOwnRights", "sts:AssumeRole", [executionRole]),
+            .. When(config.Tags.Count > 0, Allow("TheTeamsTags", "ecs:TagResource ssm:AddTagsToResource",
+                [pull, config.Arn("ssm", $"parameter{config.CaPath}/*")])),
             .. HttpsCertificate(config),
             .. AlarmTopic.DeployRights(config),
         ]);
@@ -88,15 +90,15 @@ internal static class DeployPolicies
 
     public static string ProvisionNamed(InfraConfig config, MadeArns made)
     {
-        string Role(string name) => $"arn:aws:iam::{config.AccountId}:role/{name}";
+        var serviceRoles = $"arn:aws:iam::{config.AccountId}:role/aws-service-role/*";
         return Document(
         [
             .. ProvisioningRights.Named(config, made),
             Allow("TheRecommendedAmi", "ssm:GetParameter", EcsAmi.ParameterArns(config.Region)),
             Allow("InstancesRunWithTheseTwoRoles", "iam:PassRole",
-                [Role(config.RoleName("instance")), Role(config.RoleName("bastion"))],
+                [config.IamArn("role", "instance"), config.IamArn("role", "bastion")],
                 ("StringEquals", "iam:PassedToService", ["ec2.amazonaws.com"])),
-            Allow("FirstUseOfAServiceInAnAccount", "iam:CreateServiceLinkedRole", [Role("aws-service-role/*")],
+            Allow("FirstUseOfAServiceInAnAccount", "iam:CreateServiceLinkedRole", [serviceRoles],
                 ("StringEquals", "iam:AWSServiceName",
                     ["autoscaling.amazonaws.com", "ecs.amazonaws.com", "elasticloadbalancing.amazonaws.com"])),
         ]);

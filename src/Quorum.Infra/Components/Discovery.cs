@@ -18,6 +18,8 @@ public sealed class Discovery : Part
 
     private const int DeregistrationSeconds = 30, HealthSeconds = 10, HealthCount = 2, DrainingSeconds = 300;
 
+    internal const string ZoneName = "dns-zone";
+
     private const int MissingNameSeconds = 10;
 
     /// <summary>
@@ -29,15 +31,19 @@ public sealed class Discovery : Part
     public Discovery(InfraConfig config, Network network, Firewall firewall, Resource parent)
         : base("Discovery", "discovery", config, parent)
     {
-        Zone = new Zone("dns-zone", new()
+        // Others associate their VPCs with the zone, and the provider would take those away.
+        var options = Kept;
+        if (!config.Moving.Contains(ZoneName)) options.IgnoreChanges.Add("vpcs");
+
+        Zone = new Zone(ZoneName, new()
         {
             Name = config.DnsZone,
             Comment = $"Slots of the Elasticsearch cluster {config.ClusterName}",
             // The slots write their own records, and those must not block the deletion of the zone.
             ForceDestroy = true,
             Vpcs = new ZoneVpcArgs { VpcId = network.Vpc.Id },
-            Tags = Tags("dns-zone"),
-        }, Kept);
+            Tags = Tags(ZoneName),
+        }, options);
         Authority = AddAuthority();
         if (config.LoadBalancer) AddLoadBalancing(network, firewall);
         AddMasterLists();

@@ -4,11 +4,14 @@ using Pulumi.Aws.Kms;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The KMS key of data volumes, snapshots, logs and secrets. It is managed by AWS, created by this stack, or given.
+/// The KMS key of volumes, snapshots, logs and secrets. It is managed by AWS, created by this stack, or given.
 /// </summary>
 public sealed class Encryption : Part
 {
     private const int DeletionWindowDays = 30;
+
+    private const string UseOfAKey =
+        "kms:Encrypt Decrypt ReEncryptFrom ReEncryptTo GenerateDataKey GenerateDataKeyWithoutPlaintext DescribeKey";
 
     public Encryption(InfraConfig config, Resource parent) : base("Encryption", "encryption", config, parent)
     {
@@ -48,13 +51,19 @@ public sealed class Encryption : Part
         var administer = Policy.Allow("TheAccountAdministersItsKey", "kms:*", ["*"]);
 
         var logGroups = config.Arn("logs", $"log-group:/quorum/{config.ClusterName}/*");
-        var encryptLogs = Policy.Allow("LogGroupsOfThisClusterOnly",
-            "kms:Encrypt Decrypt ReEncryptFrom ReEncryptTo GenerateDataKey GenerateDataKeyWithoutPlaintext DescribeKey",
-            ["*"],
+        var encryptLogs = Policy.Allow("LogGroupsOfThisClusterOnly", UseOfAKey, ["*"],
             ("ArnLike", "kms:EncryptionContext:aws:logs:arn", [logGroups]));
+
+        // KMS refuses a principal that does not exist, and a new account gets this role only with its first group.
+        (string, string, string[]) isAutoScaling = ("ArnEquals", "aws:PrincipalArn", [config.AutoScalingRole]);
+        var encryptRoots = Policy.Allow("AutoScalingEncryptsRootVolumes", UseOfAKey, ["*"], isAutoScaling);
+        var attachRoots = Policy.Allow("AutoScalingAttachesThem", "kms:CreateGrant", ["*"],
+            isAutoScaling, ("Bool", "kms:GrantIsForAWSResource", ["true"]));
 
         return Policy.Document(
             administer with { Principal = ("AWS", $"arn:aws:iam::{config.AccountId}:root") },
-            encryptLogs with { Principal = ("Service", $"logs.{config.Region}.amazonaws.com") });
+            encryptLogs with { Principal = ("Service", $"logs.{config.Region}.amazonaws.com") },
+            encryptRoots with { Principal = ("AWS", "*") },
+            attachRoots with { Principal = ("AWS", "*") });
     }
 }

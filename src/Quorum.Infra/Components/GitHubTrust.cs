@@ -101,14 +101,20 @@ public sealed class GitHubTrust : Part
     private Role AddRole(
         string name, Output<string> providerArn, IReadOnlyList<string> subjects, string description, int sessionSeconds)
     {
-        return new($"role-{name}", new()
+        var args = new RoleArgs
         {
             Name = Config.RoleName(name),
+            Path = IamPath,
             Description = description,
             MaxSessionDuration = sessionSeconds,
             AssumeRolePolicy = providerArn.Apply(arn => TrustPolicy(arn, subjects)),
             Tags = Tags($"role-{name}"),
-        }, Child);
+        };
+
+        // The stack's own boundary has only the rights of the nodes, so it would not let a workflow do its work.
+        if (Config.GivenBoundary is { } boundary) args.PermissionsBoundary = boundary;
+
+        return new($"role-{name}", args, Child);
     }
 
     private string TrustPolicy(string providerArn, IReadOnlyList<string> subjects)
@@ -136,6 +142,7 @@ public sealed class GitHubTrust : Part
         var policy = new Pulumi.Aws.Iam.Policy($"policy-{name}", new()
         {
             Name = Config.RoleName(name),
+            Path = IamPath,
             Description = description,
             PolicyDocument = document,
             Tags = Tags($"policy-{name}"),

@@ -13,7 +13,10 @@ namespace Quorum.Infra.Components;
 public abstract class Part(string type, string name, InfraConfig config, Resource parent)
     : ComponentResource($"quorum:index:{type}", name, new ComponentResourceOptions { Parent = parent })
 {
-    private const int RootVolumeGiB = 30, GracePeriodSeconds = 300, WarmupSeconds = 300;
+    internal const string RootDevice = "/dev/xvda";
+    internal const int RootVolumeGiB = 30;
+
+    private const int GracePeriodSeconds = 300, WarmupSeconds = 300;
 
     protected InfraConfig Config { get; } = config;
 
@@ -25,6 +28,9 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
     /// </summary>
     protected CustomResourceOptions Kept => new() { Parent = this, Protect = true };
 
+    /// <summary>The path of a role, policy or instance profile. AWS's default is left out, as in released stacks.</summary>
+    private protected Input<string>? IamPath => Config.IamPath == "/" ? null : (Input<string>)Config.IamPath;
+
     protected CustomResourceOptions After(Resource other) => new() { Parent = this, DependsOn = { other } };
 
     /// <param name="others">A component stands for all of its resources.</param>
@@ -34,7 +40,7 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
     /// <summary>Returns the tags that every taggable resource gets.</summary>
     protected Dictionary<string, string> Tags(string resource, params (string Key, string Value)[] more)
     {
-        var tags = new Dictionary<string, string>
+        var tags = new Dictionary<string, string>(Config.Tags)
         {
             ["Name"] = $"{Config.ClusterName}-{resource}",
             ["quorum:cluster"] = Config.ClusterName,
@@ -49,7 +55,12 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
     /// <summary>Describes a machine with an encrypted root volume, whose metadata service requires a token.</summary>
     /// <param name="hops">How many network hops the metadata service's answer may take. Two reach a container.</param>
     protected static LaunchTemplateArgs Machine(
-        string name, string instanceType, string image, InstanceProfile profile, int hops)
+        string name, string instanceType, string image, InstanceProfile profile, int hops) =>
+        Machine(name, instanceType, image, profile, hops, key: null);
+
+    /// <param name="key">The key of the root volume. Null leaves it to the account's default.</param>
+    private protected static LaunchTemplateArgs Machine(
+        string name, string instanceType, string image, InstanceProfile profile, int hops, Output<string>? key)
     {
         var metadata = new LaunchTemplateMetadataOptionsArgs
         {
@@ -64,6 +75,8 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
             Encrypted = "true",
             DeleteOnTermination = "true",
         };
+        if (key is not null) rootVolume.KmsKeyId = key;
+
         return new()
         {
             Name = name,
@@ -73,10 +86,23 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
             MetadataOptions = metadata,
             BlockDeviceMappings = new LaunchTemplateBlockDeviceMappingArgs
             {
-                DeviceName = "/dev/xvda",
+                DeviceName = RootDevice,
                 Ebs = rootVolume,
             },
         };
+    }
+
+    /// <summary>Tags what a launch makes. An account's policy looks at each of these in the call itself.</summary>
+    private protected void TagAtLaunch(LaunchTemplateArgs machine, string name, Dictionary<string, string> ofTheInstance)
+    {
+        Add("instance", ofTheInstance);
+
+        // The root volume must not have a slot's tag, because the data volume is found by that tag.
+        Add("volume", Tags($"{name}-root"));
+        if (Config.Tags.Count > 0) Add("network-interface", Tags(name));
+
+        void Add(string type, Dictionary<string, string> tags) =>
+            machine.TagSpecifications.Add(new LaunchTemplateTagSpecificationArgs { ResourceType = type, Tags = tags });
     }
 
     /// <summary>Describes an Auto Scaling group that always has exactly one instance.</summary>

@@ -172,7 +172,7 @@ public static partial class ProvisioningRights
     {
         const string why = "ReadingOfThisCluster";
         IEnumerable<string> Iam(string kind, params string[] names) =>
-            names.Select(name => $"arn:aws:iam::{config.AccountId}:{kind}/{config.RoleName(name)}");
+            names.Select(name => config.IamArn(kind, name));
         return
         [
             // AWS cannot limit these actions to one resource.

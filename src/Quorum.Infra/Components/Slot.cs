@@ -49,7 +49,7 @@ public sealed class Slot : Part
     private LaunchTemplate AddTemplate(SlotContext context)
     {
         var ami = context.AmiOf(Spec.InstanceType);
-        var machine = Machine(GroupName, Spec.InstanceType, ami, context.Access.InstanceProfile, hops: 2);
+        var machine = Machine(GroupName, Spec.InstanceType, ami, context.Access.InstanceProfile, hops: 2, context.Encryption.KeyArn);
         machine.UserData = context.Discovery.Zone.ZoneId.Apply(zone => UserData.Base64(Config, Spec, zone));
         machine.VpcSecurityGroupIds = context.Firewall.Slots.Id;
 
@@ -59,9 +59,7 @@ public sealed class Slot : Part
             machine.CreditSpecification = new LaunchTemplateCreditSpecificationArgs { CpuCredits = "unlimited" };
 
         machine.Monitoring = new LaunchTemplateMonitoringArgs { Enabled = true };
-        machine.TagSpecifications.Add(TagsAtLaunch("instance", SlotTags(Spec.Name)));
-        // The root volume must not have the slot's tag, because the user data finds the data volume by that tag.
-        machine.TagSpecifications.Add(TagsAtLaunch("volume", Tags($"{Spec.Name}-root")));
+        TagAtLaunch(machine, Spec.Name, SlotTags(Spec.Name));
         machine.UpdateDefaultVersion = true;
         machine.Tags = SlotTags($"{Spec.Name}-template");
 
@@ -72,9 +70,6 @@ public sealed class Slot : Part
 
         return new($"{Spec.Name}-template", machine, options);
     }
-
-    private static LaunchTemplateTagSpecificationArgs TagsAtLaunch(string type, Dictionary<string, string> tags) =>
-        new() { ResourceType = type, Tags = tags };
 
     private void AddGroup(SlotContext context, LaunchTemplate template)
     {

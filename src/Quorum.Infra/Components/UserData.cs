@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Quorum.Infra.Config;
 
 namespace Quorum.Infra.Components;
 
@@ -28,6 +29,10 @@ public static class UserData
 
         var leftover = Regex.Match(script, "@[A-Z_]+@");
         if (leftover.Success) throw new InvalidOperationException($"userdata/slot.sh: {leftover.Value} has no value");
+
+        // The team's text comes last, so that nothing in it is taken for a placeholder.
+        if (config.BootCommands.Count > 0)
+            script = script.Replace(": boot commands", BootScript.Command(config), StringComparison.Ordinal);
 
         if (Encoding.UTF8.GetByteCount(script) > MaxBytes)
             throw new InvalidOperationException($"userdata/slot.sh: over {MaxBytes} bytes, EC2 takes no more");

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.ComponentModel.DataAnnotations;
 using Quorum.Infra.Config;
 using static Quorum.Infra.Config.InfraConfigValidator;
@@ -10,20 +11,20 @@ public sealed partial record InfraConfig
     [Option("2 to 24 lower-case letters, digits and single hyphens")]
     public required string ClusterName { get; init; }
 
-    [Option("AWS region, the same as `aws:region`; none of China's, GovCloud's or the isolated ones")]
+    [Option("the same as `aws:region`; not China, GovCloud or an isolated one")]
     public required string Region { get; init; }
 
-    [Option("the 12 digits of the account; the provider works in no other")]
+    [Option("12 digits; the provider works in no other account")]
     public required string AccountId { get; init; }
 
-    [Option("three zones of the region; slots are named after them", Example = "a,b,d")]
+    [Option("three zones, which name the slots", Example = "a,b,d")]
     public IReadOnlyList<string> ZoneLetters { get; init; } = ["a", "b", "c"];
 
     [Option("slots with data in each zone, 1 to 30")]
     [Range(1, 30)]
     public int SlotsPerZone { get; init; } = 1;
 
-    [Option("one more slot in each zone, number 0, master-eligible and without data")]
+    [Option("one more slot per zone, master-eligible and without data")]
     public bool DedicatedMasters { get; init; }
 
     [Option("of the data slots; at least 4 GiB of memory")]
@@ -52,19 +53,20 @@ public sealed partial record InfraConfig
     public int MasterVolumeSize { get; init; } = 20;
 
     [Option(
-        "AMI of the slots; empty: [the pinned or recommended one](getting-to-aws.md#8-amis). The deploy role "
-            + "starts Amazon's AMIs, and your own if they carry the tag `quorum:cluster` with the cluster's name",
+        "empty: [the pinned or recommended AMI](getting-to-aws.md#8-amis). The deploy role starts your own only "
+            + "with the cluster's tag `quorum:cluster`",
         Example = "ami-0123456789abcdef0")]
     [Matches(EcsAmi.IdPattern, "an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
     public string AmiId { get; init; } = "";
 
-    [Option(
-        "[groups of slots](node-groups.md) with their own roles and machines, as an object or as JSON text; the "
-            + "keys above are then their defaults")]
+    [Option("[groups of slots](node-groups.md) in JSON; the keys above are their defaults")]
     public string NodeGroups { get; init; } = "";
 
-    [Option("written by the pipeline, not by you: leaving slots and kept volumes", ByPipeline = true)]
+    [Option("written by the pipeline: leaving slots and kept volumes", ByPipeline = true)]
     public string KeptSlots { get; init; } = "";
+
+    [Option("likewise: resources that must take a new VPC or processor", Example = "dns-zone", ByPipeline = true, Quiet = true)]
+    internal IReadOnlyList<string> Moving { get; init; } = [];
 
     [Option("private block of the VPC, /16 to /20")]
     public string VpcCidr { get; init; } = "10.42.0.0/16";
@@ -73,17 +75,17 @@ public sealed partial record InfraConfig
     [AllowedValues("zone", "one")]
     public string NatGateways { get; init; } = "zone";
 
-    [Option("an existing VPC to take instead of making one: [your own network](#your-own-network)")]
+    [Option("[your own network](#your-own-network)")]
     [Matches($"^vpc-{AwsId}", "the id of a VPC, e.g. vpc-0123456789abcdef0, or nothing")]
     public string VpcId { get; init; } = "";
 
-    [Option("with `vpcId`: an existing private subnet for each of `zoneLetters`, in that order", Needs = "vpcId")]
+    [Option("its private subnets, in the order of `zoneLetters`", Needs = "vpcId")]
     public IReadOnlyList<string> SubnetIds { get; init; } = [];
 
-    [Option("interface endpoints, so that slots need no NAT for ECR, ECS, logs and Systems Manager")]
+    [Option("so that slots [need no NAT](#your-own-network) for most services")]
     public bool InterfaceEndpoints { get; init; }
 
-    [Option("CloudWatch Container Insights of the ECS cluster")]
+    [Option("CloudWatch Container Insights")]
     public bool ContainerInsights { get; init; } = true;
 
     [Option(
@@ -92,13 +94,13 @@ public sealed partial record InfraConfig
     public bool LoadBalancer { get; init; } = true;
 
     [Option(
-        "private blocks of other networks whose clients may reach the load balancer",
+        "private blocks of [clients in other VPCs](#clients-in-other-vpcs)",
         Example = "10.7.0.0/16",
         Needs = "loadBalancer")]
     public IReadOnlyList<string> ClientCidrs { get; init; } = [];
 
     [Option(
-        "ARNs of accounts, roles or users that may reach it by PrivateLink",
+        "ARNs of accounts, roles or users for PrivateLink",
         Example = "arn:aws:iam::222222222222:root",
         Needs = "loadBalancer",
         SeparatingPlus = @"\+(?=arn:)")]
@@ -112,15 +114,12 @@ public sealed partial record InfraConfig
     public string BastionInstanceType { get; init; } = "t3.micro";
 
     [Option(
-        "its AMI; empty: [the pinned one](getting-to-aws.md#8-amis), or the slots' if they have its "
-            + "architecture",
+        "empty: [the pinned AMI](getting-to-aws.md#8-amis), or the slots' if it fits",
         Example = "ami-0123456789abcdef1")]
     [Matches(EcsAmi.IdPattern, "an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
     public string BastionAmiId { get; init; } = "";
 
-    [Option(
-        "who may reach it by SSH; empty: nobody, only Session Manager; never wider than /8",
-        Example = "203.0.113.7/32")]
+    [Option("a block, at most /8, that may reach it by SSH", Example = "203.0.113.7/32")]
     public string BastionSshCidr { get; init; } = "";
 
     [Option(
@@ -129,25 +128,51 @@ public sealed partial record InfraConfig
         Quiet = true)]
     public string ReindexFrom { get; init; } = "";
 
-    [Option("one of the periods that CloudWatch Logs knows")]
+    [Option("a period that CloudWatch Logs knows")]
     [AllowedValues(
         1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653)]
     public int LogRetentionDays { get; init; } = 30;
 
-    [Option("`aws`: keys managed by AWS; `own`: a key of this stack; or the ARN of an existing key")]
+    [Option("`aws`: managed by AWS; `own`: made by this stack; or a key's ARN")]
     [Matches($@"^own\z|{KeyArn}", "aws, own, or the ARN of a key")]
     public string KmsKey { get; init; } = "aws";
 
     [Option("the SSM parameter with [your own certificate for port 9200](https-certificate.md)")]
     public string HttpsCertificate { get; init; } = "";
 
-    [Option(
-        "what the cluster's roles may be given at most. `own`: a policy of this stack, the union of their "
-            + "rights; `off`: none; or the ARN of a policy of the account")]
+    [Option("`own`: the union of the nodes' roles' rights; `off`; or a policy's ARN, for every role")]
     [Matches($@"^off\z|{PolicyArn}", "own, off, or the ARN of a policy")]
     public string PermissionsBoundary { get; init; } = "own";
 
-    [Option("days after which superseded versions of snapshot files are deleted")]
+    [Option("of every role, policy and instance profile", Example = "/teams/search/", Quiet = true)]
+    [Matches(
+        @"^(?!.{65})(?!/aws-(service-role|reserved)/)/([A-Za-z0-9_+=,.@-]+/)+\z",
+        "a path of up to 64 characters that begins and ends with /, and is not AWS's own, e.g. /teams/search/")]
+    public string IamPath { get; init; } = "/";
+
+    [Option(
+        "[on all that Quorum makes](company-account.md)",
+        Example = """{"Cost Center":"4711","Owner":"team=search"}""",
+        IsJson = true,
+        Quiet = true)]
+    public IReadOnlyDictionary<string, string> Tags { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    [Option(
+        "keys of [others' tags](company-account.md#what-others-add); a final `*` makes a prefix",
+        Example = """["Patch Group","backup:*"]""",
+        IsJson = true,
+        Quiet = true)]
+    [Matches(@"(?s)^.{1,128}\z", "a tag's key of 1 to 128 characters")]
+    internal IReadOnlyList<string> IgnoreTags { get; init; } = [];
+
+    [Option(
+        "lines of bash for [each new instance](company-account.md#your-own-ami)",
+        Example = """["systemctl enable --now company-agent"]""",
+        IsJson = true,
+        Quiet = true)]
+    internal IReadOnlyList<string> BootCommands { get; init; } = [];
+
+    [Option("how long superseded snapshot files stay")]
     [Range(1, 3650)]
     public int SnapshotVersionDays { get; init; } = 30;
 
@@ -175,10 +200,10 @@ public sealed partial record InfraConfig
     [Matches(MailAddress, "a mail address, e.g. ops@example.org")]
     public IReadOnlyList<string> AlarmEmails { get; init; } = [];
 
-    [Option("ECR repository that the execution role may pull from")]
+    [Option("the image's ECR repository")]
     public string RepositoryName { get; init; } = "quorum/elasticsearch";
 
-    [Option("a role, a security group and a tunnel for [Kibana](kibana.md)", Quiet = true)]
+    [Option("what [Kibana](kibana.md) needs", Quiet = true)]
     public bool Kibana { get; init; }
 
     [Option(
@@ -192,7 +217,7 @@ public sealed partial record InfraConfig
     [Option("branch whose workflow may take the nightly role", Example = "trunk")]
     public string GitHubBranch { get; init; } = "main";
 
-    [Option("`true`: pull requests of this repository may take the nightly role too, to plan; for a staging cluster")]
+    [Option("pull requests may take the nightly role too; for staging")]
     public bool GitHubPlans { get; init; }
 
     [Option("`false` when the account already has GitHub's OIDC provider")]

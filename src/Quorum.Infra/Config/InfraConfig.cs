@@ -52,6 +52,19 @@ public sealed partial record InfraConfig
     /// <summary>IAM names are global to the account, so they carry the region.</summary>
     public string RoleName(string role) => $"{ClusterName}-{Region}-{role}";
 
+    /// <summary>The ARN of the account's own boundary, or null when none is given.</summary>
+    internal string? GivenBoundary => PermissionsBoundary is "own" or "off" ? null : PermissionsBoundary;
+
+    /// <summary>The ARN of a key that exists without this stack, or null when none is given.</summary>
+    internal string? GivenKey => KmsKey is "own" or "aws" ? null : KmsKey;
+
+    /// <summary>Auto Scaling starts instances with this role, so it must be able to use their root volumes' key.</summary>
+    internal string AutoScalingRole =>
+        $"arn:aws:iam::{AccountId}:role/aws-service-role/autoscaling.amazonaws.com/AWSServiceRoleForAutoScaling";
+
+    /// <summary>Returns the ARN of one of the cluster's roles, policies or instance profiles.</summary>
+    internal string IamArn(string kind, string name) => $"arn:aws:iam::{AccountId}:{kind}{IamPath}{RoleName(name)}";
+
     /// <summary>Returns the ARN of a resource in this account and region.</summary>
     public string Arn(string service, string rest) => $"arn:aws:{service}:{Region}:{AccountId}:{rest}";
 

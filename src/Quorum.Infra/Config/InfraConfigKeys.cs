@@ -29,12 +29,13 @@ public sealed class InfraConfigKey(PropertyInfo property)
         {
             if (type == typeof(int)) return "a whole number in digits";
             if (type == typeof(bool)) return "true or false";
-            return "text";
+            return Option.IsJson ? $"JSON such as {Option.Example}" : "text";
         }
     }
 
     public string Get(InfraConfig config) => property.GetValue(config) switch
     {
+        var value when Option.IsJson => JsonOption.Write(value),
         bool flag => flag ? "true" : "false",
         IReadOnlyList<string> list => string.Join(',', list),
         var value => Convert.ToString(value, CultureInfo.InvariantCulture)!,
@@ -59,6 +60,7 @@ public sealed class InfraConfigKey(PropertyInfo property)
             return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
         if (type == typeof(bool)) return bool.TryParse(text, out var flag) ? flag : null;
         if (type == typeof(string)) return text;
+        if (Option.IsJson) return type == typeof(IReadOnlyList<string>) ? JsonOption.ReadList(text) : JsonOption.ReadMap(text);
 
         return text.Length == 0 ? Array.Empty<string>() : text.Split(',', StringSplitOptions.TrimEntries);
     }

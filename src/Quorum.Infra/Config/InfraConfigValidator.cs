@@ -64,6 +64,8 @@ internal static class InfraConfigValidator
         .SelectMany(rules => rules(config))
         .Where(rule => !rule.Holds)
         .Select(rule => new ConfigProblem(rule.Key, rule.Value, $"expected {rule.Right}"))
+        .Concat(TagRules.Problems(config))
+        .Concat(BootScript.Problems(config))
         .Concat(NodeGroupRules.Problems(config));
 
     /// <returns>What to write instead, or null when Elasticsearch can run on the type.</returns>

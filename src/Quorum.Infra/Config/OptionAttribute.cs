@@ -24,6 +24,9 @@ internal sealed class OptionAttribute(string meaning) : Attribute
     [StringSyntax(StringSyntaxAttribute.Regex)]
     public string? SeparatingPlus { get; init; }
 
+    /// <summary>The value is a list or an object in JSON, because its texts may have spaces and separators.</summary>
+    public bool IsJson { get; init; }
+
     /// <summary>People cannot set the key, because the pipeline writes it.</summary>
     public bool ByPipeline { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Text.RegularExpressions;
 using Quorum.Infra.Config;
 
 namespace Quorum.Infra;
@@ -61,6 +62,8 @@ public sealed record SlotSpec(
     /// underscore, so one IAM pattern covers the slots of every group, and no slot of another cluster.
     /// </summary>
     public static string AwsName(string cluster, string slot) => $"{cluster}{(NamesItsGroup(slot) ? '_' : '-')}{slot}";
+
+    internal static bool IsName(string name) => Regex.IsMatch(name, @"^es-([a-z0-9-]+-)?[a-z][0-9]+\z");
 
     internal static IEnumerable<string> AwsNamePatterns(string cluster) =>
         [.. NamePatterns.Select(slot => AwsName(cluster, slot)), $"{cluster}_*"];

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Pulumi;
 using Pulumi.Testing;
 using Pulumi.Utilities;
@@ -32,7 +33,7 @@ public static class GraphExport
         if (problems.Count > 0) throw new InfraConfigException(problems);
 
         return ExportAsync(
-            config, stack, options => InfraProgram.DefineAsync(config, options, InfraProgram.OfTheBuild));
+            config, stack, options => InfraProgram.DefineAsync(config, options, InfraProgram.OwnResourcesOf(InfraProgram.OfTheBuild)));
     }
 
     /// <param name="program">Must put every resource below one component that is made with the given options.</param>
@@ -127,7 +128,10 @@ public static class GraphExport
         var parent = options.Parent is null ? null : urns[options.Parent];
         var id = isCustom ? $"{name}-id" : null;
         var isProtected = options.Protect == true;
-        return new(type, name, urns[resource], parent, isCustom, Sorted(inputs), id, dependencies, isProtected);
+        return new(type, name, urns[resource], parent, isCustom, Sorted(inputs), id, dependencies, isProtected)
+        {
+            IgnoreChanges = options.IgnoreChanges.Count > 0 ? options.IgnoreChanges : null,
+        };
     }
 
     /// <summary>
@@ -199,5 +203,9 @@ public static class GraphExport
         object? Inputs,
         string? Id,
         IEnumerable<string> Dependencies,
-        bool Protect);
+        bool Protect)
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public IReadOnlyList<string>? IgnoreChanges { get; init; }
+    }
 }

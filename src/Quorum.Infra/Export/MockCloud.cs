@@ -93,6 +93,7 @@ internal class MockCloud(InfraConfig config) : IMocks
     private ImmutableDictionary<string, object> Computed(
         string type, string id, ImmutableDictionary<string, object> inputs)
     {
+        var path = inputs.GetValueOrDefault("path", "/");
         string Name(string key = "name") => (string)inputs.GetValueOrDefault(key, id);
         string Iam(string rest) => $"arn:aws:iam::{config.AccountId}:{rest}";
         string Balancing(string rest) => config.Arn("elasticloadbalancing", $"{rest}/{Name()}/{Hash(id)}");
@@ -101,9 +102,9 @@ internal class MockCloud(InfraConfig config) : IMocks
         {
             "aws:route53/zone:Zone" => State(("zoneId", id), ("arn", $"arn:aws:route53:::hostedzone/{id}")),
             "aws:s3/bucket:Bucket" => State(("arn", $"arn:aws:s3:::{Name("bucket")}")),
-            "aws:iam/role:Role" => State(("arn", Iam($"role/{Name()}"))),
-            "aws:iam/policy:Policy" => State(("arn", Iam($"policy/{Name()}"))),
-            "aws:iam/instanceProfile:InstanceProfile" => State(("arn", Iam($"instance-profile/{Name()}"))),
+            "aws:iam/role:Role" => State(("arn", Iam($"role{path}{Name()}"))),
+            "aws:iam/policy:Policy" => State(("arn", Iam($"policy{path}{Name()}"))),
+            "aws:iam/instanceProfile:InstanceProfile" => State(("arn", Iam($"instance-profile{path}{Name()}"))),
             "aws:iam/openIdConnectProvider:OpenIdConnectProvider" =>
                 State(("arn", Iam($"oidc-provider/{Name("url")["https://".Length..]}"))),
             "aws:cloudwatch/logGroup:LogGroup" => State(("arn", config.Arn("logs", $"log-group:{Name()}"))),

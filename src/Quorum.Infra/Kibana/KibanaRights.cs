@@ -12,7 +12,7 @@ internal static class KibanaRights
     public static string Deploy(InfraConfig config, string role, string[] subnets)
     {
         var policies = new[] { PolicyName, BoundaryName }
-            .Select(name => $"arn:aws:iam::{config.AccountId}:policy/{config.RoleName(name)}");
+            .Select(name => config.IamArn("policy", name));
         var definitions = config.Arn("ecs", $"task-definition/{KibanaComponent.Family(config.ClusterName)}:*");
         var services = config.Arn("ecs", $"service/{config.ClusterName}/*");
         var tunnel = config.Arn("ssm", $"document/{TunnelDocument.KibanaName(config.ClusterName)}");

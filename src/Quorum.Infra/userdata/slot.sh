@@ -20,6 +20,18 @@ die() {
   exit 1
 }
 
+run_boot_commands() {
+  if [[ -e $SELF.booted ]]; then return; fi
+  : boot commands || die 'a boot command failed'
+  touch "$SELF.booted"
+}
+
+use_proxy() {
+  if [[ ! -s $ROOT/etc/quorum-proxy ]]; then return; fi
+  https_proxy=$(<"$ROOT/etc/quorum-proxy")
+  export https_proxy no_proxy="$HOST_NAME"
+}
+
 # Asks again until the command answers with something; volumes are detached late and devices appear late.
 await() {
   local what=$1 answer
@@ -75,9 +87,11 @@ metadata() {
 
 ec2() { aws ec2 "$@" --region "$REGION" --output text; }
 
+# A robot may copy the instance's tags to the volumes that came with it.
 find_volumes() {
   ec2 describe-volumes --filters "Name=tag:quorum:cluster,Values=$CLUSTER" "Name=tag:quorum:slot,Values=$SLOT" \
-    --query 'Volumes[].VolumeId'
+    --query 'Volumes[].[VolumeId, Attachments[0].DeleteOnTermination, Attachments[0].Device]' |
+    awk 'NF && ($2 != "True" || $3 == "/dev/sdf") { printf "%s ", $1 }'
 }
 
 # "available" when nobody has it, or the instance that has it.
@@ -138,8 +152,12 @@ register_name() {
 # "once" uses an image that was pulled before a roll, and leaves the agent's clean-up of old images on.
 # ECS may want either security capability of an instance before it places a task with no-new-privileges there.
 configure_agent() {
+  local file="$ROOT/etc/ecs/ecs.config"
   mkdir -p "$ROOT/etc/ecs"
-  cat >"$ROOT/etc/ecs/ecs.config" <<CONFIG
+  touch "$file"
+  # The AMI's other settings stay, and so does the file's mode.
+  cp -p "$file" "$file.new"
+  awk -F = 'NR == FNR { ours[$1] } NR == FNR || !($1 in ours)' - "$file" >"$file.new" <<CONFIG
 ECS_CLUSTER=$CLUSTER
 ECS_INSTANCE_ATTRIBUTES={"quorum.slot":"$SLOT"}
 ECS_CONTAINER_STOP_TIMEOUT=5m
@@ -150,6 +168,7 @@ ECS_IMAGE_MINIMUM_CLEANUP_AGE=168h
 ECS_SELINUX_CAPABLE=true
 ECS_APPARMOR_CAPABLE=true
 CONFIG
+  mv "$file.new" "$file"
 }
 
 add_timer() {
@@ -267,6 +286,7 @@ report_load() {
 
 # What the alarms watch. What fails is not reported, and most alarms take silence for a breach.
 report() {
+  use_proxy
   install -d -m 0700 "$SEEN"
   if mountpoint -q "$MOUNT"; then
     # Does nothing when the volume was not enlarged.
@@ -284,6 +304,8 @@ report() {
 
 prepare() {
   local volumes volume device instance
+  run_boot_commands
+  use_proxy
   set_kernel
   command -v aws >/dev/null || dnf install -y -q awscli-2
   instance=$(await 'the instance id' metadata instance-id)

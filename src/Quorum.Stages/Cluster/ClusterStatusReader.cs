@@ -280,14 +280,10 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     /// </summary>
     private async Task<IReadOnlyList<string>> KeptVolumesAsync(CancellationToken cancellation)
     {
-        var request = new Amazon.EC2.Model.DescribeVolumesRequest
-        {
-            Filters = [new($"tag:{TaggedInstances.ClusterTag}", [cluster.Infra.ClusterName])],
-        };
-        var found = await AwsFailures.OrElse(_ => new(), () => AwsFailures.Classify(
-            "ec2:DescribeVolumes", () => context.Aws.Ec2.DescribeVolumesAsync(request, cancellation), cancellation));
+        var found = await AwsFailures.OrElse(_ => [], () => AwsFailures.Classify(
+            "ec2:DescribeVolumes", () => context.Aws.Ec2.DataVolumesAsync(cluster.Infra.ClusterName, cancellation), cancellation));
 
-        var tagged = (found.Volumes ?? [])
+        var tagged = found
             .Select(volume => volume.Tags.Value(TaggedInstances.SlotTag))
             .OfType<string>();
         var slots = cluster.Infra.KeptVolumes

@@ -1,4 +1,3 @@
-using Amazon.EC2.Model;
 using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
@@ -112,17 +111,9 @@ public sealed class SlotGuard(StageContext context)
 
     private async Task<Dictionary<string, int>> SizesAsync(CancellationToken cancellation)
     {
-        var request = new DescribeVolumesRequest
-        {
-            Filters =
-            [
-                new($"tag:{TaggedInstances.ClusterTag}", [context.Settings.ClusterName]),
-                new("tag-key", [TaggedInstances.SlotTag]),
-            ],
-        };
-        var answer = await AwsFailures.Classify(
-            "ec2:DescribeVolumes", () => context.Aws.Ec2.DescribeVolumesAsync(request, cancellation), cancellation);
-        return (answer.Volumes ?? [])
+        var found = await AwsFailures.Classify(
+            "ec2:DescribeVolumes", () => context.Aws.Ec2.DataVolumesAsync(context.Settings.ClusterName, cancellation), cancellation);
+        return found
             .GroupBy(volume => volume.Tags.Value(TaggedInstances.SlotTag)!)
             .ToDictionary(slot => slot.Key, slot => slot.Max(volume => (int?)volume.Size) ?? 0);
     }

@@ -2,6 +2,7 @@ using Pulumi.Automation;
 using Quorum.Clients.Changes;
 using Quorum.Features.Kibana;
 using Quorum.Features.Provisioning;
+using Quorum.Features.Stacks.Company;
 using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -74,10 +75,24 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         await new AddressQuota(context.Aws.Ec2, context.Settings.Region).RequireAsync(needed, progress, cancellation);
     };
 
+    /// <summary>
+    /// New tags change the snapshot bucket, which even a destroyed cluster has. This comes before the update, so that
+    /// the run after an interrupted one still sees that change.
+    /// </summary>
+    private async Task RetagAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
+    {
+        var changesTheBucket = plan.Any(step => step is { Operation: OperationType.Update, Type: AwsTypes.Bucket });
+        if (!changesTheBucket || context.Settings.Infra.Tags.Count == 0) return;
+
+        var count = await new Retagging(context.Aws, context.Settings, cancellation).RunAsync();
+        progress.Report(new("tags", "set", Detail: $"on {Words.Count(count, "resource")} outside the stack"));
+    }
+
     private async Task BeforeUpdateAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
     {
         // The engine uses no client of ours. It may still meet a lock, so nothing lasts yet.
         await context.Aws.Changes.AnnounceAsync(Change.Prepares);
+        await RetagAsync(plan, cancellation);
         if (!plan.Any(step => step is { Operation: OperationType.Delete, Name: "sg-kibana" })) return;
 
         progress.Report(new("kibana", "stopping"));

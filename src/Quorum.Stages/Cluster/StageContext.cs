@@ -4,6 +4,7 @@ using Quorum.Clients.Aws;
 using Quorum.Clients.Local;
 using Quorum.Cluster;
 using Quorum.Features.Stacks;
+using Quorum.Features.Stacks.Company;
 using Quorum.Features.UnderWay;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
@@ -106,22 +107,31 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
     }
 
     internal ProvisionStage Provisioning(PlanCheck? check = null, StackKeeping? keep = null, PlanCheck? beforeUpdate = null) =>
-        new(Clock, check: check, keep: keep) { Clients = StackClients, BeforeUpdate = beforeUpdate };
+        new(Clock, check: check, keep: keep) { Clients = StackClients, BeforeUpdate = beforeUpdate, Fit = Fit };
+
+    /// <summary>Null for a local profile, which has its account to itself.</summary>
+    private AccountFit? Fit => Settings.Cloud == CloudKind.Aws ? new(Settings, Aws.Ec2, Aws.Signed) : null;
 
     internal StackClients StackClients() => Features.Stacks.StackClients.Of(Aws) with { HoldsClusterLock = Aws.Permit is not null };
 
     /// <summary>Guards a command that does not read the cluster.</summary>
-    internal async Task RefuseWrongStackAsync(CancellationToken cancellation)
+    /// <returns>The stack on AWS, if it can be read.</returns>
+    internal async Task<ResourceGraph?> RefuseWrongStackAsync(CancellationToken cancellation)
     {
         try
         {
-            if (Settings.Cloud == CloudKind.Aws) await Provisioning().ReadAsync(Settings, cancellation);
+            return Settings.Cloud == CloudKind.Aws ? (await Provisioning().ReadAsync(Settings, cancellation)).Graph : null;
         }
         catch (StageException unread) when (unread is not WrongStackException)
         {
             // Such a command needs neither Pulumi nor the right to read the state.
+            return null;
         }
     }
+
+    /// <summary>Guards a command that makes something before ProvisionInfra has looked at the account.</summary>
+    internal Task RequireFitAsync(ResourceGraph? stack, IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        stack is null ? Task.CompletedTask : Fit!.RequireAsync(stack, progress, cancellation);
 
     /// <summary>Returns the settings with what the caller's role may do to the stack.</summary>
     internal async Task<QuorumSettings> StackSettingsAsync(CancellationToken cancellation)

@@ -34,6 +34,9 @@ public sealed class ApiModelTests
             EndpointPrincipals = ["arn:aws:iam::111111111111:root"],
             GitHubRepository = "octo-org@1234/octo-repo@5678",
             GitHubPlans = true,
+            IamPath = "/a_+=,.@-/".PadRight(63, 'p') + "/",
+            // Route 53's model has ten tags in a call, and the zone has two of ours.
+            Tags = Enumerable.Range(0, 8).ToDictionary(n => $"{n} _.:/=+-@é".PadRight(128, 'k'), _ => "_.:/=+-@ é".PadRight(256, 'v')),
         },
     };
 

@@ -7,12 +7,13 @@ public sealed partial class CodeSampleTests
 {
     private const string SingleStages = "docs/your-repository.md#Take single stages";
     private const string Resource = "docs/your-repository.md#Add a resource";
+    private const string Transformation = "docs/company-account.md#Change any resource";
     private const string Command = "CONTRIBUTING.md#Add a command";
 
     [Fact]
     public void Samples_OfAllPages_AreRunByThisClass()
     {
-        var run = new Page(SingleStages, Resource, Command);
+        var run = new Page(SingleStages, Resource, Transformation, Command);
 
         Assert.Empty(Page.All.SelectMany(SamplesOf).Except(SamplesOf(run)));
     }
@@ -33,16 +34,17 @@ public sealed partial class CodeSampleTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
-    public async Task Resource_InTheProgramOfInfra_IsInThePlan()
+    public async Task ResourceAndTransformation_InTheProgramOfInfra_AreInThePlan()
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
         var build = new CompiledBuild(lab.Copy);
-        var sample = Assert.Single(SamplesOf(new Page(Resource)));
+        var sample = string.Concat(SamplesOf(new Page(Resource, Transformation)));
         var program = File.ReadAllText(lab.At("infra/Program.cs"));
         build.CompileInfra(MethodAddTo().Replace(program, _ => sample));
         build.CompileBuild(File.ReadAllText(Path.Combine(ProcessRun.Repository, "build", "Build.cs")));
 
         Assert.Matches(@"\+.* audit", await build.RunAsync("Plan"));
+        Assert.Contains("sg-0123456789abcdef0", File.ReadAllText(lab.At("artifacts/plan.json")));
     }
 
     [Fact]

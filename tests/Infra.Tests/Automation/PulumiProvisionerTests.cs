@@ -18,7 +18,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
     [Fact]
     public async Task RunAsync_ChangesPlanned_SpeaksToTheCliInThisOrder()
     {
-        pulumi.Plan("""{"create":1,"same":2}""", $"create {Vpc}");
+        pulumi.Plan("""{"create":1,"same":2}""", "create aws:ec2/subnet:Subnet private-a");
         const string options = "stateBackend=file:///state secretsProvider=awskms://alias/x";
         var result = await RunAsync(options);
         Assert.Equal(StageResult.Changed, result.Outcome.Result);
@@ -45,7 +45,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         ], pulumi.Calls);
         var place = $"{pulumi.Root}/infra file:///state";
         Assert.Equal([place, $"{place} true"], pulumi.Surroundings.Order(StringComparer.Ordinal));
-        Assert.Contains(progress, item => item is { Item: "vpc", State: "create" });
+        Assert.Contains(progress, item => item is { Item: "private-a", State: "create" });
     }
 
     [Fact]

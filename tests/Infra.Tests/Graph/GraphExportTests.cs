@@ -26,7 +26,8 @@ public sealed class GraphExportTests
         Assert.NotEqual(identity, GraphIdentity.Of(Configs.Full, "prod"));
         Assert.All(InfraConfigKeys.All, key =>
         {
-            var others = new[] { "true", "false", "7", "8" }.Select(value => key.Set(Configs.Full, value)).OfType<InfraConfig>();
+            var others = new[] { "true", "false", "7", key.Option.Example ?? "8" }
+                .Select(value => key.Set(Configs.Full, value)).OfType<InfraConfig>();
             Assert.NotEqual(identity, GraphIdentity.Of(others.First(config => key.Get(config) != key.Get(Configs.Full)), "dev"));
         });
     }

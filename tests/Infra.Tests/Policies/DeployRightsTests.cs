@@ -39,9 +39,10 @@ public sealed class DeployRightsTests
     {
         var graph = await (Configs.Full with { PermissionsBoundary = boundary }).GraphAsync();
         Assert.Equal(boundary == "own", graph.Resources.Any(resource => resource.Name == "policy-boundary"));
-        // The workflows' roles may do what no role of the cluster may.
+        // The workflows' roles may do what no role of the cluster may, so only the account's boundary fits them.
+        var ofWorkflows = boundary == "own" ? null : carried;
         Assert.All(graph.OfType("aws:iam/role:Role"), role =>
-            Assert.Equal(role.Name is "role-deploy" or "role-nightly" ? null : carried, role.Text("permissionsBoundary")));
+            Assert.Equal(role.Name is "role-deploy" or "role-nightly" ? ofWorkflows : carried, role.Text("permissionsBoundary")));
     }
 
     [Fact]

@@ -24,6 +24,8 @@ public sealed class PolicySizeTests
         SecretsProvider = $"awskms://alias/{new string('k', 63)}?region={Region}",
         GitHubRepository = $"{new string('o', 39)}@1234567890/{new string('r', 100)}@1234567890",
         GitHubPlans = true,
+        IamPath = $"/{new string('p', 62)}/",
+        Tags = new Dictionary<string, string> { ["Owner"] = "search" },
     };
 
     public static MatrixTheoryData<string, bool, bool> Shapes { get; } = new(

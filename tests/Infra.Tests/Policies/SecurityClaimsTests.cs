@@ -59,10 +59,11 @@ public sealed class SecurityClaimsTests
     [Fact]
     public async Task Options_ThatNeedAPerson_AreThoseOfTheDocument()
     {
-        string[] replacing = ["clusterName", "region", "accountId", "zoneLetters", "vpcCidr", "vpcId", "subnetIds"];
+        string[] replacing = ["clusterName", "region", "accountId", "zoneLetters", "vpcCidr", "vpcId", "subnetIds", "iamPath"];
+        string[] forTheEngine = ["ignoreTags", "moving"];
         var others = Others.Split([' ', '\n']).ToDictionary(pair => pair.Split('=')[0], pair => pair.Split('=', 2)[1]);
         var needing = new List<string>();
-        foreach (var key in InfraConfigKeys.All.Where(key => !replacing.Contains(key.Name)))
+        foreach (var key in InfraConfigKeys.All.Where(key => !replacing.Concat(forTheEngine).Contains(key.Name)))
         {
             var before = key.Name switch
             {

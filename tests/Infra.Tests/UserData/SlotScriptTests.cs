@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Runtime.Versioning;
+using Quorum.Infra;
 using Quorum.Infra.Components;
+using Quorum.Infra.Config;
 
 namespace Infra.Tests.UserDataScript;
 
@@ -11,6 +13,7 @@ public sealed class SlotScriptTests : IDisposable
 {
     private const string Self = "in-use i-0self", Free = "available None";
     private readonly string root = Directory.CreateTempSubdirectory("quorum-slot-").FullName;
+    private InfraConfig _config = Configs.Small;
 
     public SlotScriptTests()
     {
@@ -68,9 +71,9 @@ public sealed class SlotScriptTests : IDisposable
     [InlineData("holds ext4", "blkid", "echo ext4")]
     [InlineData("no file system", "blkid", "exit 0")]
     [InlineData("gave up waiting for the data volume", "aws", "echo ''")]
-    [InlineData("2 volumes carry this slot's tag: vol-1 vol-2", "aws", "[[ $* != *'Volumes[].VolumeId'* ]] || printf 'vol-1\\tvol-2\\n'")]
+    [InlineData("2 volumes carry this slot's tag: vol-1 vol-2", "aws", "[[ $* != *'Volumes[].'* ]] || printf 'vol-1\\nvol-2\\n'")]
     [InlineData("gave up waiting for volume vol-0abc", "aws",
-        "case $* in *'Volumes[].VolumeId'*) echo vol-0abc ;; *'Volumes[0].'*) echo in-use i-0old ;; *attach*) > $ROOT/attached ;; esac")]
+        "case $* in *'Volumes[].'*) echo vol-0abc ;; *'Volumes[0].'*) echo in-use i-0old ;; *attach*) > $ROOT/attached ;; esac")]
     [InlineData("gave up waiting for the device of vol-0abc", "readlink", "exit 0")]
     public void Run_AnythingUnexpected_NeitherFormatsNorStartsTheAgent(string reason, string stub, string body)
     {
@@ -105,6 +108,65 @@ public sealed class SlotScriptTests : IDisposable
         Assert.False(Called("mkfs") || Called("aws ec2 attach-volume"));
         Assert.Equal(config, File.ReadAllText(At("etc/ecs/ecs.config")));
         Assert.Contains("Before=ecs.service", File.ReadAllText(At("etc/systemd/system/quorum-slot.service")));
+    }
+
+    [Theory]
+    [InlineData("None None")]
+    [InlineData("True /dev/sdf")]
+    public void Run_AfterARobotCopiedTheInstancesTagsToItsVolumes_MountsTheDataVolume(string attachment)
+    {
+        var volumes = $@"vol-0root\tTrue\t/dev/xvda\nvol-0abc {attachment}\nvol-0logs\tTrue\t/dev/xvdb\n";
+        Stub("aws", $"case $* in *'Volumes[].'*) printf '{volumes}' ;; *'Volumes[0].'*) echo {Self} ;; esac");
+
+        Run();
+
+        Assert.True(Called($"mount -t xfs -o noatime,nodev,nosuid {Device}"));
+    }
+
+    [Fact]
+    public void Run_OnAnAmiThatConfiguresTheAgent_KeepsItsOtherSettingsAtEveryBoot()
+    {
+        Directory.CreateDirectory(At("etc/ecs"));
+        var file = At("etc/ecs/ecs.config");
+        File.WriteAllText(file, "ECS_CLUSTER=default\nHTTP_PROXY=proxy.example.org:3128");
+        File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+
+        Run();
+        Run(At("usr/local/sbin/quorum-slot"), "prepare");
+
+        var lines = File.ReadAllLines(file).Where(line => line.Split('=')[0] is "ECS_CLUSTER" or "HTTP_PROXY");
+        Assert.Equal(["ECS_CLUSTER=quorum-test", "HTTP_PROXY=proxy.example.org:3128"], lines);
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
+    }
+
+    [Fact]
+    public void BootCommands_OfASlot_RunAsWrittenBeforeAnyCallUntilTheyHaveSucceeded()
+    {
+        string[] commands = ["""agent 'it is $5' "@SLOT@'s" """, $"echo http://proxy.example.org:3128 >{At("etc/quorum-proxy")}"];
+        _config = _config with { BootCommands = commands };
+        Stub("agent", "exit 1");
+        Assert.Contains("a boot command failed; the ECS agent stays down", Boot().Output);
+        Assert.False(Called("aws"));
+
+        Stub("agent", "exit 0");
+        Hold($"$(echo $https_proxy $no_proxy >{At("proxy")}){Self}");
+        Run(At("usr/local/sbin/quorum-slot"), "prepare");
+        Run(At("usr/local/sbin/quorum-slot"), "prepare");
+
+        Assert.Equal(2, Calls.Count(call => call == "agent it is $5 @SLOT@'s"));
+        Assert.Equal("http://proxy.example.org:3128 es-a1.quorum-test.internal\n", File.ReadAllText(At("proxy")));
+    }
+
+    [Fact]
+    public async Task BootCommands_OfTheBastion_RunFirst()
+    {
+        Stub("agent", "exit 0");
+        var graph = await (_config with { BootCommands = ["agent 'it is $5'"] }).GraphAsync();
+        File.WriteAllBytes(At("bastion"), Convert.FromBase64String(graph.Named("bastion-template")!.Text("userData")!));
+
+        Run(At("bastion"));
+
+        Assert.Equal("agent it is $5", Calls[0]);
     }
 
     [Fact]
@@ -279,8 +341,11 @@ public sealed class SlotScriptTests : IDisposable
     }
 
     [Fact]
-    public void Script_LongestNames_FitsInUserData() =>
-        Assert.All(Configs.LongestNames.Slots, slot => UserData.Script(Configs.LongestNames, slot, "Z0123456789ABCDEFGHIJ"));
+    public void Script_LongestNames_FitsInUserData()
+    {
+        var config = Configs.LongestNames with { NodeGroups = Configs.Tiered.NodeGroups, BootCommands = [new('x', BootScript.MostBytes)] };
+        Assert.All(config.Slots, slot => UserData.Script(config, slot, "Z0123456789ABCDEFGHIJ"));
+    }
 
     [Fact]
     public void Script_ValueThatCouldEndItsQuotes_IsRefused() =>
@@ -320,7 +385,7 @@ public sealed class SlotScriptTests : IDisposable
 
     /// <param name="holder">State of the slot's volume, and the instance that has it.</param>
     private void Hold(string holder) =>
-        Stub("aws", $"case $* in *'Volumes[].VolumeId'*) echo vol-0abc ;; *'Volumes[0].'*) echo \"{holder}\" ;; *) echo ok ;; esac");
+        Stub("aws", $"case $* in *'Volumes[].'*) echo vol-0abc ;; *'Volumes[0].'*) echo \"{holder}\" ;; *) echo ok ;; esac");
 
     private void Stub(string name, string body)
     {
@@ -330,7 +395,7 @@ public sealed class SlotScriptTests : IDisposable
 
     private string WriteScript()
     {
-        File.WriteAllText(At("user-data.sh"), UserData.Script(Configs.Small, Configs.Small.Slots[0], "Z0123456789"));
+        File.WriteAllText(At("user-data.sh"), UserData.Script(_config, _config.Slots[0], "Z0123456789"));
         return At("user-data.sh");
     }
 

@@ -97,8 +97,12 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
     private async Task PreviewAsync(EmbeddedEngine engine)
     {
         var plan = await engine.PreviewAsync(args.Contains("--refresh"), default);
+        var present = new { outputs = new { tags = plan.PresentTags.ToDictionary(key => key, _ => "") } };
         foreach (var step in plan.Steps)
-            Tell(new { resourcePreEvent = new { metadata = new { op = $"{step.Operation}".ToLowerInvariant(), step.Urn, step.Type } } });
+        {
+            var metadata = new { op = $"{step.Operation}".ToLowerInvariant(), step.Urn, step.Type, old = present };
+            Tell(new { resourcePreEvent = new { metadata } });
+        }
 
         var (old, @new) = (new { outputs = new { differ = false } }, new { outputs = new { differ = plan.ChangesState } });
         Tell(new { resOutputsEvent = new { metadata = new { op = "same", urn = RootUrn, type = PulumiExport.RootType, old, @new } } });

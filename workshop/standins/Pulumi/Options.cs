@@ -32,5 +32,9 @@ public readonly struct ResourceTransformationArgs
     public ResourceOptions Options { get; internal init; }
 }
 
-/// <summary>Cannot be made: our transformations look, and change nothing.</summary>
-public readonly struct ResourceTransformationResult;
+public readonly struct ResourceTransformationResult(ResourceArgs args, ResourceOptions options)
+{
+    public ResourceArgs Args { get; } = args;
+
+    public ResourceOptions Options { get; } = options;
+}

@@ -11,7 +11,14 @@ public class Resource
     {
         (this.type, this.name) = (type, name);
         transformations = [.. options.ResourceTransformations, .. options.Parent?.transformations ?? []];
-        foreach (var transformation in transformations) transformation(new() { Resource = this, Args = args, Options = options });
+        foreach (var transformation in transformations)
+        {
+            if (transformation(new() { Resource = this, Args = args, Options = options }) is not { } changed) continue;
+            if (changed.Options.Parent != options.Parent) throw new ArgumentException("A transformation cannot change a parent.");
+
+            (args, options) = (changed.Args, changed.Options);
+        }
+
         Answer = Deployment.Instance.RegisterAsync(this, args, options);
     }
 

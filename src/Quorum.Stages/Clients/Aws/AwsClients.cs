@@ -7,9 +7,11 @@ using Amazon.Runtime;
 using Amazon.Runtime.Internal;
 using Amazon.SecurityToken;
 using Amazon.SimpleSystemsManagement;
+using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
 using Quorum.Clients.Internet;
+using Quorum.Clients.Tags;
 using Quorum.Settings;
 
 namespace Quorum.Aws;
@@ -47,14 +49,14 @@ public sealed class AwsClients : IDisposable
     /// <summary>Is set while a run holds the cluster's lock.</summary>
     internal CallPermit? Permit { get; set; }
 
-    public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(Fenced(new AmazonECSConfig()), Changes, PermitAsync));
+    public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(Fenced(new AmazonECSConfig()), Changes, NewTags(), PermitAsync));
 
-    public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(At(new AmazonECRConfig()), Changes));
+    public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(At(new AmazonECRConfig()), Changes, NewTags()));
 
     public IAmazonEC2 Ec2 => Once(ref _ec2, () => new Ec2Client(Fenced(new AmazonEC2Config()), Changes, PermitAsync));
 
     public IAmazonSimpleSystemsManagement Ssm =>
-        Once(ref _ssm, () => new SsmClient(At(new AmazonSimpleSystemsManagementConfig()), Changes));
+        Once(ref _ssm, () => new SsmClient(At(new AmazonSimpleSystemsManagementConfig()), Changes, NewTags()));
 
     public IAmazonSecurityTokenService Sts =>
         Once(ref _sts, () => new AmazonSecurityTokenServiceClient(At(new AmazonSecurityTokenServiceConfig())));
@@ -63,8 +65,8 @@ public sealed class AwsClients : IDisposable
 
     /// <summary>Clients with the rights of an assumed role. The caller disposes of them.</summary>
     public RoleClients As(AWSCredentials role) => new(
-        new EcrClient(At(new AmazonECRConfig(), role), Changes),
-        new SsmClient(At(new AmazonSimpleSystemsManagementConfig(), role), Changes),
+        new EcrClient(At(new AmazonECRConfig(), role), Changes, NewTags()),
+        new SsmClient(At(new AmazonSimpleSystemsManagementConfig(), role), Changes, NewTags()),
         new LogsClient(At(new AmazonCloudWatchLogsConfig(), role)));
 
     /// <summary>For a service whose SDK package a feed may lack. It has the service's address, and the caller disposes of it.</summary>
@@ -106,6 +108,8 @@ public sealed class AwsClients : IDisposable
         return At(config);
     }
 
+    private TeamTags NewTags() => new(_settings.Infra.Tags);
+
     private Task<Action?> PermitAsync() => Permit?.Invoke() ?? Task.FromResult<Action?>(null);
 
     public void Dispose()
@@ -140,7 +144,7 @@ public sealed class AwsClients : IDisposable
         }
     }
 
-    private sealed class EcsClient(AmazonECSConfig config, ChangeWatch changes, CallPermit permit)
+    private sealed class EcsClient(AmazonECSConfig config, ChangeWatch changes, TeamTags tags, CallPermit permit)
         : AmazonECSClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
@@ -148,23 +152,29 @@ public sealed class AwsClients : IDisposable
             base.CustomizeRuntimePipeline(pipeline);
             LockFence.AddTo(pipeline, permit);
             SafeRetries.AddTo(pipeline);
+            pipeline.AddHandler(tags);
             pipeline.AddHandler(new AwsChanges(changes));
         }
     }
 
-    private sealed class EcrClient(AmazonECRConfig config, ChangeWatch changes) : AmazonECRClient(config)
+    private sealed class EcrClient(AmazonECRConfig config, ChangeWatch changes, TeamTags tags) : AmazonECRClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
             SafeRetries.AddTo(pipeline);
+            pipeline.AddHandler(tags);
             pipeline.AddHandler(new AwsChanges(changes));
         }
     }
 
-    private sealed class SsmClient(AmazonSimpleSystemsManagementConfig config, ChangeWatch changes)
+    private sealed class SsmClient(AmazonSimpleSystemsManagementConfig config, ChangeWatch changes, TeamTags tags)
         : AmazonSimpleSystemsManagementClient(config)
     {
+        public override Task<PutParameterResponse> PutParameterAsync(
+            PutParameterRequest request, CancellationToken cancellationToken = default) =>
+            tags.PutAsync(request, () => base.PutParameterAsync(request, cancellationToken));
+
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);

@@ -51,6 +51,7 @@ internal sealed class SafeRetries : PipelineHandler
         UpdateServiceRequest update => update.ForceNewDeployment != true,
         PutLifecyclePolicyRequest or PutImageTagMutabilityRequest or PutImageScanningConfigurationRequest
             or BatchDeleteImageRequest or DeleteServiceRequest or TerminateSessionRequest => true,
+        Amazon.ECS.Model.TagResourceRequest or Amazon.ECR.Model.TagResourceRequest or AddTagsToResourceRequest => true,
         // AWS answers a repeated call with "already done", and the callers expect that.
         PutParameterRequest or DeleteParameterRequest or CreateServiceRequest or PutImageRequest
             or Amazon.CloudWatchLogs.Model.CreateLogStreamRequest => true,

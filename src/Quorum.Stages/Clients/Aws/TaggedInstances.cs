@@ -3,10 +3,12 @@ using Amazon.EC2.Model;
 
 namespace Quorum.Clients.Aws;
 
-/// <summary>Finds instances by the tags that infra/ gives them.</summary>
+/// <summary>Finds instances and their volumes by the tags that infra/ gives them.</summary>
 internal static class TaggedInstances
 {
     public const string ClusterTag = "quorum:cluster", SlotTag = "quorum:slot", RoleTag = "quorum:role";
+
+    private const string DataDevice = "/dev/sdf";
 
     /// <param name="states">E.g. <c>running</c>.</param>
     /// <param name="tag">All instances that have it.</param>
@@ -35,4 +37,19 @@ internal static class TaggedInstances
     }
 
     public static string? Value(this List<Tag>? tags, string key) => tags?.Find(tag => tag.Key == key)?.Value;
+
+    /// <summary>Finds the slots' data volumes by the same rule as a slot's start-up script.</summary>
+    public static async Task<List<Volume>> DataVolumesAsync(this IAmazonEC2 ec2, string cluster, CancellationToken cancellation)
+    {
+        var request = new DescribeVolumesRequest
+        {
+            Filters = [new($"tag:{ClusterTag}", [cluster]), new("tag-key", [SlotTag])],
+        };
+        var answer = await ec2.DescribeVolumesAsync(request, cancellation);
+        return (answer.Volumes ?? []).FindAll(volume => !CameWithItsInstance(volume));
+    }
+
+    // A robot may copy an instance's tags to all its volumes.
+    private static bool CameWithItsInstance(Volume volume) =>
+        volume.Attachments is [{ DeleteOnTermination: true, Device: not DataDevice }, ..];
 }

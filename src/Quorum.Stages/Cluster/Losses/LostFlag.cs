@@ -1,5 +1,6 @@
 using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
+using Quorum.Features.Stacks.Company;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Rollout;
@@ -24,7 +25,8 @@ internal sealed class LostFlag(StageContext context, IProgress<StageProgress> pr
 
             // The parameter is made before the first service, and deleted after the last.
             var services = await context.EcsCluster.ServicesAsync(cancellation);
-            if (services.Count > 0) await ReadBackAsync(await context.ReadClusterAsync(cancellation), cancellation);
+            var hasSlots = services.Any(service => ForeignThings.IsOurs(service, context.Settings.ClusterName));
+            if (hasSlots) await ReadBackAsync(await context.ReadClusterAsync(cancellation), cancellation);
         }
         catch (Exception unread) when (unread is StageException or TransientPortException or RefusedPortException)
         {

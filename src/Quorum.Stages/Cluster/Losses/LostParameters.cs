@@ -1,6 +1,7 @@
 using Amazon.ECS.Model;
 using Quorum.Clients.Aws;
 using Quorum.Features.Secrets;
+using Quorum.Features.Stacks.Company;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
@@ -62,7 +63,7 @@ internal sealed record LostParameters(
         var ecs = context.EcsCluster;
         var services = await ecs.ServicesAsync(cancellation);
         var revisions = await SideBySide.ReadAsync(
-            services.Where(service => service.Status == "ACTIVE"),
+            services.Where(service => service.Status == "ACTIVE" && ForeignThings.IsOurs(service, context.Settings.ClusterName)),
             service => ecs.DefinitionAsync(service.TaskDefinition, cancellation),
             cancellation);
         return [.. revisions.SelectMany(revision => revision?.ContainerDefinitions ?? [])];

@@ -137,6 +137,8 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
     /// <summary>Asks the guards of ProvisionInfra in its order, so that no flag is advised that would not help.</summary>
     private void RequireSafe(StackPlan stack, QuorumSettings final)
     {
+        FixedOptions.RequireKeyToStay(_before, settings.Infra);
+
         var change = new SlotChange(settings.Infra, VolumeSizes(), DriftGuard.SlotsLosingData(stack.Steps));
         change.RequireNoSmallerVolume();
 

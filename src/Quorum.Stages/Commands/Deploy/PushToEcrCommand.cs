@@ -25,9 +25,10 @@ internal sealed record PushToEcrCommand : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var built = run.Results.Built ?? throw RunResults.Skipped(Advice.To("BuildImage"));
-        await run.Context.RefuseWrongStackAsync(run.Cancellation);
+        var stack = await run.Context.RefuseWrongStackAsync(run.Cancellation);
         var upgrade = await run.Context.Upgrade.RequireAsync(run.Cancellation);
         var account = await run.Context.RequireAccountAsync(run.Progress, run.Cancellation);
+        await run.Context.RequireFitAsync(stack, run.Progress, run.Cancellation);
 
         var (outcome, image) = await EnsureAsync(run, run.Settings, built);
         var kibana = built.Kibana is null ? null : await EnsureAsync(run, BaseLock.KibanaOf(run.Settings), built.Kibana);

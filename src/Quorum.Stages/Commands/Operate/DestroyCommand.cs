@@ -3,6 +3,7 @@ using Quorum.Clients.Changes;
 using Quorum.Cluster;
 using Quorum.Features.Provisioning;
 using Quorum.Features.Stacks;
+using Quorum.Features.Stacks.Company;
 using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -36,6 +37,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         var plan = await teardown.PlanAsync(run.Cancellation);
         await RequireOneShapeAsync(context, stack.State.Graph, plan, run.Cancellation);
 
+        await NameForeignThingsAsync(run, stack.State.Graph);
         if (!IsConfirmed(plan, run.Settings.ClusterName, run.Output))
         {
             var confirmed = Advice.Again.With("--confirm", run.Settings.ClusterName);
@@ -77,6 +79,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         {
             Teardown.RequireRights(await context.StackSettingsAsync(run.Cancellation), stack, plan);
             await RequireOneShapeAsync(context, stack, plan, run.Cancellation);
+            await NameForeignThingsAsync(run, stack);
         }
 
         var summary = $"would delete {plan.Deleted.Count} resources of {run.Settings.ClusterName} and keep {plan.KeptNames.Count}";
@@ -94,6 +97,14 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 
         var given = Confirm ?? output.Ask($"Type {clusterName} to confirm: ");
         return given == clusterName;
+    }
+
+    private static async Task NameForeignThingsAsync(CommandRun run, ResourceGraph stack)
+    {
+        var aws = run.Context.Aws;
+        var things = await new ForeignThings(aws.Ecs, aws.Signed, run.Settings.Infra, stack, run.Cancellation).FindAsync();
+        if (things.Count > 0) run.Output.Say("Quorum did not make these, and they go with the cluster:");
+        foreach (var thing in things) run.Output.Say($"  {thing}");
     }
 
     /// <summary>

@@ -19,11 +19,12 @@ internal static class Replacements
         ["aws:route53/zone:Zone"] = ["name"],
         ["aws:ec2/vpc:Vpc"] = ["cidrBlock"],
         ["aws:ec2/securityGroup:SecurityGroup"] = ["name", "description", "vpcId"],
-        ["aws:iam/role:Role"] = ["name"],
+        [AwsTypes.Role] = ["name", "path"],
     };
 
-    /// <summary>An input that is no longer given keeps its value, as a volume keeps its key.</summary>
+    /// <summary>An input that is no longer given keeps its value, as a volume keeps its key. A path goes back to /.</summary>
     /// <param name="changed">The names of the inputs that differ.</param>
     public static bool AreForced(GraphResource wanted, IEnumerable<string> changed) =>
-        changed.Intersect(FixedInputs.GetValueOrDefault(wanted.Type, [])).Any(input => wanted.Input(input) is not null);
+        changed.Intersect(FixedInputs.GetValueOrDefault(wanted.Type, []))
+            .Any(input => input == "path" || wanted.Input(input) is not null);
 }

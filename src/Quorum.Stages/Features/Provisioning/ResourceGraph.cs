@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Quorum.Foundation;
 using Quorum.Infra;
 
@@ -41,6 +42,8 @@ public sealed record ResourceGraph(
             ? OfType("aws:ec2/launchTemplate:LaunchTemplate").FirstOrDefault(template => template.Id == id)
             : null;
 
+    internal GraphResource? Named(string name) => Resources.FirstOrDefault(resource => resource.Custom && resource.Name == name);
+
     public GraphResource? ByUrn(string urn) => Resources.FirstOrDefault(resource => resource.Urn == urn);
 }
 
@@ -62,6 +65,10 @@ public sealed record GraphResource(
     IReadOnlyList<string> Dependencies,
     bool Protect)
 {
+    /// <summary>The inputs that the engine leaves as the account has them.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<string>? IgnoreChanges { get; init; }
+
     /// <summary>A text input, also a nested one: <c>Text("metadataOptions", "httpTokens")</c>; null when it is not set.</summary>
     public string? Text(params ReadOnlySpan<string> path) =>
         Input(path) is { ValueKind: JsonValueKind.String } value ? value.GetString() : null;
@@ -69,6 +76,11 @@ public sealed record GraphResource(
     /// <summary>A list of texts; empty when it is not set.</summary>
     public IEnumerable<string> Texts(string name) =>
         Input(name) is { ValueKind: JsonValueKind.Array } list ? list.EnumerateArray().Select(item => item.GetString()!) : [];
+
+    /// <summary>Returns one text of each object in a list, e.g. <c>TextsIn("vpcs", "vpcId")</c>.</summary>
+    internal IEnumerable<string> TextsIn(string list, params string[] path) => Input(list) is { ValueKind: JsonValueKind.Array } items
+        ? items.EnumerateArray().Select(item => (this with { Inputs = item }).Text(path)).OfType<string>()
+        : [];
 
     public int? Number(params ReadOnlySpan<string> path) =>
         Input(path) is { ValueKind: JsonValueKind.Number } value ? value.GetInt32() : null;

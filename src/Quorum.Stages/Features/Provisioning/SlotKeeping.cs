@@ -106,15 +106,11 @@ public static class SlotKeeping
     private static async Task<ILookup<string?, Volume>> VolumesBySlotAsync(
         IAmazonEC2 ec2, string clusterName, CancellationToken cancellation)
     {
-        var request = new DescribeVolumesRequest
-        {
-            Filters = [new($"tag:{TaggedInstances.ClusterTag}", [clusterName])],
-        };
-        var answer = await AwsFailures.Explain(
+        var found = await AwsFailures.Explain(
             "The slots' volumes could not be read", "ec2:DescribeVolumes",
             () => AwsFailures.Classify(
-                "ec2:DescribeVolumes", () => ec2.DescribeVolumesAsync(request, cancellation), cancellation));
-        return (answer.Volumes ?? []).ToLookup(volume => volume.Tags.Value(TaggedInstances.SlotTag));
+                "ec2:DescribeVolumes", () => ec2.DataVolumesAsync(clusterName, cancellation), cancellation));
+        return found.ToLookup(volume => volume.Tags.Value(TaggedInstances.SlotTag));
     }
 
     // A slot of a zone that is no longer declared has no subnet to stay in. The drift guard stops that plan.

@@ -44,6 +44,11 @@ public sealed class EcrRepository(IAmazonECR ecr, QuorumSettings settings)
                 ImageScanningConfiguration = Scanning,
                 Tags = [new Tag { Key = "quorum:cluster", Value = settings.ClusterName }],
             };
+
+            // The stack's own key would not do: the repository is made before the stack, and outlives it.
+            if (settings.Infra.GivenKey is { } key)
+                request.EncryptionConfiguration = new() { EncryptionType = EncryptionType.KMS, KmsKey = key };
+
             repository = (await ecr.CreateRepositoryAsync(request, cancellation)).Repository;
             changes.Add("repository created");
         }
@@ -91,7 +96,7 @@ public sealed class EcrRepository(IAmazonECR ecr, QuorumSettings settings)
         }
     }
 
-    private async Task<Repository?> FindAsync(CancellationToken cancellation)
+    internal async Task<Repository?> FindAsync(CancellationToken cancellation)
     {
         try
         {

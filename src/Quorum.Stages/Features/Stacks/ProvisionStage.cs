@@ -1,5 +1,6 @@
 using Quorum.Features.Provisioning;
 using Quorum.Features.Stacks;
+using Quorum.Features.Stacks.Company;
 using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
 using Quorum.Infra;
@@ -26,6 +27,9 @@ public sealed class ProvisionStage(
     /// <summary>Gets a plan that has passed all guards, just before it is applied.</summary>
     internal PlanCheck? BeforeUpdate { get; init; }
 
+    /// <summary>Null when the account is not to be checked.</summary>
+    internal AccountFit? Fit { get; init; }
+
     private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients);
 
     /// <exception cref="StageException">A guard stopped the plan, or provisioning failed.</exception>
@@ -35,7 +39,8 @@ public sealed class ProvisionStage(
         await stack.RepairAsync(cancellation);
 
         settings = await KeptAsync(stack, cancellation);
-        await stack.Engine.ConfigureAsync(AmiLock.Pinned(settings), cancellation);
+        await RequireFitAsync(stack, progress, cancellation);
+        var preview = new UpdatePreview(stack.Engine, stack.State.Graph, AmiLock.Pinned(settings), progress);
         progress.Report(new(settings.Profile, "planning"));
         var plan = await GuardedPlanAsync();
         while (plan.Blocked.Count > 0)
@@ -51,7 +56,8 @@ public sealed class ProvisionStage(
         {
             if (BeforeUpdate is not null) await BeforeUpdate(plan.Steps, cancellation);
             progress.Report(new(settings.Profile, "updating", Detail: StackWords.Describe(plan)));
-            await stack.WriteAsync(() => stack.Engine.ApplyAsync(settings.Provision.Refresh, cancellation), cancellation);
+            var refresh = settings.Provision.Refresh && preview.MayRefresh;
+            await stack.WriteAsync(() => stack.Engine.ApplyAsync(refresh, cancellation), cancellation);
             await stack.ReadAsync(cancellation);
         }
         await stack.NoteHomeAsync(cancellation);
@@ -62,7 +68,7 @@ public sealed class ProvisionStage(
 
         async Task<StackPlan> GuardedPlanAsync()
         {
-            var previewed = await stack.Engine.PreviewAsync(settings.Provision.Refresh, cancellation);
+            var previewed = await preview.RunAsync(settings.Provision.Refresh, cancellation);
             await GuardAsync(previewed, settings, cancellation);
             return previewed;
         }
@@ -80,6 +86,7 @@ public sealed class ProvisionStage(
         if (settings.Provision.Refresh) await stack.DecideAdoptionAsync(cancellation);
 
         settings = await KeptAsync(stack, cancellation);
+        await RequireFitAsync(stack, progress, cancellation);
         progress.Report(new(settings.Profile, stack.State.Exists ? "planning" : "there is no stack yet"));
         var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(settings), progress, cancellation);
         await GuardAsync(plan, settings, cancellation);
@@ -119,16 +126,22 @@ public sealed class ProvisionStage(
         var (profile, refresh) = (stack.Settings.Profile, stack.Settings.Provision.Refresh);
         if (!stack.State.Exists) return StackPlan.Between(null, ResourceGraph.Parse(await GraphExport.ExportAsync(config, profile)));
 
-        await stack.Engine.ConfigureAsync(config, cancellation);
+        var preview = new UpdatePreview(stack.Engine, stack.State.Graph, config, progress);
         try
         {
-            return await stack.Engine.PreviewAsync(refresh, cancellation);
+            return await preview.RunAsync(refresh, cancellation);
         }
         catch (StackException refused) when (refresh && refused.Message.Contains("not authorized", StringComparison.Ordinal))
         {
             progress.Report(new(profile, "planning from the state alone", Detail: "these credentials may not read all resources"));
-            return await stack.Engine.PreviewAsync(refresh: false, cancellation);
+            return await preview.RunAsync(refresh: false, cancellation);
         }
+    }
+
+    private async Task RequireFitAsync(ClusterStack stack, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        FixedOptions.RequireKeyToStay(stack.State.Graph, stack.Settings.Infra);
+        if (Fit is not null) await Fit.RequireAsync(stack.State.Graph, progress, cancellation);
     }
 
     private async Task<QuorumSettings> KeptAsync(ClusterStack stack, CancellationToken cancellation)
@@ -149,6 +162,7 @@ public sealed class ProvisionStage(
     internal static void RequireAllowed(StackPlan plan, QuorumSettings settings)
     {
         var allowed = settings.Provision.Allow;
+        FixedOptions.RequirePathToStay(plan.Steps);
         DriftGuard.Require(plan.Steps, allowed);
         if (settings.Provision.AsDeployRole) DriftGuard.RequireNothingByHand(plan.Steps, settings.Profile);
 

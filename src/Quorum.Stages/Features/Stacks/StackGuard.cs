@@ -1,4 +1,3 @@
-using Amazon.EC2.Model;
 using Amazon.ECS.Model;
 using Quorum.Aws;
 using Quorum.Clients.Aws;
@@ -62,13 +61,9 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
 
     private async Task<string?> VolumesAsync(CancellationToken cancellation)
     {
-        var request = new DescribeVolumesRequest
-        {
-            Filters = [new($"tag:{TaggedInstances.ClusterTag}", [settings.ClusterName]), new("tag-key", [TaggedInstances.SlotTag])],
-        };
-        var answer = await AwsFailures.Classify(
-            "ec2:DescribeVolumes", () => clients.Ec2.DescribeVolumesAsync(request, cancellation), cancellation);
-        var volumes = (answer.Volumes ?? []).FindAll(volume => volume.State?.Value is not ("deleting" or "deleted"));
+        var found = await AwsFailures.Classify(
+            "ec2:DescribeVolumes", () => clients.Ec2.DataVolumesAsync(settings.ClusterName, cancellation), cancellation);
+        var volumes = found.FindAll(volume => volume.State?.Value is not ("deleting" or "deleted"));
         return volumes.Count == 0 ? null : $"data in {Words.List(volumes.Select(volume => volume.VolumeId))}";
     }
 }

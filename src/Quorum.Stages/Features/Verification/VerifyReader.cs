@@ -192,14 +192,10 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
 
     private async Task<Reading<IReadOnlyList<VolumeFact>>> VolumesAsync(CancellationToken cancellation)
     {
-        var request = new DescribeVolumesRequest
-        {
-            Filters = [new Filter($"tag:{ClusterTag}", [infra.ClusterName]), new Filter("tag-key", [SlotTag])],
-        };
-        var answer = await aws.Ec2.DescribeVolumesAsync(request, cancellation);
+        var found = await aws.Ec2.DataVolumesAsync(infra.ClusterName, cancellation);
         return Reading.List(
         [
-            .. (answer.Volumes ?? []).Select(volume => new VolumeFact(
+            .. found.Select(volume => new VolumeFact(
                 volume.Tags.Value(SlotTag) ?? "", volume.VolumeId, volume.State.Value, volume.AvailabilityZone, volume.Encrypted == true)),
         ]);
     }

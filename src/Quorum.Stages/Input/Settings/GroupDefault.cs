@@ -93,7 +93,7 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
 
     private string PairIn(string options)
     {
-        var pairs = InfraOptions.Merge([options]).Split(';');
+        var pairs = InfraOptions.Pairs(options);
         return Array.Find(pairs, pair => pair.StartsWith($"{Name}=", StringComparison.Ordinal)) ?? "";
     }
 }

@@ -85,7 +85,18 @@ public static partial class InfraOptions
         return string.Join(';', merged);
     }
 
-    private static string[] Pairs(string? text) => [.. (text ?? "").Split(';').SelectMany(PairsOfPart)];
+    /// <summary>Splits the text into its pairs. A pair with a value in JSON stays whole, whatever that holds.</summary>
+    internal static string[] Pairs(string? text)
+    {
+        var plainAndJsonInTurns = JsonPair().Split(text ?? "");
+        return
+        [
+            .. plainAndJsonInTurns.SelectMany(
+                (piece, place) => int.IsOddInteger(place) ? [piece] : piece.Split(';').SelectMany(PairsOfPart)),
+        ];
+    }
+
+    internal static bool TakesJson(string key) => InfraConfigKeys.Find(key) is { Option.IsJson: true };
 
     private static List<string> PairsOfPart(string part)
     {
@@ -136,12 +147,16 @@ public static partial class InfraOptions
 
     private static bool IsListPair(string pair) => pair.Contains('=') && IsList(KeyOf(pair));
 
-    private static bool IsList(string key) => FormOf(key) is { IsList: true };
+    private static bool IsList(string key) => FormOf(key) is { IsList: true } && !TakesJson(key);
 
     private static string KeyOf(string pair) => pair.Split('=', 2)[0];
 
     [GeneratedRegex(@"[,+](?=\s*(?<key>\w+)=)")]
     private static partial Regex JoinedKey();
+
+    // The atomic group ends at the next bracket outside a text, so that a long value is read only once.
+    [GeneratedRegex("""(?:[,+]\s*)?\b(\w+=[{\[](?>"(?:[^"\\]|\\.)*"|[^"{}\[\]])*[}\]])[,+]?""")]
+    private static partial Regex JsonPair();
 
     /// <param name="Set">Returns null when the text cannot be read. <paramref name="Right"/> then says what can.</param>
     private sealed record Option(string Key, ValueForm Form, string Right, Func<QuorumSettings, string, QuorumSettings?> Set);

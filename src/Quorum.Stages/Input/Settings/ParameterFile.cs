@@ -61,9 +61,22 @@ public sealed record ParameterFile(string Name, string Text)
         _ => Words(value),
     };
 
-    private static string? Pair(JsonProperty pair) => Words(pair.Value) is var words && words.All(word => word?.Contains(';') == false)
-        ? $"{TypedText.Trim(pair.Name)}={string.Join(',', words.Select(word => TypedText.Trim(word!)))}"
-        : null;
+    private static string? Pair(JsonProperty pair)
+    {
+        var key = TypedText.Trim(pair.Name);
+        if (InfraOptions.TakesJson(key) && IsFlat(pair.Value)) return $"{key}={JsonSerializer.Serialize(pair.Value)}";
+
+        var words = Words(pair.Value);
+        var arePlain = words.All(word => word?.Contains(';') == false);
+        return arePlain ? $"{key}={string.Join(',', words.Select(word => TypedText.Trim(word!)))}" : null;
+    }
+
+    private static bool IsFlat(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => value.EnumerateObject().All(member => Word(member.Value) is not null),
+        JsonValueKind.Array => !Words(value).Contains(null),
+        _ => false,
+    };
 
     private static string?[] Words(JsonElement value) =>
         value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray().Select(Word)] : [Word(value)];

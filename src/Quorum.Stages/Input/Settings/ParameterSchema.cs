@@ -97,7 +97,8 @@ public static partial class ParameterSchema
             var value = Value(key, InfraOptions.FormOf(key)!);
             var declared = InfraConfigKeys.Find(key)?.Option;
             if (declared is not null) value["description"] = Link().Replace(declared.Meaning, "${text}");
-            if (declared?.Example is { } example) value["examples"] ??= Array(example);
+            if (declared?.Example is { } example)
+                value["examples"] ??= declared.IsJson ? new JsonArray(JsonNode.Parse(example)) : Array(example);
             keys[key] = value;
         }
 
@@ -149,6 +150,7 @@ public static partial class ParameterSchema
     private static JsonObject Value(string name, ValueForm form)
     {
         if (form.IsList) return Names(form.Choices);
+        if (form.Type == typeof(IReadOnlyDictionary<string, string>)) return new() { ["type"] = Array("object", "string") };
         if (form.Choices is { } choices) return Choice(choices, form.Type);
         if (form.Range is { } range) return Between(range.Min, range.Max);
 

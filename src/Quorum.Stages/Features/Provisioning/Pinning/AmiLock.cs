@@ -22,10 +22,18 @@ public static class AmiLock
     public static InfraConfig Pinned(QuorumSettings settings)
     {
         var infra = settings.Infra;
-        if (infra.AmiId != "" || PinFor(settings) is not { } pin) return infra;
+        if (infra.AmiId != "") return WithBastionOnTheSameAmi(infra);
+        if (PinFor(settings) is not { } pin) return infra;
 
         var pinsBastion = infra.BastionAmiId == "" && BastionNeedsItsOwn(infra);
         return infra with { AmiId = pin.Ami, BastionAmiId = pinsBastion ? pin.BastionAmi ?? "" : infra.BastionAmiId };
+    }
+
+    /// <summary>An account may allow only its own AMI, so the usual bastion takes the processor that this AMI is for.</summary>
+    private static InfraConfig WithBastionOnTheSameAmi(InfraConfig infra)
+    {
+        var isTheUsual = infra.BastionAmiId == "" && infra.BastionInstanceType == InfraConfig.Defaults.BastionInstanceType;
+        return isTheUsual && BastionNeedsItsOwn(infra) ? infra with { BastionInstanceType = "t4g.micro" } : infra;
     }
 
     internal static PinnedAmi? PinFor(QuorumSettings settings)

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using Quorum.Features.Provisioning.Policies;
 using Quorum.Infra.Components;
+using Quorum.Infra.Config;
 
 namespace Quorum.Provisioning.Policies;
 
@@ -172,7 +173,9 @@ public static class GraphPolicies
     private static IEnumerable<(GraphResource, string)> Tags(ResourceGraph graph) =>
         from resource in graph.Resources
         where resource.Custom && !WithoutTags.Contains(resource.Type)
-        let missing = new[] { "Name", "quorum:cluster" }.Where(key => string.IsNullOrEmpty(resource.Tag(key))).ToArray()
+        let ofQuorum = new[] { "Name", "quorum:cluster" }.Where(key => string.IsNullOrEmpty(resource.Tag(key)))
+        let ofTheTeam = JsonOption.ReadMap(graph.Config.GetValueOrDefault("tags", "")) ?? []
+        let missing = ofQuorum.Concat(ofTheTeam.Keys.Where(key => resource.Tag(key) is null)).ToArray()
         where missing.Length > 0
         select (resource, $"lacks the tag {string.Join(" and ", missing)}");
 

@@ -19,6 +19,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     private readonly EmbeddedBackend _backend = new(settings, clock);
     private readonly EmbeddedRecovery _recovery = new(settings, account);
     private InfraConfig? _config;
+    private ILookup<string, EmbeddedAccount.Entry>? _inTheAccount;
     private (AppliedGraph Saved, ResourceGraph Graph)? _wanted;
 
     public async Task<StackState> ReadAsync(CancellationToken cancellation)
@@ -58,7 +59,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
             select new PendingOperation(old is null && resource.Custom ? Creating : Updating, resource);
 
         await _backend.SaveAsync(before);
-        await CarryOutAsync([.. makings, .. Deletions(before, wanted.Graph.Resources.Select(each => each.Urn))], cancellation);
+        await CarryOutAsync(before, [.. makings, .. Deletions(before, wanted.Graph.Resources.Select(each => each.Urn))], cancellation);
         await _backend.SaveAsync(wanted.Saved, before.Pending);
     });
 
@@ -67,7 +68,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var before = await PresentAsync(refresh: false, cancellation);
         foreach (var urn in kept) RequireKnown(before, urn);
 
-        await CarryOutAsync(Deletions(before, kept), cancellation);
+        await CarryOutAsync(before, Deletions(before, kept), cancellation);
         await _backend.SaveAsync(kept.Count == 0 ? StackState.Missing : await _backend.ReadAsync());
     });
 
@@ -123,24 +124,39 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     {
         var state = await ReadAsync(cancellation);
         var entries = await _recovery.ListAsync(state, writes, cancellation);
-        if (entries is null || !refresh) return state;
+        _inTheAccount = entries?.ToLookup(entry => entry.Resource.Urn);
+        if (_inTheAccount is null || !refresh) return state;
 
-        var byUrn = entries.ToLookup(entry => entry.Resource.Urn);
-        var resources = state.Graph.Resources.Select(resource => resource.Id is null ? resource : Refreshed(resource, byUrn[resource.Urn]));
+        // Pulumi refreshes with the provider of the last update, so a key that is ignored only now is still read.
+        var ignoredTags = StackTags.IgnoredBy(state.Graph);
+        var resources = state.Graph.Resources.Select(resource => resource.Id is null ? resource : Refreshed(resource, ignoredTags));
         return state with { Graph = state.Graph with { Resources = [.. resources.OfType<GraphResource>()] } };
     }
 
     /// <returns>Null when the account has nothing of this id.</returns>
-    private static GraphResource? Refreshed(GraphResource resource, IEnumerable<EmbeddedAccount.Entry> entries)
+    private GraphResource? Refreshed(GraphResource resource, List<string> ignoredTags)
     {
-        var found = entries.FirstOrDefault(entry => entry.AwsId is null || entry.AwsId == resource.Id || entry.Resource.Id == resource.Id);
-        if (found is null) return null;
-        if (found.IsIntact) return resource with { Id = found.Resource.Id, Inputs = found.Resource.Inputs };
+        if (EntryOf(resource) is not { } found) return null;
+
+        var declared = _wanted?.Graph.ByUrn(resource.Urn) ?? resource;
+        var seen = EmbeddedDrift.Seen(resource with { IgnoreChanges = declared.IgnoreChanges }, found.Resource, ignoredTags);
+        if (found.IsIntact) return resource with { Id = found.Resource.Id, Inputs = seen };
 
         // The program has no such input, so the next update makes the resource whole again.
-        var inputs = JsonObject.Create(found.Resource.Inputs)!;
+        var inputs = JsonObject.Create(seen)!;
         inputs["drift"] = true;
         return resource with { Id = found.Resource.Id, Inputs = JsonSerializer.SerializeToElement(inputs) };
+    }
+
+    private EmbeddedAccount.Entry? EntryOf(GraphResource resource) => _inTheAccount?[resource.Urn]
+        .FirstOrDefault(entry => entry.AwsId is null || entry.AwsId == resource.Id || entry.Resource.Id == resource.Id);
+
+    private PendingOperation WithWhatOthersAdded(PendingOperation operation, StackState before)
+    {
+        var known = operation.Kind == Updating ? before.Graph.ByUrn(operation.Resource.Urn) : null;
+        if (known is null || EntryOf(known) is not { } found) return operation;
+
+        return operation with { Resource = EmbeddedDrift.Updated(known, found.Resource, operation.Resource) };
     }
 
     private static List<PendingOperation> Deletions(StackState state, IEnumerable<string> staying)
@@ -155,7 +171,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     private static GraphResource RequireKnown(StackState state, string urn) =>
         state.Graph.ByUrn(urn) ?? throw new RefusedCallException(urn, "the stack has no such resource");
 
-    private async Task CarryOutAsync(List<PendingOperation> operations, CancellationToken cancellation)
+    private async Task CarryOutAsync(StackState before, List<PendingOperation> operations, CancellationToken cancellation)
     {
         foreach (var operation in operations)
         {
@@ -163,7 +179,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
             _backend.Note(operation, succeeded: null);
             try
             {
-                if (operation.Resource.Id is not null) await account.CallAsync(operation);
+                if (operation.Resource.Id is not null) await account.CallAsync(WithWhatOthersAdded(operation, before));
                 _backend.Note(operation, succeeded: true);
             }
             catch (RefusedCallException)

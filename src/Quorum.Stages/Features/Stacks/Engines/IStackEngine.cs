@@ -54,6 +54,9 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
     public IReadOnlyList<InfraChange> Changes { get; init; } =
         [.. Steps.Select(step => new InfraChange($"{step.Operation}".ToLowerInvariant(), step.Type, step.Name))];
 
+    /// <summary>The keys of the tags that the resources to be updated have now.</summary>
+    public IReadOnlyList<string> PresentTags { get; init; } = [];
+
     public static StackPlan Between(ResourceGraph? before, ResourceGraph after)
     {
         var diff = GraphDiff.Between(before, after);
@@ -67,7 +70,8 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
         ];
         var same = after.Resources.Count(resource => resource.Custom) - diff.Added.Count - diff.Changed.Count;
         var blocked = StepsOf(diff.Removed.Where(resource => resource.Protect), OperationType.Delete);
-        return new(steps, same, ChangesState: false, [.. blocked]) { Changes = diff.Changes };
+        var tags = isReplaced[false].SelectMany(resource => StackTags.KeysIn(before!.ByUrn(resource.Urn)!.Inputs));
+        return new(steps, same, ChangesState: false, [.. blocked]) { Changes = diff.Changes, PresentTags = [.. tags.Distinct()] };
     }
 
     private static IEnumerable<PlannedStep> StepsOf(IEnumerable<GraphResource> resources, OperationType operation) =>

@@ -20,6 +20,8 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
 
     private WorkspaceStack Stack => _stack ?? throw new InvalidOperationException("The stack is not open.");
 
+    private string StackFile => Path.Combine(settings.Root, "infra", $"Pulumi.{settings.Profile}.yaml");
+
     public async Task<StackState> ReadAsync(CancellationToken cancellation)
     {
         await OpenAsync(create: false, cancellation);
@@ -30,7 +32,10 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
     {
         await OpenAsync(create: writes, cancellation);
         if (!writes) _restoreStackFile ??= RememberStackFile();
-        await RunAsync("configure", _ => Stack.SetAllConfigAsync(PulumiSession.Configuration(config), cancellation));
+
+        var before = File.Exists(StackFile) ? File.ReadAllText(StackFile) : "";
+        var values = PulumiSession.Configuration(config, before.Contains(PulumiSession.IgnoreTags, StringComparison.Ordinal));
+        await RunAsync("configure", _ => Stack.SetAllConfigAsync(values, cancellation));
     }
 
     public async Task<StackPlan> PreviewAsync(bool refresh, CancellationToken cancellation)
@@ -89,7 +94,7 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
     /// <summary>The engine reads its configuration from this file, so even a preview writes it.</summary>
     private Action RememberStackFile()
     {
-        var file = Path.Combine(settings.Root, "infra", $"Pulumi.{settings.Profile}.yaml");
+        var file = StackFile;
         if (!File.Exists(file)) return () => File.Delete(file);
 
         var before = File.ReadAllBytes(file);

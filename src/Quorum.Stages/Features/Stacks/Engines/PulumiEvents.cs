@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using Pulumi.Automation;
 using Pulumi.Automation.Events;
+using Quorum.Features.Provisioning;
 using Quorum.Provisioning;
 
 namespace Quorum.Features.Stacks.Engines;
@@ -11,6 +12,7 @@ internal sealed class PulumiEvents
 {
     private readonly ConcurrentQueue<PlannedStep> _steps = [];
     private readonly ConcurrentQueue<DiagnosticEvent> _errors = [];
+    private readonly ConcurrentQueue<string> _tags = [];
     private volatile bool _changesOutputs, _changesProtection;
     private volatile int _same;
 
@@ -20,7 +22,8 @@ internal sealed class PulumiEvents
     /// <summary>A preview that meets a protection fails, and still sends its steps.</summary>
     public bool MetOnlyProtection => Blocked.Any() && _errors.All(IsAboutProtection);
 
-    public StackPlan Plan => new([.. _steps], _same, _changesOutputs || _changesProtection, [.. Blocked]);
+    public StackPlan Plan =>
+        new([.. _steps], _same, _changesOutputs || _changesProtection, [.. Blocked]) { PresentTags = [.. _tags.Distinct()] };
 
     private IEnumerable<PlannedStep> Blocked =>
         from error in _errors.Where(IsAboutProtection).DistinctBy(error => error.Urn)
@@ -33,6 +36,11 @@ internal sealed class PulumiEvents
     public void Add(EngineEvent told)
     {
         if (told.ResourcePreEvent?.Metadata is { } step && Changes(step.Op)) _steps.Enqueue(new(step.Urn, step.Type, step.Op));
+        if (told.ResourcePreEvent?.Metadata is { Op: OperationType.Update, Old: { } present })
+        {
+            foreach (var key in StackTags.KeysIn(OutputsOf(present))) _tags.Enqueue(key);
+        }
+
         if (told.SummaryEvent?.ResourceChanges is { } counts) _same = counts.GetValueOrDefault(OperationType.Same);
         if (told.DiagnosticEvent is { Severity: "error" } error && error.Message.Trim() is not ("update failed" or "preview failed"))
             _errors.Enqueue(error);

@@ -12,6 +12,8 @@ namespace Quorum.Features.Stacks.Engines;
 /// <summary>This profile's stack of the program in <c>infra/</c>, opened through Pulumi Automation.</summary>
 internal sealed class PulumiSession(QuorumSettings settings)
 {
+    public const string IgnoreTags = "aws:ignoreTags";
+
     private static readonly string[] PassphraseVariables = ["PULUMI_CONFIG_PASSPHRASE", "PULUMI_CONFIG_PASSPHRASE_FILE"];
 
     /// <returns>Null when the stack is missing and is not to be created.</returns>
@@ -70,13 +72,21 @@ internal sealed class PulumiSession(QuorumSettings settings)
     }
 
     /// <summary>The settings as the engine's configuration, with the keys that a person would set by hand. None is secret.</summary>
-    public static Dictionary<string, ConfigValue> Configuration(InfraConfig config)
+    /// <param name="ignoredTagsBefore">The stack's file has such a list, which would stay unless it is set again.</param>
+    public static Dictionary<string, ConfigValue> Configuration(InfraConfig config, bool ignoredTagsBefore = false)
     {
         var values = config.ToKeys().ToDictionary(pair => $"{InfraProgram.Project}:{pair.Key}", pair => new ConfigValue(pair.Value));
         values["aws:region"] = new(config.Region);
         // The provider refuses to work in any other account.
         values["aws:allowedAccountIds"] = new($"[\"{config.AccountId}\"]");
+        if (config.IgnoreTags.Count > 0 || ignoredTagsBefore) values[IgnoreTags] = new(IgnoreList(config));
         return values;
+    }
+
+    private static string IgnoreList(InfraConfig config)
+    {
+        var isPrefix = config.IgnoreTags.ToLookup(pattern => pattern.EndsWith('*'));
+        return JsonSerializer.Serialize(new { keys = isPrefix[false], keyPrefixes = isPrefix[true].Select(prefix => prefix[..^1]) });
     }
 
     /// <param name="verb">What Pulumi was to do with the stack.</param>

@@ -1,0 +1,27 @@
+using System.Text;
+
+namespace Quorum.Infra.Config;
+
+/// <summary>The team's boot commands, as a part of an instance's user data.</summary>
+internal static class BootScript
+{
+    /// <summary>EC2 takes 16 KiB of user data, and a slot's own script needs the rest.</summary>
+    public const int MostBytes = 1800;
+
+    /// <summary>Returns one command that runs them in a shell of their own, which ends at the first failure.</summary>
+    public static string Command(InfraConfig config) => $"bash -euo pipefail -c '{Quoted(config)}'";
+
+    /// <summary>A problem never shows the commands, because somebody may have put a token into them.</summary>
+    public static IEnumerable<ConfigProblem> Problems(InfraConfig config)
+    {
+        var text = Quoted(config);
+        var bytes = Encoding.UTF8.GetByteCount(text);
+        if (bytes > MostBytes)
+            yield return new("bootCommands", $"({bytes} bytes)", $"expected at most {MostBytes} bytes; put a longer script into the AMI");
+        if (text.Any(ch => char.IsControl(ch) && ch is not ('\n' or '\t')))
+            yield return new("bootCommands", "(not shown)", "expected text without control characters, such as a carriage return");
+    }
+
+    private static string Quoted(InfraConfig config) =>
+        string.Join('\n', config.BootCommands).Replace("'", @"'\''", StringComparison.Ordinal);
+}

@@ -1,0 +1,45 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+
+namespace Quorum.Infra.Config;
+
+/// <summary>Reads and writes the value of a key that is a list or an object of texts. Empty text means no items.</summary>
+internal static class JsonOption
+{
+    private static readonly JsonSerializerOptions Format = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    public static string Write(object? value)
+    {
+        var json = JsonSerializer.Serialize(value, Format);
+        return json is "[]" or "{}" ? "" : json;
+    }
+
+    /// <returns>Null when the text is no list of texts.</returns>
+    public static List<string>? ReadList(string text) => Read(text, json => json.EnumerateArray().Select(TextOf).ToList());
+
+    /// <returns>Null when the text is no object of texts, or has a key twice.</returns>
+    public static SortedDictionary<string, string>? ReadMap(string text) => Read(text, json =>
+    {
+        var pairs = json.EnumerateObject().ToDictionary(pair => pair.Name, pair => TextOf(pair.Value));
+        return new SortedDictionary<string, string>(pairs, StringComparer.Ordinal);
+    });
+
+    private static T? Read<T>(string text, Func<JsonElement, T> read) where T : class, new()
+    {
+        try
+        {
+            return text.Length == 0 ? new() : read(JsonElement.Parse(text));
+        }
+        catch (Exception wrong) when (wrong is JsonException or InvalidOperationException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    private static string TextOf(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.String => value.GetString()!,
+        JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => value.GetRawText(),
+        _ => throw new JsonException("The value is no text."),
+    };
+}

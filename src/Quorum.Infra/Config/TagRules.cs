@@ -1,0 +1,58 @@
+using System.Text.RegularExpressions;
+
+namespace Quorum.Infra.Config;
+
+/// <summary>Checks the team's tags. They go to every service, so the strictest service sets each limit.</summary>
+internal static partial class TagRules
+{
+    /// <summary>AWS takes 50 tags, and a resource has up to three of Quorum's.</summary>
+    public const int MostTags = 47;
+
+    private const int LongestKey = 128, LongestValue = 256;
+
+    private static readonly string[] OfQuorum = ["Name", "quorum:cluster", "quorum:role", "quorum:slot"];
+
+    public static IEnumerable<ConfigProblem> Problems(InfraConfig config)
+    {
+        if (config.Tags.Count > MostTags)
+            yield return new("tags", $"({config.Tags.Count} tags)", $"expected at most {MostTags}: AWS takes 50 with Quorum's own");
+
+        var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var (key, value) in config.Tags.Take(MostTags))
+        {
+            var right = seen.Add(key) ? WhatIsRight(key, value) : "each key only once: IAM does not tell upper from lower case";
+            if (right is not null) yield return new("tags", $"{key}: {value}", $"expected {right}");
+        }
+
+        foreach (var pattern in config.IgnoreTags)
+        {
+            if (KeysOf(config).FirstOrDefault(key => Covers(pattern, key)) is { } own)
+                yield return new("ignoreTags", pattern, $"expected only keys of others, and this cluster sets {own} itself");
+        }
+    }
+
+    /// <summary>Returns the keys that Quorum and the team set.</summary>
+    public static IEnumerable<string> KeysOf(InfraConfig config) => OfQuorum.Concat(config.Tags.Keys);
+
+    /// <param name="pattern">An item of <see cref="InfraConfig.IgnoreTags"/>.</param>
+    public static bool Covers(string pattern, string key) =>
+        pattern.EndsWith('*') ? key.StartsWith(pattern[..^1], StringComparison.Ordinal) : key == pattern;
+
+    private static string? WhatIsRight(string key, string value)
+    {
+        if (key.Length is 0 or > LongestKey) return $"a key of 1 to {LongestKey} characters";
+        if (value.Length > LongestValue) return $"a value of up to {LongestValue} characters";
+        if (Reserved.IsMatch(key)) return "another key: Name, quorum:… and aws:… are taken";
+        if (value.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) return "a value that does not begin with aws:";
+        if (!Allowed.IsMatch(key + value)) return "letters, digits, spaces and _ . : / = + - @, because IAM, ECS and SSM take no others";
+        if (key != key.Trim() || value != value.Trim()) return "no space before or after the key and the value";
+
+        return null;
+    }
+
+    [GeneratedRegex(@"^(name\z|quorum:|aws:)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Reserved { get; }
+
+    [GeneratedRegex(@"^[\p{L}\p{Z}\p{N}_.:/=+\-@]*\z")]
+    private static partial Regex Allowed { get; }
+}

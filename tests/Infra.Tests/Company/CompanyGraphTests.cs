@@ -1,0 +1,103 @@
+using Pulumi;
+using Pulumi.Automation;
+using Pulumi.Aws.Ebs;
+using Pulumi.Aws.Ec2;
+using Quorum.Features.Stacks.Engines;
+using Quorum.Infra;
+using Quorum.Infra.Components;
+using Quorum.Provisioning;
+using Quorum.Provisioning.Pinning;
+using Quorum.Provisioning.Policies;
+
+namespace Infra.Tests.Company;
+
+public sealed class CompanyGraphTests
+{
+    private static readonly InfraConfigKey Tags = InfraConfigKeys.Find("tags")!;
+
+    [Fact]
+    public async Task Tags_AddedToACluster_ChangeNothingButTagsAndTheRightToTag()
+    {
+        var (before, after) = (await Configs.Full.GraphAsync(), await Configs.Full.WithExample(Tags).GraphAsync());
+
+        var plan = StackPlan.Between(before, after);
+
+        Assert.Equal([OperationType.Update], plan.Steps.Select(step => step.Operation).Distinct());
+        var other = plan.Changes.Where(change => change.Detail is not ("tags" or "tagSpecifications, tags"));
+        Assert.Equal(["policy-deploy"], other.Select(change => change.Name));
+    }
+
+    [Fact]
+    public async Task Policies_UnderAPath_NameOnlyRolesAndPoliciesThatExist()
+    {
+        var graph = await (Configs.Full with { IamPath = "/teams/search/", Kibana = true }).GraphAsync();
+
+        var named = graph.Resources.SelectMany(resource => (resource.Text("policy") ?? "").Split('"'))
+            .Where(word => word.StartsWith("arn:aws:iam:") && word.Contains(Configs.Full.ClusterName))
+            .ToList();
+
+        Assert.NotEmpty(named);
+        Assert.All(named, arn => Assert.Contains("/teams/search/quorum-test-", arn));
+    }
+
+    [Fact]
+    public async Task Bastion_BesideArmSlotsWithAnAmiOfTheirOwn_StartsThatAmi()
+    {
+        var config = Configs.Small with { InstanceType = "m7g.xlarge", AmiId = "ami-0c0ffee0c0ffee000" };
+
+        var graph = await AmiLock.Pinned(Configs.Local("") with { Infra = config }).GraphAsync();
+
+        var bastion = graph.Named("bastion-template")!;
+        Assert.Equal((config.AmiId, "t4g.micro"), (bastion.Text("imageId"), bastion.Text("instanceType")));
+    }
+
+    [Fact]
+    public void IgnoredTags_ForTheProvider_AreOneObjectOfKeysAndPrefixes()
+    {
+        var config = Configs.Small with { IgnoreTags = ["Patch Group", "backup:*"] };
+
+        Assert.Equal("""{"keys":["Patch Group"],"keyPrefixes":["backup:"]}""", PulumiSession.Configuration(config)["aws:ignoreTags"].Value);
+        Assert.DoesNotContain("aws:ignoreTags", PulumiSession.Configuration(Configs.Small));
+    }
+
+    [Fact]
+    public async Task Transformation_WithAFurtherSecurityGroup_ReachesEveryMachineAndReplacesNothing()
+    {
+        var graph = await TransformedAsync(resource =>
+        {
+            (resource.Args as LaunchTemplateArgs)?.VpcSecurityGroupIds.Add("sg-0123456789abcdef0");
+            return new(resource.Args, resource.Options);
+        });
+
+        var plan = StackPlan.Between(await Configs.Small.GraphAsync(), graph);
+        Assert.Equal(Enumerable.Repeat("vpcSecurityGroupIds", 4), plan.Changes.Select(change => change.Detail));
+        Assert.Equal(["sg-slots-id", "sg-0123456789abcdef0"], graph.Named("es-a1-template")!.Texts("vpcSecurityGroupIds"));
+        Assert.Empty(GraphPolicies.Check(graph));
+    }
+
+    [Fact]
+    public async Task Transformation_ThatDoesHarm_IsJudgedByTheGuardsAndPolicies()
+    {
+        var plain = new VolumeArgs { AvailabilityZone = "eu-west-1a", Encrypted = false };
+        var graph = await TransformedAsync(resource => resource.Resource.GetResourceName() == "es-a1-data"
+            ? new(plain, new CustomResourceOptions { Parent = resource.Options.Parent })
+            : null);
+
+        var plan = StackPlan.Between(await Configs.Small.GraphAsync(), graph);
+        Assert.Equal("es-a1-data", Assert.Single(DriftGuard.Check(plan.Steps, [])).Step.Name);
+        var broken = GraphPolicies.Check(graph).Where(finding => finding.Resource == "es-a1-data").Select(finding => finding.Policy);
+        Assert.Equal(["EncryptedAtRest", "DeletionProtected", "TagsComplete"], broken);
+    }
+
+    private static async Task<ResourceGraph> TransformedAsync(ResourceTransformation change) => ResourceGraph.Parse(
+        await GraphExport.ExportAsync(Configs.Small, "dev", options => InfraProgram.DefineAsync(Configs.Small, options, [new Team(change)])));
+
+    private sealed class Team(ResourceTransformation change) : IOwnResources
+    {
+        public void AddTo(Cluster cluster)
+        {
+        }
+
+        public ResourceTransformationResult? Transform(InfraConfig config, ResourceTransformationArgs resource) => change(resource);
+    }
+}
