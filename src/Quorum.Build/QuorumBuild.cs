@@ -88,6 +88,7 @@ public abstract class QuorumBuild
     {
         JitProfile.Start();
         QuorumRun.Input(typeof(T));
+        OwnTargets.PreferOwnShipper(typeof(T));
         return Execute(defaultTargets);
     }
 }

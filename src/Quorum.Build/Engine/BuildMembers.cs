@@ -27,7 +27,7 @@ internal static class BuildMembers
     /// <summary>Returns what the team has added, without the members of Quorum and of the engine.</summary>
     public static BuildShape TeamsPartOf(Type build) => ShapeOf(build, IsTeams);
 
-    private static bool IsTeams(Type type) =>
+    public static bool IsTeams(Type type) =>
         type.Assembly.GetName().Name is not ("Quorum.Build" or "Quorum.Workshop" or "Nuke.Build");
 
     private static BuildShape ShapeOf(Type build, Func<Type, bool> counts)

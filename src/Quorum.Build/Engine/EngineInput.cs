@@ -71,6 +71,23 @@ internal static class EngineInput
         }
     }
 
+    /// <summary>
+    /// Keeps the engine from finding a target, by narrowing the filter that the compiler caches for its search. Unlike
+    /// the rest, this may fail quietly: the engine then refuses the build, and asks to make the team's target public.
+    /// </summary>
+    public static void HideTarget(PropertyInfo target)
+    {
+        var factory = typeof(NukeBuild).Assembly.GetType("Nuke.Common.Execution.ExecutableTargetFactory");
+
+        // The first search fills the cache.
+        factory?.GetMethod("GetTargetProperties", Any, [typeof(Type)])?.Invoke(null, [typeof(object)]);
+        var caches = factory?.GetNestedTypes(Any).SelectMany(type => type.GetFields(Any));
+        var cache = caches?.FirstOrDefault(field => field.IsStatic && field.FieldType == typeof(Func<MemberInfo, bool>));
+        if (cache?.GetValue(null) is not Func<MemberInfo, bool> isTarget) return;
+
+        cache.SetValue(null, (MemberInfo member) => member != target && isTarget(member));
+    }
+
     /// <summary>Whether the engine only lists the words that may follow a half-typed command, and then ends.</summary>
     private static bool OnlyCompletes => Environment.GetCommandLineArgs() is [_, ":complete", ..];
 

@@ -49,6 +49,8 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
             || Environment.GetEnvironmentVariable("QUORUM_PROGRESS") == "all";
         try
         {
+            OwnTargets.RefuseReplaced(build.GetType(), executionPlan);
+
             var targets = executionPlan.Select(target => target.Name).Except(input.Items(BuildShape.Skip));
             var commands = new TargetCommands(input).Of(targets);
 

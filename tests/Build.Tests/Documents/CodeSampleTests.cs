@@ -59,12 +59,17 @@ public sealed partial class CodeSampleTests
             using Nuke.Common;
             using Quorum.Commands.Operate;
 
-            public interface IFlush : Quorum.Build.IStage { {{samples[1]}} }
+            public abstract class NextQuorumBuild : Quorum.Build.QuorumBuild
+            {
+                {{samples[1]}}
+
+                private static Quorum.Build.Engine.BuildSession Session => Quorum.Build.Engine.QuorumRun.Session;
+            }
 
             static class MoreCommands { extension(Quorum.Build.Targets.TargetCommands commands) { {{samples[2]}} } }
             """;
         build.CompileInPlaceOf(friend, samples[0], component);
-        build.CompileBuild("class Build : QuorumBuild, IFlush { static int Main() => Run<Build>(); }", $"{friend}.dll");
+        build.CompileBuild("class Build : NextQuorumBuild { static int Main() => Run<Build>(); }", $"{friend}.dll");
         await lab.DeployAsync();
 
         Assert.Matches("Flush +Changed .*all indices are flushed", await build.RunAsync("Flush"));

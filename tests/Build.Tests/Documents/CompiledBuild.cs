@@ -54,13 +54,17 @@ internal sealed class CompiledBuild
     /// <returns>What a run that must succeed has printed.</returns>
     public async Task<string> RunAsync(params string[] arguments)
     {
-        var start = _copy.StartOf(null, arguments);
-        start.ArgumentList[0] = _copy.At($"{Output}/_build.dll");
-
-        var run = await ProcessRun.RunAsync(start);
+        var run = await TryAsync(arguments);
 
         Assert.True(run.ExitCode == 0, run.All);
         return run.All;
+    }
+
+    public Task<ProcessResult> TryAsync(params string[] arguments)
+    {
+        var start = _copy.StartOf(null, arguments);
+        start.ArgumentList[0] = _copy.At($"{Output}/_build.dll");
+        return ProcessRun.RunAsync(start);
     }
 
     private static string GlobalUsings(IEnumerable<string> names) => string.Concat(names.Select(name => $"global using {name};"));

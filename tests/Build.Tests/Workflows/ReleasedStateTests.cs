@@ -87,8 +87,9 @@ public sealed class ReleasedStateTests
         Assert.Equal(Books, await client.CountAsync(Index, default));
     }
 
+    /// <param name="ownCode">Follows the text of the team's <c>Build.cs</c>.</param>
     /// <returns>The team's build, in a checkout that has the state.</returns>
-    private static async Task<CompiledBuild> OpenAsync(Lab lab, string release, string state)
+    internal static async Task<CompiledBuild> OpenAsync(Lab lab, string release, string state, string ownCode = "")
     {
         using var team = new TemporaryFolder();
         await UnpackAsync(release, "repository.tgz", team.Path);
@@ -97,11 +98,11 @@ public sealed class ReleasedStateTests
 
         var build = new CompiledBuild(lab.Copy);
         build.CompileInfra(File.ReadAllText(team.At("infra/Program.cs")));
-        build.CompileBuild(File.ReadAllText(team.At("build/Build.cs")));
+        build.CompileBuild(File.ReadAllText(team.At("build/Build.cs")) + ownCode);
         return build;
     }
 
-    private static async Task UnpackAsync(string release, string name, string folder)
+    internal static async Task UnpackAsync(string release, string name, string folder)
     {
         Directory.CreateDirectory(folder);
         await using var archive = new GZipStream(File.OpenRead(Path.Combine(Folder, release, name)), CompressionMode.Decompress);
