@@ -31,6 +31,10 @@ public sealed class BaselineTests
             Assert.Equal(ours.Slots == 3 ? 3 : 4, ours.Steps);
             Assert.True(Times(results, ours) >= Least(ours), light + loaded);
         }
+        // The page says these in words.
+        Assert.All(results, result => Assert.Equal(0, result.Lost));
+        Assert.All(results, result => Assert.InRange(result.Elections, 1, 2));
+        Assert.DoesNotContain(results, result => result.Method == RollMethod.OneAtATime && result.RedMoments > 0);
         // The other must show what it is known for, else the simulator shows nothing.
         Assert.Contains(results, result => result.Method == RollMethod.PlainEcs && result.RedMoments > 0);
         Docs.Comparison.AssertSame("baselines light", light);
@@ -52,20 +56,19 @@ public sealed class BaselineTests
 
     private static string Table(BaselineResult[] results, bool isLoaded)
     {
-        var text = new StringBuilder(
-            "| slots | method | steps | time | one at a time takes | elections | red moments | writes refused | "
-                + "lost |\n|---:|---|---:|---:|---:|---:|---:|---:|---:|\n");
-        foreach (var it in results.Where(result => result.IsLoaded == isLoaded))
+        var text = new StringBuilder("| slots | Quorum | one at a time | gain | plain ECS | its red moments |\n");
+        text.Append("|---:|---:|---:|---:|---:|---:|\n");
+        foreach (var size in results.Where(result => result.IsLoaded == isLoaded).GroupBy(result => result.Slots))
         {
-            var (method, times) = it.Method switch
-            {
-                RollMethod.Quorum => ("Quorum", $"{Times(results, it):0.0} ×"),
-                RollMethod.OneAtATime => ("one at a time", ""),
-                _ => ("plain ECS", ""),
-            };
-            text.Append($"| {it.Slots} | {method} | {it.Steps} | {it.Took:h\\:mm\\:ss} | {times} | {it.Elections} | {it.RedMoments} | ")
-                .Append($"{it.Refused} of {it.Writes} | {it.Lost} |\n");
+            var ours = size.Single(result => result.Method == RollMethod.Quorum);
+            var oneAtATime = size.Single(result => result.Method == RollMethod.OneAtATime);
+            var plain = size.SingleOrDefault(result => result.Method == RollMethod.PlainEcs);
+            text.Append($"| {size.Key} | {Cell(ours)} | {Cell(oneAtATime)} | {Times(results, ours):0.0} × ");
+            text.Append($"| {Cell(plain)} | {plain?.RedMoments} |\n");
         }
         return text.ToString();
     }
+
+    private static string Cell(BaselineResult? result) =>
+        result is null ? "" : $"{result.Took:h\\:mm\\:ss} ({result.Refused}/{result.Writes})";
 }

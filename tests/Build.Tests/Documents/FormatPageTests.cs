@@ -1,0 +1,79 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using System.Text.RegularExpressions;
+using Quorum.Features.Snapshots.Mending;
+using Quorum.Features.Snapshots.Restore;
+using Quorum.Features.Stacks;
+using Quorum.Features.UnderWay;
+using Quorum.Roll;
+using Quorum.Smoke;
+
+namespace Build.Tests.Documents;
+
+/// <summary>The pages on formats name every field that the code writes, and no other. They put values in quotes.</summary>
+public sealed class FormatPageTests
+{
+    private const string Records = "docs/reference/records.md";
+
+    private static readonly Dictionary<string, JsonTypeInfo> JsonRecords = new()
+    {
+        ["roll/lock"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(RollRecordText.LockText)),
+        ["roll/record"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(RollRecordText.Wire)),
+        ["roll/under-way"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(WorkRecord)),
+        ["roll/stack"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(StackRecord)),
+        ["roll/restore"] = JsonSerializerOptions.Default.GetTypeInfo(typeof(RestoreRecord)),
+        ["roll/mend"] = JsonSerializerOptions.Default.GetTypeInfo(typeof(MendRecord)),
+    };
+
+    public static TheoryData<string> Sections => [.. Found(new Page(Records).Text, "(?m)^## (roll/.*)$").Union(JsonRecords.Keys)];
+
+    [Fact]
+    public void Fields_OfStatus_AreThoseOfItsPage()
+    {
+        var status = JsonSerializerOptions.Web.GetTypeInfo(typeof(ClusterStatus));
+
+        AssertSameFields(status, new Page("docs/reference/status-json.md#Fields", $"{Records}#roll/under-way"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Sections))]
+    public void Fields_OfARecord_AreThoseOfItsSection(string name) => AssertSameFields(JsonRecords[name], new Page($"{Records}#{name}"));
+
+    [Fact]
+    public void Parameters_ThatTheCodeNames_AreDescribed()
+    {
+        var files = Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "src"), "*.cs", SearchOption.AllDirectories);
+        var code = string.Concat(files.Select(File.ReadAllText));
+        var inCode = Found(code, @"(?:\{(?:(?:names\.)?[pP]ath|[\w.]*[pP]arameterPath)\}|Parameter = "")/([a-z][a-z/-]*[a-z])");
+        var pages = new Page(Records, "docs/reference/secret-storage.md").Text;
+        var described = Found(pages, "(?m)(?:`|^## )([a-z][a-z/-]*[a-z])");
+
+        // A message gives this one as an example of a team's own parameter.
+        Assert.Equal(["https"], inCode.Except(described));
+        Assert.Empty(described.Where(name => name.StartsWith("roll/", StringComparison.Ordinal)).Except(inCode));
+    }
+
+    private static void AssertSameFields(JsonTypeInfo type, Page page)
+    {
+        var written = FieldsOf(type, []).ToHashSet();
+        var described = Found(page.Text, "`([A-Za-z]+)`");
+
+        var lacking = string.Join(", ", written.Except(described));
+        var gone = string.Join(", ", described.Except(written));
+        Assert.True(written.SetEquals(described), $"{page.Name} lacks [{lacking}], and the code lacks [{gone}]");
+    }
+
+    private static List<string> FieldsOf(JsonTypeInfo type, HashSet<Type> seen)
+    {
+        if (!seen.Add(type.Type)) return [];
+        if (type.ElementType is { } element) return Below(element);
+
+        var written = type.Properties.Where(property => property.Get is not null);
+        return [.. written.SelectMany(property => Below(property.PropertyType).Prepend(property.Name))];
+
+        List<string> Below(Type inner) => FieldsOf(type.Options.GetTypeInfo(inner), seen);
+    }
+
+    private static HashSet<string> Found(string text, string pattern) =>
+        [.. Regex.Matches(text, pattern).Select(match => match.Groups[1].Value)];
+}
