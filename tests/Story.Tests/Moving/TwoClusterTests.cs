@@ -48,6 +48,34 @@ public sealed class TwoClusterTests : IAsyncLifetime
         }
     }
 
+    /// <summary>The law of interruptions has only one cluster, so it lacks the writes that need the old one.</summary>
+    [Fact]
+    public async Task LastRound_KilledAtEachWrite_IsFinishedWithTheOldAnswers()
+    {
+        using var here = await PlainClient.OpenAsync(_lab, 0);
+        var kills = 0;
+        for (; ; kills++)
+        {
+            _lab.Begin(TimeSpan.FromMinutes(30));
+            var stem = $"k{kills}-";
+            var last = PrintedAdvice.Words($"{_move} --move-indices {stem}* --move-last");
+            await GiveTheLastRoundAllKindsOfWorkAsync(stem);
+
+            var runner = new Runner(diesAt: kills, isWritten: true);
+            await runner.RunAsync(() => _lab.RunAsync(last, _old.Login));
+            if (!runner.IsDead) break;
+
+            await _lab.Clock.Delay(TimeSpan.FromSeconds(30), _lab.Cancellation);
+            if ((await _lab.MustAsync("Status")).Output.Contains("MoveIn", StringComparison.Ordinal))
+                Assert.True((await _lab.RunAsync(last, _old.Login)).Succeeded, _lab.Printed);
+
+            await new SameAnswers(Old, here, stem).RequireAsync(_ => true);
+            foreach (var cluster in new[] { Old, here }) await cluster.SendAsync("DELETE", $"/{stem}changed,{stem}kept");
+        }
+
+        Assert.True(kills > 10, $"the last round has only {kills} writes");
+    }
+
     [Fact]
     public async Task SynonymSetAndSearchTemplate_OfTheOldCluster_ComeAsFilesBeforeTheirIndex()
     {
@@ -146,6 +174,23 @@ public sealed class TwoClusterTests : IAsyncLifetime
         Assert.Matches("move under way: shop", (await _lab.MustAsync("Status")).Output);
         await RoundAsync("--move-last");
         await _lab.SendAsync("PUT", "/shop/_doc/1", "{}");
+    }
+
+    private async Task GiveTheLastRoundAllKindsOfWorkAsync(string stem)
+    {
+        await Old.SendAsync("PUT", $"/{stem}changed", $$"""
+            { "settings": { "{{OldSide.AmazonsSetting}}": "all", "index.lifecycle.name": "days" }, "aliases": { "{{stem}}all": {} } }
+            """);
+        await CreateAsync($"{stem}kept", $"{stem}expired");
+        await RoundAsync($"--move-indices {stem}*");
+        await CreateAsync($"{stem}changed");
+        await _old.SnapshotAsync("backups", $"{stem}last");
+
+        await Old.SendAsync("DELETE", $"/{stem}expired");
+        await Old.SendAsync("PUT", $"/{stem}changed/_mapping", """{"properties":{"late":{"type":"long"}}}""");
+        await Old.SendAsync("POST", $"/{stem}kept/_close");
+        await Old.SendAsync("PUT", $"/{stem}kept/_settings", """{"index.codec":"best_compression"}""");
+        await Old.SendAsync("POST", $"/{stem}kept/_open");
     }
 
     private async Task CreateAsync(params string[] indices)

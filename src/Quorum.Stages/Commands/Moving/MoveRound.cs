@@ -29,7 +29,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     public async Task<StageOutcome> PreviewAsync()
     {
         var (plan, _) = await PlanAsync(isPreview: true);
-        var summary = $"would bring {RestoreSelection.Listed(plan.Pending)} from {plan.Snapshot.Snapshot}";
+        var pending = plan.Pending is [] ? "no new documents" : RestoreSelection.Listed(plan.Pending);
+        var summary = $"would bring {pending} from {plan.Snapshot.Snapshot}";
         return StageOutcome.Planned(Name, summary).With([.. _warnings]);
     }
 

@@ -75,8 +75,8 @@ internal sealed class AliasPlan
 
         if (absent.Count == 0) return;
 
-        var refusal = writer is not null && absent.Contains(writer) && follows ? ", and refuses writes" : "";
-        Shortfalls.Add($"until {RestoreSelection.Listed(absent)} moves too, the alias {alias} finds less here{refusal}");
+        var refusal = writer is not null && absent.Contains(writer) && follows ? " and refuses writes" : "";
+        Shortfalls.Add($"the alias {alias} finds less here{refusal} until you also move {RestoreSelection.Listed(absent)}");
     }
 
     private Obstacle? WhyTaken(string alias, List<string> rivals)

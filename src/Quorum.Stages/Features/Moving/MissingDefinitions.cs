@@ -34,7 +34,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         foreach (var ids in missing.Select(definition => definition.Id).GroupBy(id => (id.Kind, Cure: CureOf(id))))
         {
             var names = Words.List(ids.Select(id => id.Name));
-            Warnings.Add($"the {ids.Key.Kind.Noun} {names} is missing or different here; {ids.Key.Cure}");
+            Warnings.Add($"{ids.Key.Kind.Noun}s that are missing or different here: {names}; {ids.Key.Cure}");
         }
     }
 

@@ -30,7 +30,7 @@ internal static class PlanText
             ("skip", deleted.Except(plan.Expired), "deleted on the old cluster"),
             ("lacks", plan.Younger, "newer than the snapshot; the last round's must hold it"),
             ("skip", all.Where(name => IsUserData(name) && !plan.Request.Means(name)), "not chosen"),
-            ("skip", all.Where(name => name.StartsWith('.')), "names with a dot never move"),
+            ("skip", all.Where(name => name.StartsWith('.')), "names that begin with a dot never move"),
         ];
         foreach (var (verb, names, why) in groups)
         {
@@ -51,16 +51,16 @@ internal static class PlanText
     public static IEnumerable<string> Shortfalls(MovePlan plan, OldState old, IEnumerable<string> unknown)
     {
         var closed = old.Indices.Keys.Where(index => plan.Request.Means(index) && !old.IsOpen(index)).Except(plan.Copies).ToList();
-        if (closed.Count > 0) yield return $"{Listed(closed)} stays behind, unless you open it on the old cluster";
+        if (closed.Count > 0) yield return $"closed indices stay behind, unless you open them on the old cluster: {Words.List(closed)}";
 
         var streams = old.Primaries.Select(index => StreamOf(index.Key)).OfType<string>();
         var unsaved = streams.Where(plan.Request.Means).Except(plan.Streams).ToList();
-        if (unsaved.Count > 0) yield return $"the data stream {Listed(unsaved)} stays behind";
+        if (unsaved.Count > 0) yield return $"data streams stay behind: {Words.List(unsaved)}";
 
         foreach (var setting in unknown)
         {
             var indices = plan.Originals.Where(index => index.Definition[setting] is not null).Select(index => index.Name);
-            yield return $"{Listed(indices)} comes without {setting}, which the nodes do not know";
+            yield return $"the nodes do not know {setting}, so it is taken off {Listed(indices)}";
         }
 
         foreach (var shortfall in new AliasPlan(plan, old).Shortfalls) yield return shortfall;

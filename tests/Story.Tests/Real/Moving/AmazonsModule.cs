@@ -19,19 +19,26 @@ internal static class AmazonsModule
 
     /// <param name="container">It must not have started yet.</param>
     /// <param name="folder">Takes the files that are made on the way.</param>
-    public static void AddTo(string container, string version, string folder)
+    public static async Task AddAsync(string container, string version, string folder)
     {
         var home = $"{container}:/usr/share/elasticsearch";
         var classes = Path.Combine(folder, "classes");
         var module = Directory.CreateDirectory(Path.Combine(folder, "amazon")).FullName;
         File.WriteAllText($"{folder}/Amazon.java", Source);
-        ProcessRun.Must("docker", "cp", $"{home}/lib", folder);
+        await CopyAsync($"{home}/lib", folder);
         ProcessRun.Must("javac", "--release", "17", "-proc:none", "-cp", $"{folder}/lib/*", "-d", classes, $"{folder}/Amazon.java");
 
         ZipFile.CreateFromDirectory(classes, Path.Combine(module, "amazon.jar"));
         File.WriteAllLines(
             Path.Combine(module, "plugin-descriptor.properties"),
             ["name=amazon", "description=test", "version=1", "classname=Amazon", "java.version=17", $"elasticsearch.version={version}"]);
-        ProcessRun.Must("docker", "cp", module, $"{home}/modules");
+        await CopyAsync(module, $"{home}/modules");
+    }
+
+    private static async Task CopyAsync(string from, string to)
+    {
+        var engine = new Dictionary<string, string?> { ["DOCKER_HOST"] = Environment.GetEnvironmentVariable("DOCKER_HOST") };
+        var copied = await ProcessRun.RunAsync(ProcessRun.Start("docker", Path.GetTempPath(), ["cp", from, to], engine));
+        Assert.True(copied.ExitCode == 0, copied.All);
     }
 }

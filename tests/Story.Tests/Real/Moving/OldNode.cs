@@ -28,7 +28,7 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
     public override PlainClient Client { get; }
 
     /// <summary>Gets the container's id before it starts.</summary>
-    public Action<string>? Prepare { get; init; }
+    public Func<string, Task>? Prepare { get; init; }
 
     protected override string BucketPath => "/backups";
 
@@ -56,7 +56,7 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
             },
         });
         _container = created.ID;
-        Prepare?.Invoke(_container);
+        if (Prepare is not null) await Prepare(_container);
         await _engine.Containers.StartContainerAsync(_container, new ContainerStartParameters());
         await _lab.UntilAsync(AnswersAsync);
     }
