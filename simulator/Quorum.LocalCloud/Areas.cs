@@ -34,6 +34,7 @@ public static class Areas
         Elasticsearch.ElasticsearchArea.Map(app, world);
         Containers.RuntimeArea.Map(world);
         Kibana.SimulatedKibana.Map(world);
+        Kibana.ApplicationBalancers.Map(app, world, operations);
         Faults.FaultArea.Map(app, world);
     }
 }

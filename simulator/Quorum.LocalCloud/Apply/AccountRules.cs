@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.LocalCloud.Ecs;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Resources;
 using Quorum.Models.Ecs;
@@ -29,6 +30,8 @@ internal sealed partial class AccountRules(World world, Graph graph)
             yield return "BucketNotEmpty: the bucket still has objects";
         if (resource.Type == ResourceTypes.Volume && _inventory.InstanceOf(KeyOf(resource)) is { } holder && IsInTheGraph(holder))
             yield return $"VolumeInUse: it is attached to {holder.Id}";
+        if (resource.Type == ResourceTypes.Targets && world.Get<IServiceBalancers>().IsInUse(resource.AwsName))
+            yield return "deleting a service's target group is not modelled by the embedded AWS: on AWS, its next deployment never ends";
 
         if (resource.Type != ResourceTypes.Cluster || world.Get<EcsModel>().FindCluster(resource.AwsName) is not { } cluster) yield break;
         if (cluster.Services.Exists(service => service.Status != EcsServiceStatus.Inactive))

@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Quorum.LocalCloud.Ec2;
+using Quorum.LocalCloud.Ecs;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Protocol;
 using Quorum.LocalCloud.Resources;
@@ -37,7 +38,7 @@ internal sealed class LookupArea(ResourceStore store)
     {
         var area = new LookupArea(world.Get<ResourceStore>());
         area.MapNetwork(operations);
-        area.MapBalancing(operations);
+        area.MapBalancing(world, operations);
         area.MapKeys(operations);
 
         operations.AddService(RestCall.Route53, "route53", call => [new($"route53:{call.Operation}", Right.Any)]);
@@ -105,7 +106,7 @@ internal sealed class LookupArea(ResourceStore store)
         referencedGroupInfo = rule.Text("referencedSecurityGroupId") is { } peer ? new { groupId = peer } : null,
     };
 
-    private void MapBalancing(AwsOperations operations)
+    private void MapBalancing(World world, AwsOperations operations)
     {
         const string service = "elasticloadbalancing";
         operations.AddService(AwsXml.Balancing, service, call => [new($"{service}:{call.Operation}", Right.Any)]);
@@ -115,7 +116,9 @@ internal sealed class LookupArea(ResourceStore store)
         });
         operations.Add(AwsXml.Balancing, "DescribeTargetGroups", call => new
         {
-            TargetGroups = new[] { new { TargetGroupArn = Named(call, ResourceTypes.Targets, "TargetGroupNotFound").Id } },
+            TargetGroups = AwsRequest.Items(call.Body["TargetGroupArns"]?["member"]) is [var arn]
+                ? new[] { world.Get<IServiceBalancers>().Describe($"{arn}") }
+                : [new { TargetGroupArn = Named(call, ResourceTypes.Targets, "TargetGroupNotFound").Id }],
         });
         operations.Add(AwsXml.Balancing, "DescribeListeners", call => new
         {

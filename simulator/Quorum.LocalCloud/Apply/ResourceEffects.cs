@@ -97,15 +97,17 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     private InventoryBalancer? Balancer(Graph stack)
     {
         const int usualSeconds = 30, usualThreshold = 3;
-        if (!stack.OfType(ResourceTypes.Balancer).Any()) return null;
-        if (stack.OfType(ResourceTypes.Listener).FirstOrDefault() is not { } listener) return null;
-        if (stack.OfType(ResourceTypes.Targets).FirstOrDefault() is not { } targets) return null;
+        if (!stack.OfType(ResourceTypes.Balancer).Any(each => each.Text("loadBalancerType") != "application")) return null;
+        if (stack.OfType(ResourceTypes.Listener).FirstOrDefault(IsOfNetwork) is not { } listener) return null;
+        if (stack.OfType(ResourceTypes.Targets).FirstOrDefault(IsOfNetwork) is not { } targets) return null;
         var groups = stack.OfType(ResourceTypes.Group);
         var port = targets.Number("port")!.Value;
         return new(
             listener.Number("port")!.Value, port, targets.HealthCheck("port") ?? port,
             targets.HealthCheck("interval") ?? usualSeconds, targets.HealthCheck("unhealthyThreshold") ?? usualThreshold,
             [.. groups.Where(group => group.Inputs["targetGroupArns"] is JsonArray { Count: > 0 }).Select(KeyOf)]);
+
+        static bool IsOfNetwork(GraphResource part) => part.Text("protocol") is not ("HTTP" or "HTTPS");
     }
 
     private void PutParameter(GraphResource resource)

@@ -81,14 +81,20 @@ internal static class EcsArea
         Add("CreateService", r =>
         {
             var (cluster, spec) = (ClusterOf(r), ServiceReader.Create(r));
-            if (model.FindTaskDefinition(spec.TaskDefinition) is { } definition) FargateRules.Check(spec, definition, r);
+            if (model.FindTaskDefinition(spec.TaskDefinition) is { } definition)
+            {
+                FargateRules.Check(spec, definition, r);
+                ServiceReader.CheckBalancers(r, definition, world);
+            }
             return new { service = EcsAnswers.Service(model.CreateService(cluster, spec)) };
         });
         Add("UpdateService", r =>
         {
             var name = r.Required("service", "InvalidParameterException");
             var before = EcsModel.FindService(ClusterOf(r), name) ?? throw EcsException.ServiceNotFound();
-            if (model.FindTaskDefinition(r.Text("taskDefinition") ?? "") is { } next) FargateRules.Check(before.Spec, next, r);
+            var next = model.FindTaskDefinition(r.Text("taskDefinition") ?? "");
+            if (next is not null) FargateRules.Check(before.Spec, next, r);
+            ServiceReader.CheckBalancers(r, next ?? before.Primary.Definition, world);
             return new { service = EcsAnswers.Service(model.UpdateService(before.Cluster, name, ServiceReader.Update(r, before.Spec))) };
         });
         Add("DeleteService", r =>

@@ -12,7 +12,7 @@ internal static class ServiceReader
 
     private static readonly string[] NotModelled =
     [
-        "loadBalancers", "serviceRegistries", "capacityProviderStrategy", "serviceConnectConfiguration", "volumeConfigurations",
+        "serviceRegistries", "capacityProviderStrategy", "serviceConnectConfiguration", "volumeConfigurations",
         "vpcLatticeConfigurations", "platformVersion", "placementStrategy", "clientToken",
     ];
 
@@ -28,7 +28,7 @@ internal static class ServiceReader
     private static readonly string[] Kept =
     [
         "availabilityZoneRebalancing", "enableECSManagedTags", "propagateTags", "enableExecuteCommand", "healthCheckGracePeriodSeconds",
-        "networkConfiguration", "tags",
+        "loadBalancers", "networkConfiguration", "tags",
     ];
 
     public static EcsServiceSpec Create(AwsRequest request)
@@ -57,9 +57,29 @@ internal static class ServiceReader
             DesiredCount = request.Number("desiredCount"),
             Configuration = Configuration(request, before.Configuration),
             Constraints = Constraints(request),
-            ForceNewDeployment = request.Flag("forceNewDeployment"),
+            ForceNewDeployment = request.Flag("forceNewDeployment") || request.Body["loadBalancers"] is not null,
             Document = Document(request, before.Document!),
         };
+    }
+
+    /// <summary>Refuses a target group that the service's tasks cannot join.</summary>
+    public static void CheckBalancers(AwsRequest request, EcsTaskDefinition definition, World world)
+    {
+        foreach (var membership in AwsRequest.Items(request.Body["loadBalancers"]))
+        {
+            if (definition.Spec.NetworkMode != FargateRules.Network)
+                throw AwsException.NotModelled($"{request.Operation}: loadBalancers outside Fargate", Unsupported);
+
+            var name = $"{membership!["containerName"]}";
+            var port = $"{membership["containerPort"]}";
+            var mappings = AwsRequest.Items(JsonNode.Parse(definition.Spec.Document!)!["containerDefinitions"])
+                .Where(container => $"{container!["name"]}" == name)
+                .SelectMany(container => AwsRequest.Items(container!["portMappings"]));
+            if (!mappings.Any(mapping => $"{mapping!["containerPort"]}" == port))
+                throw EcsException.Invalid($"The container {name} did not have a container port {port} defined.");
+
+            world.Get<IServiceBalancers>().Admit($"{membership["targetGroupArn"]}");
+        }
     }
 
     public static IReadOnlyList<EcsPlacementConstraint>? Constraints(AwsRequest request) =>

@@ -31,6 +31,7 @@ public sealed class Firewall : Part
         if (config.LoadBalancer) Balancer = AddBalancer();
         if (config.Bastion) Bastion = AddBastion();
         if (config.Kibana) Kibana = AddKibana();
+        if (config.KibanaCertificate != "") KibanaBalancer = AddKibanaBalancer();
         if (config.InterfaceEndpoints) Endpoints = AddEndpoints();
         if (config.ReindexFrom.Length > 0) LetSlotsReach(IPEndPoint.Parse(config.ReindexFrom));
 
@@ -48,6 +49,8 @@ public sealed class Firewall : Part
     public SecurityGroup? Endpoints { get; }
 
     internal SecurityGroup? Kibana { get; }
+
+    internal SecurityGroup? KibanaBalancer { get; }
 
     private SecurityGroup AddBalancer()
     {
@@ -90,6 +93,18 @@ public sealed class Firewall : Part
         Between("bastion-kibana", Bastion, kibana, port, "Kibana from the bastion");
         Between("slots-kibana", Slots, kibana, port, "Kibana from a slot that stands in for the bastion");
         return kibana;
+    }
+
+    private SecurityGroup AddKibanaBalancer()
+    {
+        // With "kibana-balancer", the group's name would also be one of a cluster whose name ends with "-kibana".
+        var balancer = Group("kibana-address", "Load balancer of Kibana");
+        Between("address-kibana", balancer, Kibana!, KibanaComponent.Port, "Kibana from its load balancer");
+        Between("clients-address", Clients, balancer, HttpsPort, "Kibana HTTPS from the clients of the cluster");
+        foreach (var cidr in Config.KibanaCidrs)
+            From(cidr, $"kibana-{InAName(cidr)}", balancer, HttpsPort, "People who use Kibana");
+
+        return balancer;
     }
 
     private SecurityGroup AddEndpoints()

@@ -40,6 +40,13 @@ public static partial class ProvisioningRights
         "aws:ssm/document:Document",
     ];
 
+    internal const string ChangesBalancers =
+        """
+        elasticloadbalancing:AddTags CreateListener CreateLoadBalancer CreateTargetGroup DeleteListener DeleteLoadBalancer
+        DeleteTargetGroup ModifyListener ModifyListenerAttributes ModifyLoadBalancerAttributes ModifyTargetGroup
+        ModifyTargetGroupAttributes RemoveTags SetSecurityGroups SetSubnets
+        """;
+
     // These actions use an existing resource. Some also create one: a new subnet, for example, names its VPC.
     private const string UseWhatIsThere =
         """
@@ -132,13 +139,7 @@ public static partial class ProvisioningRights
                 DetachLoadBalancerTargetGroups DisableMetricsCollection EnableMetricsCollection UpdateAutoScalingGroup
                 """,
                 [.. groupArns]),
-            Allow("BalancerOfThisCluster",
-                """
-                elasticloadbalancing:AddTags CreateListener CreateLoadBalancer CreateTargetGroup DeleteListener DeleteLoadBalancer
-                DeleteTargetGroup ModifyListener ModifyListenerAttributes ModifyLoadBalancerAttributes ModifyTargetGroup
-                ModifyTargetGroupAttributes RemoveTags SetSecurityGroups SetSubnets
-                """,
-                [.. balancerArns]),
+            Allow("BalancerOfThisCluster", ChangesBalancers, [.. balancerArns]),
             Allow("TheClusterItself",
                 "ecs:CreateCluster DeleteCluster TagResource UntagResource UpdateCluster UpdateClusterSettings",
                 [config.Arn("ecs", $"cluster/{config.ClusterName}")]),

@@ -206,6 +206,27 @@ public sealed partial record InfraConfig
     [Option("what [Kibana](kibana.md) needs", Quiet = true)]
     public bool Kibana { get; init; }
 
+    [Option("the name in [Kibana's address](kibana.md#an-address)", Example = "kibana.example.com", Needs = "kibana", Quiet = true)]
+    [Matches(HostName, "a host name in lower case, without https:// or a path, e.g. kibana.example.com")]
+    internal string KibanaHost { get; init; } = "";
+
+    [Option(
+        "its certificate in ACM; gives Kibana a load balancer",
+        Example = "arn:aws:acm:eu-central-1:123456789012:certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f",
+        Needs = "kibanaHost",
+        Quiet = true)]
+    internal string KibanaCertificate { get; init; } = "";
+
+    [Option("private blocks that may reach that balancer", Example = "10.8.0.0/16", Needs = "kibanaCertificate", Quiet = true)]
+    internal IReadOnlyList<string> KibanaCidrs { get; init; } = [];
+
+    [Option(
+        "a target group of yours that Kibana joins",
+        Example = "arn:aws:elasticloadbalancing:eu-central-1:123456789012:targetgroup/tools/0123456789abcdef",
+        Needs = "kibana",
+        Quiet = true)]
+    internal string KibanaTargetGroup { get; init; } = "";
+
     [Option(
         "`owner@owner-id/repository@repository-id`; empty: no trust in GitHub",
         Example = "octo-org@1234/search@9012")]

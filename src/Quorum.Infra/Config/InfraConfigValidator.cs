@@ -7,7 +7,7 @@ using System.Text.RegularExpressions;
 namespace Quorum.Infra.Config;
 
 /// <summary>Finds every problem of a configuration before anything is planned.</summary>
-internal static class InfraConfigValidator
+internal static partial class InfraConfigValidator
 {
     internal const int ZoneCount = 3, MinMemoryMiB = 4096, MinVolume = 10, MaxVolume = 65_536;
     internal const int MinIops = 3000, MaxIops = 80_000, IopsPerGiB = 500;
@@ -55,6 +55,7 @@ internal static class InfraConfigValidator
         Instances,
         ZonesAndAddresses,
         Clients,
+        KibanaAddress,
         ExistingVpc,
         BastionSsh,
         ReindexSource,

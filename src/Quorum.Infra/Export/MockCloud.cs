@@ -112,7 +112,7 @@ internal class MockCloud(InfraConfig config) : IMocks
             "aws:sns/topic:Topic" => State(("arn", config.Arn("sns", Name()))),
             "aws:kms/key:Key" => State(("keyId", id), ("arn", config.Arn("kms", $"key/{id}"))),
             "aws:lb/loadBalancer:LoadBalancer" => State(
-                ("arn", Balancing("loadbalancer/net")),
+                ("arn", Balancing(Name("loadBalancerType") == "network" ? "loadbalancer/net" : "loadbalancer/app")),
                 ("dnsName", $"{Name()}-{Hash(id)}.elb.{config.Region}.amazonaws.com"),
                 ("zoneId", "Z26RNL4JYFTOTI")),
             "aws:ec2/vpcEndpointService:VpcEndpointService" =>

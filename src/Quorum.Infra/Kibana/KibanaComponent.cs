@@ -38,14 +38,26 @@ internal sealed class KibanaComponent : Part
                 ["securityGroupId"] = ids[1],
                 ["subnetIds"] = ids.Skip(2).ToArray(),
             });
+        if (config.KibanaHost != "") AddOutput("host", Output.Create(config.KibanaHost));
+        if (config.KibanaTargetGroup != "") AddOutput("teamsTargetGroup", Output.Create(config.KibanaTargetGroup));
+        if (config.KibanaCertificate != "")
+        {
+            var front = new KibanaBalancer(config, network, firewall, this);
+            AddOutput("targetGroup", front.Targets.Arn);
+            AddOutput("balancerDnsName", front.Balancer.DnsName);
+        }
+
         RegisterOutputs();
     }
 
     /// <summary>The pipeline reads these values as <c>KibanaOutputs</c>.</summary>
-    public Output<Dictionary<string, object?>> Outputs { get; }
+    public Output<Dictionary<string, object?>> Outputs { get; private set; }
 
     public static string Family(string clusterName) => $"{clusterName}-{Name}";
 
     public static string RepositoryArn(InfraConfig config) =>
         config.Arn("ecr", $"repository/{config.KibanaRepositoryName}");
+
+    private void AddOutput(string name, Output<string> value) =>
+        Outputs = Output.Tuple(Outputs, value).Apply(both => new Dictionary<string, object?>(both.Item1) { [name] = both.Item2 });
 }

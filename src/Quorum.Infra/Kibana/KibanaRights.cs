@@ -18,6 +18,7 @@ internal static class KibanaRights
         var tunnel = config.Arn("ssm", $"document/{TunnelDocument.KibanaName(config.ClusterName)}");
 
         return Document(
+        [
             Allow(
                 "KibanasImage",
                 $"{DeployPolicies.ReadsImages} {DeployPolicies.PushesImages}",
@@ -32,9 +33,22 @@ internal static class KibanaRights
             DenyServices("TasksStayInTheClustersSubnets", ("ForAnyValue:StringNotEquals", "ecs:subnet", subnets)),
             DenyServices("TasksGetNoPublicAddress", ("Bool", "ecs:auto-assign-public-ip", ["true"])),
             Allow("ReadsKibanasRoleAndPolicies", "iam:Get* List*", [role, .. policies]),
-            Allow("TunnelsToKibana", "ssm:DescribeDocument* GetDocument ListTagsForResource StartSession", [tunnel]));
+            Allow("TunnelsToKibana", "ssm:DescribeDocument* GetDocument ListTagsForResource StartSession", [tunnel]),
+            .. When(config.KibanaCertificate != "", Balancer(config)),
+        ]);
 
         Statement DenyServices(string because, (string, string, string[]) when) =>
             Allow(because, "ecs:CreateService UpdateService", [services], when) with { Effect = "Deny" };
+    }
+
+    private static Statement Balancer(InfraConfig config)
+    {
+        string[] kinds = ["loadbalancer/app", "listener/app", "targetgroup"];
+        var arns = kinds.Select(kind => config.Arn("elasticloadbalancing", $"{kind}/{KibanaBalancer.AwsName(config)}/*"));
+        return Allow(
+            "KibanasBalancerStaysInternal",
+            ProvisioningRights.ChangesBalancers,
+            [.. arns],
+            ("StringEqualsIfExists", "elasticloadbalancing:Scheme", ["internal"]));
     }
 }

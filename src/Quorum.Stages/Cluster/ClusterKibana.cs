@@ -1,6 +1,7 @@
 using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
 using Quorum.Features.Kibana;
+using Quorum.Features.Provisioning;
 using Quorum.Foundation;
 using Quorum.Infra.Kibana;
 using Quorum.Pipeline;
@@ -18,6 +19,10 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
 
     public KibanaService Service { get; } = new(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
 
+    private KibanaOutputs Place => cluster.Infra.Kibana!;
+
+    private KibanaAddress Address => new(context.Aws, cluster.Infra, Service, context.Clock);
+
     /// <summary>
     /// Checks before the roll that Kibana can use the team's secrets and get its first token. The token is made after
     /// the roll, and only a tunnel can carry it.
@@ -26,6 +31,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     public async Task RequireWayAsync(CancellationToken cancellation)
     {
         await KeystoreAsync(cancellation);
+        await Address.RequireFitAsync(cancellation);
         if (!cluster.ThroughSsm) return;
 
         var superuser = await cluster.LoginAsync(ClusterUse.Admin, cancellation);
@@ -69,15 +75,16 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         var outcome = StageOutcome.Unchanged(
             KibanaComponent.Name, "", ("version", task.Version), ("revision", revision.Split('/')[^1]));
         var mustStart = revision != present || before.Trouble is not null || before.Left.Count() > 1;
-        if (mustStart)
+        if (mustStart || !Place.TargetGroups.All(before.HasJoined))
         {
             await StartAsync(task.Version, revision, before, progress, cancellation);
             outcome = outcome with { Result = StageResult.Changed, Summary = $"{task.Version} started" };
-            outcome = outcome.Advising(Advice.To("Kibana"));
+            if (Place.TargetGroups is []) outcome = outcome.Advising(Advice.To("Kibana"));
         }
 
         await secrets.RetireAsync(parameters.Values, cancellation);
-        return outcome;
+        await Address.WaitAsync(cancellation);
+        return await Address.TellAsync(outcome, context.Settings, cancellation);
     }
 
     private async Task<string> FindOrRegisterAsync(
@@ -113,7 +120,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         }
 
         progress.Report(new(KibanaComponent.Name, "starting", Detail: version));
-        await Service.RunAsync(revision, cluster.Infra.Kibana!, cancellation);
+        await Service.RunAsync(revision, Place, cancellation, whenHealthy: () => Address.WaitAsync(cancellation));
         progress.Report(new(KibanaComponent.Name, "healthy"));
     }
 
@@ -140,13 +147,19 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     public async Task<string> StatusAsync(CancellationToken cancellation)
     {
         var seen = await Service.ReadAsync(cancellation);
-        return seen.Trouble is null ? $"{seen}" : $"{seen}: {KibanaService.Logs}";
+        if (seen.Trouble is not null) return $"{seen}: {KibanaService.Logs}";
+        if (await Address.TroubleAsync(seen, cancellation) is { } trouble) return $"{seen}, but {trouble}: {Address.Cure}";
+
+        return seen.Runs is { Url: { } url, TargetGroups: not [] } ? $"{seen}, at {url}" : $"{seen}";
     }
 
     /// <param name="version">The version that the nodes should have.</param>
     public async Task<CheckResult> CheckAsync(string version, CancellationToken cancellation)
     {
         var seen = await Service.ReadAsync(cancellation);
+        if (seen.Trouble is null && await Address.TroubleAsync(seen, cancellation) is { } trouble)
+            return SmokeStage.Result(KibanaComponent.Name, $"{Address.Cure}", [Smoke.Finding.Fail(trouble)]);
+
         var finding = Judge(seen, version);
         return SmokeStage.Result(
             KibanaComponent.Name, $"{KibanaService.Logs} tells why; {Advice.Deploy} starts it again", [finding]);
@@ -176,6 +189,10 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         if (await cluster!.Kibana!.HaveSecretsChangedAsync(runs, cancellation))
             return "after the roll, start a task with the changed secrets, then stop the former one";
 
+        var place = cluster.Kibana.Place;
+        var keepsAddress = place.HasAddressOf(context.Settings.Infra) && runs.IsAt(place) && place.TargetGroups.All(seen.HasJoined);
+        if (!keepsAddress) return "start a task for the changed address, then stop the former one";
+
         return seen.Trouble is { } trouble ? $"start it again after the roll: {trouble}" : null;
     }
 
@@ -201,7 +218,8 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         if (seen.Trouble is { } trouble) return Smoke.Finding.Fail(trouble);
         if (seen.Runs?.Version != version) return Smoke.Finding.Fail($"it runs {seen.Runs?.Version}, not {version}");
 
-        return Smoke.Finding.Pass($"{seen}");
+        var groups = seen.Runs.TargetGroups.Where(seen.HasJoined).Select(TargetGroupReader.NameOf).ToList();
+        return Smoke.Finding.Pass(groups is [] ? $"{seen}" : $"{seen}, also as a target of {Words.List(groups)}");
     }
 
     private async Task RequireReadyAsync(string version, CancellationToken cancellation)

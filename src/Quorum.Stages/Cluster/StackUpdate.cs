@@ -5,6 +5,7 @@ using Quorum.Features.Provisioning;
 using Quorum.Features.Stacks.Company;
 using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
+using Quorum.Infra.Kibana;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Settings;
@@ -93,10 +94,17 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         // The engine uses no client of ours. It may still meet a lock, so nothing lasts yet.
         await context.Aws.Changes.AnnounceAsync(Change.Prepares);
         await RetagAsync(plan, cancellation);
-        if (!plan.Any(step => step is { Operation: OperationType.Delete, Name: "sg-kibana" })) return;
 
-        progress.Report(new("kibana", "stopping"));
         var service = new KibanaService(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
-        await service.DeleteAsync(cancellation);
+        if (plan.Any(step => step is { Operation: OperationType.Delete, Name: "sg-kibana" }))
+        {
+            progress.Report(new("kibana", "stopping"));
+            await service.DeleteAsync(cancellation);
+        }
+        else if (plan.Any(step => step is { Operation: OperationType.Delete or OperationType.Replace, Name: KibanaBalancer.TargetsName }))
+        {
+            progress.Report(new("kibana", "leaving its load balancer"));
+            await service.LeaveAsync(KibanaBalancer.AwsName(context.Settings.Infra), cancellation);
+        }
     }
 }

@@ -13,6 +13,15 @@ public sealed class ApiModelTests
     {
         ["usual"] = Usual,
         ["least"] = Usual with { ClusterName = "qq", RepositoryName = "rr", VolumeSize = 10, SnapshotVersionDays = 1, KmsKey = "own" },
+        ["kibana"] = InfraConfig.FromKeys(key => key switch
+        {
+            "clusterName" => "amazon-abcdefghij-abcdef",
+            "kibana" => "true",
+            "kibanaHost" => "kibana.example.com",
+            "kibanaCertificate" => Usual.Arn("acm", $"certificate/{Guid.Empty}"),
+            "kibanaCidrs" => "10.8.0.0/16",
+            _ => Usual.ToKeys().ToDictionary().GetValueOrDefault(key),
+        }),
         ["most"] = Usual with
         {
             ClusterName = "amazon-abcdefghij-abcdef",

@@ -44,12 +44,14 @@ internal static class ProviderCalls
         Alias kms CreateAlias name=AliasName
         Key kms CreateKey deletionWindowInDays=/ScheduleKeyDeletion.PendingWindowInDays enableKeyRotation=-
           tags[].key=Tags.TagKey tags[].value=Tags.TagValue
-        Listener elbv2 CreateListener
+        Listener elbv2 CreateListener certificateArn=Certificates.CertificateArn
         LoadBalancer elbv2 CreateLoadBalancer loadBalancerType=Type internal=-
+          dropInvalidHeaderFields=/ModifyLoadBalancerAttributes.Attributes.Value
           enableCrossZoneLoadBalancing=/ModifyLoadBalancerAttributes.Attributes.Value
           enableDeletionProtection=/ModifyLoadBalancerAttributes.Attributes.Value
           enforceSecurityGroupInboundRulesOnPrivateLinkTraffic=/SetSecurityGroups.EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic
         TargetGroup elbv2 CreateTargetGroup healthCheck.protocol=HealthCheckProtocol healthCheck.port=HealthCheckPort
+          healthCheck.path=HealthCheckPath healthCheck.matcher=Matcher.HttpCode
           healthCheck.interval=HealthCheckIntervalSeconds healthCheck.healthyThreshold=HealthyThresholdCount
           healthCheck.unhealthyThreshold=UnhealthyThresholdCount deregistrationDelay=/ModifyTargetGroupAttributes.Attributes.Value
           targetHealthStates[].enableUnhealthyConnectionTermination=/ModifyTargetGroupAttributes.Attributes.Value

@@ -72,8 +72,9 @@ public sealed class SecurityClaimsTests
                 _ => Config.WithNeedsOf(key),
             };
             var after = others.TryGetValue(key.Name, out var other) ? key.Set(before, other)! : before.WithExample(key);
-            var diff = GraphDiff.Between(await before.GraphAsync(), await after.GraphAsync());
-            Assert.False(diff.IsEmpty, key.Name);
+            var (first, second) = (await before.GraphAsync(), await after.GraphAsync());
+            var diff = GraphDiff.Between(first, second);
+            Assert.False(diff.IsEmpty && $"{first.Outputs}" == $"{second.Outputs}", key.Name);
             var touched = diff.Added.Concat(diff.Removed).Concat(diff.Changed.Select(pair => pair.Key));
             if (touched.Any(resource => ProvisioningRights.ByHand.Contains(resource.Type))) needing.Add(key.Name);
         }

@@ -187,7 +187,8 @@ public sealed class BasePinnerTests
     {
         using var registry = new Registry(request =>
         {
-            var sent = request.Content is null ? $"{request.Headers.Authorization}" : new StreamReader(request.Content.ReadAsStream()).ReadToEnd();
+            using var form = new StreamReader(request.Content?.ReadAsStream() ?? Stream.Null);
+            var sent = $"{request.Headers.Authorization}{form.ReadToEnd()}";
             if (sent == "Bearer t0") return WithDigest(Digest);
             if (sent == expected) return new(HttpStatusCode.OK) { Content = new StringContent("""{"access_token":"t0"}""") };
 

@@ -54,7 +54,8 @@ public sealed class DockerLoginTests : IDisposable
     public async Task Build_SendsTheLoginsOfTheRegistriesThatItNames()
     {
         string[] named = ["base.test:5000", "copy.test", "stage.test"];
-        _secret = JsonSerializer.Serialize(new { auths = named.Append("other.test").ToDictionary(host => host, _ => new { auth = "dTpw" }) });
+        var auths = named.Append("other.test").ToDictionary(host => host, _ => new { auth = "dTpw" });
+        _secret = JsonSerializer.Serialize(new { auths });
         _folder.Write("Dockerfile", "FROM --platform=linux/amd64 stage.test/a AS a\nFROM ${BASE_IMAGE}\nCOPY --from=copy.test/b:1 /b /b\n");
         using var fake = new FakeEngine(request => request.EndsWith("/build", StringComparison.Ordinal)
             ? FakeEngine.Build("""{"aux":{"ID":"sha256:abc"}}""")

@@ -32,7 +32,7 @@ public sealed class PricesTests : IDisposable
 
         await AskAsync(list, [.. fixedOnes.OfType<Product>(), Product.Instance("r7g.large")]);
 
-        Assert.Equal(12, list.Asked.Count(asked => asked.Body["NextToken"] is not null));
+        Assert.Equal(13, list.Asked.Count(asked => asked.Body["NextToken"] is not null));
         Assert.Empty(list.Asked.SelectMany(asked => model.Problems("GetProducts", asked.Body)));
         Assert.All(list.Asked, asked =>
         {
@@ -42,7 +42,7 @@ public sealed class PricesTests : IDisposable
         });
         Assert.Equal(PriceList.Service, model.Metadata("signingName"));
         // All but the hosted zone and the dashboard.
-        Assert.Equal(20, list.Asked.Count(asked => asked.Body.ToJsonString().Contains($"\"Field\":\"regionCode\",\"Value\":\"{Region}\"")));
+        Assert.Equal(22, list.Asked.Count(asked => asked.Body.ToJsonString().Contains($"\"Field\":\"regionCode\",\"Value\":\"{Region}\"")));
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class KibanaServiceTests
     {
         var service = new KibanaService(Scripted.Client<IAmazonECS>(Answer), "q", new ManualClock());
 
-        await service.RunAsync(Next, place: null!, default);
+        await service.RunAsync(Next, place: new("role", "group", []), default);
 
         Assert.Equal([Next], _started.Select(task => task.TaskDefinitionArn));
     }
@@ -36,7 +36,7 @@ public sealed class KibanaServiceTests
         Update(new() { TaskDefinition = Next });
         var service = new KibanaService(Scripted.Client<IAmazonECS>(Answer), "q", new ManualClock());
 
-        await service.RunAsync(Next, place: null!, default);
+        await service.RunAsync(Next, place: new("role", "group", []), default);
 
         Assert.Equal([Next], _started.Select(task => task.TaskDefinitionArn));
     }

@@ -43,6 +43,7 @@ internal static class Edits
         ["LocalRuntime"] = "a lab in memory has only simulated nodes",
         ["ClusterAccess"] = "the bastion's shell needs a process",
         ["SessionPlugin"] = "the tunnel needs a process",
+        ["kibanaTargetGroup"] = "it needs a team's own load balancer, which KibanaAddressTests makes",
         ["ZoneCount"] = "it has one allowed value",
     };
 
@@ -59,6 +60,7 @@ internal static class Edits
         ["RepositoryName"] = ["search/elasticsearch"],
         ["ElasticsearchVersion"] = ["8.17.3", Lab.UsualVersion, "9.5.0", Lab.NextMajor],
         ["BaseImage"] = ["registry.example.org/elasticsearch:8.17.2"],
+        ["Kibana"] = ["true"],
         ["SkipRules"] = ["bastion"],
         ["AllowVersions"] = ["released-earlier"],
         ["dedicatedMasters"] = ["true"],

@@ -21,7 +21,7 @@ internal sealed partial class Holdings
 
         foreach (var resource in (await AppliedGraph.ReadAsync(lab.Settings, lab.Cancellation))!.Graph.Resources)
         {
-            if (resource.Type == "aws:lb/loadBalancer:LoadBalancer") holdings._amounts["the load balancer"] = 1;
+            if (resource.Type == "aws:lb/loadBalancer:LoadBalancer") holdings._amounts[$"the load balancer {resource.Name}"] = 1;
             holdings.AddRetentions(resource.Name, JsonNode.Parse(resource.Inputs.GetRawText()));
         }
 

@@ -11,6 +11,7 @@ using Quorum.Foundation;
 using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Stories;
+using Quorum.Stories.Kibana;
 using EcsTask = Amazon.ECS.Model.Task;
 
 namespace Quorum.Pipeline.Tests;
@@ -116,6 +117,19 @@ public sealed class KibanaTests : Story
         Assert.StartsWith("Kibana needs a tunnel", (await Assert.ThrowsAsync<StageException>(() => LogInAsync("elastic"))).Message);
         var refused = await Assert.ThrowsAsync<StageException>(RotateSecretsAsync);
         Assert.Contains("RunCommand would keep it in its history", refused.Message);
+    }
+
+    [Fact]
+    [NeedsProcess("the tunnel, and the balancer's port", Tier.Scheduled)]
+    public async Task Kibana_WithAnAddressFromItsFirstDay_AnswersThereAndThroughTheTunnel()
+    {
+        Lab.Copy.Configure(("Kibana", "true"), ("InfraOptions", $"loadBalancer=true;{KibanaAddressTests.Ours}"));
+        Lab.Copy.Configure(("ClusterAccess", "ssm"), ("SessionPlugin", RealPlugin.Require()));
+
+        var deployed = await Lab.MustAsync("Deploy");
+
+        Assert.Contains("<h2>Discover</h2>", await KibanaAddressTests.LogInAsync(Lab, deployed.Output));
+        Assert.Contains("<h2>Discover</h2>", await LogInAsync("elastic"));
     }
 
     [Fact]

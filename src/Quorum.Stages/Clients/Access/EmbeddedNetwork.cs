@@ -75,4 +75,12 @@ internal sealed class EmbeddedNetwork(QuorumSettings settings)
 
         return new Uri($"{address.Scheme}://{said?["address"]}");
     }
+
+    /// <summary>Returns the URL on this machine of the application load balancer that forwards to a target group.</summary>
+    public static async Task<string> FrontOfAsync(QuorumSettings settings, string targetGroup, CancellationToken cancellation)
+    {
+        using var http = new LocalAccessKey(settings.LocalKeyFile).Client();
+        var said = await http.GetFromJsonAsync<JsonObject>($"{settings.LocalEndpoint}/_quorum/fronts/{targetGroup}", cancellation);
+        return $"{said?["url"]}";
+    }
 }

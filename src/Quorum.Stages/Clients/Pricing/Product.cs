@@ -37,6 +37,8 @@ internal sealed record Product(
         PublicAddress = new(Vpc, "PublicIPv4:InUseAddress", "group=VPCPublicIPv4Address", 0.005m, IsHourly: true),
         LoadBalancer = new(
             "AWSELB", "LoadBalancerUsage", "productFamily=Load Balancer-Network", 0.0225m, IsHourly: true),
+        ApplicationBalancer = new(
+            "AWSELB", "LoadBalancerUsage", "productFamily=Load Balancer-Application", 0.0225m, IsHourly: true),
         Endpoint = new(Vpc, "VpcEndpoint-Hours", "productFamily=VpcEndpoint", 0.01m, IsHourly: true),
         Key = new("awskms", "KMS-Keys", "productFamily=Encryption Key", 1m),
         HostedZone = new("AmazonRoute53", "HostedZone", "productFamily=DNS Zone", 0.5m, IsGlobal: true),

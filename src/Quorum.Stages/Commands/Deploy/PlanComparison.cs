@@ -191,7 +191,8 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
 
     private string? KibanaChange(string? tag)
     {
-        if (tag == earlier.KibanaTag) return null;
+        var moves = Present?.Kibana?.HasAddressOf(settings.Infra) == false;
+        if (tag == earlier.KibanaTag) return moves ? "a new task, for another address" : null;
         if (tag is null) return "removed";
 
         return earlier.KibanaTag is null ? "added" : "a new task, for another image";

@@ -37,19 +37,21 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     /// Starts the revision, and waits until it is healthy and every other task has stopped. A former task keeps serving
     /// until then.
     /// </summary>
+    /// <param name="whenHealthy">Runs before the wait for former tasks, which ECS keeps until the balancers accept the new one.</param>
     /// <exception cref="StageException">It does not become healthy.</exception>
-    public async Task RunAsync(string revision, KibanaOutputs place, CancellationToken cancellation)
+    public async Task RunAsync(string revision, KibanaOutputs place, CancellationToken cancellation, Func<Task>? whenHealthy = null)
     {
         var now = await ReadAsync(cancellation);
         var stoppedBefore = now.Tasks.Except(now.Left).Select(task => task.TaskArn).ToHashSet();
         if (now.Service is null)
             await ChangeAsync(() => ecs.CreateServiceAsync(Creation(revision, place), cancellation), cancellation);
         else
-            await SwitchAsync(revision, now, cancellation);
+            await SwitchAsync(revision, place, now, cancellation);
 
         await foreach (var _ in new Wait("Kibana to be healthy", StartLimit, Pauses, clock).LooksAsync(cancellation))
         {
             now = await ReadAsync(cancellation);
+            if (now.Healthy?.TaskDefinitionArn == revision && whenHealthy is not null) await whenHealthy();
             if (now.Healthy is not null && now.Left.All(task => task.TaskDefinitionArn == revision)) return;
 
             var stopped = now.Tasks.Except(now.Left);
@@ -80,6 +82,29 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         }
     }
 
+    /// <summary>
+    /// Takes the service out of a target group that is about to be deleted, because a deployment of ECS never ends when
+    /// its former task's group is gone. The revision stays, so the tasks that overlap have one version.
+    /// </summary>
+    public async Task LeaveAsync(string groupName, CancellationToken cancellation)
+    {
+        var now = await ReadAsync(cancellation);
+        if (now.Balancers.Any(Leaves))
+            await UpdateAsync(new() { LoadBalancers = [.. now.Balancers.Where(each => !Leaves(each))] }, cancellation);
+
+        await foreach (var _ in new Wait("Kibana to leave its load balancer", StopLimit, Pauses, clock).LooksAsync(cancellation))
+        {
+            now = await ReadAsync(cancellation);
+            if (!now.Balancers.Any(Leaves) && !now.HasFormerTasks) return;
+            if (now.HasGivenUp) break;
+        }
+
+        // A Kibana that cannot start must not hold up the deployment that cures it. It is started again after the roll.
+        await StopAsync(cancellation);
+
+        bool Leaves(LoadBalancer membership) => TargetGroupReader.NameOf(membership.TargetGroupArn) == groupName;
+    }
+
     /// <summary>Lets a stopped service start again with the revision that it has, and does not wait for it.</summary>
     public async Task ResumeAsync(CancellationToken cancellation)
     {
@@ -105,9 +130,15 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     /// ECS may give a higher count to the former deployment, and an older Kibana must not start after the nodes were
     /// upgraded. So a stopped service gets its revision first, and its count only when no other revision is left.
     /// </summary>
-    private async Task SwitchAsync(string revision, KibanaState before, CancellationToken cancellation)
+    private async Task SwitchAsync(string revision, KibanaOutputs place, KibanaState before, CancellationToken cancellation)
     {
-        await UpdateAsync(new() { TaskDefinition = revision, ForceNewDeployment = before.HasGivenUp }, cancellation);
+        var request = new UpdateServiceRequest { TaskDefinition = revision, ForceNewDeployment = before.HasGivenUp };
+        var leaving = (before.Runs?.TargetGroups ?? []).Except(place.TargetGroups).Where(before.HasJoined).ToList();
+        var joining = place.TargetGroups.Where(group => !before.HasJoined(group)).ToList();
+        var staying = before.Balancers.Where(each => !leaving.Contains(each.TargetGroupArn));
+        if (leaving.Count + joining.Count > 0) request.LoadBalancers = [.. staying, .. joining.Select(Membership)];
+
+        await UpdateAsync(request, cancellation);
         if (before.Service?.DesiredCount == 1) return;
 
         var wait = new Wait("ECS to drop Kibana's former revision", StopLimit, Pauses, clock);
@@ -125,6 +156,9 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         }
     }
 
+    private static LoadBalancer Membership(string targetGroup) =>
+        new() { TargetGroupArn = targetGroup, ContainerName = KibanaComponent.Name, ContainerPort = KibanaComponent.Port };
+
     private CreateServiceRequest Creation(string revision, KibanaOutputs place) => new()
     {
         Cluster = cluster,
@@ -132,6 +166,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         TaskDefinition = revision,
         DesiredCount = 1,
         LaunchType = LaunchType.FARGATE,
+        LoadBalancers = [.. place.TargetGroups.Select(Membership)],
         HealthCheckGracePeriodSeconds = (int)StartLimit.TotalSeconds,
         NetworkConfiguration = new()
         {

@@ -22,6 +22,13 @@ internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnly
         .Where(task => task.DesiredStatus == DesiredStatus.RUNNING.Value && task.HealthStatus == HealthStatus.HEALTHY)
         .MaxBy(task => task.CreatedAt);
 
+    public IReadOnlyList<LoadBalancer> Balancers => Service?.LoadBalancers ?? [];
+
+    public bool HasJoined(string targetGroup) => Balancers.Any(each => each.TargetGroupArn == targetGroup);
+
+    /// <summary>A change of the target groups begins a deployment, also with the same revision.</summary>
+    public bool HasFormerTasks => Left.Any(task => task.StartedBy != PrimaryDeployment?.Id);
+
     public bool HasGivenUp => PrimaryDeployment?.RolloutState == DeploymentRolloutState.FAILED;
 
     /// <summary>The private address of the <see cref="Healthy"/> task.</summary>

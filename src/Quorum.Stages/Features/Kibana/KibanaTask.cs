@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Amazon.ECS;
 using Amazon.ECS.Model;
+using Quorum.Features.Provisioning;
 using Quorum.Infra.Components;
 using Quorum.Infra.Kibana;
 using Quorum.Provisioning;
@@ -26,6 +27,11 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
 
     private const string SecretVersionsVariable = "QUORUM_SECRET_VERSIONS";
 
+    /// <summary>Elastic's start script turns it into <c>server.publicBaseUrl</c>, from which Kibana makes its links.</summary>
+    private const string UrlVariable = "SERVER_PUBLICBASEURL";
+
+    private const string TargetGroupsLabel = "org.quorum.target-groups";
+
     /// <summary>This is the longest start period that ECS accepts.</summary>
     private const int HealthStartSeconds = 300;
 
@@ -42,6 +48,13 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
     /// <inheritdoc cref="KibanaKeystore.Fingerprint"/>
     public string SecretVersions { get; init; } = "";
 
+    public string? Url { get; private init; }
+
+    /// <summary>The groups that Quorum has joined with this revision. Any other group of the service is somebody else's.</summary>
+    public IReadOnlyList<string> TargetGroups { get; private init; } = [];
+
+    public bool IsAt(KibanaOutputs place) => Url == place.Url && TargetGroups.SequenceEqual(place.TargetGroups);
+
     public static KibanaTask Of(string image, QuorumSettings settings) =>
         new(image, settings.ElasticsearchVersion, settings.OfKibana.Platform == "linux/arm64" ? "ARM64" : "X86_64");
 
@@ -53,6 +66,8 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
         return new(container.Image, version, revision.RuntimePlatform.CpuArchitecture.Value)
         {
             SecretVersions = secretVersions?.Value ?? "",
+            Url = container.Environment?.Find(variable => variable.Name == UrlVariable)?.Value,
+            TargetGroups = container.DockerLabels.GetValueOrDefault(TargetGroupsLabel)?.Split(' ') ?? [],
         };
     }
 
@@ -62,10 +77,14 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
         QuorumSettings settings, InfraOutputs infra, IReadOnlyDictionary<string, string> secrets, string? cas)
     {
         var container = Container(settings, infra, secrets, cas);
+        var place = infra.Kibana!;
+        if (place.Url is not null) container.Environment.Add(new() { Name = UrlVariable, Value = place.Url });
+        if (place.TargetGroups is not []) container.DockerLabels[TargetGroupsLabel] = string.Join(' ', place.TargetGroups);
+
         return new()
         {
             Family = KibanaComponent.Family(infra.ClusterName),
-            ExecutionRoleArn = infra.Kibana!.ExecutionRoleArn,
+            ExecutionRoleArn = place.ExecutionRoleArn,
             NetworkMode = NetworkMode.Awsvpc,
             RequiresCompatibilities = [Compatibility.FARGATE.Value],
             RuntimePlatform = new() { CpuArchitecture = Architecture, OperatingSystemFamily = OSFamily.LINUX },

@@ -1,4 +1,34 @@
+using System.Text.Json.Serialization;
+using Quorum.Infra;
+
 namespace Quorum.Features.Provisioning;
 
-/// <summary>Where and as whom Kibana's task runs.</summary>
-internal sealed record KibanaOutputs(string ExecutionRoleArn, string SecurityGroupId, IReadOnlyList<string> SubnetIds);
+/// <summary>Where and as whom Kibana's task runs, and how people reach it.</summary>
+internal sealed record KibanaOutputs(string ExecutionRoleArn, string SecurityGroupId, IReadOnlyList<string> SubnetIds)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Host { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? BalancerDnsName { get; init; }
+
+    /// <summary>The ARN of the group behind our own balancer.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TargetGroup { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TeamsTargetGroup { get; init; }
+
+    internal string? Url => Host is null ? null : $"https://{Host}";
+
+    internal string[] TargetGroups => [.. new[] { TargetGroup, TeamsTargetGroup }.OfType<string>().Distinct()];
+
+    public bool HasAddressOf(InfraConfig wanted) =>
+        (Host ?? "") == wanted.KibanaHost
+        && (TeamsTargetGroup ?? "") == wanted.KibanaTargetGroup
+        && (TargetGroup is null) == (wanted.KibanaCertificate == "");
+
+    public bool LosesAddressBy(InfraConfig wanted) =>
+        (TargetGroup is not null && wanted.KibanaCertificate == "")
+        || (TeamsTargetGroup is not null && wanted.KibanaTargetGroup != TeamsTargetGroup);
+}

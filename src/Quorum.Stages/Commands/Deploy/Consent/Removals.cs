@@ -27,6 +27,7 @@ internal sealed class Removals(StageContext context)
         var lines = new List<string>();
         if (slots.Count > 0) lines.Add($"remove {Words.Count(slots.Count, "slot")}: {Words.List(slots, Shown)}");
         if (present.Kibana is not null && !wanted.Kibana) lines.Add("remove Kibana");
+        else if (present.Kibana?.LosesAddressBy(wanted) == true) lines.Add("remove Kibana's address");
         if (present.LoadBalancerDnsName is not null && !wanted.LoadBalancer) lines.Add("remove the load balancer");
 
         lines.AddRange(Cut("the logs", LogDays(stack.Graph), wanted.LogRetentionDays));

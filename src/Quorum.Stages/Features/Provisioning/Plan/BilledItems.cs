@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Quorum.Clients.Pricing;
 using Quorum.Features.Provisioning.Plan;
 using Quorum.Infra.Components;
+using Quorum.Infra.Kibana;
 
 namespace Quorum.Provisioning.Plan;
 
@@ -23,6 +24,7 @@ public static partial class BilledItems
         var endpoints = graph.OfType("aws:ec2/vpcEndpoint:VpcEndpoint").Where(each => each.Text("vpcEndpointType") == "Interface");
         // An alarm on an expression is billed for each metric in it.
         var watched = graph.OfType("aws:cloudwatch/metricAlarm:MetricAlarm").SelectMany(MetricsOf).ToList();
+        var ofKibana = graph.Resources.Count(resource => resource.Name == KibanaBalancer.BalancerName);
         BilledItem[] items =
         [
             .. types.CountBy(type => type).Select(type => new BilledItem(type.Key, type.Value, [Product.Instance(type.Key)])),
@@ -32,7 +34,8 @@ public static partial class BilledItems
             new("MiB/s over the free ones", Over(FreeMiBs, "throughput"), [Product.VolumeMiBs], IsMeasure: true),
             new("NAT gateway", Count("aws:ec2/natGateway:NatGateway"), [Product.NatGateway]),
             new("public address", Count("aws:ec2/eip:Eip"), [Product.PublicAddress]),
-            new("load balancer", Count("aws:lb/loadBalancer:LoadBalancer"), [Product.LoadBalancer]),
+            new("load balancer", Count("aws:lb/loadBalancer:LoadBalancer") - ofKibana, [Product.LoadBalancer]),
+            new("load balancer of Kibana", ofKibana, [Product.ApplicationBalancer]),
             new("interface endpoint in a zone", endpoints.Sum(each => each.Texts("subnetIds").Count()), [Product.Endpoint]),
             new("KMS key", Count("aws:kms/key:Key"), [Product.Key]),
             new("hosted zone", Count("aws:route53/zone:Zone"), [Product.HostedZone]),

@@ -46,7 +46,7 @@ public static class Topology
     private static void Flows(
         StringBuilder text, ResourceGraph graph, GraphResource[] groups, GraphResource[] nats, GraphResource[] subnets, bool bastion)
     {
-        if (graph.OfType("aws:lb/loadBalancer:LoadBalancer").FirstOrDefault() is { } balancer)
+        if (graph.OfType("aws:lb/loadBalancer:LoadBalancer").FirstOrDefault(each => each.Name == "balancer") is { } balancer)
         {
             text.Append($"  clients([\"clients\"]) -->|TCP 9200| balancer{{{{\"{balancer.Text("name")}\"}}}}\n");
             foreach (var group in groups.Where(group => group.Input("targetGroupArns") is not null))

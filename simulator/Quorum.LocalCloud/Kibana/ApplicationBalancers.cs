@@ -1,0 +1,208 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using Quorum.LocalCloud.Apply;
+using Quorum.LocalCloud.Ecs;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Network;
+using Quorum.LocalCloud.Protocol;
+using Quorum.Models.Ecs;
+
+namespace Quorum.LocalCloud.Kibana;
+
+/// <summary>
+/// The load balancers in front of ECS services. They register tasks, check them by HTTP, and pass connections on. There is
+/// no ACM here, so they speak no TLS.
+/// </summary>
+internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAsyncDisposable
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2), AnswerLimit = TimeSpan.FromSeconds(5);
+
+    private static readonly Health Healthy = new("healthy", null, null);
+    private static readonly Health Initial = new("initial", "Elb.InitialHealthChecking", "Initial health checks in progress");
+    private static readonly Health Silent = new("unhealthy", "Target.Timeout", "Request timed out");
+    private static readonly Health Unused = new("unused", "Target.NotInUse", "No load balancer uses the target group");
+
+    private readonly Dictionary<Target, Health> _targets = [];
+    private readonly Dictionary<string, (string Url, IDisposable Port)> _fronts = [];
+    private readonly CancellationTokenSource _stop = new();
+    private Task? _checks;
+
+    private IEnumerable<EcsService> Services => world.Get<EcsModel>().Clusters
+        .SelectMany(cluster => cluster.Services)
+        .Where(service => service is { Spec.OnFargate: true, Status: EcsServiceStatus.Active });
+
+    public static void Map(WebApplication app, World world, AwsOperations operations)
+    {
+        var balancers = new ApplicationBalancers(world);
+        world.Set<IServiceBalancers>(balancers);
+        if (balancers.Services.Any(service => MembershipsOf(service).Any())) world.Queue.After(TimeSpan.Zero, balancers.StartChecks);
+
+        operations.Add(AwsXml.Balancing, "DescribeTargetHealth", call => balancers.DescribeHealth(call.Required("TargetGroupArn")));
+        app.MapOwn("GET", "fronts/{group}", context =>
+        {
+            var url = world.Do(() => balancers.FrontOf($"{context.Request.RouteValues["group"]}"));
+            return Task.FromResult<object>(new { url });
+        });
+    }
+
+    public void Admit(string arn)
+    {
+        var wrong = Find(TargetGroup.NameIn(arn)) switch
+        {
+            null => "does not exist",
+            { Balancer: null } => "does not have an associated load balancer",
+            { Type: not "ip" and var type } => $"has target type {type}, which is incompatible with the awsvpc network mode",
+            _ => null,
+        };
+        if (wrong is not null) throw EcsException.Invalid($"The target group with targetGroupArn {arn} {wrong}.");
+
+        StartChecks();
+    }
+
+    public bool IsInUse(string name) => TargetsOf(name).Any() || Services.SelectMany(MembershipsOf).Any(each => each.Group == name);
+
+    public object Describe(string arn)
+    {
+        var group = Require(arn);
+        return new
+        {
+            TargetGroupArn = arn,
+            TargetType = group.Type,
+            Protocol = group.Resource.Text("protocol"),
+            VpcId = group.Resource.Text("vpcId"),
+            HealthCheckPath = group.CheckPath,
+            HealthCheckPort = group.CheckPort,
+            Matcher = new { HttpCode = group.CheckCodes },
+            LoadBalancerArns = new[] { group.BalancerArn }.OfType<string>(),
+        };
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        if (_checks is not null) await _checks.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (var front in _fronts.Values) front.Port.Dispose();
+    }
+
+    private static IEnumerable<(string Group, int Port)> MembershipsOf(EcsService service) =>
+        AwsRequest.Items(JsonNode.Parse(service.Spec.Document!)!["loadBalancers"])
+            .Select(each => (TargetGroup.NameIn($"{each!["targetGroupArn"]}"), (int)each["containerPort"]!));
+
+    private TargetGroup? Find(string name) => TargetGroup.Find(world.Get<ResourceStore>().Graph, name);
+
+    private TargetGroup Require(string arn) =>
+        Find(TargetGroup.NameIn(arn)) ?? throw new AwsException("TargetGroupNotFound", "One or more target groups not found");
+
+    private IEnumerable<Target> TargetsOf(string group) => _targets.Keys.Where(target => target.Group == group && target.Task.Live);
+
+    private object DescribeHealth(string arn)
+    {
+        var group = Require(arn);
+        if (group.Type != "ip") throw AwsException.NotModelled("DescribeTargetHealth of instances");
+
+        var targets = TargetsOf(group.Resource.AwsName)
+            .Select(target => new { Target = new { Id = target.Address, target.Port }, TargetHealth = _targets[target] });
+        return new { TargetHealthDescriptions = targets.ToList() };
+    }
+
+    private string FrontOf(string group)
+    {
+        if (!_fronts.ContainsKey(group)) _fronts[group] = OpenFront(group);
+        return _fronts[group].Url;
+    }
+
+    private (string Url, IDisposable Port) OpenFront(string group)
+    {
+        var host = $"{group}.elb.internal";
+        if (world.Options.Machine is { } machine) return ($"http://{host}", machine.OpenBalancer(host, () => Choose(group).Address));
+
+        var port = PortForward.TryOpen(new(IPAddress.Loopback, 0), async cancellation => await ConnectAsync(Choose(group), cancellation))
+            ?? throw new RefusedException("no port on 127.0.0.1 is free");
+        return ($"http://{port.Address}", port);
+    }
+
+    /// <summary>When no target is healthy, any that can be reached gets the connection.</summary>
+    private Target Choose(string group) => world.Do(() =>
+    {
+        Register();
+        var reached = TargetsOf(group).Where(target => Obstacle(target) is null);
+        return reached.MaxBy(target => _targets[target] == Healthy) ?? throw new SocketException((int)SocketError.HostDown);
+    });
+
+    private Task<Stream> ConnectAsync(Target target, CancellationToken cancellation) =>
+        world.Get<PrivateNetwork>().ConnectAsync(new(IPAddress.Parse(target.Address), target.Port), cancellation);
+
+    private void StartChecks()
+    {
+        // The checks outlive the call that starts them.
+        using var detached = ExecutionContext.SuppressFlow();
+        _checks ??= Task.Run(async () =>
+        {
+            while (true)
+            {
+                foreach (var target in world.Do(Register))
+                {
+                    var health = world.Do(() => Obstacle(target)) ?? await CheckAsync(target);
+                    world.Do(() => _targets[target] = health);
+                }
+
+                await Task.Delay(Pause, world.Time, _stop.Token);
+            }
+        });
+    }
+
+    /// <summary>A task joins the groups that its deployment began with, and stays in them until it stops.</summary>
+    private List<Target> Register()
+    {
+        var joined =
+            from service in Services
+            from task in service.Tasks
+            where task.StartedBy == service.Primary.Id && task.LastStatus == EcsTaskStatus.Running
+            from membership in MembershipsOf(service)
+            select new Target(membership.Group, service, task, membership.Port);
+        foreach (var target in joined) _targets.TryAdd(target, Initial);
+        foreach (var target in _targets.Keys.Where(target => !target.Task.Live)) _targets.Remove(target);
+        return [.. _targets.Keys];
+    }
+
+    private Health? Obstacle(Target target)
+    {
+        if (Find(target.Group) is not { Balancer: not null } group) return Unused;
+
+        var network = JsonNode.Parse(target.Service.Spec.Document!)!["networkConfiguration"]!["awsvpcConfiguration"]!;
+        var securityGroups = AwsRequest.Items(network["securityGroups"]).Select(id => $"{id}").ToList();
+        return group.Reaches(securityGroups, target.Port) ? null : Silent;
+    }
+
+    private async Task<Health> CheckAsync(Target target)
+    {
+        if (world.Do(() => Find(target.Group)) is not { } group) return Unused;
+
+        var handler = world.Options.Machine?.Client(cas: "", resolve: host => host) ?? new SocketsHttpHandler
+        {
+            UseProxy = false,
+            AllowAutoRedirect = false,
+            ConnectCallback = async (_, cancellation) => await ConnectAsync(target, cancellation),
+        };
+        using var http = new HttpClient(handler) { Timeout = world.Options.Machine is null ? AnswerLimit : Timeout.InfiniteTimeSpan };
+        try
+        {
+            using var answer = await http.GetAsync($"http://{target.Address}:{target.Port}{group.CheckPath}", _stop.Token);
+            var code = (int)answer.StatusCode;
+            return group.Accepts(code) ? Healthy : new("unhealthy", "Target.ResponseCodeMismatch", $"Health checks failed with [{code}]");
+        }
+        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        {
+            return Silent;
+        }
+    }
+
+    private sealed record Health(string State, string? Reason, string? Description);
+
+    private sealed record Target(string Group, EcsService Service, EcsTask Task, int Port)
+    {
+        public string Address => Task.InstanceSpec.Address;
+    }
+}

@@ -1,0 +1,49 @@
+namespace Quorum.Infra.Config;
+
+// The rules for Kibana's address.
+internal static partial class InfraConfigValidator
+{
+    internal const string HostName = @"^(?=.{1,253}\z)((?!-)[a-z0-9-]{1,63}(?<!-)\.)+[a-z][a-z0-9-]{0,62}(?<!-)\z";
+
+    /// <summary>A security group takes 60 inbound rules, and the group of the clients has one.</summary>
+    private const int MaxKibanaBlocks = 59;
+
+    private static IEnumerable<Rule> KibanaAddress(InfraConfig config)
+    {
+        const string needsKibana = "nothing, or with it \"Kibana\": true";
+        var host = config.KibanaHost;
+        yield return new(host == "" || config.Kibana, "kibanaHost", host, needsKibana);
+
+        // Somebody may paste the certificate itself, with its key.
+        var certificate = config.KibanaCertificate;
+        var shown = certificate.Contains("-----", StringComparison.Ordinal) ? "(secret)" : certificate;
+        var certificates = config.Arn("acm", "certificate/");
+        yield return new(
+            IsEmptyOrBelow(certificate, certificates, "[0-9a-f-]{36}"),
+            "kibanaCertificate", shown,
+            $"the ARN of a certificate in the cluster's account and region: {certificates}ID");
+        yield return new(certificate == "" || host != "", "kibanaHost", host, "the name that kibanaCertificate is for");
+
+        var blocks = config.KibanaCidrs;
+        var arePrivate = blocks.All(cidr => Block(cidr) is { } block && IsPrivate(block));
+        yield return new(
+            arePrivate && AreDistinct(blocks) && blocks.Count <= MaxKibanaBlocks,
+            "kibanaCidrs", string.Join(',', blocks),
+            $"up to {MaxKibanaBlocks} different private IPv4 blocks with no host bits set, e.g. 10.8.0.0/16");
+        yield return new(
+            blocks.Count == 0 || certificate != "",
+            "kibanaCidrs", string.Join(',', blocks),
+            "nothing, or with it kibanaCertificate");
+
+        var group = config.KibanaTargetGroup;
+        var groups = config.Arn("elasticloadbalancing", "targetgroup/");
+        yield return new(group == "" || config.Kibana, "kibanaTargetGroup", group, needsKibana);
+        yield return new(
+            IsEmptyOrBelow(group, groups, "[A-Za-z0-9-]{1,32}/[0-9a-f]{16}"),
+            "kibanaTargetGroup", group,
+            $"the ARN of a target group in the cluster's account and region: {groups}NAME/ID");
+    }
+
+    private static bool IsEmptyOrBelow(string arn, string start, string rest) =>
+        arn == "" || (arn.StartsWith(start, StringComparison.Ordinal) && Is(arn[start.Length..], $@"^{rest}\z"));
+}

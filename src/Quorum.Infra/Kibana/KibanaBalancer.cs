@@ -1,0 +1,74 @@
+using Pulumi;
+using Pulumi.Aws.LB;
+using Pulumi.Aws.LB.Inputs;
+using Quorum.Infra.Components;
+
+namespace Quorum.Infra.Kibana;
+
+/// <summary>An internal load balancer that ends HTTPS in front of Kibana. ECS puts the task into its target group.</summary>
+internal sealed class KibanaBalancer : Part
+{
+    public const string BalancerName = "kibana-balancer", TargetsName = "kibana-targets";
+
+    /// <summary>Before version 8.16, a Kibana that is up asks for a login there. One that is starting answers 503.</summary>
+    public const string HealthPath = "/api/status", HealthCodes = "200,401";
+
+    private const int HttpsPort = 443, DeregistrationSeconds = 30;
+
+    /// <summary>ECS replaces a task that the balancer calls unhealthy. Like the task's own check, this one waits five minutes.</summary>
+    private const int HealthSeconds = 30, FailedChecks = 10, PassedChecks = 2;
+
+    public KibanaBalancer(InfraConfig config, Network network, Firewall firewall, Resource parent)
+        : base("KibanaBalancer", "kibana-address", config, parent)
+    {
+        Balancer = new(BalancerName, new()
+        {
+            Name = AwsName(config),
+            Internal = true,
+            LoadBalancerType = "application",
+            Subnets = network.PrivateSubnets.Select(subnet => subnet.Id).ToArray(),
+            SecurityGroups = firewall.KibanaBalancer!.Id,
+            DropInvalidHeaderFields = true,
+            Tags = Tags(BalancerName),
+        }, Child);
+        Targets = AddTargets(network);
+        _ = new Listener("kibana-listener", new()
+        {
+            LoadBalancerArn = Balancer.Arn,
+            Port = HttpsPort,
+            Protocol = "HTTPS",
+            // The API's default policy still admits TLS 1.0.
+            SslPolicy = "ELBSecurityPolicy-TLS13-1-2-2021-06",
+            CertificateArn = config.KibanaCertificate,
+            DefaultActions = new ListenerDefaultActionArgs { Type = "forward", TargetGroupArn = Targets.Arn },
+            Tags = Tags("kibana-listener"),
+        }, Child);
+        RegisterOutputs();
+    }
+
+    public LoadBalancer Balancer { get; }
+
+    public TargetGroup Targets { get; }
+
+    /// <summary>Names the balancer and its target group.</summary>
+    public static string AwsName(InfraConfig config) => $"{config.ClusterName}-kibana";
+
+    private TargetGroup AddTargets(Network network) => new(TargetsName, new()
+    {
+        Name = AwsName(Config),
+        Port = KibanaComponent.Port,
+        Protocol = "HTTP",
+        TargetType = "ip",
+        VpcId = network.Vpc.Id,
+        DeregistrationDelay = DeregistrationSeconds,
+        HealthCheck = new TargetGroupHealthCheckArgs
+        {
+            Path = HealthPath,
+            Matcher = HealthCodes,
+            Interval = HealthSeconds,
+            HealthyThreshold = PassedChecks,
+            UnhealthyThreshold = FailedChecks,
+        },
+        Tags = Tags(TargetsName),
+    }, Child);
+}
