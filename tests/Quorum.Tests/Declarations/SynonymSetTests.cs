@@ -1,0 +1,70 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Features.Declarations;
+using Quorum.Features.Declarations.Known;
+using Quorum.Foundation;
+
+namespace Quorum.Tests.Declarations;
+
+/// <summary>The node of these tests stores every set, and has a shard that cannot load the word "broken".</summary>
+public sealed class SynonymSetTests : HttpMessageHandler
+{
+    private static readonly Id Words = new(Kind.Synonyms, "words");
+
+    private string _stored = "";
+
+    /// <summary>These are the verdicts of a node of 8.19.21.</summary>
+    [Theory]
+    [InlineData(true, "a|a,b|a=>|=>b|a,,b|a,|,|a=>b,,c")]
+    [InlineData(false, "| |a, |a, =>b|a=>b=>c")]
+    public void Rule_OfAnyForm_IsJudgedAsByANode(bool isValid, string rules) =>
+        Assert.All(rules.Split('|'), rule => Assert.Equal(isValid, SynonymRules.IsValid(rule)));
+
+    [Fact]
+    public async Task Set_ThatAShardCannotLoad_IsTakenBack()
+    {
+        var client = new ElasticsearchClient(
+            new(this, disposeHandler: false), [new("http://127.0.0.1:1")], new() { RoundPause = TimeSpan.Zero });
+        var change = new Change(Verb.Update, Words, SetOf("tv, broken"), SetOf("tv, television"), Receipt: null);
+        var applier = new Applier(client, client, new(null!, null!, client));
+
+        var refused = await Assert.ThrowsAsync<StageException>(() => applier.ApplyAsync(new([change], []), default));
+
+        Assert.Contains("synonym set words: 1 of 2 shards failed to load the synonyms", refused.Message);
+        Assert.Contains("television", _stored);
+    }
+
+    [Theory]
+    [InlineData("synonyms", """{"count":@,"synonyms_set":[{"id":@,"synonyms":@}]}""")]
+    [InlineData("synonyms", """{"synonyms_set":@}""")]
+    [InlineData("scripts", """{"found":@,"script":{"lang":@,"source":@}}""")]
+    [InlineData("scripts", """{"script":{"lang":"mustache","source":@,"options":@,"params":@}}""")]
+    public void File_WithAnyValues_IsReadOrRefused(string folder, string form)
+    {
+        string[] values = ["null", "1", "true", "\"\"", "\"a, b\"", "\"a, b\"", "[]", "[null]", "{}", "{}", """{"a":[1]}"""];
+        var random = new Random(1);
+        var root = Directory.CreateTempSubdirectory("quorum-fuzz-");
+        var path = Path.Combine(root.CreateSubdirectory($"cluster/{folder}").FullName, "a.json");
+        for (var round = 0; round < 300; round++)
+        {
+            var text = string.Concat(form.Select(sign => sign == '@' ? values[random.Next(values.Length)] : $"{sign}"));
+            File.WriteAllText(path, text);
+
+            var failure = Record.Exception(() => Assert.Single(ClusterFolder.Read(root.FullName, new(8, 19, 21))));
+            Assert.True(failure is null or StageException, $"{text}: {failure}");
+        }
+
+        root.Delete(recursive: true);
+    }
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        if (request.RequestUri!.AbsolutePath != Words.Path) return new() { Content = new StringContent("{}") };
+
+        _stored = await request.Content!.ReadAsStringAsync(cancellationToken);
+        var failed = _stored.Contains("broken") ? 1 : 0;
+        return new() { Content = new StringContent($$"""{"reload_analyzers_details":{"_shards":{"total":2,"failed":{{failed}} } } }""") };
+    }
+
+    private static Definition SetOf(string rule) => new(Words, JsonNode.Parse($$"""{"synonyms_set":[{"synonyms":"{{rule}}"}]}""")!);
+}
