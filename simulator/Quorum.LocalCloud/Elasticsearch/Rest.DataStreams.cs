@@ -63,25 +63,43 @@ public sealed partial class Rest
         }),
     };
 
+    private static Dictionary<string, JsonObject> StreamsInState(IEnumerable<IndexState> indices)
+    {
+        var streams = new Dictionary<string, JsonObject>();
+        foreach (var index in indices)
+        {
+            if (StreamOf(index) is not { } name) continue;
+
+            streams[name] = new() { ["name"] = name };
+            if (index.Outline.StreamLifecycle is { } lifecycle) streams[name]["lifecycle"] = JsonNode.Parse(lifecycle);
+        }
+
+        return streams;
+    }
+
     private UpdateOutcome CreateStream(RestCall call, ClusterState state)
     {
         var name = call["index"]!;
         CheckName(name);
         if (WriteIndex(state, name) is not null)
             throw new RestError(400, "resource_already_exists_exception", $"data_stream [{name}] already exists");
-        return IsStream(state, name)
-            ? AddBackingIndex(call, state, name)
-            : throw RestError.Argument($"no matching index template found for data stream [{name}]");
+        return AddBackingIndex(call, state, name);
     }
 
     private UpdateOutcome AddBackingIndex(RestCall call, ClusterState state, string stream)
     {
-        var generation = WriteIndex(state, stream) is { } newest ? Generation(newest) + 1 : 1;
+        if (!IsStream(state, stream)) throw RestError.Argument($"no matching index template found for data stream [{stream}]");
+
+        var newest = WriteIndex(state, stream);
+        var generation = newest is null ? 1 : Generation(newest) + 1;
         var settings = Definitions.SettingsFor(state, stream);
         settings["index.hidden"] = "true";
         settings.TryAdd(IndexState.TierSetting, "data_hot");
         var outline =
             NewOutline(state, stream, JsonNode.Parse(TimestampMapping)) with { Aliases = IndexOutline.None.Aliases };
+
+        // A stream keeps the lifecycle with which it began, whatever its template says later.
+        if (newest is not null) outline = outline with { StreamLifecycle = newest.Outline.StreamLifecycle };
         return CreateIndex(
             call, $".ds-{stream}-{world.UtcNow.UtcDateTime:yyyy'.'MM'.'dd}-{generation:D6}", settings, outline);
     }

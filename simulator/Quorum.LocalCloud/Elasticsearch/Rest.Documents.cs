@@ -130,7 +130,7 @@ public sealed partial class Rest
         write = world.Do(() => IntoStream(call.Node.Cluster, IntoAlias(call, write)));
         RequireRightToAddFields(call, write);
         WriteResult result = default;
-        var done = await UntilAsync(
+        var writing = UntilAsync(
             call,
             () =>
             {
@@ -150,6 +150,7 @@ public sealed partial class Rest
                     : null;
             },
             timeout);
+        var done = await AsTaskAsync(call, () => result.Group, writing);
         if (done is null) throw TimedOut(result, write, wait, timeout);
         var (document, created) = (result.Document!, result.Created);
         var (status, outcome) = (document.Deleted, created) switch

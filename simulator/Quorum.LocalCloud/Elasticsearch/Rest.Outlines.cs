@@ -83,7 +83,8 @@ public sealed partial class Rest
                 aliases[alias] = AliasText(about);
             }
         }
-        return new() { Mappings = mappings.ToJsonString(), Aliases = aliases };
+        var lifecycle = parts.Select(part => part?["lifecycle"]).LastOrDefault(given => given is not null);
+        return new() { Mappings = mappings.ToJsonString(), Aliases = aliases, StreamLifecycle = lifecycle?.ToJsonString() };
     }
 
     private static void RequireOpen(IndexState index)

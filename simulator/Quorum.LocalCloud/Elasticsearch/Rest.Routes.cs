@@ -34,6 +34,7 @@ public sealed partial class Rest
             "node_names node_ids timeout"),
         new("DELETE", "/_cluster/voting_config_exclusions", "cluster:admin/voting_config/clear_exclusions", ClearExclusionsAsync,
             "wait_for_removal"),
+        new("GET", "/_tasks", "cluster:monitor/tasks/lists", Here(ListTasks), "actions detailed group_by"),
         new("GET", "/_health_report/{indicator?}", "cluster:monitor/health_api", Here(HealthReport), "verbose"),
 
         new("GET", "/_nodes/shutdown", "cluster:admin/shutdown/get", FromState(Shutdowns)),

@@ -17,4 +17,7 @@ public sealed record IndexOutline
 
     /// <summary>It has the name of a backing index, but was restored without its data stream.</summary>
     public bool IsOutsideStream { get; init; }
+
+    /// <summary>Its data stream's own lifecycle, as JSON. Null when there is none.</summary>
+    public string? StreamLifecycle { get; init; }
 }

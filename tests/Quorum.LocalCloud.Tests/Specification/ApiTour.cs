@@ -146,7 +146,9 @@ internal sealed class ApiTour(RecordedCluster cluster)
              "next_step":{"phase":"delete","action":"delete","name":"delete"}}
             """);
         await cluster.SucceedAsync("GET", $"/{index},books/_ilm/explain");
-        await cluster.SucceedAsync("POST", "/events/_rollover");
+        await Call(() => Client.RollOverAsync("events", default));
+        await Call(() => Client.HasWritesUnderWayAsync(index, default));
+        await Call(() => Client.StreamRetentionsAsync(default));
         await cluster.SucceedAsync("GET", "/_data_stream");
         await Call(() => Client.DataStreamsAsync(default));
         await cluster.SucceedAsync("POST", "/_aliases", """{"actions":[{"add":{"index":"books","alias":"library"}}]}""");

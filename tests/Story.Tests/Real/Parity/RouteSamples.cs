@@ -23,6 +23,7 @@ internal static class RouteSamples
     private static readonly Dictionary<string, RouteSample> Samples = new()
     {
         ["GET /_cluster/health/{index?}"] = new(Query: "?timeout=1ms"),
+        ["GET /_tasks"] = new(Query: "?group_by=none&actions=indices:data/write/bulk%5Bs%5D"),
         ["PUT /_cluster/settings"] = new("""{"persistent":{"cluster.metadata.parity":null}}"""),
         ["GET /_cluster/allocation/explain"] = new($$"""{"index":"{{Fixture.Own}}","shard":0,"primary":true}"""),
         ["POST /_cluster/reroute"] = new(Query: "?retry_failed=true&metric=none"),

@@ -59,7 +59,7 @@ internal sealed class RestoreLaws(Lab lab, PlainClient client, SeededHistory his
         var snapshots = (await client.GetAsync("/_snapshot/quorum/_all"))["snapshots"]!.AsArray();
         var scratch = snapshots.Select(each => $"{each!["snapshot"]}")
             .Where(name => name.Contains("refill", StringComparison.Ordinal));
-        foreach (var name in present.Keys.Except(history.Before.Keys).Except(_copies).Concat(scratch))
+        foreach (var name in present.Keys.Except(history.Before.Keys).Except(_copies).Where(IsNoSuccessor).Concat(scratch))
             Broken.Add($"{name} is left behind");
     }
 
@@ -85,6 +85,17 @@ internal sealed class RestoreLaws(Lab lab, PlainClient client, SeededHistory his
                     Broken.Add($"law 4: {deleted} has {name}'s alias {alias} again");
             }
         }
+    }
+
+    /// <summary>A data stream rolls over once, and only if its write index has lost a shard.</summary>
+    private bool IsNoSuccessor(string index)
+    {
+        if (!index.StartsWith(".ds-", StringComparison.Ordinal)) return true;
+
+        var earlier = history.Before.Keys.Where(name => history.OwnerOf(name) == history.OwnerOf(index)).ToList();
+        var writeIndex = earlier.Max(StringComparer.Ordinal);
+        var wasDamaged = lost.Exists(shard => shard.StartsWith($"{writeIndex}[", StringComparison.Ordinal));
+        return !wasDamaged || !index.EndsWith($"-{earlier.Count + 1:D6}", StringComparison.Ordinal);
     }
 
     private async Task JudgeShardAsync(string name, int shard, IndexReading after)

@@ -44,6 +44,7 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
 
         yield return $"  aliases come back, except those that are in use today: {RestoreSelection.Listed(visible)}";
         yield return "          if the snapshot has one of those, its requests fail for a moment; a prefix avoids that";
+        yield return $"          or else stop the shippers of {RestoreSelection.Listed(visible)} first: they drop a refused line";
     }
 
     /// <summary>Returns today's aliases that are on another generation of the index, such as shop-v2.</summary>

@@ -23,7 +23,7 @@ internal enum LifecycleFate
 internal static partial class LifecycleRule
 {
     /// <summary>An index that goes within this time would be gone before anybody has looked at it.</summary>
-    private static readonly TimeSpan Soon = TimeSpan.FromHours(1);
+    public static readonly TimeSpan Soon = TimeSpan.FromHours(1);
 
     /// <param name="age">Counted from its rollover, or else from its creation.</param>
     /// <param name="series">The indices of its data stream or rollover alias today, with the write index last.</param>

@@ -49,7 +49,10 @@ internal sealed class RestoredAliases(
             warn($"{name} came back without the alias {aliases}: today {_rule.Describe(joined)}");
         }
 
-        if (HoldsWrites) await client.ChangeSettingsOfAsync(names, new() { [WriteBlock] = null }, cancellation);
+        if (!HoldsWrites) return;
+
+        await ClearArchivedAsync(names, cancellation);
+        await client.ChangeSettingsOfAsync(names, new() { [WriteBlock] = null }, cancellation);
     }
 
     /// <summary>
@@ -85,6 +88,13 @@ internal sealed class RestoredAliases(
         warn($"{RestoreSelection.Listed(order.Names)} came back without aliases, because {why}");
     }
 
+    private async Task ClearArchivedAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        var restored = plan.Indices.Where(index => names.Contains(RestoreSelection.NameOf(index))).Select(index => index.As);
+        var all = await client.IndexSettingsAsync(cancellation);
+        await ArchivedSettings.ClearAsync(client, all.IntersectBy(restored, index => index.Name), warn, cancellation);
+    }
+
     private async Task RemoveAsync(string name, string[] aliases, CancellationToken cancellation)
     {
         try
@@ -96,6 +106,7 @@ internal sealed class RestoredAliases(
             var index = (await client.IndexSettingsAsync(cancellation)).FirstOrDefault(each => each.Name == name);
             if (index is null) throw;
 
+            await ArchivedSettings.ClearAsync(client, [index], warn, cancellation);
             await ReadOnlyBlock.LiftedAsync(client, index, ChangeAsync, cancellation);
         }
 

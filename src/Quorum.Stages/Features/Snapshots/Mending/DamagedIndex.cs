@@ -14,6 +14,9 @@ internal sealed record DamagedIndex(string Name, int Shards, int[] Missing, Snap
     /// </summary>
     public string[] OutdatedOn { get; init; } = [];
 
+    /// <summary>The data stream whose writes can go past it. Without one, its writers meet its block.</summary>
+    public string? Stream { get; init; }
+
     /// <summary>The shards that get the snapshot's documents.</summary>
     public int[] Lost => [.. Missing.Union(Emptied).Order()];
 

@@ -1,12 +1,13 @@
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using Quorum.Snapshots;
 
 namespace Quorum.Features.Snapshots.Mending;
 
 /// <summary>
-/// Mends one index, and never deletes it. It holds writes, proves a copy, and has Elasticsearch restore that onto the
+/// Mends one index, and never deletes it. It blocks writes, proves a copy, and has Elasticsearch restore that onto the
 /// closed index, which keeps its aliases. Every step before that restore can be taken back.
 /// </summary>
 internal sealed class IndexMend(MendSite site, MendStore store, string name, Action<string> warn)
@@ -30,6 +31,9 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
             Before = BeforeOf(today),
         };
         await store.SaveAsync(mend, cancellation);
+
+        await ClearArchivedAsync(today, cancellation);
+        if (index.Stream is { } stream) await new StreamDetour(site, index, stream, warn).OpenAsync(cancellation);
 
         await _scratch.DeleteAsync(cancellation);
         await new ProvedCopy(site, index, today, SettingsOf(today)).RestoreSavedAsync(cancellation);
@@ -139,9 +143,16 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         var today = await Client.DefinitionOfAsync(name, cancellation);
         if (today.Uuid != before.Uuid) return;
 
+        await ClearArchivedAsync(today, cancellation);
         if (before.WasClosed && !today.IsClosed) await Client.CloseIndexAsync(name, cancellation);
         if (!before.WasClosed && today.IsClosed) await Client.OpenIndexAsync(name, cancellation);
         if (!before.RefusedWrites && today.RefusesWrites) await Client.AllowWritesAsync(name, cancellation);
+    }
+
+    private Task ClearArchivedAsync(IndexDefinition today, CancellationToken cancellation)
+    {
+        var settings = today.Settings.ToDictionary(setting => setting.Key, setting => $"{setting.Value}");
+        return ArchivedSettings.ClearAsync(Client, [new(name, settings)], warn, cancellation);
     }
 
     /// <summary>An interrupted run may have blocked, opened or closed the index. Its record knows how it was.</summary>
@@ -208,7 +219,7 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
             .With("--curl-as", "elastic")
             .With("--confirm", site.ClusterName);
         return new(
-            $"{name} differs from its proved copy {copy}. That copy stays, and writes are still held.",
+            $"{name} differs from its proved copy {copy}. That copy stays, and writes are still refused.",
             $"have it restored once more: {close}, then {Advice.Again}");
     }
 

@@ -49,6 +49,14 @@ internal sealed class MendPlan
 
         if (index.OutdatedOn.Length > 0) yield return $"  deletes the outdated copy on {Words.List(index.OutdatedOn)}";
         if (index.Emptied.Length > 0) yield return "  keeps   what clients have written since an earlier refill began";
-        if (!index.IsAllLost) yield return "  refuses writes meanwhile, and reads while the index is replaced";
+        if (index.Stream is not null)
+        {
+            yield return $"  rolls   {index.Stream} over first if this is its write index, so that its shippers can go on";
+            yield return "  refuses reads while the index is replaced";
+            yield break;
+        }
+
+        yield return "  refuses writes meanwhile, and reads while the index is replaced";
+        yield return $"  first   stop the shippers of {index.Name}: Beats and Logstash drop a line that is refused";
     }
 }

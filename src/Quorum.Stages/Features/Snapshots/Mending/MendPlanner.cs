@@ -78,6 +78,7 @@ internal sealed class MendPlanner(
         var index = new DamagedIndex(name, snapshot.IndexDetails[name].ShardCount, lost.Numbers, snapshot)
         {
             Emptied = emptied,
+            Stream = await StreamDetour.FindAsync(site.Client, settings, cancellation),
             OutdatedOn = [.. lost.Outdated.Select(copy => copy.OutdatedOn!).Distinct()],
         };
         var obstacle = await ObstacleAsync(index, settings, cancellation);

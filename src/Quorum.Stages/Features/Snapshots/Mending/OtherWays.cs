@@ -88,6 +88,15 @@ internal sealed class OtherWays(MendSite site)
         return new(index, new($"{index} has the setting {setting}, so it cannot be mended", way));
     }
 
+    /// <summary>A stream whose write index is blocked is mended without a rollover.</summary>
+    public Remedy WithoutRollover(string index, string stream)
+    {
+        var block = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = true });
+        var lift = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = null });
+        Remedy byHand = $"remove the cause, or stop the shippers of {stream} and block it: {block}, then {Advice.Again}";
+        return $"{byHand}\nlift that block before they start again: {lift}";
+    }
+
     private async Task<Remedy> BesideAsync(DamagedIndex index, CancellationToken cancellation)
     {
         var beside = await CopyBeside.FindAsync(site, index, cancellation);

@@ -28,7 +28,9 @@ internal sealed class IndexRestore(
         await NoteAliasesAsync();
 
         var restored = plan.Indices.Select(index => settings.GetValueOrDefault(index.As)).OfType<IndexSettings>();
+        await ArchivedSettings.ClearAsync(client, restored, warn, cancellation);
         await new RestoredLifecycles(client, watch.Clock, warn).SettleAsync(restored, cancellation);
+        await new RestoredRetentions(client, watch.Clock, warn).SettleAsync(plan.Indices, cancellation);
         WarnOfLoneBackingIndices(plan);
 
         try

@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using Quorum.Models.Elasticsearch;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+// Of all tasks, only the writes that wait for a shard are modelled.
+public sealed partial class Rest
+{
+    private const string ShardWrite = $"{Bulk}[s]";
+
+    private readonly ConcurrentDictionary<long, WriteTask> _writeTasks = new();
+    private long _lastTask;
+
+    /// <param name="Shard">Returns null until the write has been tried.</param>
+    private sealed record WriteTask(ElasticsearchNode Node, DateTimeOffset Began, Func<ShardGroup?> Shard);
+
+    private async Task<T> AsTaskAsync<T>(RestCall call, Func<ShardGroup?> shard, Task<T> writing)
+    {
+        var id = Interlocked.Increment(ref _lastTask);
+        _writeTasks[id] = new(call.Node, world.Time.GetUtcNow(), shard);
+        try
+        {
+            return await writing;
+        }
+        finally
+        {
+            _writeTasks.TryRemove(id, out _);
+        }
+    }
+
+    private object ListTasks(RestCall call)
+    {
+        if (call.Query("actions") != ShardWrite || call.Query("group_by") != "none")
+            throw RestError.NotModelled(call, $"anything but actions={ShardWrite}&group_by=none");
+
+        var tasks =
+            from task in _writeTasks
+            let shard = task.Value.Shard()
+            where shard is not null
+            select new
+            {
+                node = task.Value.Node.Id,
+                id = task.Key,
+                type = "transport",
+                action = ShardWrite,
+                description = call.Flag("detailed") ? $"requests[1], index[{shard.Index.Name}][{shard.Number}]" : null,
+                start_time_in_millis = task.Value.Began.ToUnixTimeMilliseconds(),
+                running_time_in_nanos = (long)(world.Time.GetUtcNow() - task.Value.Began).TotalNanoseconds,
+                cancellable = false,
+                headers = new { },
+            };
+        return new { tasks };
+    }
+}

@@ -1,0 +1,42 @@
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+
+namespace Quorum.Elasticsearch;
+
+// This part leads a data stream's writes to a new index, and reads how long the stream keeps the old ones.
+public sealed partial class ElasticsearchClient
+{
+    /// <returns>False when the new write index has not started in time.</returns>
+    internal async Task<bool> RollOverAsync(string stream, CancellationToken cancellation)
+    {
+        var call = new ElasticsearchCall(HttpMethod.Post, $"/{Escape(stream)}/_rollover", MayRepeat: false) { Waits = BulkTime };
+        var answer = await SendAsync<JsonObject>(call, cancellation);
+        return (bool?)answer["shards_acknowledged"] == true;
+    }
+
+    /// <summary>Whether a node is writing to the index, or holds a write that waits for one of its shards.</summary>
+    internal async Task<bool> HasWritesUnderWayAsync(string index, CancellationToken cancellation)
+    {
+        // The tasks of this action name their shard. Those of other writes would show the document.
+        var path = $"/_tasks?detailed=true&group_by=none&actions={Escape("indices:data/write/bulk[s]")}";
+        var answer = await GetAsync<JsonObject>(path, cancellation);
+
+        var tasks = answer["tasks"] as JsonArray ?? [];
+        return tasks.Any(task => $"{task!["description"]}".Contains($"index[{index}]", StringComparison.Ordinal));
+    }
+
+    /// <summary>Returns each data stream whose own lifecycle is on, with its retention if it names one.</summary>
+    internal async Task<Dictionary<string, string?>> StreamRetentionsAsync(CancellationToken cancellation)
+    {
+        var state = await GetAsync<JsonObject>("/_cluster/state/metadata?filter_path=metadata.data_stream", cancellation);
+
+        var retentions = new Dictionary<string, string?>();
+        foreach (var (name, stream) in state["metadata"]?["data_stream"]?["data_stream"] as JsonObject ?? [])
+        {
+            if (stream!["lifecycle"] is { } lifecycle && $"{lifecycle["enabled"]}" != "false")
+                retentions[name] = lifecycle["data_retention"]?.ToString();
+        }
+
+        return retentions;
+    }
+}

@@ -1,0 +1,94 @@
+using Quorum.Stories.Interruptions;
+using Quorum.Stories.Real.Seeds;
+
+namespace Quorum.Stories.Shippers;
+
+/// <summary>Plays the <see cref="WriterLaw"/> on every command that changes a cluster, and on every kind of loss.</summary>
+public sealed class WriterLawTests
+{
+    private static readonly Dictionary<string, string> WithoutAShipper = new()
+    {
+        ["first-deploy"] = "there is no cluster yet",
+        ["start-slots"] = "no node answers",
+        ["renew-certificates"] = "no node answers",
+        ["restore-all"] = "the cluster must have no index",
+        ["snapshot"] = "checksums need the writers stopped",
+        ["curl"] = "it is asked to delete",
+        ["destroy"] = "it is asked to delete",
+    };
+
+    /// <summary>Those that roll are slow, and take turns.</summary>
+    public static IEnumerable<TheoryDataRow<string>> Commands =>
+        from row in Situations.All.ExceptBy(WithoutAShipper.Keys, situation => situation.Name).Index()
+        let tier = row.Item.Weight == 1 ? Tier.Ci : Tier.InTurn(Tier.Ci, row.Index, rows: 8)
+        select new TheoryDataRow<string>(row.Item.Name).WithTrait(Tier.Name, tier);
+
+    public static MatrixTheoryData<string, int, string> Losses => new(Enum.GetNames<Naming>(), [1, 3], ["never", "before", "after"]);
+
+    [Theory]
+    [MemberData(nameof(Commands))]
+    public async Task Command_UnderShippers_DropsNoLine(string name)
+    {
+        var situation = Situations.Named(name);
+        await using var lab = await Lab.OpenAsync(situation.Shape);
+        await lab.SendAsync("PUT", "/_data_stream/logs-shop-default");
+        await situation.SetUp(lab);
+
+        // The drill cannot compare a plain index that never rests.
+        Assert.NotEmpty(await WriterLaw.RequireAsync(lab, situation.Command, name == "restore-drill" ? "logs-*" : "*"));
+    }
+
+    /// <param name="rollsOver">Before or after the snapshot.</param>
+    [Theory]
+    [MemberData(nameof(Losses))]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Mend_UnderShippers_DropsNoLineAndStopsNoDataStream(string naming, int shards, string rollsOver)
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        var logs = new LogSeries(lab, "events", Enum.Parse<Naming>(naming));
+        var saved = await logs.BeginAsync(shards);
+        if (rollsOver == "before") saved = await logs.RollOverAsync();
+        await lab.MustAsync("Snapshot");
+        var newest = rollsOver == "after" ? await logs.RollOverAsync() : saved;
+        if (newest != saved) await GiveAReplicaAsync(lab, newest);
+        await logs.LoseAShardOfAsync(saved);
+
+        var writers = await WriterLaw.RequireAsync(lab, logs.Restore);
+
+        if (naming == nameof(Naming.DataStream)) Assert.Contains(writers, writer => writer.Target == "events");
+    }
+
+    [Theory]
+    [InlineData("events-2")]
+    [InlineData("unrelated")]
+    public async Task Restore_OfAnIndexWhoseAliasHasMoved_DropsNoLine(string successor)
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        var deleted = await new LogSeries(lab, "events", Naming.MovedAlias).BeginAsync(shards: 1);
+        await lab.MustAsync("Snapshot");
+        await lab.SendAsync("DELETE", $"/{deleted}");
+        await lab.SendAsync("PUT", $"/{successor}", """{"aliases":{"events":{}}}""");
+
+        Assert.NotEmpty(await WriterLaw.RequireAsync(lab, $"RestoreData --restore-indices {deleted}"));
+    }
+
+    [Fact]
+    public async Task Law_ForAShipperThatIgnoresThePlan_Fails()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        var logs = new LogSeries(lab, "events", Naming.Plain);
+        await logs.BeginAsync(shards: 3);
+        await lab.MustAsync("Snapshot");
+        await logs.LoseAShardOfAsync("events");
+
+        var broken = await Assert.ThrowsAsync<PromiseBrokenException>(() => WriterLaw.RequireAsync(lab, logs.Restore, obeysThePlan: false));
+
+        Assert.Contains("lines for events were dropped", broken.Message);
+    }
+
+    private static async Task GiveAReplicaAsync(Lab lab, string index)
+    {
+        await lab.SendAsync("PUT", $"/{index}/_settings", """{"number_of_replicas":1}""");
+        await lab.UntilCalmAsync();
+    }
+}
