@@ -52,6 +52,12 @@ public abstract class QuorumBuild
         .Description("Brings another cluster's indices here in rounds; only the last needs its writers stopped")
         .Executes(() => Session.RunAsync(Session.Commands.MoveIn));
 
+    /// <summary>Lets a team's own monitoring in.</summary>
+    public Target Monitoring => _ => _
+        .Description("Gives a metrics collector a login that sees no document, and prints what it needs")
+        .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
+        .Executes(() => Session.RunAsync(Session.Commands.Monitoring));
+
     /// <summary>Opens Kibana on this machine.</summary>
     public Target Kibana => _ => _
         .Description("Opens Kibana on 127.0.0.1 until Ctrl+C; --connect-as NAME gives you that person's login")

@@ -30,13 +30,16 @@ public interface IApplications : ISmokeTestCluster
     [ReadAs(ParameterKind.Names)]
     sealed string? ShipperIndices => TryGetValue(() => ShipperIndices);
 
+    [Parameter("Monitoring: the collector's name, e.g. prometheus")]
+    sealed string? MonitoringName => TryGetValue(() => MonitoringName);
+
     [Parameter(
-        "Application, Shipper: 'true' gives the login an API key, "
+        "Application, Shipper, Monitoring: 'true' gives the login an API key, "
         + "days such as 90d one that expires, and 'false' ends it")]
     sealed string? LoginKey => TryGetValue(() => LoginKey);
 
     [Parameter(
-        "Application, Reader, Shipper: 'create' (default), 'rotate' (a new login beside the old), "
+        "Application, Reader, Shipper, Monitoring: 'create' (default), 'rotate' (a new login beside the old), "
         + "'retire' (the old) or 'remove'")]
     sealed string? LoginAction => TryGetValue(() => LoginAction);
 

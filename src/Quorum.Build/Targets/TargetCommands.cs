@@ -99,6 +99,11 @@ internal sealed class TargetCommands(BuildInput input)
         ReaderIndices: Text(nameof(IApplications.ReaderIndices)),
         LoginAction: Text(nameof(IApplications.LoginAction)));
 
+    public MonitoringCommand Monitoring => new(
+        MonitoringName: Text(nameof(IApplications.MonitoringName)),
+        LoginAction: Text(nameof(IApplications.LoginAction)),
+        LoginKey: Text(nameof(IApplications.LoginKey)));
+
     public ShipperCommand Shipper => new(
         ShipperName: Text(nameof(IApplications.ShipperName)),
         ShipperIndices: Text(nameof(IApplications.ShipperIndices)),
@@ -171,6 +176,7 @@ internal sealed class TargetCommands(BuildInput input)
         nameof(QuorumBuild.RenewCertificates) => RenewCertificates,
         nameof(QuorumBuild.StartSlots) => StartSlots,
         nameof(IOperate.Rollback) => Rollback,
+        nameof(Monitoring) => Monitoring,
         nameof(IApplications.Application) => Application,
         nameof(IApplications.Reader) => Reader,
         nameof(IApplications.Shipper) => Shipper,

@@ -1,6 +1,7 @@
 using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Stories.Moving;
+using Quorum.Stories.Shippers;
 
 namespace Quorum.Stories.Interruptions;
 
@@ -44,6 +45,11 @@ internal static class Situations
             SetUp = LoseAShardAsync,
             Others = ["RollService", "Snapshot", Shop],
         },
+        new("restore-stream", $"RestoreData --restore-indices events {Confirmed}")
+        {
+            SetUp = LoseAWriteIndexAsync,
+            Others = [Shop],
+        },
         new("restore-all", $"RestoreData {Confirmed}") { SetUp = LoseEverythingAsync, Others = ["Deploy", Shop] },
         new("move-round", Move) { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("move-last", $"{Move} --move-last true") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
@@ -53,6 +59,7 @@ internal static class Situations
         new("application-remove", $"{Shop} --login-action remove") { SetUp = lab => lab.MustAsync(Shop) },
         new("reader", "Reader --reader-name ann --reader-indices books"),
         new("shipper", "Shipper --shipper-name filebeat --shipper-indices logs-shop"),
+        new("monitoring", "Monitoring --monitoring-name prometheus"),
         new("curl", $"Curl /books --curl-method DELETE --curl-as elastic {Confirmed}"),
         new("destroy", $"Destroy {Confirmed}") { Others = ["Deploy", "Snapshot"], DroppedBy = "Deploy" },
     ];
@@ -130,6 +137,14 @@ internal static class Situations
     {
         lab.Set("SlotInstanceType", "m7i.large");
         await lab.MustAsync("ProvisionInfra");
+    }
+
+    private static async Task LoseAWriteIndexAsync(Lab lab)
+    {
+        var logs = new LogSeries(lab, "events");
+        var index = await logs.BeginAsync(shards: 1);
+        await lab.MustAsync("Snapshot");
+        await logs.LoseAShardOfAsync(index);
     }
 
     /// <summary>The other shards have documents that the snapshot lacks, and a restore must keep them.</summary>

@@ -19,7 +19,7 @@ public sealed class WrongStackTests : Story
 
     /// <summary>The dry run of these asks no account, so it needs no credentials.</summary>
     private static readonly string[] WithAnOfflineDryRun =
-        ["Application", "Connect", "Drill", "Kibana", "Reader", "RestoreDrill", "Shipper", "Snapshot", "TestAlarm"];
+        ["Application", "Connect", "Drill", "Kibana", "Monitoring", "Reader", "RestoreDrill", "Shipper", "Snapshot", "TestAlarm"];
 
     private static IEnumerable<string> Commands =>
         from type in typeof(QuorumBuild).GetInterfaces().Append(typeof(QuorumBuild))

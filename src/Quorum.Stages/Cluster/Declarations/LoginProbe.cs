@@ -9,7 +9,7 @@ namespace Quorum.Cluster.Declarations;
 
 /// <summary>
 /// Tries the login that SSM has for each declared user. Elasticsearch shows no trace of a changed password, so there is
-/// no other way to notice one.
+/// no other way to notice one. A person who owns their password is left out.
 /// </summary>
 internal static class LoginProbe
 {
@@ -27,7 +27,7 @@ internal static class LoginProbe
         CancellationToken cancellation)
     {
         var users = declared
-            .Where(definition => definition.Id.Kind == Kind.User)
+            .Where(definition => definition.Id.Kind == Kind.User && definition.Body[DeclaredUsers.OwnPasswordField] is null)
             .Select(user => content.Stored.GetValueOrDefault(user.Id))
             .OfType<Definition>()
             .Where(stored => !stored.IsDisabled)
@@ -80,7 +80,9 @@ internal static class LoginProbe
         }
         catch (ElasticsearchException refused) when (refused.Status == HttpStatusCode.Unauthorized)
         {
-            return $"the password of {published.User} is not the one in SSM";
+            var account = new Account(user.Id.Name, [.. user.Uses.Select(role => role.Name)]);
+            var hint = account.Target == nameof(Account.Reader) ? $" ({DeclaredUsers.OwnPasswordField}: true lets a person keep it)" : "";
+            return $"the password of {published.User} is not the one in SSM{hint}";
         }
     }
 }

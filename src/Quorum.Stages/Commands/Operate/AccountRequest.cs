@@ -7,11 +7,11 @@ using Quorum.Settings;
 namespace Quorum.Applications;
 
 /// <summary>The kind of an account. Each value has the name of the target that manages it.</summary>
-public enum AccountKind { Application, Reader, Shipper }
+public enum AccountKind { Application, Reader, Shipper, Monitoring }
 
 public enum LoginAction { Create, Rotate, Retire, Remove }
 
-/// <summary>The checked parameters of the targets Application, Reader and Shipper.</summary>
+/// <summary>The checked parameters of the targets Application, Reader, Shipper and Monitoring.</summary>
 /// <param name="Name">Null lists the accounts.</param>
 /// <param name="Indices">What a reader may read, or a shipper may append to.</param>
 public sealed partial record AccountRequest(

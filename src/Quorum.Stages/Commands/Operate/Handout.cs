@@ -25,21 +25,25 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
 
     public bool HasKey { get; init; }
 
-    /// <summary>A shipper gets no samples, because they search and it may not read.</summary>
-    public bool IsShipper { get; init; }
+    /// <summary>Other logins get no samples, because those write and search.</summary>
+    public bool IsApplication { get; init; }
 
     public (string Name, string Value)[] Facts =>
     [
         ("Address", _url),
-        .. IsShipper ? [] : new[] { ("Indices", $"{name}, {name}-*") },
+        .. IsApplication ? new[] { ("Indices", $"{name}, {name}-*") } : [],
         .. Secrets,
         ("Security group", infra.ClientSecurityGroupId ?? $"{infra.ClusterName}-clients"),
     ];
 
-    private (string File, string Resource, string Program)[] Samples => IsShipper ? [] : AllSamples;
+    private (string File, string Resource, string Program)[] Samples => IsApplication ? AllSamples : [];
 
     private IEnumerable<(string Name, string Arn)> Secrets =>
         Parameters().Select(each => (each.Name, infra.ParameterArn(each.Parameter)));
+
+    public static string CommandToRead(QuorumSettings settings, InfraOutputs infra, string parameter) =>
+        $"{settings.AwsCli} --region {infra.Region} ssm get-parameter --with-decryption "
+        + $"--name {parameter} --query Parameter.Value --output text";
 
     public async Task WriteAsync(CancellationToken cancellation)
     {
@@ -74,7 +78,7 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
     private IEnumerable<(string File, string Text)> Files()
     {
         foreach (var (file, resource, _) in Samples) yield return (file, Sample(resource));
-        if (!IsShipper)
+        if (IsApplication)
         {
             // These empty files keep the repository's build settings away from hello.cs.
             yield return ("Directory.Build.props", "<Project />\n");
@@ -109,7 +113,6 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
 
     private string Shell()
     {
-        var aws = settings.AwsCli;
         var url = $"export ELASTICSEARCH_URL={_url}\n";
 
         // The samples prefer a key, and the shell may still have the key of another login.
@@ -117,9 +120,7 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
         var exports = Parameters().Select(each => Export(Variable(each.Name), each.Parameter));
         return url + noKey + string.Concat(exports);
 
-        string Export(string variable, string parameter) =>
-            $"export {variable}=\"$({aws} --region {infra.Region} ssm get-parameter --with-decryption "
-            + $"--name {parameter} --query Parameter.Value --output text)\"\n";
+        string Export(string variable, string parameter) => $"export {variable}=\"$({CommandToRead(settings, infra, parameter)})\"\n";
     }
 
     private string Sample(string resource)

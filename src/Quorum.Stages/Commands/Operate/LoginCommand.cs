@@ -8,7 +8,7 @@ using Quorum.Settings;
 
 namespace Quorum.Commands.Operate;
 
-/// <summary>Lets an application, a shipper or a reader in, changes its password and API key, or shuts it out.</summary>
+/// <summary>Lets an application, a shipper, a collector or a reader in, changes its password and API key, or shuts it out.</summary>
 internal abstract record LoginCommand : Command
 {
     /// <summary>The options, read and checked.</summary>
@@ -18,6 +18,7 @@ internal abstract record LoginCommand : Command
     {
         AccountKind.Application => "use",
         AccountKind.Shipper => "append to",
+        AccountKind.Monitoring => "see the statistics of the cluster and of the indices",
         _ => "read",
     };
 
@@ -28,6 +29,7 @@ internal abstract record LoginCommand : Command
         {
             AccountKind.Application => new ApplicationCommand(request.Name, null, null, null),
             AccountKind.Shipper => new ShipperCommand(request.Name, null, null, null),
+            AccountKind.Monitoring => new MonitoringCommand(request.Name, null, null),
             _ => new ReaderCommand(request.Name, null, null),
         };
         return command with { Request = request };
@@ -104,6 +106,12 @@ internal abstract record LoginCommand : Command
         var outcome = Request.Action == LoginAction.Create
             ? await CreateAsync(accounts, wanted, present, run.Cancellation)
             : await ChangeAsync(run, accounts, name, present);
+        if (Request is { Kind: AccountKind.Reader, Action: LoginAction.Create or LoginAction.Rotate })
+        {
+            var reading = Handout.CommandToRead(run.Settings, cluster.Infra, cluster.Secrets.Names.Login(name));
+            run.Output.Say($"To pass the login on to a person without AWS rights, read it: {reading}");
+        }
+
         return accounts.Keys.AddTo(outcome);
     }
 
@@ -131,6 +139,7 @@ internal abstract record LoginCommand : Command
         {
             AccountKind.Application => Account.Application(name),
             AccountKind.Shipper => Account.Shipper(name, Request.Indices),
+            AccountKind.Monitoring => Account.Monitoring(name),
             _ => Account.Reader(name, Request.Indices),
         };
         return Request.Rights is { } rights ? account.WithRights(rights) : account;
@@ -151,6 +160,7 @@ internal abstract record LoginCommand : Command
         {
             nameof(AccountKind.Application) => "an application",
             nameof(AccountKind.Shipper) => "a shipper",
+            nameof(AccountKind.Monitoring) => "a metrics collector",
             _ => "a reader",
         };
         throw new StageException(
@@ -170,7 +180,8 @@ internal abstract record LoginCommand : Command
 
         var summary = keepsRights ? $"{wanted.Name} has a login" : $"{wanted.Name} may {Verb} {indices}";
         var tool = Advice.To(wanted.OwnRole.UsesKibana ? "Kibana" : "Connect");
-        var outcome = Outcome(changed, summary).Advising(tool.With("--connect-as", wanted.Name));
+        var next = Request.Kind == AccountKind.Monitoring ? Advice.Docs("metrics") : tool.With("--connect-as", wanted.Name);
+        var outcome = Outcome(changed, summary).Advising(next);
 
         var changesLife = Request.Key is { IsWanted: true }
             && present?.Key is { IsWanted: true }
@@ -251,7 +262,7 @@ internal abstract record LoginCommand : Command
         var handout = new Handout(run.Settings, cluster.Infra, name, address, caPem)
         {
             HasKey = parameters.Contains(cluster.Secrets.Names.ApiKey(name)),
-            IsShipper = Request.Kind == AccountKind.Shipper,
+            IsApplication = Request.Kind == AccountKind.Application,
         };
         await handout.WriteAsync(run.Cancellation);
         foreach (var line in handout.Lines()) run.Output.Say(line);

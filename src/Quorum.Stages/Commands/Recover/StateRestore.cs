@@ -1,3 +1,4 @@
+using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Restore;
@@ -40,6 +41,8 @@ internal sealed class StateRestore(RestoreSession session)
             ? $"  gone    {changes}; the snapshot quorum-{RestoreSelection.Undo}-… keeps it"
             : $"  gone    for good: {changes}, because no snapshot of a red cluster can keep it");
 
+        if (!plan.Request.IsWholeCluster && plan.Features.Intersect([RestoreRequest.GlobalState, RestoreRequest.Security]).Any())
+            lines.Add("  first   stop each shipper whose pipeline or rights are younger than that: it would drop its lines");
         if (LacksKibanasKeys(plan)) lines.Add($"  note    {KibanasKeys}");
         return new(lines, NeedsConfirm: !isKept && session.Record is null);
     }
@@ -164,7 +167,13 @@ internal sealed class StateRestore(RestoreSession session)
         var isOfThisCluster = session.IsFromOwnRepository && formed <= plan.Snapshot.Started;
 
         var keyWarnings = await session.Keys!.EndAgainAsync(record.WorkingKeys, isOfThisCluster, Cancellation);
-        var loginWarnings = await logins.PutBackAsync(isOfThisCluster, Cancellation);
+        var loginWarnings = await logins.PutBackAsync(isOfThisCluster, IsOlderThanSnapshotAsync, Cancellation);
         foreach (var warning in loginWarnings.Concat(keyWarnings)) session.Warn(warning);
+
+        async Task<bool> IsOlderThanSnapshotAsync(string name)
+        {
+            var parameter = await session.Run.Context.Aws.Ssm.FindAsync(name, Cancellation);
+            return parameter?.LastModifiedDate?.ToUniversalTime() < plan.Snapshot.Started.UtcDateTime;
+        }
     }
 }

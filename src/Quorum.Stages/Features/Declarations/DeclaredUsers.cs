@@ -9,15 +9,15 @@ namespace Quorum.Features.Declarations;
 /// <summary>Applies <c>users.yml</c>. Each entry is an <see cref="Account"/>, as a command would make it.</summary>
 internal sealed class DeclaredUsers(SecretStore store, SecretNames names, ElasticsearchClient superuser)
 {
-    public const string KeyField = "api_key";
+    public const string KeyField = "api_key", OwnPasswordField = "own_password";
 
     private const int MinPassword = 16;
 
     private readonly ClusterAccounts _accounts = new(store, names, superuser);
 
-    public static JsonObject Body(Account account) => Body(account.Roles, account.OwnRole?.ToJson(), account.Key);
+    public static JsonObject Body(Account account) => Body(account.Roles, account.OwnRole?.ToJson(), account.Key, account.OwnsPassword);
 
-    private static JsonObject Body(IEnumerable<string> roles, JsonNode? ownRole, KeyChoice? key)
+    private static JsonObject Body(IEnumerable<string> roles, JsonNode? ownRole, KeyChoice? key, bool ownsPassword)
     {
         var sortedRoles = roles.Distinct().Order(StringComparer.Ordinal);
         var body = new JsonObject
@@ -28,6 +28,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
         // A login without a key has no such field, so that the receipts of earlier releases still fit.
         if (key is { IsWanted: true }) body[KeyField] = $"{key}";
+        if (ownsPassword) body[OwnPasswordField] = true;
         return body;
     }
 
@@ -69,8 +70,9 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
             var ownRoleId = roles.Find(role => role.IsQuorums);
             var ownRole = ownRoleId is null ? null : content.Stored.GetValueOrDefault(ownRoleId);
             var key = KeyChoice.In(account.First().Body["metadata"]);
+            var ownsPassword = account.First().Body["metadata"]?[ClusterAccounts.OwnPasswordKey] is not null;
 
-            var body = Body(roles.Select(role => role.Name), ownRole?.Body, key);
+            var body = Body(roles.Select(role => role.Name), ownRole?.Body, key, ownsPassword);
             yield return new(new(Kind.User, account.Key), body)
             {
                 IsDisabled = account.Any(user => user.Body["metadata"]?[ClusterAccounts.DisabledKey] is not null),
@@ -107,6 +109,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         var account = new Account(stored.Id.Name, [.. JsonTree.Texts(stored.Body["roles"])])
         {
             Declared = change.Receipt is not null,
+            OwnsPassword = stored.Body[OwnPasswordField] is not null,
             Key = KeyChoice.Parse(stored.Body[KeyField]?.ToString()) ?? KeyChoice.None,
         };
         return change with { Verb = Verb.Update, Wanted = stored with { Account = account } };

@@ -35,6 +35,9 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     /// </summary>
     internal KeyChoice? Key { get; init; }
 
+    /// <summary>True for a declared person who may change their password. SSM then has only the first one.</summary>
+    internal bool OwnsPassword { get; init; }
+
     /// <summary>
     /// The target that manages the account. An account that has only the team's roles counts as a reader.
     /// </summary>
@@ -43,6 +46,7 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
         get
         {
             if (Roles.Intersect(Application(Name).Roles).Any()) return nameof(Application);
+            if (Roles.Intersect(Monitoring(Name).Roles).Any()) return nameof(Monitoring);
             return Roles.Intersect(Shipper(Name, []).Roles).Any() ? nameof(Shipper) : nameof(Reader);
         }
     }
@@ -79,6 +83,13 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     /// <param name="indices">Names or patterns.</param>
     internal static Account Shipper(string name, IEnumerable<string> indices) =>
         With(name, $"quorum_shipper_{name}", indices, ["create_doc", "auto_configure"]);
+
+    /// <summary>Returns a metrics collector. It sees statistics, and no document.</summary>
+    internal static Account Monitoring(string name)
+    {
+        var role = MonitoringRole.For(name);
+        return new(name, [role.Name], role);
+    }
 
     /// <param name="indices">Names or patterns.</param>
     public static Account Reader(string name, IEnumerable<string> indices) =>

@@ -18,6 +18,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     internal const string AccountKey = "quorum_account";
     internal const string DeclaredKey = "quorum_declared";
     internal const string DisabledKey = "quorum_disabled";
+    internal const string OwnPasswordKey = "quorum_own_password";
 
     // A user that somebody had disabled by hand stays so when its account comes back.
     internal const string ByQuorum = "by quorum", ByHand = "by hand";
@@ -36,6 +37,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             {
                 Declared = IsDeclared(user),
                 IsDisabled = IsDisabled(user),
+                OwnsPassword = OwnsPassword(user),
                 Key = KeyChoice.In(user.Metadata),
             })
             .OrderBy(account => account.Name, StringComparer.Ordinal),
@@ -93,6 +95,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             user.Roles.ToHashSet().SetEquals(account.Roles)
             && KeyChoice.In(user.Metadata) == account.Key
             && IsDeclared(user) == account.Declared
+            && OwnsPassword(user) == account.OwnsPassword
             && !IsDisabled(user);
     }
 
@@ -328,6 +331,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         .. Account.Application(account).Roles,
         .. Account.Reader(account, []).Roles,
         .. Account.Shipper(account, []).Roles,
+        .. Account.Monitoring(account).Roles,
     ];
 
     internal static string[] Twins(string account) => [$"{account}-a", $"{account}-b"];
@@ -341,12 +345,15 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             [DeclaredKey] = account.Declared,
         };
         if (account.Key is { IsWanted: true }) metadata[KeyChoice.Field] = $"{account.Key}";
+        if (account.OwnsPassword) metadata[OwnPasswordKey] = true;
         return new(name, account.Roles, metadata);
     }
 
     internal static string? AccountOf(NativeUser user) => user.Metadata[AccountKey]?.ToString();
 
     private static bool IsDisabled(NativeUser user) => user.Metadata[DisabledKey] is not null;
+
+    private static bool OwnsPassword(NativeUser user) => user.Metadata[OwnPasswordKey] is not null;
 
     private static bool IsDeclared(NativeUser user) => user.Metadata[DeclaredKey]?.ToString() == "true";
 }

@@ -13,7 +13,7 @@ internal static class AllWorks
 
     /// <summary>These restart no node.</summary>
     private static readonly string[] Gentle =
-        ["PushToEcr", "ProvisionInfra", "Smoke", "Application", "Reader", "Shipper", "RestoreDrill", "MoveIn"];
+        ["PushToEcr", "ProvisionInfra", "Smoke", "Application", "Reader", "Shipper", "Monitoring", "RestoreDrill", "MoveIn"];
 
     private static readonly string[] Rolls = ["RollService", "Rollback", "RefreshInstances", "RotateSecrets"];
 
@@ -67,6 +67,7 @@ internal static class AllWorks
         Login("Application"),
         Login("Reader"),
         Login("Shipper"),
+        Login("Monitoring"),
 
         // New volumes beside the flag of a cluster that has formed would never form one.
         new(["Destroy"], "goes on", Cure.Everything,

@@ -52,6 +52,7 @@ internal static class RoleActionTests
         holders.Add(new("rollover", await node.UserAsync(rollsOver), "diary-1"));
         holders.Add(new("reader", await node.UserAsync(Account.Reader("rita", ["till-*"])), "till-1"));
         holders.Add(new("shipper", await node.UserAsync(Account.Shipper("courier", ["events-*"])), "events-1"));
+        holders.Add(new("monitoring", await node.UserAsync(Account.Monitoring("gauge")), "till-1"));
         return holders;
     }
 

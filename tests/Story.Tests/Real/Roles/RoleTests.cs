@@ -41,7 +41,8 @@ internal static partial class RoleTests
             "GET /billing-1/_search",
             "GET /billing-1/_termvectors/1",
         ];
-        await node.RequireRefusedAsync([smoke, metrics, await node.UserAsync(ClusterUse.Deploy)], refused);
+        var monitoring = await node.UserAsync(Account.Monitoring("gauge"));
+        await node.RequireRefusedAsync([smoke, metrics, monitoring, await node.UserAsync(ClusterUse.Deploy)], refused);
 
         var ofTheAlarms = Requests("src/Quorum.Infra/userdata/slot.sh", AskedBySlot());
         var ofTheManual = Requests("docs/access.md", AskedByCurl());

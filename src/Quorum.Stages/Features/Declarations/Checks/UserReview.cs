@@ -8,7 +8,7 @@ namespace Quorum.Features.Declarations.Checks;
 /// <summary>Checks an entry of <c>users.yml</c>, and makes its account.</summary>
 internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
 {
-    private const string Fields = "application rights read[] append[] roles[] api_key initial_password";
+    private const string Fields = "application rights read[] append[] monitoring:flag roles[] api_key initial_password own_password:flag";
 
     /// <returns>Null when the file is refused.</returns>
     public Definition? Read(string name, JsonNode? body)
@@ -19,7 +19,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         CheckUser(name, body!);
         var account = AccountOf(name, body!);
         if (account.Roles.Count == 0)
-            file.Refuse(body, $"user {name} has no rights", "add application, read, append or roles");
+            file.Refuse(body, $"user {name} has no rights", "add application, read, append, monitoring or roles");
         if (file.IsRefused) return null;
 
         return new(new(Kind.User, name), DeclaredUsers.Body(account), file.PlaceOf(body!))
@@ -65,6 +65,8 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
     {
         var account = BaseAccount(name, body);
         if (body["append"] is { } append) account = AsShipper(account, append);
+        if ($"{body["monitoring"]}" == "true") account = AsMonitoring(account, body);
+        if ($"{body[DeclaredUsers.OwnPasswordField]}" == "true") account = AsPerson(account, body);
 
         account = account with { Key = KeyChoiceOf(body[DeclaredUsers.KeyField]) };
         if (body["rights"] is { } rights) account = WithRights(account, rights);
@@ -88,6 +90,22 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
 
         var indices = Patterns(append);
         return indices.Count > 0 ? Account.Shipper(account.Name, indices) : account;
+    }
+
+    private Account AsMonitoring(Account account, JsonNode body)
+    {
+        if (account.OwnRole is not null)
+            file.Refuse(body, "monitoring does not go with application, read or append", "give further rights with roles");
+
+        return Account.Monitoring(account.Name);
+    }
+
+    private Account AsPerson(Account account, JsonNode body)
+    {
+        if (account.Target != nameof(Account.Reader))
+            file.Refuse(body, "own_password is only for a person, because a program reads its password from SSM", "delete it");
+
+        return account with { OwnsPassword = true };
     }
 
     private KeyChoice KeyChoiceOf(JsonNode? word)

@@ -99,8 +99,10 @@ internal sealed class RestoredLogins(
     }
 
     /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
+    /// <param name="isOlderThanSnapshot">Tells that of a parameter.</param>
     /// <returns>Warnings.</returns>
-    public async Task<IReadOnlyList<string>> PutBackAsync(bool isOfThisCluster, CancellationToken cancellation)
+    public async Task<IReadOnlyList<string>> PutBackAsync(
+        bool isOfThisCluster, Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
     {
         var accounts = new ClusterAccounts(store, names, _admin);
         var published = await store.NamesAsync(names.Logins, cancellation);
@@ -108,7 +110,10 @@ internal sealed class RestoredLogins(
         var strangers = restored.Where(account => !published.Contains(names.Login(account.Name))).ToList();
 
         var warnings = new List<string>();
-        var lacking = await PutBackUsersAsync(accounts.Keys, cancellation);
+        var people = isOfThisCluster ? await PeopleAsync(isOlderThanSnapshot, cancellation) : [];
+        if (people.Count > 0) warnings.Add($"these people have the password of the snapshot's day: {Words.List(people)}");
+
+        var lacking = await PutBackUsersAsync(accounts.Keys, people, cancellation);
         if (lacking.Count > 0)
             warnings.Add($"the snapshot lacks the users {Words.List(lacking)}: repeat the command that made each");
 
@@ -145,11 +150,28 @@ internal sealed class RestoredLogins(
         return $"{stranger.Name} came from another cluster, with its rights and a new {secrets}: {stranger.Command}";
     }
 
+    /// <summary>
+    /// Returns the restored users whose password may be one that they chose. SSM has only their first one, which others
+    /// have seen. It is put back only if the login was rotated or made anew since.
+    /// </summary>
+    private async Task<List<string>> PeopleAsync(Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
+    {
+        var people = new List<string>();
+        foreach (var user in await OursAsync(cancellation))
+        {
+            var isPerson = ClusterAccounts.Of([user]) is [{ OwnsPassword: true } or { IsReader: true, Declared: false }];
+            if (isPerson && await isOlderThanSnapshot(names.UserPassword(user.Username))) people.Add(user.Username);
+        }
+
+        return people;
+    }
+
+    /// <param name="people">These users keep the snapshot's password.</param>
     /// <returns>
     /// The users that have a password in SSM and are missing in the cluster. They can be missing because an interrupted
     /// run forgets what it noted.
     /// </returns>
-    private async Task<IReadOnlyList<string>> PutBackUsersAsync(AccountKeys keys, CancellationToken cancellation)
+    private async Task<IReadOnlyList<string>> PutBackUsersAsync(AccountKeys keys, List<string> people, CancellationToken cancellation)
     {
         await PutBackRolesAsync(cancellation);
 
@@ -167,6 +189,7 @@ internal sealed class RestoredLogins(
 
             var password = await store.ReadAsync(parameter, cancellation);
             if (password is null) retired.Add(user.Username);
+            else if (people.Contains(user.Username)) await _admin.PutUserAsync(user, password: null, cancellation);
             else await _admin.PutUserAsync(user, new SecretInBody(parameter, password), cancellation);
         }
 

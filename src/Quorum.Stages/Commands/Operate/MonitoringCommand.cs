@@ -1,0 +1,14 @@
+using Quorum.Applications;
+
+namespace Quorum.Commands.Operate;
+
+/// <summary>Gives a metrics collector a login that sees statistics and no document. Without a name, it lists the logins.</summary>
+internal sealed record MonitoringCommand(string? MonitoringName, string? LoginAction, string? LoginKey) : LoginCommand
+{
+    public override string Example => "--monitoring-name prometheus";
+
+    public override Effect Effect => MonitoringName is null ? Effect.Reads : Effect.ChangesCluster;
+
+    protected override AccountRequest Read() => AccountRequest.Read(
+        AccountKind.Monitoring, MonitoringName, LoginAction, indices: null, rights: null, LoginKey);
+}
