@@ -4,6 +4,8 @@ set -euo pipefail
 
 sudo apt-get update -qq
 sudo apt-get install -y -qq --no-install-recommends docker-registry fish zsh
+.ci/unpack-tools "$RUNNER_TEMP/tools" prometheus prometheus-elasticsearch-exporter
+echo "$RUNNER_TEMP/tools" >>"$GITHUB_PATH"
 
 # botocore has AWS's API models, which judge our requests. Elastic's client writes while its key is rotated.
 # Ubuntu lets pip install only into a virtual environment.

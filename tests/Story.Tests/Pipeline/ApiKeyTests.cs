@@ -58,7 +58,8 @@ public sealed class ApiKeyTests : Story
     public async Task Key_AfterRotateSecrets_WorksAndStillFollowsItsRights()
     {
         using var before = await Logins.OfAsync(Lab);
-        await before.RunAsync(_page.Take("./build.sh Shipper --shipper-name filebeat --shipper-indices \"logs-*\" --login-key true"));
+        var page = new Page("docs/log-shippers.md");
+        await before.RunAsync(page.Take("./build.sh Shipper --shipper-name filebeat --shipper-indices \"logs-*\" --login-key true"));
         var key = await before.KeyAsync("filebeat");
 
         await Lab.OnClusterAsync(

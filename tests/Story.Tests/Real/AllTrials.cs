@@ -2,6 +2,7 @@ using System.Globalization;
 using Quorum.Pipeline.Tests;
 using Quorum.Stories.BadDays;
 using Quorum.Stories.Real.Moving;
+using Quorum.Stories.Real.Outsiders;
 using Quorum.Stories.Real.Parity;
 using Quorum.Stories.Real.Roles;
 using Quorum.Stories.Real.Seeds;
@@ -36,6 +37,14 @@ internal static class AllTrials
         .. On(Nodes(3, Lab.NextMajor), MoveTests.Into9),
         .. On(Nodes(6).With(("InfraOptions", "loadBalancer=true")), BalancerTests.All),
         .. On(Nodes(3), CertificateTrials.All),
+        .. On(Nodes(3).With(("InfraOptions", "loadBalancer=true")),
+        [
+            new("outsiders-cluster", "three nodes behind a load balancer form one cluster", RollTests.FirstAsync),
+            MetricsTrial.Trial,
+            RealTrial.Of<OwnPasswordTests>("own-password", "a password that a person has changed stays changed",
+                story => story.Password_ThatAPersonChanged_OutlivesDeploysAndARestore(isDeclared: true)),
+            .. ShipperTrials.All,
+        ]),
         .. On(Nodes(6), [SlipTests.Slips]),
         .. On(Nodes(6), [ReshapeTests.Shrink]),
         .. On(Nodes(3), [ReshapeTests.ChangeMasters]),
