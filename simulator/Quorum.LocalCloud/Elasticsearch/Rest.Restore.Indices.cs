@@ -100,10 +100,10 @@ public sealed partial class Rest
         {
             if (FixedSettings.Contains(key)) throw Unrestorable(call, $"cannot modify setting [{key}] on restore");
 
-            CheckIndexSetting(call, key);
+            if (!IsUnknownSetting(call, key)) CheckIndexSetting(call, key);
             CheckPlacement(key, value);
             if (value is null) settings.Remove(key);
-            else settings[key] = value;
+            else settings[ArchivedIfUnknown(call, key)] = value;
         }
 
         return index with { Replicas = TakeCounts(settings).Replicas, Settings = settings };
