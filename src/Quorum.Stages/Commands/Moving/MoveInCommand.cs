@@ -35,7 +35,7 @@ internal sealed record MoveInCommand(
         var client = await ClientAsync(run);
         if (MoveGiveUp is not null) return await new GivingUp(run, client, Request).RunAsync(Confirm);
 
-        return await WithRoundAsync(run, client, round => round.RunAsync());
+        return await WithRoundAsync(run, client, SourceOf(run), round => round.RunAsync());
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
@@ -44,9 +44,12 @@ internal sealed record MoveInCommand(
         if (MoveGiveUp is not null) return await new GivingUp(run, client, Request).PreviewAsync();
 
         // The repository is registered while it is read. That needs the lock, also in a dry run.
+        var source = SourceOf(run);
         await using var hold = await run.Context.Lock.HoldAsync(run.Cancellation);
-        return await WithRoundAsync(run, client, round => round.PreviewAsync());
+        return await WithRoundAsync(run, client, source, round => round.PreviewAsync());
     }
+
+    private RestoreSource SourceOf(CommandRun run) => new(Request.From, run.Settings, "--move-from");
 
     private static async Task<ElasticsearchClient> ClientAsync(CommandRun run)
     {
@@ -56,10 +59,10 @@ internal sealed record MoveInCommand(
         throw new StageException($"{cluster.Infra.ClusterName} is not deployed: a move needs a cluster.", Advice.Deploy);
     }
 
-    private async Task<StageOutcome> WithRoundAsync(CommandRun run, ElasticsearchClient client, Func<MoveRound, Task<StageOutcome>> work)
+    private async Task<StageOutcome> WithRoundAsync(
+        CommandRun run, ElasticsearchClient client, RestoreSource source, Func<MoveRound, Task<StageOutcome>> work)
     {
         var request = Request;
-        var source = new RestoreSource(request.From, run.Settings, "--move-from");
         var variable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
         using var old = request.OldCluster is null ? null : new OldCluster(request.OldCluster, variable, run.Context.Clock);
         try
