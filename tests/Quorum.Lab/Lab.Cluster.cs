@@ -60,14 +60,14 @@ internal sealed partial class Lab
     public Task<ElasticsearchClient> ClientAsync() =>
         OnClusterAsync((_, cluster) => cluster.ClientAsync(ClusterUse.Admin, Cancellation), Directly);
 
-    /// <summary>Sends any request as <c>elastic</c>. A relative address goes to the first node.</summary>
-    public async Task<HttpClient> HttpAsync()
+    /// <summary>Sends any request as <c>elastic</c>. A relative address goes to the node at this place among the slots.</summary>
+    public async Task<HttpClient> HttpAsync(int slot = 0)
     {
         using var context = new StageContext(Directly, Clock);
         var cluster = await context.ReadClusterAsync(Cancellation);
         var login = await cluster.LoginAsync(ClusterUse.Admin, Cancellation);
         var nodes = await cluster.NodesAsync(Cancellation);
-        return new(cluster.Connections.Reach(login)) { BaseAddress = nodes[0] };
+        return new(cluster.Connections.Reach(login)) { BaseAddress = nodes[slot] };
     }
 
     /// <summary>Makes an empty index in which each shard has a replica.</summary>

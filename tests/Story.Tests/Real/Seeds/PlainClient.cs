@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Quorum.Secrets;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Seeds;
@@ -13,12 +12,7 @@ internal sealed class PlainClient(HttpClient http, Lab lab) : IDisposable
     public bool IsReal => lab.IsReal;
 
     /// <param name="slot">Its place among the cluster's slots.</param>
-    public static Task<PlainClient> OpenAsync(Lab lab, int slot) => lab.OnClusterAsync(async cluster =>
-    {
-        var login = await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation);
-        var nodes = await cluster.NodesAsync(lab.Cancellation);
-        return new PlainClient(new(cluster.Connections.Reach(login)) { BaseAddress = nodes[slot] }, lab);
-    });
+    public static async Task<PlainClient> OpenAsync(Lab lab, int slot) => new(await lab.HttpAsync(slot), lab);
 
     public async Task<(bool IsSuccess, string Text)> TrySendAsync(string method, string path, string? body)
     {
