@@ -26,7 +26,11 @@ internal static partial class RepositoryOperations
             // Tags need a right of their own and mean nothing else here.
             var repository = new Repository
             {
-                Name = name, Region = r.Region, CreatedAt = world.UtcNow, Mutability = Mutability(r), ScanOnPush = ScanOnPush(r),
+                Name = name,
+                Region = r.Region,
+                CreatedAt = world.UtcNow,
+                Mutability = Mutability(r),
+                ScanOnPush = ScanOnPush(r),
                 KmsKey = key,
             };
             store.Keep(repository);

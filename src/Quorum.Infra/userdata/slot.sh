@@ -91,7 +91,7 @@ ec2() { aws ec2 "$@" --region "$REGION" --output text; }
 find_volumes() {
   ec2 describe-volumes --filters "Name=tag:quorum:cluster,Values=$CLUSTER" "Name=tag:quorum:slot,Values=$SLOT" \
     --query 'Volumes[].[VolumeId, Attachments[0].DeleteOnTermination, Attachments[0].Device]' |
-    awk 'NF && ($2 != "True" || $3 == "/dev/sdf") { printf "%s ", $1 }'
+    awk 'NF && $3 != "/dev/xvda" && ($2 != "True" || $3 == "/dev/sdf") { printf "%s ", $1 }'
 }
 
 # "available" when nobody has it, or the instance that has it.

@@ -1,3 +1,5 @@
+using System.Formats.Tar;
+using System.IO.Compression;
 using Pulumi;
 using Pulumi.Automation;
 using Pulumi.Aws.Ebs;
@@ -14,6 +16,9 @@ namespace Infra.Tests.Company;
 public sealed class CompanyGraphTests
 {
     private static readonly InfraConfigKey Tags = InfraConfigKeys.Find("tags")!;
+    private static readonly string Released = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
+
+    public static TheoryData<string> Releases => [.. Directory.GetDirectories(Released).Select(folder => Path.GetFileName(folder))];
 
     [Fact]
     public async Task Tags_AddedToACluster_ChangeNothingButTagsAndTheRightToTag()
@@ -25,6 +30,24 @@ public sealed class CompanyGraphTests
         Assert.Equal([OperationType.Update], plan.Steps.Select(step => step.Operation).Distinct());
         var other = plan.Changes.Where(change => change.Detail is not ("tags" or "tagSpecifications, tags"));
         Assert.Equal(["policy-deploy"], other.Select(change => change.Name));
+    }
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task Graph_OfAReleasedCluster_HasNothingReplaced(string release)
+    {
+        using var archive = File.OpenRead(Path.Combine(Released, release, "settled.tgz"));
+        using var reader = new TarReader(new GZipStream(archive, CompressionMode.Decompress));
+        var entry = reader.GetNextEntry()!;
+        while (!entry.Name.EndsWith("applied-graph.json")) entry = reader.GetNextEntry()!;
+        var before = ResourceGraph.Parse(new StreamReader(entry.DataStream!).ReadToEnd());
+
+        var today = await GraphExport.ExportAsync(InfraConfig.FromKeys(before.Config.GetValueOrDefault), before.Stack);
+
+        var plan = StackPlan.Between(before, ResourceGraph.Parse(today));
+        Assert.NotEqual(0, plan.Same);
+        Assert.DoesNotContain(plan.Steps, step => step.Operation == OperationType.Replace);
+        Assert.DoesNotContain(plan.Changes, change => change.Detail.Split(", ").Intersect(["path", "tags", "tagSpecifications"]).Any());
     }
 
     [Fact]
@@ -89,8 +112,12 @@ public sealed class CompanyGraphTests
         Assert.Equal(["EncryptedAtRest", "DeletionProtected", "TagsComplete"], broken);
     }
 
-    private static async Task<ResourceGraph> TransformedAsync(ResourceTransformation change) => ResourceGraph.Parse(
-        await GraphExport.ExportAsync(Configs.Small, "dev", options => InfraProgram.DefineAsync(Configs.Small, options, [new Team(change)])));
+    private static async Task<ResourceGraph> TransformedAsync(ResourceTransformation change)
+    {
+        var config = Configs.Small;
+        var json = await GraphExport.ExportAsync(config, "dev", options => InfraProgram.DefineAsync(config, options, [new Team(change)]));
+        return ResourceGraph.Parse(json);
+    }
 
     private sealed class Team(ResourceTransformation change) : IOwnResources
     {

@@ -123,14 +123,23 @@ public sealed class GraphExportTests
     {
         var longest = new Dictionary<string, int>
         {
-            ["aws:lb/loadBalancer:LoadBalancer"] = 32, ["aws:lb/targetGroup:TargetGroup"] = 32, ["aws:iam/role:Role"] = 64,
-            ["aws:iam/instanceProfile:InstanceProfile"] = 128, ["aws:ec2/launchTemplate:LaunchTemplate"] = 128,
+            ["aws:lb/loadBalancer:LoadBalancer"] = 32,
+            ["aws:lb/targetGroup:TargetGroup"] = 32,
+            ["aws:iam/role:Role"] = 64,
+            ["aws:iam/instanceProfile:InstanceProfile"] = 128,
+            ["aws:ec2/launchTemplate:LaunchTemplate"] = 128,
         };
         string[] blocks = ["10.42.0.0/16", "192.168.0.0/18", "172.16.16.0/20"];
         var configs = Gen.Select(Gen.Int[1, 30], Gen.Bool.Array[5], Gen.Int[0, 2]).Select((slots, on, block) => Configs.LongestNames with
         {
-            SlotsPerZone = slots, DedicatedMasters = on[0], InterfaceEndpoints = on[1], Bastion = on[2], KmsKey = on[3] ? "aws" : "own",
-            NatGateways = on[4] ? "zone" : "one", BastionSshCidr = "", VpcCidr = blocks[block],
+            SlotsPerZone = slots,
+            DedicatedMasters = on[0],
+            InterfaceEndpoints = on[1],
+            Bastion = on[2],
+            KmsKey = on[3] ? "aws" : "own",
+            NatGateways = on[4] ? "zone" : "one",
+            BastionSshCidr = "",
+            VpcCidr = blocks[block],
         });
         await configs.SampleAsync(async config =>
         {

@@ -34,6 +34,8 @@ internal sealed class MotoAccount : IDisposable
         _moto.BeginErrorReadLine();
     }
 
+    public string Url => $"http://127.0.0.1:{_port}";
+
     /// <param name="owner">Gives the account's id and the region.</param>
     public static async Task<MotoAccount> StartAsync(InfraConfig owner)
     {
@@ -122,14 +124,13 @@ internal sealed class MotoAccount : IDisposable
 
     private ProcessStartInfo Start(string tool, params string[] arguments)
     {
-        var moto = $"http://127.0.0.1:{_port}";
         return ProcessRun.Start(Path.Combine(Tools, tool), _folder.Path, arguments, new Dictionary<string, string?>
         {
             ["HOME"] = _folder.Path,
-            ["AWS_ENDPOINT_URL"] = moto,
+            ["AWS_ENDPOINT_URL"] = Url,
             // Some clients put a prefix before the endpoint's host. With moto as their proxy, they too stay on this machine.
-            ["HTTP_PROXY"] = moto,
-            ["HTTPS_PROXY"] = moto,
+            ["HTTP_PROXY"] = Url,
+            ["HTTPS_PROXY"] = Url,
             ["NO_PROXY"] = "127.0.0.1",
             ["AWS_EC2_METADATA_DISABLED"] = "true",
             ["AWS_ACCESS_KEY_ID"] = "moto",

@@ -1,7 +1,7 @@
-"""Starts moto's server, with three corrections. Without them, the plan after an apply would not be empty."""
+"""Starts moto's server, with a few corrections. Without them, the plan after an apply would not be empty."""
 from xml.etree import ElementTree
 
-from moto.ec2.models.launch_templates import LaunchTemplateBackend
+from moto.ec2.models.launch_templates import LaunchTemplate, LaunchTemplateBackend
 from moto.route53.responses import Route53
 from moto.s3.responses import S3Response
 from moto.server import main
@@ -32,5 +32,8 @@ def a_bucket_keeps_the_tags_of_its_creation(original, call, request, bucket, que
         call.backend.put_bucket_tagging(bucket, {tag.findtext("{*}Key"): tag.findtext("{*}Value") for tag in tags})
     return answer
 
+
+# Moto would answer with the tags of a template's creation for ever.
+LaunchTemplate.tags = property(LaunchTemplate.get_tags, lambda template, tags: None)
 
 main()

@@ -115,7 +115,7 @@ public sealed class SlotScriptTests : IDisposable
     [InlineData("True /dev/sdf")]
     public void Run_AfterARobotCopiedTheInstancesTagsToItsVolumes_MountsTheDataVolume(string attachment)
     {
-        var volumes = $@"vol-0root\tTrue\t/dev/xvda\nvol-0abc {attachment}\nvol-0logs\tTrue\t/dev/xvdb\n";
+        var volumes = $@"vol-0root\tFalse\t/dev/xvda\nvol-0abc {attachment}\nvol-0logs\tTrue\t/dev/xvdb\n";
         Stub("aws", $"case $* in *'Volumes[].'*) printf '{volumes}' ;; *'Volumes[0].'*) echo {Self} ;; esac");
 
         Run();

@@ -61,9 +61,10 @@ public sealed class AccountFitTests
     [Fact]
     public async Task Key_WhosePolicyCannotBeRead_NeedsAGrantOrAPersonsWord()
     {
-        (_policy, _grantee) = (null, Scaling);
+        (_policy, _grantee, _defaultKey) = (null, Scaling, Key.Replace(Account, "222222222222"));
 
-        Assert.Empty(await RefusalAsync($"kmsKey={Key.Replace(Account, "222222222222")}"));
+        Assert.Contains($"set kmsKey={_defaultKey}", await RefusalAsync(""));
+        Assert.Empty(await RefusalAsync($"kmsKey={_defaultKey}"));
         Assert.Matches("(?s)cannot be checked.*--allow key-policy", await RefusalAsync($"kmsKey={Key}"));
     }
 

@@ -8,7 +8,7 @@ internal static class TaggedInstances
 {
     public const string ClusterTag = "quorum:cluster", SlotTag = "quorum:slot", RoleTag = "quorum:role";
 
-    private const string DataDevice = "/dev/sdf";
+    private const string DataDevice = "/dev/sdf", RootDevice = "/dev/xvda";
 
     /// <param name="states">E.g. <c>running</c>.</param>
     /// <param name="tag">All instances that have it.</param>
@@ -51,5 +51,5 @@ internal static class TaggedInstances
 
     // A robot may copy an instance's tags to all its volumes.
     private static bool CameWithItsInstance(Volume volume) =>
-        volume.Attachments is [{ DeleteOnTermination: true, Device: not DataDevice }, ..];
+        volume.Attachments is [{ Device: RootDevice } or { DeleteOnTermination: true, Device: not DataDevice }, ..];
 }

@@ -33,7 +33,7 @@ internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<s
             remedy = remedy.Then($"if that is done already: {Advice.Again.With("--allow", string.Join('+', allowed.Concat(names)))}");
 
         var problems = misfits.Select(misfit => $"{Environment.NewLine}  {misfit.Problem}");
-        throw new StageException($"Nothing was made, because the cluster would not work in this account:{string.Concat(problems)}", remedy);
+        throw new StageException($"The cluster would not work in this account:{string.Concat(problems)}", remedy);
 
         // A role that may not look, as that of a pull request's plan, may still do its work.
         List<Misfit> NotChecked(Exception refusal)

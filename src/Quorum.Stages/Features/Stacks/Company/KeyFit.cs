@@ -39,21 +39,29 @@ internal sealed class KeyFit(InfraConfig config, Func<string, HttpClient> signed
     public async Task<List<Misfit>> OfDefaultAsync(IAmazonEC2 ec2)
     {
         var usual = (await ec2.GetEbsDefaultKmsKeyIdAsync(new(), cancellation)).KmsKeyId;
-        if (usual.EndsWith(OfAws, StringComparison.Ordinal)) return [];
-
-        var key = (await AskAsync("DescribeKey", new() { ["KeyId"] = usual }))["KeyMetadata"]!;
-        var arn = $"{key["Arn"]}";
-        if ($"{key["KeyManager"]}" == "AWS") return [];
+        if (await CustomerKeyAsync(usual) is not { } arn) return [];
         if (await PolicyAdmitsAsync(arn, config.IamArn("role", "instance"))) return await OfGivenAsync(arn);
 
         var problem = $"the account encrypts new volumes with {arn}, which the slots may not use";
         return [new(problem, $"set kmsKey=own in InfraOptions; or set kmsKey={arn}, and {AskTheOwner}", Name)];
     }
 
+    /// <returns>The key's ARN, or null when AWS manages it.</returns>
+    private async Task<string?> CustomerKeyAsync(string id)
+    {
+        if (id.EndsWith(OfAws, StringComparison.Ordinal)) return null;
+        if (IsOfAnotherAccount(id)) return id;
+
+        var key = (await AskAsync("DescribeKey", new() { ["KeyId"] = id }))["KeyMetadata"]!;
+        return $"{key["KeyManager"]}" == "AWS" ? null : $"{key["Arn"]}";
+    }
+
+    private bool IsOfAnotherAccount(string key) => key.Split(':') is ["arn", _, _, _, var account, ..] && account != config.AccountId;
+
     private async Task<bool> PolicyAdmitsAsync(string key, string role)
     {
         // KMS shows no policy to another account.
-        if (!key.Contains($":{config.AccountId}:", StringComparison.Ordinal)) return false;
+        if (IsOfAnotherAccount(key)) return false;
 
         var answer = await AskAsync("GetKeyPolicy", new() { ["KeyId"] = key, ["PolicyName"] = "default" });
         return Items(JsonNode.Parse($"{answer["Policy"]}")!["Statement"]).Any(statement => Admits(statement, role));

@@ -1,0 +1,27 @@
+using System.Runtime.Versioning;
+using System.Text.Json;
+using Infra.Tests.Automation;
+
+namespace Infra.Tests.Company;
+
+[UnsupportedOSPlatform("windows")]
+public sealed class ForeignTagTests : PulumiTest
+{
+    [Fact]
+    public async Task Tag_ThatARefreshFindsOnARole_IsIgnoredInAnUpdateThatDoesNotRefresh()
+    {
+        const string type = "aws:iam/role:Role";
+        var old = new { outputs = new { tags = new { Name = "ours", CreatedBy = "a robot" } } };
+        var step = new { resourcePreEvent = new { metadata = new { op = "update", urn = FakePulumi.Urn(type, "role-task"), type, old } } };
+        var onlyAnOutput = pulumi.Replay(20);
+        pulumi.Answer("preview", $"""
+            if [[ $2 == --refresh ]]; then echo '{JsonSerializer.Serialize(step)}' >>"$log"; fi
+            {onlyAnOutput}
+            """);
+
+        await RunAsync(Settings with { Provision = new() { AsDeployRole = true } });
+
+        Assert.Contains("""aws:ignoreTags={"keys":["CreatedBy"],""", pulumi.Calls.Last(call => call.StartsWith("config")));
+        Assert.DoesNotContain("--refresh", pulumi.Calls.Single(call => call.StartsWith("up")));
+    }
+}
