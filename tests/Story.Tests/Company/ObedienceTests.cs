@@ -77,7 +77,7 @@ public sealed class ObedienceTests : CompanyStory
             types.UnionWith(resources.Select(resource => resource.Type));
         }
 
-        Assert.Superset(new HashSet<string> { "quorum:index:Kibana", "quorum:index:Sharing", "quorum:index:AlarmTopic" }, types);
+        Assert.Superset(new HashSet<string> { "quorum:index:KibanaBalancer", "quorum:index:Sharing", "quorum:index:AlarmTopic" }, types);
     }
 
     [Fact]
