@@ -43,7 +43,9 @@ public sealed class FormatPageTests
     public void Parameters_ThatTheCodeNames_AreDescribed()
     {
         var files = Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "src"), "*.cs", SearchOption.AllDirectories);
-        var code = string.Concat(files.Select(File.ReadAllText));
+
+        // Route 53's addresses are put together in the same way.
+        var code = string.Concat(files.Select(File.ReadAllText)).Replace("/rrset", "", StringComparison.Ordinal);
         var inCode = Found(code, @"(?:\{(?:(?:names\.)?[pP]ath|[\w.]*[pP]arameterPath)\}|Parameter = "")/([a-z][a-z/-]*[a-z])");
         var pages = new Page(Records, "docs/reference/secret-storage.md").Text;
         var described = Found(pages, "(?m)(?:`|^## )([a-z][a-z/-]*[a-z])");
