@@ -80,6 +80,7 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         var write = Write.Of(request, body);
         if (write is { IsAChange: true, IsRepeated: false }) clock.LastChange = clock.Now;
         if (write is not null && runner?.Sends(write) == false) await Forever();
+        if (write is { IsRepeated: false } && runner?.WriteLatency is { } latency) await clock.Delay(latency, cancellation);
 
         try
         {

@@ -27,6 +27,9 @@ internal sealed class Runner(int? diesAt = null, bool isWritten = false)
 
     public Action? BeforeEachWrite { get; init; }
 
+    /// <summary>How long a write is on its way, so that other clients meet the state before it.</summary>
+    public TimeSpan? WriteLatency { get; init; }
+
     public bool IsDead => _died.Task.IsCompleted;
 
     /// <summary>Returns when the work has ended, or the runner has died.</summary>

@@ -11,9 +11,9 @@ namespace Quorum.Stories.Shippers;
 /// </summary>
 internal sealed class BeatsWriter(Lab lab, string target)
 {
-    private const int LinesInABatch = 10, BatchesAfterANudge = 3;
+    private const int LinesInABatch = 10;
 
-    private readonly Channel<bool> _nudges = Channel.CreateBounded<bool>(BatchesAfterANudge);
+    private readonly Channel<bool> _nudges = Channel.CreateBounded<bool>(1);
     private readonly List<string> _unsent = [];
     private HttpClient? _http;
     private int _lines;
@@ -29,11 +29,8 @@ internal sealed class BeatsWriter(Lab lab, string target)
 
     public void Start() => _writing = WriteAsync();
 
-    /// <summary>Ends its next pauses. In virtual time, a command can do many steps between two batches.</summary>
-    public void Nudge()
-    {
-        for (var batch = 0; batch < BatchesAfterANudge; batch++) _nudges.Writer.TryWrite(true);
-    }
+    /// <summary>Ends its pause. In virtual time, a command can do many steps between two batches.</summary>
+    public void Nudge() => _nudges.Writer.TryWrite(true);
 
     /// <summary>Returns when every line is taken or dropped.</summary>
     public Task StopAsync()

@@ -32,7 +32,7 @@ internal sealed class LogSeries(Lab lab, string name, Naming naming = Naming.Dat
     /// <returns>The new write index.</returns>
     public async Task<string> RollOverAsync()
     {
-        if (naming != Naming.Plain) await lab.SendAsync("POST", $"/{name}/_rollover");
+        await lab.SendAsync("POST", $"/{name}/_rollover");
         return await WriteAsync();
     }
 

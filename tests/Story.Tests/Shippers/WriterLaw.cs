@@ -30,7 +30,11 @@ internal static class WriterLaw
 
         // Such a name refuses writes without us, as a blocked index does.
         var hopeless = writers.FindAll(writer => writer.Dropped.Count > 0);
-        var runner = new Runner { BeforeEachWrite = () => writers.ForEach(writer => writer.Nudge()) };
+        var runner = new Runner
+        {
+            BeforeEachWrite = () => writers.ForEach(writer => writer.Nudge()),
+            WriteLatency = TimeSpan.FromMilliseconds(1),
+        };
         await runner.RunAsync(() => lab.MustAsync(command));
         await Task.WhenAll(writers.Select(writer => writer.StopAsync()));
 

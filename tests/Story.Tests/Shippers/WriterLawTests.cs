@@ -17,13 +17,20 @@ public sealed class WriterLawTests
         ["destroy"] = "it is asked to delete",
     };
 
-    /// <summary>Those that roll are slow, and take turns.</summary>
+    /// <summary>The rows take turns in the tier Ci, and the slow ones come more seldom.</summary>
     public static IEnumerable<TheoryDataRow<string>> Commands =>
         from row in Situations.All.ExceptBy(WithoutAShipper.Keys, situation => situation.Name).Index()
-        let tier = row.Item.Weight == 1 ? Tier.Ci : Tier.InTurn(Tier.Ci, row.Index, rows: 8)
+        let tier = Tier.InTurn(Tier.Ci, row.Index, rows: 2 * row.Item.Weight)
         select new TheoryDataRow<string>(row.Item.Name).WithTrait(Tier.Name, tier);
 
-    public static MatrixTheoryData<string, int, string> Losses => new(Enum.GetNames<Naming>(), [1, 3], ["never", "before", "after"]);
+    /// <summary>Every commit plays the data streams, and one other kind of name.</summary>
+    public static IEnumerable<TheoryDataRow<string, int, string>> Losses =>
+        from naming in Enum.GetValues<Naming>()
+        from shards in new[] { 1, 3 }
+        from rollsOver in new[] { "never", "before", "after" }
+        where naming != Naming.Plain || rollsOver == "never"
+        let tier = naming == Naming.DataStream ? Tier.Ci : Tier.InTurn(Tier.Ci, (int)naming, rows: 3)
+        select new TheoryDataRow<string, int, string>($"{naming}", shards, rollsOver).WithTrait(Tier.Name, tier);
 
     [Theory]
     [MemberData(nameof(Commands))]
@@ -41,7 +48,6 @@ public sealed class WriterLawTests
     /// <param name="rollsOver">Before or after the snapshot.</param>
     [Theory]
     [MemberData(nameof(Losses))]
-    [Trait(Tier.Name, Tier.Ci)]
     public async Task Mend_UnderShippers_DropsNoLineAndStopsNoDataStream(string naming, int shards, string rollsOver)
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled);
@@ -49,8 +55,7 @@ public sealed class WriterLawTests
         var saved = await logs.BeginAsync(shards);
         if (rollsOver == "before") saved = await logs.RollOverAsync();
         await lab.MustAsync("Snapshot");
-        var newest = rollsOver == "after" ? await logs.RollOverAsync() : saved;
-        if (newest != saved) await GiveAReplicaAsync(lab, newest);
+        if (rollsOver == "after") await GiveAReplicaAsync(lab, await logs.RollOverAsync());
         await logs.LoseAShardOfAsync(saved);
 
         var writers = await WriterLaw.RequireAsync(lab, logs.Restore);
@@ -59,17 +64,22 @@ public sealed class WriterLawTests
     }
 
     [Theory]
-    [InlineData("events-2")]
-    [InlineData("unrelated")]
-    public async Task Restore_OfAnIndexWhoseAliasHasMoved_DropsNoLine(string successor)
+    [InlineData("lines-2", false, false)]
+    [InlineData("unrelated", true, false)]
+    [InlineData("unrelated", false, true)]
+    public async Task Restore_OfAnIndexWhoseAliasHasMoved_DropsLinesOnlyAgainstItsPlan(string successor, bool obeysThePlan, bool drops)
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled);
-        var deleted = await new LogSeries(lab, "events", Naming.MovedAlias).BeginAsync(shards: 1);
+        const string deleted = "lines-1", withAlias = """{"aliases":{"events":{}}}""";
+        await lab.SendAsync("PUT", $"/{deleted}", withAlias);
         await lab.MustAsync("Snapshot");
         await lab.SendAsync("DELETE", $"/{deleted}");
-        await lab.SendAsync("PUT", $"/{successor}", """{"aliases":{"events":{}}}""");
+        await lab.SendAsync("PUT", $"/{successor}", withAlias);
 
-        Assert.NotEmpty(await WriterLaw.RequireAsync(lab, $"RestoreData --restore-indices {deleted}"));
+        var law = WriterLaw.RequireAsync(lab, $"RestoreData --restore-indices {deleted}", obeysThePlan: obeysThePlan);
+
+        if (drops) Assert.Contains("dropped after 400", (await Assert.ThrowsAsync<PromiseBrokenException>(() => law)).Message);
+        else Assert.NotEmpty(await law);
     }
 
     [Fact]
