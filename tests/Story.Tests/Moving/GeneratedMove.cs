@@ -82,12 +82,15 @@ internal sealed class GeneratedMove
             await SnapshotAsync();
             await RequireNamedAsync(await RunAsync($"{move} --dry-run"), part);
             await RoundsAsync(move, part);
-            await SwitchOverAsync(move, part);
+            var last = await SwitchOverAsync(move, part);
 
             _life.Retire(index => IsOf(part, index));
-            var names = await _answers.RequireAsync(index => parts[..(place + 1)].Any(moved => IsOf(moved, index)));
+            var names = await _answers.RequireAsync(index => parts[..(place + 1)].Any(moved => IsOf(moved, index)), IsNamed);
             Require(names > 0, "nothing was compared");
             Require(await GivingUpAsync() is null, "law 4: Status shows a move that has ended");
+
+            bool IsNamed(IGrouping<string, string> alias) => !alias.Any(index => IsOf(part, index))
+                && last.Output.Contains($"{alias.Key} has another write index", StringComparison.Ordinal);
         }
     }
 
@@ -143,7 +146,7 @@ internal sealed class GeneratedMove
         Require(await GivingUpAsync() is null, "law 4: Status shows a move that was given up");
     }
 
-    private async Task SwitchOverAsync(string move, string part)
+    private async Task<LabRun> SwitchOverAsync(string move, string part)
     {
         await UntilTheDryRunPassesAsync(move);
         await _life.BeforeTheLastSnapshotAsync();
@@ -169,6 +172,8 @@ internal sealed class GeneratedMove
             var isCounted = last.Output.Contains($"{index}: {count} document", StringComparison.Ordinal);
             Require(isCounted, $"{index} has {count} documents: {last.Output}");
         }
+
+        return last;
     }
 
     private async Task WriteLateAsync(string move, string part)

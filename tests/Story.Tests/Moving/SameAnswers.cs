@@ -20,8 +20,9 @@ internal sealed class SameAnswers(PlainClient old, PlainClient here, string stem
         (await cluster.GetAsync($"/{stem}*?flat_settings=true&expand_wildcards=all")).AsObject();
 
     /// <summary>Compares the indices that have moved, and each alias that is on one of them.</summary>
+    /// <param name="writesElsewhere">Is true for an alias of an earlier move whose other write index the plan has named.</param>
     /// <returns>The number of names.</returns>
-    public async Task<int> RequireAsync(Predicate<string> hasMoved)
+    public async Task<int> RequireAsync(Predicate<string> hasMoved, Predicate<IGrouping<string, string>>? writesElsewhere = null)
     {
         var theirs = await IndicesAsync(old);
         var ours = await IndicesAsync(here);
@@ -42,6 +43,8 @@ internal sealed class SameAnswers(PlainClient old, PlainClient here, string stem
             var first = alias.First(moved.Contains);
             if (theirs[first]!["aliases"]![alias.Key]!["filter"] is { } filter)
                 RequireSame($"the filter of {alias.Key}", Leaves(filter), Leaves(ours[first]!["aliases"]![alias.Key]!["filter"]));
+            else if (writesElsewhere?.Invoke(alias) == true)
+                await RequireSameDocumentsAsync(alias.Key);
             else if (alias.All(moved.Contains))
                 await RequireSameUseAsync(alias.Key);
             else
@@ -51,9 +54,12 @@ internal sealed class SameAnswers(PlainClient old, PlainClient here, string stem
         return moved.Count + aliases.Count;
     }
 
+    private async Task RequireSameDocumentsAsync(string name) =>
+        RequireSame($"the documents of {name}", await DocumentsAsync(old, name), await DocumentsAsync(here, name));
+
     private async Task RequireSameUseAsync(string name)
     {
-        RequireSame($"the documents of {name}", await DocumentsAsync(old, name), await DocumentsAsync(here, name));
+        await RequireSameDocumentsAsync(name);
         await RequireSameTargetAsync(name, _ => true);
     }
 

@@ -49,8 +49,14 @@ internal sealed class AliasPlan
 
         // A last round that was interrupted has given its aliases, and the old cluster may have gone on.
         Actions.AddRange(here.Where(_moving.Contains).Except(names).Select(index => Action("remove", index, alias, [])));
-        if (!names.Any(_moving.Contains)) return;
+        if (names.Any(_moving.Contains)) Join(alias, there, here);
+        else if (WritesElsewhere(alias, there, here))
+            Shortfalls.Add($"the alias {alias} has another write index here; it came with an earlier move, and stays as it is");
+    }
 
+    private void Join(string alias, List<IndexDescription> there, HashSet<string> here)
+    {
+        var names = there.Select(index => index.Name).ToHashSet();
         var earlier = here.Where(index => !_copies.Contains(index) && names.Contains(index) && HasMoved(index)).ToHashSet();
         var others = here.Where(index => !_copies.Contains(index) && !earlier.Contains(index)).ToList();
         var writer = WriterOf(alias, there);
@@ -77,6 +83,14 @@ internal sealed class AliasPlan
 
         var refusal = writer is not null && absent.Contains(writer) && follows ? " and refuses writes" : "";
         Shortfalls.Add($"the alias {alias} finds less here{refusal} until you also move {RestoreSelection.Listed(absent)}");
+    }
+
+    /// <summary>Either cluster may have changed such an alias on purpose, so it is only named.</summary>
+    private bool WritesElsewhere(string alias, List<IndexDescription> there, HashSet<string> here)
+    {
+        if (!here.SetEquals(there.Select(index => index.Name)) || !here.All(HasMoved)) return false;
+
+        return WriterOf(alias, there) != WriterOf(alias, [.. here.Select(index => _plan.Here[index])]);
     }
 
     private Obstacle? WhyTaken(string alias, List<string> rivals)
@@ -108,7 +122,7 @@ internal sealed class AliasPlan
     }
 
     private static string? WriterOf(string alias, List<IndexDescription> indices) =>
-        indices is [var only] && only.Aliases[alias]![Writes] is null ? only.Name : indices.Find(index => Has(index, alias, Writes))?.Name;
+        indices is [var only] && only.Aliases[alias]?[Writes] is null ? only.Name : indices.Find(index => Has(index, alias, Writes))?.Name;
 
     private static bool Has(IndexDescription? index, string alias, string option) => $"{index?.Aliases[alias]?[option]}" == "true";
 
