@@ -124,6 +124,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     private async Task<StageOutcome> EndRoundAsync(MovePlan plan, ILookup<string, ShardOrigin> origins, List<string> adjusted)
     {
         await Moved.DeleteAsync(plan.Expired);
+        run.Progress.Report(new("copies", "noting what has come"));
         await Moved.NoteArrivalsAsync(plan.Snapshot);
         await AwaitReplicasAsync(plan);
 
