@@ -25,11 +25,10 @@ internal static class Moves
         var move = new TimedMove(lab, old, here);
 
         var shop = await move.ShopAsync();
-        bench.Add(new(Point, $"{TimedMove.Products:N0} documents", "s", [shop.Pause], Peer, [shop.Plain]));
+        bench.Add(new(Point, "1,000,000 documents", "s", [shop.Pause], Peer, [shop.Plain]));
 
         var daily = await move.DailyAsync();
-        var what = $"{TimedMove.Days} indices, one changed";
-        bench.Add(new(Point, what, "s", [daily.Pause], Peer, [daily.Plain]) { Aim = AimedShare * daily.Plain });
+        bench.Add(new(Point, "300 indices, one changed", "s", [daily.Pause], Peer, [daily.Plain]) { Aim = AimedShare * daily.Plain });
         bench.Texts["What the moves printed"] = lab.Printed;
     }
 }

@@ -11,9 +11,7 @@ internal sealed record MoveTimes(double Pause, double Plain, string Saw);
 /// <summary>Times the pause of a move, and then one plain snapshot and restore of the same data. <c>Bench</c> compiles it too.</summary>
 internal sealed class TimedMove(Lab lab, OldNode old, PlainClient here)
 {
-    public const int Products = 1_000_000, Days = 300;
-
-    private const int RoundsBeforeTheLast = 3, LinesPerDay = 100;
+    private const int Products = 1_000_000, RoundsBeforeTheLast = 3, Days = 300, LinesPerDay = 100;
 
     /// <summary>One large index moves while it is being written to.</summary>
     public async Task<MoveTimes> ShopAsync()
