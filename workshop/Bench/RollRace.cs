@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Quorum.Smoke;
-using Quorum.Testing;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Bench;

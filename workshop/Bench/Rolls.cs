@@ -1,5 +1,3 @@
-using Quorum.Testing;
-
 namespace Quorum.Bench;
 
 /// <summary>A roll of 6 real nodes beside the careless loop, on one cluster. Each second of both is accounted for.</summary>

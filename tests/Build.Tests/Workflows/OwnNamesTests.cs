@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Build.Tests.Documents;
 using Quorum.Build;
 using Quorum.Build.Engine;
 

@@ -74,7 +74,8 @@ public sealed class SecurityClaimsTests
             var after = others.TryGetValue(key.Name, out var other) ? key.Set(before, other)! : before.WithExample(key);
             var (first, second) = (await before.GraphAsync(), await after.GraphAsync());
             var diff = GraphDiff.Between(first, second);
-            Assert.False(diff.IsEmpty && $"{first.Outputs}" == $"{second.Outputs}", key.Name);
+            if (key.Name is "kibanaHost" or "kibanaTargetGroup") Assert.NotEqual($"{first.Outputs}", $"{second.Outputs}");
+            else Assert.False(diff.IsEmpty, key.Name);
             var touched = diff.Added.Concat(diff.Removed).Concat(diff.Changed.Select(pair => pair.Key));
             if (touched.Any(resource => ProvisioningRights.ByHand.Contains(resource.Type))) needing.Add(key.Name);
         }

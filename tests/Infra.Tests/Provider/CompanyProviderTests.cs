@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Amazon.EC2;
 using Amazon.ECS;
 using Amazon.Runtime;
-using Quorum.Aws;
 using Quorum.Clients.Aws;
 using Quorum.Features.Stacks.Company;
 using Quorum.Features.Stacks.Engines;

@@ -2,6 +2,8 @@ using System.Net;
 using System.Text.Json;
 using Amazon.EC2;
 using Amazon.EC2.Model;
+using Amazon.Runtime;
+using Quorum.ApiModels;
 using Quorum.Clients.Aws;
 using Quorum.Features.Stacks.Company;
 using Quorum.Features.Stacks.Engines;
@@ -124,7 +126,13 @@ public sealed class AccountFitTests
         }
     }
 
-    private object Ec2(object request) => request switch
+    private object Ec2(object request)
+    {
+        Assert.Empty(ApiModel.Of("ec2").Problems((AmazonWebServiceRequest)request));
+        return AnswerTo(request);
+    }
+
+    private object AnswerTo(object request) => request switch
     {
         DescribeVpcsRequest => new DescribeVpcsResponse { Vpcs = [_vpc] },
         DescribeImagesRequest => new DescribeImagesResponse { Images = _images },

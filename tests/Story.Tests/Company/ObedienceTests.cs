@@ -1,4 +1,5 @@
 using System.Text;
+using Quorum.ApiModels;
 using Quorum.Infra;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Ssm;
@@ -86,9 +87,13 @@ public sealed class ObedienceTests : CompanyStory
         var tasks = await Lab.TasksAsync();
         var parameters = Lab.World.Get<ParameterStore>().All.Select(parameter => parameter.Name).ToList();
         Set("tags", Obeying["tags"]);
+        using var requests = new SentRequests(Lab.Settings.LocalEndpoint);
 
         await Lab.MustAsync("Deploy");
 
+        var tagging = requests.All.Where(sent => sent.Operation is "TagResource" or "AddTagsToResource").ToList();
+        Assert.Equal(3, tagging.DistinctBy(sent => sent.Service).Count());
+        Assert.Empty(tagging.SelectMany(sent => ApiModel.Of(sent.Service).Problems(sent.Operation, sent.Request)));
         Assert.Equal(tasks, await Lab.TasksAsync());
         Assert.Equal(Rules.Tags["Owner"], InTheAccount("es-a1-data").Tags()["Owner"]);
         var tagged = (await DeployRoleTests.Run.RecordedAsync(Lab))

@@ -40,8 +40,9 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
     /// <summary>A new call must be made in the run, so that it is checked too.</summary>
     [Fact]
     public void Requests_OfAWholeRun_AreOfEveryKindThatThePipelineMakes() => Assert.Equal(
-        // SessionTunnelTests, ImageRetentionTests and AwsProfileTests check these.
-        "BatchDeleteImage DescribeAccountAttributes DescribeAddresses StartSession TerminateSession",
+        // SessionTunnelTests, ImageRetentionTests, AwsProfileTests, ObedienceTests and AccountFitTests check these.
+        "AddTagsToResource BatchDeleteImage DescribeAccountAttributes DescribeAddresses DescribeDhcpOptions DescribeVpcs "
+            + "GetEbsDefaultKmsKeyId StartSession TagResource TerminateSession",
         string.Join(' ', SentRequests.Possible().Except(run.Requests.Select(sent => sent.Operation)).Order(StringComparer.Ordinal)));
 
     [Fact]
