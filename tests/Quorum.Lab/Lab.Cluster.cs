@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Quorum.Aws;
 using Quorum.Clients.Elasticsearch;
@@ -17,9 +18,13 @@ internal sealed partial class Lab
     /// <summary>The index that every settled cluster has.</summary>
     public const string Books = "books";
 
+    public const string SecurityIndex = ".security-7";
+
     public const int BookCount = 60, Shards = 3;
 
     public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    private readonly ConcurrentQueue<StageContext> _contexts = new();
 
     private QuorumSettings Directly => Settings with { Access = "direct" };
 
@@ -57,14 +62,16 @@ internal sealed partial class Lab
     }
 
     /// <summary>As <c>elastic</c>.</summary>
-    public Task<ElasticsearchClient> ClientAsync() =>
-        OnClusterAsync((_, cluster) => cluster.ClientAsync(ClusterUse.Admin, Cancellation), Directly);
+    public async Task<ElasticsearchClient> ClientAsync()
+    {
+        var cluster = await OpenClusterAsync(Directly);
+        return await cluster.ClientAsync(ClusterUse.Admin, Cancellation);
+    }
 
     /// <summary>Sends any request as <c>elastic</c>. A relative address goes to the node at this place among the slots.</summary>
     public async Task<HttpClient> HttpAsync(int slot = 0)
     {
-        using var context = new StageContext(Directly, Clock);
-        var cluster = await context.ReadClusterAsync(Cancellation);
+        var cluster = await OpenClusterAsync(Directly);
         var login = await cluster.LoginAsync(ClusterUse.Admin, Cancellation);
         var nodes = await cluster.NodesAsync(Cancellation);
         return new(cluster.Connections.Reach(login)) { BaseAddress = nodes[slot] };
@@ -99,6 +106,15 @@ internal sealed partial class Lab
         var sources = Enumerable.Range(1, documents).Select(n => KeyValuePair.Create($"{n}", $$"""{"title":"Book {{n}}"}"""));
         await client.BulkCreateAsync(index, sources, Cancellation);
         await client.RefreshAsync(index, Cancellation);
+    }
+
+    /// <summary>Takes the replica from the security index, so that the index is away whenever its node is.</summary>
+    public async Task KeepOneCopyOfSecurityAsync()
+    {
+        const string oneCopy = """{"security":{"index.auto_expand_replicas":"false","index.number_of_replicas":0}}""";
+        if (IsReal) await SendAsync("PUT", "/_security/settings", oneCopy);
+        else await AskCloudAsync(HttpMethod.Put, "security-index");
+        await SendAsync("GET", $"/_cluster/health/{SecurityIndex}?wait_for_status=green");
     }
 
     /// <param name="fault">kill, pause, resume, cut, heal, fill or free.</param>
@@ -140,6 +156,19 @@ internal sealed partial class Lab
     {
         foreach (var folder in Directory.GetDirectories(path)) Directory.Delete(folder, recursive: true);
         foreach (var file in Directory.GetFiles(path)) File.Delete(file);
+    }
+
+    /// <summary>A client reads the rescue login through its context at any later time, so that stays open as long as the cluster.</summary>
+    private Task<ProvisionedCluster> OpenClusterAsync(QuorumSettings settings)
+    {
+        var context = new StageContext(settings, Clock);
+        _contexts.Enqueue(context);
+        return context.ReadClusterAsync(Cancellation);
+    }
+
+    private void CloseContexts()
+    {
+        while (_contexts.TryDequeue(out var context)) context.Dispose();
     }
 
     private async Task WantAsync(int tasks, string[] slots)

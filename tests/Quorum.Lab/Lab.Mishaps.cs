@@ -6,7 +6,7 @@ namespace Quorum.Testing;
 // Mishaps that take several steps.
 internal sealed partial class Lab
 {
-    private const string Detached = ".nuke/temp/detached", SecurityIndex = ".security-7";
+    private const string Detached = ".nuke/temp/detached";
     private const string Allocation = "index.routing.allocation.enable";
     private const string Delay = "index.unassigned.node_left.delayed_timeout";
 

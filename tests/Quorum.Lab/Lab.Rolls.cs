@@ -59,5 +59,9 @@ internal sealed partial class Lab
         (await TasksAsync()).Select(task => task["service:".Length..].Split(' ', 2)).ToDictionary(words => words[0], words => words[1]);
 
     /// <summary>A client of the load balancer; null without one.</summary>
-    public Task<ElasticsearchClient?> EndpointClientAsync() => OnClusterAsync(cluster => cluster.EndpointClientAsync(Cancellation));
+    public async Task<ElasticsearchClient?> EndpointClientAsync()
+    {
+        var cluster = await OpenClusterAsync(Settings);
+        return await cluster.EndpointClientAsync(Cancellation);
+    }
 }

@@ -163,6 +163,7 @@ internal sealed partial class Lab : IAsyncDisposable
     /// <summary>Each profile has an embedded AWS of its own.</summary>
     private async Task StopCloudsAsync(bool forget)
     {
+        CloseContexts();
         foreach (var folder in Directory.Exists(Clouds) ? Directory.GetDirectories(Clouds) : [])
         {
             Profile = Path.GetFileName(folder);

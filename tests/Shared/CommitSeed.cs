@@ -17,6 +17,9 @@ internal static class CommitSeed
         ? ulong.Parse(given, CultureInfo.InvariantCulture)
         : OfTheCommit();
 
+    /// <summary>Says whether this commit plays the case at this place, when it plays one of every so many.</summary>
+    public static bool HasTurn(int place, int turns) => place % turns == (int)(Value % (ulong)turns);
+
     private static ulong OfTheCommit()
     {
         var start = new ProcessStartInfo("git", ["-C", AppContext.BaseDirectory, "rev-parse", "HEAD"])

@@ -15,5 +15,5 @@ internal static class Tier
 
     /// <summary>Long rows that are alike take turns. The commit chooses one for the tier, and a later tier has the others.</summary>
     public static string InTurn(string tier, int row, int rows, string others = Scheduled) =>
-        row % rows == (int)(CommitSeed.Value % (ulong)rows) ? tier : others;
+        CommitSeed.HasTurn(row, rows) ? tier : others;
 }

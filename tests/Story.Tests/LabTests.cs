@@ -1,5 +1,6 @@
 using Mono.Cecil;
 using Quorum.Foundation;
+using Quorum.Rollout;
 
 namespace Quorum.Stories;
 
@@ -41,6 +42,21 @@ public sealed class LabTests
 
         static bool NeedsAProcess(TypeDefinition type) =>
             type.CustomAttributes.Any(attribute => attribute.AttributeType.Name == nameof(NeedsProcessAttribute));
+    }
+
+    [Fact]
+    public async Task Client_WhileTheSecurityIndexIsAway_LogsInWithTheRescueLogin()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await lab.KeepOneCopyOfSecurityAsync();
+        var client = await lab.ClientAsync();
+        var copies = await client.ShardsAsync(lab.Cancellation);
+
+        await lab.LoseVolumesAsync(copies.Single(copy => copy.Index == Lab.SecurityIndex).NodeName!);
+        await lab.UntilAsync(status => Lab.Slots(status).All(slot => slot.InCluster));
+
+        var answers = await Task.WhenAll(client.Nodes.Select(node => client.Only(node).HealthAsync(lab.Cancellation)));
+        Assert.All(answers, health => Assert.Equal(HealthStatus.Red, health.Status));
     }
 
     [Fact]

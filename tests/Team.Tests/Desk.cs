@@ -2,11 +2,12 @@ using System.Diagnostics;
 
 namespace Team.Tests;
 
-/// <summary>A folder outside of any checkout, with a clone of Quorum in <c>quorum</c>. Packages and templates stay in it.</summary>
+/// <summary>A folder outside of any checkout. Packages and templates stay in it.</summary>
 public sealed class Desk : IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();
     private readonly Dictionary<string, string?> _environment = [];
+    private Task? _clone;
 
     public async ValueTask InitializeAsync()
     {
@@ -17,6 +18,13 @@ public sealed class Desk : IAsyncLifetime
         _environment["LOCAL_RUNTIME"] = "simulated";
         _environment["LOCAL_PORT"] = $"{Random.Shared.Next(15_000, 19_000)}";
         _environment["CHECKOUT"] = ProcessRun.Repository;
+    }
+
+    /// <summary>Puts a compiled clone of Quorum into <c>quorum</c>, once.</summary>
+    public Task CloneAsync() => _clone ??= MakeCloneAsync();
+
+    private async Task MakeCloneAsync()
+    {
         // A commit of the files as they are now, committed or not.
         await RunAsync(".", """
             git init -q --bare origin

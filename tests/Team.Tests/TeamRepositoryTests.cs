@@ -6,10 +6,15 @@ namespace Team.Tests;
 
 /// <summary>What docs/your-repository.md and docs/from-a-fork.md promise, with real packages in a folder feed.</summary>
 [Trait(Tier.Name, Tier.Scheduled)]
-public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
+[Trait("Fixture", nameof(TeamRepositoryTests))]
+public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsyncLifetime
 {
     private const int MostFiles = 27, Books = 20;
     private const string Green = "6 slots started, the cluster is green";
+
+    public ValueTask InitializeAsync() => new(desk.CloneAsync());
+
+    public ValueTask DisposeAsync() => default;
 
     [Fact]
     public async Task Template_FromAFolderFeed_DeploysRollsAndTakesTheNextVersion()
@@ -115,7 +120,8 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>
         const string release = "4be3468", state = $"tests/cases/released/{release}/settled.tgz";
         var fork = await desk.TryAsync("fork", $"git -C \"$CHECKOUT\" archive {release} | tar -x");
         Assert.SkipUnless(fork.ExitCode == 0, $"this clone lacks the commit {release}");
-        await desk.RunAsync("fork", $"git init -q; mkdir .nuke/temp; tar -xzf \"$CHECKOUT/{state}\" -C .nuke/temp --exclude pid");
+        await desk.RunAsync("fork", "git init -q");
+        ReleasedState.Unpack(Path.Combine(ProcessRun.Repository, state), desk.At("fork"));
         var page = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "from-a-fork.md"));
 
         var output = await desk.RunAsync("fork", Regex.Match(page, "(?s)```sh\n(.*?)```").Groups[1].Value);

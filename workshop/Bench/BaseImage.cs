@@ -1,21 +1,28 @@
+using Quorum.Settings;
+
 namespace Quorum.Bench;
 
 /// <summary>An Elasticsearch image that the Docker engine has already. No row includes a download.</summary>
 internal sealed record BaseImage(string Name, Version Version)
 {
-    /// <summary>For the build.</summary>
-    public string[] Options => ["--base-image", Name, "--elasticsearch-version", $"{Version}"];
+    /// <summary>The only test image of 9.x has a known problem, in a feature that no measurement uses.</summary>
+    public const string AllowedVersions = "time-series-divergence-9.5";
 
-    /// <returns>The newest one, or why there is none.</returns>
+    /// <summary>For the build.</summary>
+    public string[] Options => ["--base-image", Name, "--elasticsearch-version", $"{Version}", "--allow-versions", AllowedVersions];
+
+    public bool HasSecurity => !Name.StartsWith(QuorumSettings.TestImages, StringComparison.Ordinal);
+
+    /// <returns>The newest one, with security if any has that, or why there is none.</returns>
     public static async Task<(BaseImage? Image, string WhyNot)> FindAsync(Shell shell)
     {
         if (await shell.WhyNotAsync("docker", "version") is not null) return (null, "no Docker engine answers");
         var names = await shell.RunAsync(
-            "docker", "images", "--filter", "reference=*/*/elasticsearch", "--filter", "reference=quorum.test/elasticsearch",
+            "docker", "images", "--filter", "reference=*/*/elasticsearch", "--filter", "reference=quorum.test/elasticsearch*",
             "--format", "{{.Repository}}:{{.Tag}}");
         var newest = names.Split('\n', StringSplitOptions.TrimEntries)
             .Select(name => Version.TryParse(name.Split(':')[^1], out var version) ? new BaseImage(name, version) : null)
-            .MaxBy(image => image?.Version);
+            .MaxBy(image => (image?.HasSecurity, image?.Version));
         return (newest, newest is null ? "the Docker engine has no Elasticsearch image" : "");
     }
 }

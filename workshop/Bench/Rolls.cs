@@ -1,14 +1,15 @@
 namespace Quorum.Bench;
 
-/// <summary>A roll of 6 real nodes beside the careless loop, on one cluster. Each second of both is accounted for.</summary>
+/// <summary>A roll of 6 real nodes with security, beside the careless loop. Each second of both is accounted for.</summary>
 internal static class Rolls
 {
-    private const string Point = "6 real nodes", Loop = "the loop", Faster = "as fast as the careless loop, the worst run";
+    private const string Point = "6 real nodes with security", Loop = "the loop", Faster = "as fast as the careless loop, the worst run";
     private const double Aim = 1.1;
 
     public static async Task RunAsync(Measurements bench)
     {
         var (image, whyNot) = await BaseImage.FindAsync(bench.Shell);
+        if (image is { HasSecurity: false }) (image, whyNot) = (null, "the Docker engine has no Elasticsearch image with security");
         if ((image is null ? whyNot : await bench.Shell.WhyNotAsync("aws", "--version")) is { } missing)
         {
             bench.Add(new(Point, Faster, "×", []) { Aim = Aim, Skipped = missing });
@@ -16,7 +17,7 @@ internal static class Rolls
         }
         var compose = await bench.ComposeAsync();
         var sixNodes = Shape.Empty.With(
-            ("SlotsPerZone", "2"), ("ElasticsearchVersion", $"{image!.Version}"), ("AllowVersions", "time-series-divergence-9.5"));
+            ("SlotsPerZone", "2"), ("ElasticsearchVersion", $"{image!.Version}"), ("AllowVersions", BaseImage.AllowedVersions));
         await using var lab = await Lab.OpenAsync(sixNodes, Place.Real);
         var race = new RollRace(lab);
         bench.Add(new(Point, "first `Deploy`", "s", [await race.DeployAsync()], Compose.Peer, compose.Values) { Skipped = compose.WhyNot });

@@ -27,7 +27,7 @@ public interface IRehearse : IStage
     [Parameter("Rehearse: play reshapings (slots come, go and change their roles) instead of rolls")]
     bool Reshaping => TryGetValue<bool?>(() => Reshaping) ?? false;
 
-    [Parameter("Rehearse: interrupts commands instead of playing rolls: all, sample, or names such as rollback:7-after")]
+    [Parameter("Rehearse: interrupts commands instead of playing rolls: all, share, sample, or names such as rollback:7-after")]
     string? Interruptions => TryGetValue(() => Interruptions);
 
     private bool ChoosesRolls => (Seeds ?? Seed ?? Replay) is not null || FromLive || Reshaping;

@@ -15,6 +15,9 @@ public interface ITest : IStage
     [Parameter("Test: runs the tests of any tier whose name has this text, e.g. DestroyTests")]
     string? TestName => TryGetValue(() => TestName);
 
+    [Parameter("TestScheduled, TestContainers: plays one of several parts of the chosen tests, e.g. 2/5; all when not given")]
+    string? TestPart => TryGetValue(() => TestPart);
+
     [Parameter("TestFormat: corrects the files")]
     bool Fix => TryGetValue<bool?>(() => Fix) ?? false;
 
@@ -42,14 +45,20 @@ public interface ITest : IStage
             Session.SayLast($"{files.Count} files are formatted");
         }));
 
-    /// <param name="tiers">Their trials are left to <c>TestContainers</c>, and the whole law to <c>Rehearse</c>.</param>
+    /// <param name="tiers">Their trials are left to <c>TestContainers</c>. Only a run of the scheduled tier plays the whole law.</param>
     private Task RunTestsAsync(string target, string label, params string[] tiers) => Session.ShowAsync(target, command =>
     {
-        var run = new TestRun(RootDirectory, label, WorkshopCommands.Say) { Project = TestProject, Precompiles = tiers is not [Tier.Test] };
+        var run = new TestRun(RootDirectory, label, WorkshopCommands.Say)
+        {
+            Project = TestProject,
+            OwnPart = Testing.TestPart.Parse(TestPart),
+            Precompiles = tiers is not [Tier.Test],
+        };
         return Session.PlayAsync(run, IsChosen, command.Cancellation);
 
         bool IsChosen(TestCase test) =>
-            test.Trial is null
-            && (TestName is null ? tiers.Contains(test.Tier) && !test.IsOfTheLaw : test.DisplayName.Contains(TestName));
+            test.Trial is null && (TestName is null ? IsInTheTiers(test) : test.DisplayName.Contains(TestName));
+
+        bool IsInTheTiers(TestCase test) => test.IsOfTheLaw ? tiers is [Tier.Scheduled] : tiers.Contains(test.Tier);
     });
 }

@@ -7,16 +7,20 @@ using Quorum.Workshop.Testing;
 namespace Quorum.Workshop;
 
 /// <summary>The tests that need a Docker engine.</summary>
-public interface ITestContainers : IStage
+public interface ITestContainers : ITest
 {
     [Parameter("TestContainers: 'ci', 'scheduled', 'short', or names of tests joined by +; all when not given")]
     [ReadAs(ParameterKind.Names)]
     string? Trials => TryGetValue(() => Trials);
 
+    [Parameter("TestContainers: fails when a chosen trial is not played on real nodes, as a release needs it")]
+    bool TrialsComplete => TryGetValue<bool?>(() => TrialsComplete) ?? false;
+
     Target TestContainers => _ => _
         .Description("Rolls, drills and failures on a real Elasticsearch in containers; --trials ci, scheduled, or names joined by +")
         .Executes(() => Session.ShowAsync(nameof(TestContainers), async command =>
         {
+            var part = Testing.TestPart.Parse(TestPart);
             var choice = new TrialChoice(Trials, isSimulated: Session.Settings.LocalRuntime == "simulated");
             var rows = new TrialRows(new ArtifactStore(Session.Settings.ArtifactsFolder, Redaction.Shared), WorkshopCommands.Say);
             var run = new TestRun(RootDirectory, ".Trials", WorkshopCommands.Say) { AtOnce = 1, Ended = rows.Take };
@@ -24,10 +28,15 @@ public interface ITestContainers : IStage
 
             var trials = (await run.ListAsync(command.Cancellation)).FindAll(each => each.Test.Trial is not null);
             choice.RequireKnown([.. trials.Select(each => each.Test.Trial!)]);
-            rows.Begin([.. trials.Select(each => each.Test)], choice);
-            var report = await run.RunAsync(trials.Where(each => choice.Has(each.Test)), command.Cancellation);
+            var asked = part.Of(trials.FindAll(each => choice.AsksFor(each.Test)), each => each.Test);
+            if (TrialsComplete) choice.RequireNoneLeftOut([.. asked.Select(each => each.Test)]);
+
+            var chosen = asked.FindAll(each => choice.WhyLeftOut(each.Test) is null);
+            rows.Begin([.. trials.Select(each => each.Test)], [.. asked.Select(each => each.Test)], choice);
+            var report = await run.RunAsync(chosen, command.Cancellation);
 
             foreach (var line in report.Lines.Prepend(rows.Counts)) Session.SayLast(line);
             report.RequireSuccess();
+            if (TrialsComplete) report.RequireNoneSkipped();
         }));
 }

@@ -26,7 +26,8 @@ internal static class WorkshopCommands
         this BuildSession session, TestRun run, Func<TestCase, bool> isChosen, CancellationToken cancellation)
     {
         var all = await run.ListAsync(cancellation);
-        var report = await run.RunAsync(all.Where(each => isChosen(each.Test)), cancellation);
+        var chosen = run.OwnPart.Of(all.FindAll(each => isChosen(each.Test)), each => each.Test);
+        var report = await run.RunAsync(chosen, cancellation);
 
         session.SayLast($"The seed of the samples: {CommitSeed.Variable}={CommitSeed.Value}");
         foreach (var line in report.Lines) session.SayLast(line);

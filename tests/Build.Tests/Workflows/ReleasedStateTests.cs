@@ -93,7 +93,7 @@ public sealed class ReleasedStateTests
     {
         using var team = new TemporaryFolder();
         await UnpackAsync(release, "repository.tgz", team.Path);
-        await UnpackAsync(release, state, lab.At(".nuke/temp"));
+        ReleasedState.Unpack(Path.Combine(Folder, release, state), lab.Root);
         TakeFiles(team, lab.Copy);
 
         var build = new CompiledBuild(lab.Copy);

@@ -13,6 +13,8 @@ public sealed class ReleasedUpdateTests : IDisposable
 {
     private const string Deploy = "team/.github/workflows/deploy.yml", FirstWorkflows = "first-workflows.lock.json";
 
+    private static readonly string Released = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
+
     private static readonly string Commit = new('b', 40);
 
     private static readonly string Present = Regex.Match(
@@ -30,6 +32,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     [InlineData("3a2204c", "1.0.0")]
     [InlineData("5d55f744", "1.1.0")]
     [InlineData("7851ba21", "1.2.0")]
+    [InlineData("e2a0136c", "1.2.0")]
     public void Repository_OfARelease_GetsTodaysWorkflowsAndEachStepOnce(string release, string version)
     {
         var update = Unpacked(release);
@@ -38,7 +41,9 @@ public sealed class ReleasedUpdateTests : IDisposable
 
         AssertTodaysWorkflows();
         var releases = Regex.Matches(Changelog.Packaged.Text, @"(?m)(?<=^## )[0-9.]+").Select(heading => heading.Value);
-        Assert.Equal(releases.Where(each => Version.Parse(each) > Version.Parse(version)).Reverse(), ReleasesIn(outcome));
+        var fromTheFirstCommand = outcome.Next.SkipWhile(step => !step.Contains(": Run ./build.sh", StringComparison.Ordinal));
+        Assert.Equal(releases.Where(each => Version.Parse(each) > Version.Parse(version)).Reverse(), ReleasesIn(fromTheFirstCommand));
+        Assert.Contains(outcome.Next.Except(fromTheFirstCommand), step => step.Contains("AWSServiceRoleForAutoScaling"));
         Assert.Empty(outcome.Facts);
         Assert.Empty(update.Run(dryRun: false).Next);
     }
@@ -142,6 +147,30 @@ public sealed class ReleasedUpdateTests : IDisposable
     public void Changelog_OfThisVersion_BeginsWithIt() =>
         Assert.Equal(Present, Regex.Match(Changelog.Packaged.Text, @"(?m)(?<=^## )[0-9.]+").Value);
 
+    /// <summary>Update tells nothing to a team that has the present version, so a release's number cannot be used again.</summary>
+    [Fact]
+    public void Version_OfTheSources_IsAboveEveryRelease() => Assert.True(
+        Version.Parse(Present) > NewestRelease(), $"{Present} is released. Raise VersionPrefix, and give the changelog a section for it.");
+
+    /// <summary>A team that has passed a release is never told its steps again, so a step that is added there reaches nobody.</summary>
+    [Fact]
+    public void Steps_OfAReleasedVersion_StayAsTheyWereReleased()
+    {
+        var released = File.ReadAllLines(Path.Combine(Released, "steps.txt"));
+
+        var present = Changelog.Packaged.Steps(after: new(0, 0), upTo: NewestRelease());
+
+        Assert.Equal(released.Order(StringComparer.Ordinal), present.Order(StringComparer.Ordinal));
+    }
+
+    private Version NewestRelease() => Directory.GetFiles(Released, "repository.tgz", SearchOption.AllDirectories).Max(archive =>
+    {
+        var release = Path.GetFileName(Path.GetDirectoryName(archive))!;
+        Unpack(release, release);
+        var properties = File.ReadAllText(_folder.At($"{release}/Directory.Build.props"));
+        return Version.Parse(Regex.Match(properties, "(?<=<QuorumVersion>)[0-9.]+").Value);
+    })!;
+
     private void AssertTodaysWorkflows()
     {
         var workflows = WorkflowsOf(_today, Commit).ToList();
@@ -155,19 +184,23 @@ public sealed class ReleasedUpdateTests : IDisposable
         where TemplateLock.IsWorkflow(file.Key)
         select ($"team/{file.Key}", file.Value.Replace("{{repository}}", TemplateLock.NoRepository).Replace("{{commit}}", commit));
 
-    private static IEnumerable<string> ReleasesIn(StageOutcome outcome) => outcome.Next
+    private static IEnumerable<string> ReleasesIn(IEnumerable<string> steps) => steps
         .SelectMany(step => Regex.Matches(step, "(?<=^once, for )[0-9.]+"))
         .Select(release => release.Value)
         .Distinct();
 
     private static string WithoutComments(string yaml) => Regex.Replace(yaml.ReplaceLineEndings("\n"), "(?m)^#.*\n", "");
 
+    private void Unpack(string release, string folder)
+    {
+        using var files = new GZipStream(File.OpenRead(Path.Combine(Released, release, "repository.tgz")), CompressionMode.Decompress);
+        TarFile.ExtractToDirectory(files, Directory.CreateDirectory(_folder.At(folder)).FullName, overwriteFiles: true);
+    }
+
     private Update Unpacked(string release, string folder = "team")
     {
         Assert.SkipWhen(ProcessRun.OnPath("git") is null, "git is not on PATH.");
-        var archive = Path.Combine(ProcessRun.Repository, "tests/cases/released", release, "repository.tgz");
-        using var files = new GZipStream(File.OpenRead(archive), CompressionMode.Decompress);
-        TarFile.ExtractToDirectory(files, Directory.CreateDirectory(_folder.At(folder)).FullName, overwriteFiles: true);
+        Unpack(release, folder);
 
         var first = File.ReadAllText(Path.Combine(ProcessRun.Repository, "workshop/Template/first.lock.json"));
         _folder.Write("packaged/first.lock.json", first);

@@ -22,6 +22,57 @@ public sealed class TestRunTests
     }
 
     [Fact]
+    public void Parts_OfAnyTestsInAnyOrder_HaveEachOnceAndKeepFixturesTogether()
+    {
+        var chance = new Random(1);
+        for (var count = 1; count <= 12; count++)
+        {
+            var tests = Enumerable.Range(0, chance.Next(60)).Select(Generated).ToArray();
+
+            var parts = Enumerable.Range(1, count).Select(number => new TestPart(number, count).Of(Shuffled(tests), test => test)).ToList();
+
+            Assert.Equal(tests.Select(test => test.ID).Order(), parts.SelectMany(part => part).Select(test => test.ID).Order());
+            Assert.Distinct(parts.SelectMany(part => part.Select(test => test.Fixture).Distinct()));
+            var loads = parts.ConvertAll(part => part.Sum(test => test.Weight));
+            var heaviest = tests.GroupBy(test => test.Fixture).Max(group => (int?)group.Sum(test => test.Weight)) ?? 0;
+            Assert.InRange(loads.Max() - loads.Min(), 0, heaviest);
+        }
+
+        TestCase Generated(int id) => new($"{id}", $"A.{id}", "A", new()
+        {
+            ["Weight"] = [$"{chance.Next(1, 9)}"],
+            ["Fixture"] = chance.Next(3) == 0 ? [$"shared {chance.Next(4)}"] : [],
+        });
+
+        List<TestCase> Shuffled(TestCase[] tests) => [.. tests.OrderBy(_ => chance.Next())];
+    }
+
+    [Theory]
+    [InlineData("2")]
+    [InlineData("0/5")]
+    [InlineData("6/5")]
+    [InlineData("1/101")]
+    [InlineData("-1/5")]
+    [InlineData("1/2/3")]
+    public void Part_ThatDoesNotExist_IsRefused(string text) => Assert.Throws<InputException>(() => TestPart.Parse(text));
+
+    [Theory]
+    [InlineData("config-roll", false, true, null)]
+    [InlineData("drill-disk", false, false, null)]
+    [InlineData("drill-disk", false, true, "neither root nor the test images for drill-disk")]
+    [InlineData("config-roll", true, false, "would be simulated")]
+    public void Trials_OfARelease_AreRefusedWhereOneWouldNotRunOnRealNodes(string trial, bool isSimulated, bool isHosted, string? said)
+    {
+        var test = new TestCase("1", "A.B", "A", new() { ["Trial"] = [trial], ["Promise"] = ["it holds"] });
+        var choice = new TrialChoice("scheduled", isSimulated) { IsHosted = isHosted };
+
+        var refusal = Record.Exception(() => choice.RequireNoneLeftOut([test]));
+
+        if (said is null) Assert.Null(refusal);
+        else Assert.Contains(said, Assert.IsType<StageException>(refusal).Message);
+    }
+
+    [Fact]
     public void Test_ThatIsChosenAndHasNoResult_Fails()
     {
         var reader = new ResultReader([new("1", "N.A.Plain", "N.A"), new("2", "N.A.Other", "N.A")]);
@@ -41,6 +92,7 @@ public sealed class TestRunTests
         Assert.Equal(
             ["Skipped 3 tests: no boto", "  in EcrTests, EcsTests", "Skipped 1 test: no fish", "  in ShellTests"], report.Skipped());
         Assert.Throws<StageException>(report.RequireSuccess);
+        Assert.Throws<StageException>(report.RequireNoneSkipped);
 
         static TestResult Skip(string name, string reason) => new(name, TestEnd.Skipped, reason);
     }

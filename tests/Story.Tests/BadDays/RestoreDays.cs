@@ -9,7 +9,7 @@ namespace Quorum.Stories.BadDays;
 /// <summary>Days that only a snapshot mends.</summary>
 internal static class RestoreDays
 {
-    private const string Notes = "notes", Security = ".security-7";
+    private const string Notes = "notes";
 
     public static readonly BadDay[] All =
     [
@@ -48,14 +48,11 @@ internal static class RestoreDays
 
     private static async Task LoseSecurityAsync(Lab lab)
     {
-        const string oneCopy = """{"security":{"index.auto_expand_replicas":"false","index.number_of_replicas":0}}""";
-        if (lab.IsReal) await lab.SendAsync("PUT", "/_security/settings", oneCopy);
-        else await lab.AskCloudAsync(HttpMethod.Put, "security-index");
-        await lab.SendAsync("GET", $"/_cluster/health/{Security}?wait_for_status=green");
+        await lab.KeepOneCopyOfSecurityAsync();
         await lab.MustAsync("Snapshot");
         // Status asks every node. So each remembers its login, and the one that comes back will not.
         await lab.MustAsync("Status");
-        await LoseAsync(lab, Security);
+        await LoseAsync(lab, Lab.SecurityIndex);
 
         var status = await lab.MustAsync("Status");
         Require(status.Output.Contains("problem: the security index is lost", StringComparison.Ordinal), "Status does not name it");
@@ -71,7 +68,6 @@ internal static class RestoreDays
         await lab.UntilAsync(() => lab.OnClusterAsync(cluster => LacksOnlyAsync(cluster, index, lab.Cancellation)));
     }
 
-    // The rescue login is read through the cluster's context, which must still be open.
     private static async Task<bool> LacksOnlyAsync(ProvisionedCluster cluster, string index, CancellationToken cancellation)
     {
         try

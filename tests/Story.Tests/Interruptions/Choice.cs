@@ -3,23 +3,32 @@ using Quorum.Models.Kernel;
 namespace Quorum.Stories.Interruptions;
 
 /// <summary>
-/// Which points are played: <c>all</c>, <c>sample</c>, or names joined by +. A name is a situation's. It may end
+/// Which points are played: <c>all</c>, <c>share</c>, <c>sample</c>, or names joined by +. A name is a situation's. It may end
 /// with a kind of point or with one point: <c>rollback:after</c>, <c>rollback:7-after</c>.
 /// </summary>
 internal sealed class Choice(string text)
 {
-    public const string All = "all", Sample = "sample";
+    public const string All = "all", Share = "share", Sample = "sample";
+
+    /// <summary>A share has one of every so many situations, and one of every so many of their points.</summary>
+    private const int SituationTurns = 3, PointTurns = 10;
 
     private readonly string[][] _names = [.. text.Split('+').Select(name => name.Split(':', 2))];
 
-    public IEnumerable<string> Names => text is All or Sample
-        ? Situations.All.Select(situation => situation.Name)
-        : _names.Select(name => name[0]).Distinct();
+    public IEnumerable<string> Names => text switch
+    {
+        All or Sample => Situations.All.Select(situation => situation.Name),
+        Share => Situations.All.OrderBy(situation => situation.Weight)
+            .Where((_, place) => CommitSeed.HasTurn(place, SituationTurns))
+            .Select(situation => situation.Name),
+        _ => _names.Select(name => name[0]).Distinct(),
+    };
 
     public List<Point> Among(List<Point> points, Situation situation)
     {
         if (text == All) return points;
-        if (text == Sample) return Sampled(points, situation);
+        if (text == Share) return Sampled(points, situation, count: 1 + points.Count / PointTurns);
+        if (text == Sample) return Sampled([.. points.Where(IsInTheWork)], situation, count: 1);
 
         var names = _names.Where(name => name[0] == situation.Name).ToList();
         if (names.Exists(name => name is [_])) return points;
@@ -27,10 +36,12 @@ internal sealed class Choice(string text)
         return points.FindAll(point => names.Exists(name => name[1] == point.Name || name[1] == point.Kind));
     }
 
-    /// <summary>Takes one point, and none at the lock, where a command has not begun or is done.</summary>
-    private static List<Point> Sampled(List<Point> points, Situation situation)
+    /// <summary>At the lock, a command has not begun or is done.</summary>
+    private static bool IsInTheWork(Point point) => !point.Write.IsOfTheLock;
+
+    private static List<Point> Sampled(List<Point> points, Situation situation, int count)
     {
         var chance = new SeededRandom(CommitSeed.Value).Fork(situation.Name);
-        return [.. points.Where(point => !point.Write.IsOfTheLock).OrderBy(_ => chance.NextUInt64()).Take(1)];
+        return [.. points.OrderBy(_ => chance.NextUInt64()).Take(count)];
     }
 }

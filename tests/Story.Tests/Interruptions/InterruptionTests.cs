@@ -19,7 +19,7 @@ public sealed class InterruptionTests
 
     [Theory]
     [MemberData(nameof(ChosenSituations))]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Law", "Interruptions")]
     public Task Situation_InterruptedAtEachPoint_EndsAsWithoutTheInterruption(string situation) =>
         Law.RequireAsync(Situations.Named(situation), Chosen);

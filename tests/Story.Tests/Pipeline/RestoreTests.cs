@@ -23,6 +23,11 @@ public sealed class RestoreTests : Story
             story => story.WipeAfterAHaltedUpgradeAsync()),
     ];
 
+    /// <summary>It is short enough for every commit, and leaves the cluster as the next trial needs it.</summary>
+    internal static readonly RealTrial Short = RealTrial.Of<RestoreTests>(
+        "restore-short", "a deleted index comes back with its checksum, and without a filter that no node matches",
+        story => story.Index_WhoseFilterMatchesNoNode_ComesBackWithoutIt());
+
     private readonly Page _page = new("docs/restore.md");
 
     [Fact]

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Formats.Tar;
-using System.IO.Compression;
 using System.Text.RegularExpressions;
 using Quorum.Aws;
 using Quorum.Commands.Local;
@@ -30,7 +28,7 @@ public sealed class TakeOverTests : Story
     {
         var file = Path.Combine(ProcessRun.Repository, name);
         Assert.SkipWhen(name.StartsWith("../", StringComparison.Ordinal) && !File.Exists(file), $"{name} is kept outside the repository");
-        await UnpackAsync(file);
+        Unpack(file);
 
         var settings = UpgradeTests.To(Lab, "8.19.26");
         var released = Applied(Lab);
@@ -49,7 +47,7 @@ public sealed class TakeOverTests : Story
     [FromNothing(slotsPerZone: 2)]
     public async Task FirstRelease_WhoseCertificatesAreDue_RenewsThemWithItsNextDeploy()
     {
-        await UnpackAsync(Path.Combine(ProcessRun.Repository, "tests/cases/released/4be3468/settled.tgz"));
+        Unpack(Path.Combine(ProcessRun.Repository, "tests/cases/released/4be3468/settled.tgz"));
         Lab.Set("ElasticsearchVersion", "8.19.26");
         await Lab.MustAsync("LocalUp");
         using var application = await Lab.HttpAsync();
@@ -201,12 +199,9 @@ public sealed class TakeOverTests : Story
         return (int)await client.CountAsync(Index, default);
     }
 
-    private async Task UnpackAsync(string file)
+    private void Unpack(string file)
     {
         Lab.Copy.Configure(("ClusterName", "quorum-local"), ("DeployRegion", "us-east-1"));
-        await using (var archive = new GZipStream(File.OpenRead(file), CompressionMode.Decompress))
-            await TarFile.ExtractToDirectoryAsync(archive, Directory.CreateDirectory(Lab.At(".nuke/temp")).FullName, false);
-        // The process id in it is of another machine, and the clean-up must not kill whoever has it here.
-        File.Delete(Path.Combine(Lab.Copy.LocalFolder, "pid"));
+        ReleasedState.Unpack(file, Lab.Root);
     }
 }

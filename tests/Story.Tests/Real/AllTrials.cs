@@ -13,13 +13,9 @@ namespace Quorum.Stories.Real;
 /// <summary>Every trial with its cluster, in the order in which they are played.</summary>
 internal static class AllTrials
 {
-    /// <summary><c>.ci/run</c> has the time for these, on two clusters. All others are scheduled.</summary>
+    /// <summary><c>.ci/run</c> has the time for these, on one cluster. All others are scheduled.</summary>
     public static readonly string[] OfCi =
-    [
-        "first-deployment-small", "shell-connection", "cluster-folder", "verdicts", "samples", "ended-keys",
-        "role-smoke", "role-application", "role-deploy",
-        "first-deployment-8.19", "upgrade-8.19-9.5", "refuse-9.5-8.19",
-    ];
+        ["first-deployment-8.19", "parity-share", "restore-short", "upgrade-8.19-9.5", "refuse-9.5-8.19"];
 
     private const string SeedPrefix = "restore-seed-";
 
@@ -52,6 +48,7 @@ internal static class AllTrials
         [
             new("first-deployment-small", "three nodes form one cluster; a second Deploy changes nothing", RollTests.FirstAsync),
             RollTests.Small,
+            RollTests.CarelessWithoutLogins,
             ShellConnectionTests.Trial,
             TunnelTests.Roll,
             ClusterFolderTests.Applied,

@@ -44,6 +44,21 @@ internal static class RollTests
     public static readonly RealTrial Small =
         new("small-deploy", "a changed Deploy of three nodes builds, pushes and rolls a new image", SmallAsync);
 
+    /// <summary>Whether the loop takes the security index away is a matter of luck, unless the index has one copy.</summary>
+    public static readonly RealTrial CarelessWithoutLogins = new(
+        "careless-without-logins", "the careless loop and its proof go on while the security index is away", WithoutLoginsAsync);
+
+    private static async Task<Sight> WithoutLoginsAsync(Lab lab)
+    {
+        await lab.KeepOneCopyOfSecurityAsync();
+        var sight = await ScriptedRoll.CarelessAsync(lab);
+        await lab.UntilAsync(Lab.IsWhole);
+        await lab.SendAsync("PUT", "/_security/settings", """{"security":{"index.auto_expand_replicas":"0-1"}}""");
+        await lab.UntilAsync(Lab.IsWhole);
+        Require(sight.Proof!.RedMoments is not [], "the cluster was never red, so the security index was never away");
+        return sight;
+    }
+
     private static async Task<Sight> SmallAsync(Lab lab)
     {
         var before = await lab.TasksBySlotAsync();

@@ -34,11 +34,11 @@ public sealed class TrialTests(SharedCluster cluster, ITestOutputHelper output) 
     }
 
     [Fact]
-    public void TierCi_WithAllThatItsTrialsNeed_HasTwoClusters()
+    public void TierCi_WithAllThatItsTrialsNeed_HasOneCluster()
     {
         var trials = AllTrials.OfCi.Select(AllTrials.Find).ToList();
 
-        Assert.Equal(["first-deployment-small", "first-deployment-8.19"], trials.Select(trial => trial.Cluster).Distinct());
+        Assert.Equal(["first-deployment-8.19"], trials.Select(trial => trial.Cluster).Distinct());
         Assert.Empty(trials.Select(trial => trial.Needs).OfType<string>().Except(AllTrials.OfCi));
     }
 

@@ -15,6 +15,9 @@ internal sealed record TestCase(string ID, string DisplayName, string Class, Dic
     /// <summary>It plays the whole law of interruptions for one situation.</summary>
     public bool IsOfTheLaw => Values("Law").Contains("Interruptions");
 
+    /// <summary>Tests with the same text here are played by one process, because they share something that is slow to make.</summary>
+    public string Fixture => Values("Fixture").FirstOrDefault(DisplayName);
+
     /// <summary>How many usual tests take as long as this one.</summary>
     public int Weight => int.TryParse(Values("Weight").FirstOrDefault(), out var weight) ? weight : 1;
 

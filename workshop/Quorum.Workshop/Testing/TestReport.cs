@@ -21,6 +21,13 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
         if (Count(TestEnd.Passed) == 0) throw new StageException("No test ran.", "./build.sh Test runs the quick tests");
     }
 
+    /// <exception cref="StageException">A test was skipped.</exception>
+    public void RequireNoneSkipped()
+    {
+        if (Count(TestEnd.Skipped) is > 0 and var skipped)
+            throw new StageException($"{Durations.Count(skipped, "test")} did not run.", "the lines that begin with Skipped say why");
+    }
+
     /// <summary>Each reason once, with the classes that it concerns. The reason that cost the most tests comes first.</summary>
     public IEnumerable<string> Skipped()
     {

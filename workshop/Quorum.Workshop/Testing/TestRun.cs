@@ -23,6 +23,9 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     /// <summary>Null for all.</summary>
     public string? Project { get; init; }
 
+    /// <summary>Other jobs play the other parts of the chosen tests.</summary>
+    public TestPart OwnPart { get; init; } = new(1, 1);
+
     /// <summary>Tests also wait, so there is one program more than there are cores. With 1, no program is split.</summary>
     public int AtOnce { get; init; } = Environment.ProcessorCount + 1;
 
@@ -90,17 +93,10 @@ internal sealed class TestRun(string root, string label, Action<string> say)
         var name = $"{program.Project}{label}";
         if (program.Project != Stories || AtOnce == 1) return [new(name, program, tests)];
 
-        // Tests that share a fixture stay together, or each part would make it again.
-        var groups = tests.GroupBy(test => test.Values("Fixture").FirstOrDefault(test.ID));
-        var parts = Enumerable.Range(1, Environment.ProcessorCount).Select(number => new Part($"{name}.{number}", program, [])).ToList();
-        var loads = new int[parts.Count];
-        foreach (var together in groups.OrderByDescending(group => group.First().Weight))
-        {
-            var lightest = Array.IndexOf(loads, loads.Min());
-            parts[lightest].Tests.AddRange(together);
-            loads[lightest] += together.First().Weight;
-        }
-        return parts.Where(part => part.Tests.Count > 0);
+        var cores = Environment.ProcessorCount;
+        return Enumerable.Range(1, cores)
+            .Select(core => new Part($"{name}.{core}", program, new TestPart(core, cores).Of(tests, test => test)))
+            .Where(part => part.Tests.Count > 0);
     }
 
     private async ValueTask RunPartAsync(Part part, CancellationToken cancellation)

@@ -26,24 +26,39 @@ internal sealed partial class TrialChoice(string? given, bool isSimulated)
         "move-laws-", "move-refusals-", "move-million-", "version-cannot-start", "wipe-slot",
     ];
 
-    private readonly bool _isHosted = Environment.GetEnvironmentVariable("RUNNER_ENVIRONMENT") == "github-hosted";
-
     private readonly string[] _names =
         [.. (given ?? "").Split('+', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).SelectMany(Expand).Distinct()];
 
-    public bool Has(TestCase test)
+    public bool IsHosted { get; init; } = Environment.GetEnvironmentVariable("RUNNER_ENVIRONMENT") == "github-hosted";
+
+    public bool AsksFor(TestCase test) =>
+        _names is [] || _names.Contains(test.Trial) || _names.Contains(test.Tier.ToLowerInvariant());
+
+    /// <returns>Null when a trial that is asked for is played. One that is named always is.</returns>
+    public string? WhyLeftOut(TestCase test)
     {
-        if (_names.Contains(test.Trial)) return true;
+        if (_names.Contains(test.Trial)) return null;
 
         // Only a story, which has a promise, can be played on simulated nodes.
-        if (isSimulated && test.Values("Promise") is []) return false;
-        if (IsBeyondTheRunner(test)) return false;
+        if (isSimulated && test.Values("Promise") is []) return "it needs real nodes";
 
-        return _names is [] || _names.Contains(test.Tier.ToLowerInvariant());
+        var isBeyondTheRunner = IsHosted && NeedOwnRunner.Any(start => test.Trial!.StartsWith(start, StringComparison.Ordinal));
+        return isBeyondTheRunner ? "it needs root or the test images" : null;
     }
 
-    public bool IsBeyondTheRunner(TestCase test) =>
-        _isHosted && NeedOwnRunner.Any(start => test.Trial!.StartsWith(start, StringComparison.Ordinal));
+    /// <exception cref="StageException">One of these would not be played on real nodes.</exception>
+    public void RequireNoneLeftOut(IReadOnlyList<TestCase> asked)
+    {
+        if (isSimulated)
+            throw new StageException("No trial was played, because the nodes would be simulated.", "leave --local-runtime out");
+
+        var names = asked.Where(test => WhyLeftOut(test) is not null).Select(test => test.Trial!).ToList();
+        if (names.Count == 0) return;
+
+        throw new StageException(
+            $"No trial was played, because GitHub's own runners have neither root nor the test images for {Foundation.Words.List(names)}.",
+            "name a runner of your own in the repository variable TRIALS_RUNNER: ./build.sh Docs testing");
+    }
 
     /// <summary>The stories make a row for each seed that is named, and choose their nodes.</summary>
     public void PassOn(Dictionary<string, string> variables)

@@ -20,16 +20,16 @@ internal sealed class TrialRows(ArtifactStore artifacts, Action<string> say)
 
     public string Counts => $"containers: {Count(Held)} held, {Count(Broken)} broken, {Count(NotRun)} not run";
 
-    public void Begin(IReadOnlyList<TestCase> trials, TrialChoice choice)
+    public void Begin(IReadOnlyList<TestCase> trials, IReadOnlyList<TestCase> asked, TrialChoice choice)
     {
         foreach (var test in trials)
         {
             var promise = test.Values("Promise").FirstOrDefault(test.DisplayName);
-            var whyLeftOut = choice.IsBeyondTheRunner(test) ? "it needs root or the test images" : "not chosen";
-            _rows.Add(test.Trial!, new(test.Trial!, promise, NotRun, 0, choice.Has(test) ? "the run ended before it" : whyLeftOut));
+            var whyLeftOut = asked.Contains(test) ? choice.WhyLeftOut(test) : "not chosen";
+            _rows.Add(test.Trial!, new(test.Trial!, promise, NotRun, 0, whyLeftOut ?? "the run ended before it"));
         }
 
-        _chosen = trials.Count(choice.Has);
+        _chosen = asked.Count(test => choice.WhyLeftOut(test) is null);
         say($"playing {Durations.Count(_chosen, "trial")}");
         Write();
     }

@@ -7,7 +7,8 @@ internal sealed partial class Changelog(string text)
 {
     public const string FileName = "CHANGELOG.md";
 
-    private const string StepsHeading = "### Do this once after the update";
+    /// <summary>An earlier release's step may deploy today's code, so what that code needs must be done before all of them.</summary>
+    private static readonly string[] StepsHeadings = ["### Do this first", "### Do this once after the update"];
 
     public static Changelog Packaged
     {
@@ -20,21 +21,24 @@ internal sealed partial class Changelog(string text)
 
     public string Text => text;
 
-    /// <summary>Returns what a team must do for the releases after one and up to another, the oldest first.</summary>
+    /// <summary>Returns what a team must do for the releases after one and up to another, in the order in which to do it.</summary>
     public IEnumerable<string> Steps(Version after, Version upTo) =>
+        StepsHeadings.SelectMany(heading => StepsUnder(heading, after, upTo));
+
+    private IEnumerable<string> StepsUnder(string heading, Version after, Version upTo) =>
         from section in text.ReplaceLineEndings("\n").Split("\n## ")
         let release = ReleaseOf(section)
         where release > after && release <= upTo
         orderby release
-        from step in StepsIn(section)
+        from step in StepsIn(section, heading)
         select $"for {release}: {step}";
 
     private static Version? ReleaseOf(string section) =>
         Version.TryParse(section.Split(' ', '\n')[0], out var release) ? release : null;
 
-    private static IEnumerable<string> StepsIn(string section)
+    private static IEnumerable<string> StepsIn(string section, string heading)
     {
-        var steps = section.Split(StepsHeading).ElementAtOrDefault(1)?.Split("\n### ")[0] ?? "";
+        var steps = section.Split(heading).ElementAtOrDefault(1)?.Split("\n### ")[0] ?? "";
         return Step().Matches(steps).Select(step => Plain(step.Groups["text"].Value));
     }
 

@@ -12,12 +12,15 @@ namespace Quorum.Stories.Real.Parity;
 /// <summary>Holds simulated nodes against the lab's real ones.</summary>
 internal static class ParityTests
 {
-    private const int MostShown = 20;
+    private const int MostShown = 20, Turns = 8;
 
     public static readonly RealTrial SameAnswers = new(
-        "parity", "simulated nodes allow and deny what real ones do, and refuse by name what they lack", SameAnswersAsync);
+        "parity", "simulated nodes allow and deny what real ones do, and refuse by name what they lack", lab => SameAnswersAsync(lab, 1));
 
-    private static async Task<Sight> SameAnswersAsync(Lab lab)
+    public static readonly RealTrial Share = new(
+        "parity-share", "parity, for a share of the routes that changes with the commit", lab => SameAnswersAsync(lab, Turns));
+
+    private static async Task<Sight> SameAnswersAsync(Lab lab, int turns)
     {
         Assert.SkipUnless(lab.IsReal, "it compares simulated nodes with real ones");
 
@@ -30,7 +33,8 @@ internal static class ParityTests
         var superuser = new Login("elastic", real.Superuser, simulated.Superuser);
         var both = new Comparison(new(real.Http, real.Node), new(simulated.Http, simulated.Node), superuser, lab.Cancellation);
 
-        var lacked = await ParityRun.PlayAsync(both, await RoutesAsync(beside));
+        var routes = (await RoutesAsync(beside)).Where((_, place) => CommitSeed.HasTurn(place, turns));
+        var lacked = await ParityRun.PlayAsync(both, [.. routes]);
 
         var counts = ParityRun.Counts(both.Findings);
         var faults = both.Findings.Where(finding => finding.IsFault).OrderBy(finding => finding.Likeness).ToList();

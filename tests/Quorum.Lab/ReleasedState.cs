@@ -1,0 +1,106 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Ssm;
+
+namespace Quorum.Testing;
+
+/// <summary>
+/// Unpacks what a release has stored. Its nodes' certificates last a year, and a process has the real clock. So the copy's
+/// certificates are signed again, with the age that they had when the state was stored. Keys, names and extensions stay.
+/// </summary>
+internal sealed partial class ReleasedState
+{
+    private const string Part = "ssm";
+
+    private readonly SecretBox _box;
+
+    /// <summary>The parameters that exist, by their key in the journal.</summary>
+    private readonly Dictionary<string, Parameter> _parameters = [];
+
+    /// <summary>Two parameters have the CA's certificate, and each signature of it would be another.</summary>
+    private readonly Dictionary<string, string> _later = [];
+
+    private ReleasedState(string folder) => _box = new(Path.Combine(folder, "ssm.key"));
+
+    /// <param name="checkout">It gets the state in <c>.nuke/temp</c>.</param>
+    public static void Unpack(string archive, string checkout)
+    {
+        var temporary = Directory.CreateDirectory(Path.Combine(checkout, ".nuke", "temp")).FullName;
+        using (var files = new GZipStream(File.OpenRead(archive), CompressionMode.Decompress))
+            TarFile.ExtractToDirectory(files, temporary, overwriteFiles: false);
+
+        // The process id in it is of another machine, and the clean-up must not kill whoever has it here.
+        var cloud = Path.Combine(temporary, "local", "local");
+        File.Delete(Path.Combine(cloud, "pid"));
+
+        var state = new ReleasedState(Path.Combine(cloud, "state"));
+        using var journal = new Journal(Path.Combine(cloud, "state", "journal"));
+        journal.Open(state.Read);
+        journal.Append(state.LineWithTodaysCertificates());
+    }
+
+    private void Read(JsonElement line)
+    {
+        foreach (var entry in line.EnumerateArray().Where(entry => entry[0].GetString() == Part))
+        {
+            var key = entry[1].GetString()!;
+            if (entry[2].ValueKind == JsonValueKind.Null) _parameters.Remove(key);
+            else if (key is [>= '0' and <= '9', ..]) _parameters[key] = entry[2].Deserialize<Parameter>()!;
+        }
+    }
+
+    private byte[] LineWithTodaysCertificates()
+    {
+        var age = DateTimeOffset.UtcNow - _parameters.Values.Max(parameter => parameter.LastModified);
+        var entries = new List<object[]>();
+        foreach (var (key, parameter) in _parameters.Where(each => Certificate().IsMatch(Plain(each.Value))))
+        {
+            var text = Certificate().Replace(Plain(parameter), pem => Later(pem.Value, age));
+            entries.Add([Part, key, parameter with { Kept = parameter.IsSecure ? _box.Seal(text) : text }]);
+        }
+
+        Assert.NotEmpty(entries);
+        return Encoding.UTF8.GetBytes($"{new string(' ', Journal.Ahead)}{JsonSerializer.Serialize(entries)}\n");
+    }
+
+    private string Later(string pem, TimeSpan by)
+    {
+        if (_later.TryGetValue(pem, out var known)) return known;
+
+        using var stored = X509Certificate2.CreateFromPem(pem);
+        var request = new CertificateRequest(stored.SubjectName, stored.PublicKey, HashAlgorithmName.SHA256);
+        foreach (var extension in stored.Extensions) request.CertificateExtensions.Add(extension);
+
+        using var key = KeyOf(stored.Issuer);
+        var (begins, ends) = (stored.NotBefore.ToUniversalTime() + by, stored.NotAfter.ToUniversalTime() + by);
+        using var later = request.Create(
+            stored.IssuerName, X509SignatureGenerator.CreateForECDsa(key), begins, ends, stored.SerialNumberBytes.Span);
+        return _later[pem] = later.ExportCertificatePem();
+    }
+
+    private ECDsa KeyOf(string authority)
+    {
+        var key = ECDsa.Create();
+        key.ImportFromPem(_parameters.Values.Select(Plain).First(HasIt));
+        return key;
+
+        bool HasIt(string text)
+        {
+            if (!text.Contains("PRIVATE KEY", StringComparison.Ordinal) || !Certificate().IsMatch(text)) return false;
+
+            using var certificate = X509Certificate2.CreateFromPem(text);
+            return certificate.Subject == authority;
+        }
+    }
+
+    private string Plain(Parameter parameter) => parameter.IsSecure ? _box.Open(parameter.Kept)! : parameter.Kept;
+
+    [GeneratedRegex("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")]
+    private static partial Regex Certificate();
+}

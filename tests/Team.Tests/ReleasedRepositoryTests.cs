@@ -1,0 +1,47 @@
+using System.Text.RegularExpressions;
+
+namespace Team.Tests;
+
+/// <summary>A repository that a release has made takes the packages of this checkout, as docs/your-repository.md says.</summary>
+public sealed class ReleasedRepositoryTests(Desk desk) : IClassFixture<Desk>
+{
+    private static readonly string Folder = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
+
+    private static readonly string[] Names =
+        [.. Directory.GetFiles(Folder, "repository.tgz", SearchOption.AllDirectories).Select(file => Directory.GetParent(file)!.Name)];
+
+    public static IEnumerable<TheoryDataRow<string>> Releases => Names.Order(StringComparer.Ordinal)
+        .Select((name, row) => new TheoryDataRow<string>(name).WithTrait(Tier.Name, Tier.InTurn(Tier.Ci, row, Names.Length)));
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task Repository_WithTodaysPackages_IsToldItsStepsOnceAndKeepsItsCluster(string release)
+    {
+        await desk.RunAsync(release, $"tar -xzf '{Folder}/{release}/repository.tgz' && git init -q");
+        ReleasedState.Unpack($"{Folder}/{release}/settled.tgz", desk.At(release));
+        var version = await PackAsync(desk.At($"{release}/.nuke/packages"));
+        desk.Edit($"{release}/Directory.Build.props", text => Regex.Replace(text, "(?<=<QuorumVersion>)[^<]+", version));
+
+        var update = await desk.RunAsync(release, "./build.sh Update");
+        var deploy = await desk.RunAsync(release, "./build.sh Deploy");
+
+        TestContext.Current.TestOutputHelper!.WriteLine(update);
+        Assert.Contains($"once, for {version.Split('-')[0]}: ", update);
+        Assert.DoesNotContain("once, for ", await desk.RunAsync(release, "./build.sh Update"));
+        Assert.Matches("SmokeTestCluster +Unchanged", deploy);
+        Assert.Matches("\"count\": ?20\\b", await desk.RunAsync(release, "./build.sh Curl /shop-books/_count --curl-as elastic"));
+        await desk.RunAsync(release, "./build.sh LocalDown --forget");
+    }
+
+    /// <summary>Packs what the tests were compiled with, so nothing is compiled again.</summary>
+    /// <returns>The version.</returns>
+    private async Task<string> PackAsync(string feed)
+    {
+        const string template = "Quorum.Templates.";
+        await desk.RunAsync(".", $"""
+            cd "$CHECKOUT"
+            NUGET_PACKAGES=$NUGET_FALLBACK_PACKAGES NUGET_FALLBACK_PACKAGES= dotnet build/bin/Debug/_build.dll Pack --pack-folder '{feed}'
+            """);
+        return Path.GetFileNameWithoutExtension(Assert.Single(Directory.GetFiles(feed, $"{template}*")))[template.Length..];
+    }
+}

@@ -1,0 +1,43 @@
+using System.Globalization;
+using Quorum.Foundation;
+
+namespace Quorum.Workshop.Testing;
+
+/// <summary>One of several parts that take about the same time. Together they have each test once.</summary>
+/// <param name="Number">Counts from 1.</param>
+internal sealed record TestPart(int Number, int Count)
+{
+    private const int MostParts = 100;
+
+    /// <param name="text">As in <c>2/5</c>. Null means the whole.</param>
+    /// <exception cref="InputException">It is something else.</exception>
+    public static TestPart Parse(string? text)
+    {
+        if (text is null) return new(1, 1);
+
+        var numbers = text.Split('/').Select(word => int.TryParse(word, NumberStyles.None, null, out var number) ? number : 0).ToList();
+        if (numbers is [> 0 and var part, <= MostParts and var count] && part <= count) return new(part, count);
+
+        throw new InputException([new("TestPart", text, $"expected a part and the number of parts, e.g. 2/5; at most {MostParts}")]);
+    }
+
+    /// <summary>Goes by names and weights only, so that jobs on different machines agree.</summary>
+    public List<T> Of<T>(IReadOnlyList<T> items, Func<T, TestCase> testOf)
+    {
+        // Tests that share a fixture stay together, or each part would make it again.
+        var groups = items.GroupBy(item => testOf(item).Fixture)
+            .Select(group => (group.Key, Items: group, Weight: group.Sum(item => testOf(item).Weight)))
+            .OrderByDescending(group => group.Weight)
+            .ThenBy(group => group.Key, StringComparer.Ordinal);
+
+        var loads = new int[Count];
+        var own = new HashSet<T>();
+        foreach (var group in groups)
+        {
+            var lightest = Array.IndexOf(loads, loads.Min());
+            loads[lightest] += group.Weight;
+            if (lightest + 1 == Number) own.UnionWith(group.Items);
+        }
+        return [.. items.Where(own.Contains)];
+    }
+}
