@@ -9,10 +9,15 @@ namespace Quorum.Tests.Snapshots;
 public sealed class MovePlanTests
 {
     private const string Source = "abc";
+    private const string Closed = "index.verified_before_close";
     private const long GiB = 1L << 30;
 
     private static readonly MoveRequest All = MoveRequest.Read("backups/prod/", null, null, null, null, isLast: false);
     private static readonly ShardFacts Shard = new("shop", 0, "p", Documents: 5, Bytes: GiB, LastWrite: 9);
+    private static readonly MoveRequest Last = All with { IsLast = true };
+    private static readonly MoveMark Earlier = new(Source, Taken: 1, HasAliases: false, Writes: 10, GiB);
+    private static readonly MoveMark OfThisSnapshot = Earlier with { Taken = 2 };
+    private static readonly OldState Emptied = new(new Dictionary<string, IndexDescription>(), Primaries());
 
     [Theory]
     [InlineData("index.version.created", "6082399", "Elasticsearch 6 created it.*reindex")]
@@ -149,6 +154,203 @@ public sealed class MovePlanTests
         Assert.Throws<InputException>(() => MoveRequest.Read("backups/prod/", null, null, null, null, isLast: true));
     }
 
+    [Fact]
+    public void Copy_ThatIsNotAsTheMoveLeftIt_GetsTheRemedyThatFits()
+    {
+        var lifted = Moved(Plan("shop"), block: "false");
+        var silent = Moved(Plan("shop"), lastWrite: null);
+        var alias = Plan("shop") with { Site = Plan().Site with { Names = new HashSet<string> { "shop" } } };
+
+        Assert.Matches("^shop: an alias or a data stream has that name", Told(alias));
+        Assert.Matches("lifted here; put it back", Told(lifted));
+        Assert.Matches("lifted here; .*delete it here", Told(With(lifted, Earlier with { Writes = null })));
+        Assert.Matches("a shard of it does not answer", Told(silent));
+        Assert.Matches("from a newer snapshot", Told(With(Moved(Plan("shop")), Earlier with { Taken = 3 })));
+    }
+
+    [Fact]
+    public void Copy_ThatAnInterruptedRoundLeftClosedOrUncounted_StopsNoRound()
+    {
+        var silent = Moved(Plan("shop"), lastWrite: null);
+        var closed = With(With(silent, OfThisSnapshot), Closed, "true");
+
+        Assert.Empty(Told(closed with { Old = Old([], Shard), Request = Last }));
+        Assert.Empty(Told(With(silent, Earlier with { Writes = null })));
+        Assert.Empty(Told(With(Moved(Plan("shop")), Earlier with { Writes = null })));
+    }
+
+    [Fact]
+    public void Room_ForACopyThatGrows_CountsItsReplicas()
+    {
+        var plan = With(Moved(Plan("shop") with { Site = RestorePlanTests.Site(room: 0) }), "index.number_of_replicas", "2");
+
+        Assert.Matches("it needs 6 GiB", Told(Sized(plan, new(1, 3 * GiB))));
+    }
+
+    [Fact]
+    public void Index_HereWhoseOriginalIsGone_IsDeletedOnlyAsAChosenCopyThatASnapshotCanBringBack()
+    {
+        var gone = Moved(Plan("books")) with { Old = Emptied, Saved = new HashSet<string> { "shop" } };
+        var unsaved = gone with { Saved = new HashSet<string>() };
+
+        Assert.Equal(["shop"], gone.Expired);
+        Assert.Empty(Told(gone));
+        Assert.Empty(unsaved.Expired);
+        Assert.Matches("^shop: only its copy here is left", Told(unsaved));
+        Assert.Empty((gone with { Old = Old([], Shard) }).Expired);
+        Assert.Empty((gone with { Request = All with { Except = ["shop"] } }).Expired);
+        Assert.Empty(Moved(gone, source: null).Expired);
+        Assert.Empty(Moved(gone, source: "other").Expired);
+    }
+
+    /// <summary>The address may be that of another cluster, which never had the index.</summary>
+    [Fact]
+    public void Copy_ThatTheSnapshotHoldsAndTheOldClusterLacks_IsDeletedOnlyByTheLastRound()
+    {
+        var plan = Moved(Plan("shop")) with { Old = Emptied, Saved = new HashSet<string> { "shop" } };
+
+        Assert.Empty(plan.Expired);
+        Assert.Equal(["shop"], (plan with { Request = Last }).Expired);
+    }
+
+    [Fact]
+    public void Original_ThatIsClosedOrNotChosen_StaysBehind()
+    {
+        var closed = Plan("shop", "books") with { Old = Old(new() { [Closed] = "true" }, Shard, "books") };
+
+        Assert.Equal(["books"], closed.Indices);
+        Assert.Empty(Told(closed));
+        Assert.Matches("^shop: it has been closed on the old cluster", Told(Moved(closed)));
+        Assert.Empty(Told(Plan("books") with { Old = Old([], Shard, "books"), Request = Last with { Except = ["shop"] } }));
+    }
+
+    [Theory]
+    [InlineData("wages", "^wages: the login may not see it")]
+    [InlineData("left-out", "^$")]
+    [InlineData("partial-.ds-logs-2026.01.01-000001", "^$")]
+    public void Original_ThatTheLoginMayNotSee_StopsTheLastRoundIfItIsToMove(string index, string expected)
+    {
+        var old = Old([], Shard) with { Primaries = Primaries(Shard, Shard with { Index = index }) };
+
+        Assert.Matches(expected, Told(Moved(Plan("shop")) with { Old = old, Request = Last with { Except = ["left-out"] } }));
+    }
+
+    [Theory]
+    [InlineData("3", false, "^$")]
+    [InlineData("3", true, "^shop: .*this snapshot lacks it")]
+    [InlineData("1", false, "^shop: .*this snapshot lacks it")]
+    public void Original_ThatTheSnapshotLacks_CanWaitOnlyIfItIsYoungerAndARoundFollows(string created, bool isLast, string expected)
+    {
+        var old = Old(new() { [OldState.Created] = created }, Shard, "books");
+
+        Assert.Matches(expected, Told(Plan("books") with { Old = old, Request = All with { IsLast = isLast } }));
+    }
+
+    [Fact]
+    public void Copy_FromThisSnapshot_MayLagUntilTheLastRoundButNeverBeOfAnotherIndex()
+    {
+        var lagging = With(Moved(Plan("shop")), OfThisSnapshot) with { Old = Old([], Shard with { LastWrite = 10 }) };
+
+        Assert.Empty(Told(lagging));
+        Assert.Matches("has had 10 writes, and on the old cluster 11", Told(lagging with { Request = Last }));
+        Assert.Matches("another index of that name", Told(lagging with { Old = Old(new() { [OldState.Created] = "1" }, Shard) }));
+    }
+
+    [Fact]
+    public void Copy_FromThisSnapshot_IsRestoredAgainOnlyByALastRoundThatCannotCompareIt()
+    {
+        var old = Old([], Shard);
+        var come = With(Moved(Plan("shop")), OfThisSnapshot with { Bytes = null });
+
+        Assert.Empty(come.Pending);
+        Assert.Equal(["shop"], (come with { Request = Last }).Pending);
+        Assert.Empty((come with { Request = Last, Old = old, Here = old.Indices }).Pending);
+    }
+
+    [Fact]
+    public void Copy_OfTheSnapshotsSize_IsRestoredWhenItsOriginalHasALaterWriteOrHasRolledOver()
+    {
+        var plan = Moved(Plan("shop")) with { Here = Old([], Shard).Indices };
+
+        Assert.Equal(["shop"], (plan with { Old = Old([], Shard with { LastWrite = 10 }) }).Pending);
+        Assert.Equal(["shop"], (plan with { Old = Old(new() { ["index.lifecycle.indexing_complete"] = "true" }, Shard) }).Pending);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void Copy_OfOneShard_IsMadeAnewOnlyForASnapshotThatTellsAnotherNumber(int shards, bool expected) =>
+        Assert.Equal(expected, Sized(Moved(Plan("shop")), new(shards, GiB)).HasOtherShards("shop"));
+
+    [Theory]
+    [InlineData("now", "ours", true, false)]
+    [InlineData("now", "shop", false, false)]
+    [InlineData("now", "shop", true, true)]
+    [InlineData(".kibana", ".kibana_1", false, true)]
+    public void Aliases_OfASnapshot_ComeOnlyWhereTheyDisturbNone(string alias, string holder, bool shopBroughtItsOwn, bool expected)
+    {
+        var plan = With(Moved(Plan("shop")), Earlier with { HasAliases = shopBroughtItsOwn });
+        plan = plan with { Site = plan.Site with { Aliases = new Dictionary<string, string[]> { [alias] = [holder] } } };
+
+        Assert.Equal(expected, plan.TakesSnapshotsAliases);
+        Assert.False((plan with { Old = Old([], Shard) }).TakesSnapshotsAliases);
+    }
+
+    [Theory]
+    [InlineData("shop", null, null, "^whole$")]
+    [InlineData("*", null, "first", "^first$")]
+    [InlineData("*", null, "running", "no finished snapshot named running")]
+    [InlineData("*", null, null, "The newest snapshot, part, lacks shop")]
+    [InlineData("shop+boks", null, "whole", "has no index boks")]
+    [InlineData("shop", "shop", "whole", "has no index that is not left out")]
+    public void Snapshot_OfARound_IsAFinishedOneThatHoldsWhatIsChosen(string indices, string? except, string? named, string expected)
+    {
+        var whole = Plan("books", "shop").Snapshot with { Snapshot = "whole" };
+        SnapshotContent[] all =
+        [
+            whole with { Snapshot = "first", StartTimeInMillis = 1 },
+            whole,
+            whole with { Snapshot = "part", StartTimeInMillis = 3, Indices = ["books"] },
+            whole with { Snapshot = "running", StartTimeInMillis = 4, State = "IN_PROGRESS" },
+        ];
+        var request = MoveRequest.Read("backups/prod/", indices, except, named, null, isLast: false);
+        var chosen = "";
+
+        var refusal = Record.Exception(() => chosen = MoveSnapshot.Choose(all, request).Snapshot);
+
+        Assert.Matches(expected, refusal?.Message ?? chosen);
+    }
+
+    [Theory]
+    [InlineData("7.17.29")]
+    [InlineData("8.17.0-8.17.2")]
+    [InlineData("")]
+    public void Snapshot_OfAReadableOrUnknownVersion_IsNotRefused(string version) =>
+        Assert.Null(Record.Exception(() => MoveSnapshot.RequireReadable(Plan().Snapshot with { Version = version }, 0, new(8, 17, 2))));
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void Proof_WithoutTheSizeOfEachShard_ComparesNoSizes(int savedShards) =>
+        Assert.Null(MoveProof.AgainstSnapshot("shop", [new("shop", 0, "snapshot", "last", GiB, 0)], "last", new(savedShards, 0)));
+
+    [Fact]
+    public void Proof_OfAnIndex_NeedsAnAnswerOfEachShardOnBothSides()
+    {
+        var copy = Moved(Plan("shop")).Site.Indices["shop"];
+        var second = Shard with { Shard = 1 };
+        var wider = Old([], Shard) with { Primaries = Primaries(Shard, second) };
+
+        Assert.Null(Against(null, Shard));
+        Assert.Matches("does not answer here", Against(null));
+        Assert.Matches("does not answer here", Against(null, Shard, second with { LastWrite = null }));
+        Assert.Matches("does not answer on the old cluster", Against(Old([], Shard with { LastWrite = null }), Shard));
+        Assert.Matches("another index of that name", Against(wider, Shard));
+
+        string? Against(OldState? old, params ShardFacts[] here) => MoveProof.AgainstOld(copy, Primaries(here), old)?.What;
+    }
+
     private static string Told(MovePlan plan) =>
         string.Join('\n', ObstaclesOf(plan).Select(obstacle => $"{obstacle.Index}: {obstacle.What}; {obstacle.Remedy}"));
 
@@ -170,20 +372,34 @@ public sealed class MovePlanTests
             StartTimeInMillis = 2,
             IndexDetails = indices.ToDictionary(index => index, _ => new IndexDetail(1, GiB)),
         };
-        var none = Array.Empty<ShardFacts>().ToLookup(shard => shard.Index);
-        return new(All, Source, snapshot, RestorePlanTests.Site(role: "data_content"), none);
+        return new(All, Source, snapshot, RestorePlanTests.Site(role: "data_content"), Primaries());
     }
 
     private static MovePlan Moved(MovePlan plan, string? source = Source, string block = "true", long? lastWrite = 9)
     {
         var settings = new Dictionary<string, string> { [MoveMark.Block] = block };
-        if (source is not null) settings[MoveMark.Setting] = $"{new MoveMark(source, Taken: 1, HasAliases: false, Writes: 10, GiB)}";
+        if (source is not null) settings[MoveMark.Setting] = $"{Earlier with { Source = source }}";
 
         var indices = new Dictionary<string, IndexSettings> { ["shop"] = new("shop", settings) };
         return plan with
         {
             Site = plan.Site with { Indices = indices, Names = indices.Keys.ToHashSet() },
-            Primaries = new[] { Shard with { LastWrite = lastWrite } }.ToLookup(shard => shard.Index),
+            Primaries = Primaries(Shard with { LastWrite = lastWrite }),
         };
     }
+
+    private static MovePlan With(MovePlan moved, MoveMark mark) => With(moved, MoveMark.Setting, $"{mark}");
+
+    /// <summary>Gives the copy of shop a setting.</summary>
+    private static MovePlan With(MovePlan moved, string setting, string value)
+    {
+        var settings = new Dictionary<string, string>(moved.Site.Indices["shop"].All) { [setting] = value };
+        var indices = new Dictionary<string, IndexSettings> { ["shop"] = new("shop", settings) };
+        return moved with { Site = moved.Site with { Indices = indices } };
+    }
+
+    private static MovePlan Sized(MovePlan plan, IndexDetail shop) =>
+        plan with { Snapshot = plan.Snapshot with { IndexDetails = new() { ["shop"] = shop } } };
+
+    private static ILookup<string, ShardFacts> Primaries(params ShardFacts[] shards) => shards.ToLookup(shard => shard.Index);
 }

@@ -1,0 +1,205 @@
+using System.Net;
+using System.Reflection;
+using Amazon.SimpleSystemsManagement;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Features.Renewal;
+using Quorum.Features.Secrets.Certificates;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Secrets;
+using static Quorum.Stories.Certificates.ClusterCertificates;
+
+namespace Quorum.Stories.Certificates;
+
+/// <summary>What a renewal changes in SSM, and what it leaves alone. No slot is rolled, so each story is short.</summary>
+public sealed class RenewalGuardTests : Story
+{
+    private const string Nothing = "", Ca = "CA", Nodes = "nodes";
+
+    private static readonly TimeSpan Day = TimeSpan.FromDays(1);
+
+    [Fact]
+    public async Task Certificates_AsTheyAge_AreSignedAgainForARollOrWhenDue()
+    {
+        Assert.Equal(Nothing, await RenewedByAsync(RestoreAsync));
+
+        await Lab.PassAsync(40 * Day);
+        Assert.Equal(Nothing, await RenewedByAsync(DeployAsync));
+        Assert.Equal(Nodes, await RenewedByAsync(renewal => renewal.FreshenAsync(Lab.Cancellation)));
+
+        await Lab.PassAsync(210 * Day);
+        Assert.Equal(Nodes, await RenewedByAsync(DeployAsync));
+    }
+
+    [Fact]
+    public async Task Ca_InItsLastThird_IsExtendedAndItsFormerEndIsKeptUntilTheClientsHaveRestarted()
+    {
+        await AgeCaAsync();
+        var ends = (await LivesAsync()).Ca.Ends;
+
+        Assert.Equal(Ca, await RenewedByAsync(DeployAsync));
+        Assert.Equal(Nothing, await RenewedByAsync(DeployAsync));
+        Assert.Equal(ends, (await LivesAsync()).State.FormerCaEnds);
+
+        await RenewedByAsync(renewal => renewal.RenewWhatIsDueAsync(clientsRestarted: true, Lab.Cancellation));
+        Assert.Null((await LivesAsync()).State.FormerCaEnds);
+
+        await AgeCaAsync();
+        Assert.Equal($"{Ca} {Nodes}", await RenewedByAsync(RestoreAsync));
+    }
+
+    /// <summary>A new CA locks every client out until it restarts.</summary>
+    [Fact]
+    public async Task Ca_WithoutItsKey_IsReplacedOnlyOnceTheNodesCertificatesHaveExpired()
+    {
+        await DeleteAsync(names => [names.CurrentCa]);
+        Assert.False((await Lab.OnClusterAsync(cluster => DeployAsync(cluster.Renewal(Lab.Quiet)))).LacksCaKey);
+
+        await Lab.PassAsync(300 * Day);
+        Assert.True((await Lab.OnClusterAsync(cluster => DeployAsync(cluster.Renewal(Lab.Quiet)))).LacksCaKey);
+        Assert.Equal(Nothing, await RenewedByAsync(RestoreAsync));
+
+        await Lab.PassAsync(100 * Day);
+        Assert.Matches("the nodes' certificates expired", (await RollbackRefusalAsync(revision: null))?.Message);
+        Assert.Equal($"{Ca} {Nodes}", await RenewedByAsync(RestoreAsync));
+    }
+
+    [Fact]
+    public async Task Dates_ThatNoCertificateContradicts_StayAsTheyAre()
+    {
+        await RenewedByAsync(renewal => renewal.CorrectDatesAsync(Lab.Cancellation));
+        await DeleteAsync(names => Slots.Select(slot => names.Certificate(1, slot)));
+        await RenewedByAsync(renewal => renewal.CorrectDatesAsync(Lab.Cancellation));
+
+        Assert.Equal(TlsState.First, (await LivesAsync()).State);
+    }
+
+    [Theory]
+    [InlineData(RotationStep.Trust, 0)]
+    [InlineData(RotationStep.Certificates, 1)]
+    public Task Dates_DuringARotation_AreThoseOfTheCaThatSigns(RotationStep step, int signer) => Lab.OnClusterAsync(async cluster =>
+    {
+        var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
+        using var next = CertificateAuthority.Create(Lab.ClusterName, Lab.Clock.Now + Day);
+        var both = $"{await store.ReadAsync(names.TrustedCas, Lab.Cancellation)}\n{next.CertificatePem}";
+        await store.WriteAsync(names.TrustedCas, both, overwrite: true, Lab.Cancellation);
+        await store.WriteAsync(names.TlsState, new TlsState(2, 1, step).ToText(), overwrite: true, Lab.Cancellation);
+
+        Assert.Equal(CertificateLife.AllOf(both)[signer], (await LivesAsync()).Ca);
+        return true;
+    });
+
+    [Fact]
+    public async Task HttpsCertificate_OfAFormerRevision_HasItsOwnEndAndThenStopsARollback()
+    {
+        var ca = new TeamCa(Lab.Clock.Now);
+        var former = await SwitchHttpsAsync(ca, days: 30);
+        var present = await SwitchHttpsAsync(ca, days: 90);
+        await Lab.PassAsync(31 * Day);
+
+        Assert.Matches("es-a1 ran with an HTTPS certificate that expired", (await RollbackRefusalAsync(former))?.Message);
+        Assert.Null(await RollbackRefusalAsync(present));
+        Assert.Null(await RollbackRefusalAsync(revision: null));
+        await Lab.OnClusterAsync(async (context, cluster) =>
+        {
+            Assert.Equal(["es-a1"], (await LivesAsync(cluster.Certificates, former)).ExpiredSlots);
+
+            // The nightly's role may not read a certificate, but a failure that passes must not hide one that has expired.
+            Assert.NotNull((await LivesAsync(Reader("AccessDeniedException"), present)).Https);
+            Assert.NotNull((await LivesAsync(Reader("AccessDeniedException"), former)).WhyHttpsIsUnread);
+            return await Assert.ThrowsAsync<StageException>(() => LivesAsync(Reader("ThrottlingException"), former));
+
+            CertificateReader Reader(string error) =>
+                new(cluster.Site, context.EcsCluster, WithoutHttps.Of(cluster.Secrets.Store, error), cluster.Secrets.Names, Lab.Clock);
+        });
+    }
+
+    private Task<Renewed> DeployAsync(CertificateRenewal renewal) =>
+        renewal.RenewWhatIsDueAsync(clientsRestarted: false, Lab.Cancellation);
+
+    private async Task RestoreAsync(CertificateRenewal renewal) => await renewal.RestoreAsync(await LivesAsync(), Lab.Cancellation);
+
+    private async Task<CertificateLives> LivesAsync() =>
+        (await Lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(Lab.Cancellation)))!;
+
+    /// <summary>Reads as if only the first slot had a service, with this revision.</summary>
+    private async Task<CertificateLives> LivesAsync(CertificateReader reader, string revision)
+    {
+        SlotService first = new() { Exists = true, TaskDefinition = revision };
+        var lives = await reader.ReadAsync(Lab.Cancellation, new(Lab.Clock.Now, [first, SlotService.Absent, SlotService.Absent]));
+        Assert.Single(lives!.Slots);
+        return lives;
+    }
+
+    /// <returns>Whose certificates have changed in SSM.</returns>
+    private Task<string> RenewedByAsync(Func<CertificateRenewal, Task> work) => Lab.OnClusterAsync(async cluster =>
+    {
+        var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
+        var before = await store.VersionsAsync(names.Path, Lab.Cancellation);
+        await work(cluster.Renewal(Lab.Quiet));
+        var changed = (await store.VersionsAsync(names.Path, Lab.Cancellation)).Except(before).Select(each => each.Key).ToList();
+
+        (string Whose, string Name)[] watched = [(Ca, names.TrustedCas), (Nodes, names.Certificate(1, Slots[0]))];
+        return string.Join(' ', watched.Where(each => changed.Contains(each.Name)).Select(each => each.Whose));
+    });
+
+    /// <summary>Moves the CA's end into the next two years. Its key stays.</summary>
+    private Task<bool> AgeCaAsync() => Lab.OnClusterAsync(async cluster =>
+    {
+        var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
+        using var ca = CertificateAuthority.Read((await store.ReadAsync(names.CurrentCa, Lab.Cancellation))!);
+        using var aged = ca.Extend(Lab.Clock.Now + (500 * Day) - CertificateAuthority.CaValidity);
+        await store.WriteSecretAsync(names.CurrentCa, aged.ToPem(), overwrite: true, Lab.Cancellation);
+        return await store.WriteAsync(names.TrustedCas, aged.CertificatePem, overwrite: true, Lab.Cancellation);
+    });
+
+    /// <returns>A revision of the first slot that has the new certificate.</returns>
+    private async Task<string> SwitchHttpsAsync(TeamCa ca, int days)
+    {
+        await StoreHttpsAsync(Lab, ca, days);
+        return await Lab.OnClusterAsync(async cluster =>
+        {
+            var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, Lab.Clock);
+            await choice.ApplyAsync(TeamsParameter, clientsRestarted: true, Lab.Cancellation);
+            return (await cluster.Site.WithPresentCertificatesAsync((await LivesAsync()).State, Lab.Cancellation))[Slots[0]];
+        });
+    }
+
+    private Task<Exception?> RollbackRefusalAsync(string? revision) => Lab.OnClusterAsync(async cluster =>
+    {
+        var earlier = new Goal(Lab.ClusterName, cluster.PresentGoal.Slots.Select(slot => slot with { Target = revision }));
+        return await Record.ExceptionAsync(() => cluster.Renewal(Lab.Quiet).RequireValidAsync(earlier, Lab.Cancellation));
+    });
+
+    private Task<bool> DeleteAsync(Func<SecretNames, IEnumerable<string>> parameters) => Lab.OnClusterAsync(async cluster =>
+    {
+        foreach (var name in parameters(cluster.Secrets.Names)) await cluster.Secrets.Store.DeleteAsync(name, Lab.Cancellation);
+        return true;
+    });
+
+    /// <summary>Answers from the lab's parameters, and fails for the copies of the team's certificates.</summary>
+    public class WithoutHttps : DispatchProxy
+    {
+        private SecretStore _lab = null!;
+        private string _error = "";
+
+        internal static SecretStore Of(SecretStore lab, string error)
+        {
+            var client = Create<IAmazonSimpleSystemsManagement, WithoutHttps>();
+            var proxy = (WithoutHttps)(object)client;
+            proxy._lab = lab;
+            proxy._error = error;
+            return new(client, Redaction.Shared);
+        }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => GetAsync(((GetParameterRequest)args![0]!).Name);
+
+        private async Task<GetParameterResponse> GetAsync(string name)
+        {
+            if (name.Contains("/tls/https/", StringComparison.Ordinal))
+                throw new AmazonSimpleSystemsManagementException(_error) { ErrorCode = _error, StatusCode = HttpStatusCode.BadRequest };
+
+            return new() { Parameter = new() { Value = await _lab.ReadAsync(name, CancellationToken.None) } };
+        }
+    }
+}

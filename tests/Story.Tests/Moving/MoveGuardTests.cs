@@ -1,0 +1,125 @@
+using Quorum.Testing.Machine;
+
+namespace Quorum.Stories.Moving;
+
+/// <summary>What keeps a round, or a move that is given up, from losing a write on either cluster.</summary>
+public sealed class MoveGuardTests : Story
+{
+    private const string Delete = "MoveIn --move-give-up delete", Confirmed = $"--confirm {Lab.ClusterName}";
+
+    [Fact]
+    public async Task GivingUp_WithConsent_DeletesOnlyTheChosenCopies()
+    {
+        await new MoveCases(Lab, "shop").BeginAsync();
+        await Lab.SendAsync("PUT", "/ours/_doc/1", "{}");
+
+        await SaysAsync($"{Delete} --dry-run", "would delete shop");
+        await MoveCases.RefusedAsync(Lab, Delete, "Nothing was changed");
+        await SaysAsync($"{Delete} {Confirmed} --move-from backups/other/", "no move is under way");
+        await SaysAsync($"{Delete} {Confirmed} --move-except shop", "no move is under way");
+        await SaysAsync($"{Delete} {Confirmed} --move-from backups/shop/", "deleted shop");
+
+        Assert.Equal("ours", Assert.Single((await Lab.GetAsync("/shop*,ours")).AsObject()).Key);
+    }
+
+    [Fact]
+    public async Task Copy_ThatMayHoldWritesOfItsOwn_CanOnlyBeKept()
+    {
+        var move = new MoveCases(Lab, "shop");
+        await move.BeginAsync();
+        await Lab.SendAsync("PUT", "/shop/_settings", """{"index.blocks.write":false}""");
+        await MoveCases.RefusedAsync(Lab, $"{Delete} {Confirmed}", "writes that only this cluster has");
+
+        await Lab.SendAsync("PUT", "/shop/_doc/here?refresh=true", "{}");
+        await Lab.SendAsync("PUT", "/shop/_block/write");
+        await MoveCases.RefusedAsync(Lab, $"{Delete} {Confirmed}", "writes that only this cluster has");
+        await MoveCases.RefusedAsync(Lab, move.Round(2), "Nothing was restored", "it was written to here");
+
+        await Lab.MustAsync($"MoveIn --move-give-up keep {Confirmed}");
+        await Lab.SendAsync("PUT", "/shop/_doc/later?refresh=true", "{}");
+        Assert.Equal(5, (int)(await Lab.GetAsync("/shop/_count"))["count"]!);
+    }
+
+    [Fact]
+    public async Task Rounds_WithoutTheOldCluster_SayWhatHasComeAndWhatWasNotCompared()
+    {
+        var move = new MoveCases(Lab, "shop");
+        await move.BeginAsync();
+
+        await SaysAsync($"{move.Round(1)} --dry-run", "would bring no new documents");
+        await SaysAsync(move.Round(1), "all that move-1 holds has come already");
+        await SaysAsync($"{move.Round(2)} --move-last", "the old cluster was not compared");
+    }
+
+    [Fact]
+    public async Task LastRound_KilledOnceItsIndexTakesWrites_IsFinishedWithoutAnotherRestore()
+    {
+        var move = new MoveCases(Lab, "shop");
+        var last = $"{move.Round(2)} --move-last";
+        await move.BeginAsync();
+        var runner = new Runner();
+        await runner.RunAsync(() => Lab.RunAsync(PrintedAdvice.Words(last), new() { Printed = KillAfterTheRelease }));
+        await Lab.Clock.Delay(TimeSpan.FromMinutes(2), Lab.Cancellation);
+        await Lab.SendAsync("PUT", "/shop/_doc/here?refresh=true", "{}");
+
+        await SaysAsync(last, "the interrupted last round was proved");
+
+        Assert.Equal(4, (int)(await Lab.GetAsync("/shop/_count"))["count"]!);
+
+        void KillAfterTheRelease(string printed)
+        {
+            if (printed.Contains("Address:", StringComparison.Ordinal)) runner.Kill();
+        }
+    }
+
+    [Fact]
+    public async Task LastRound_WhileTheOldClusterGoesOn_EndsTheMoveOnlyWhenNothingChosenDiffers()
+    {
+        await using var old = await OldLab.BesideAsync(Lab);
+        var move = $"MoveIn --move-from {await old.AddRepositoryAsync("backups")} --move-old-cluster {old.Address} --move-indices shop-*";
+        await Lab.SendAsync("PUT", "/ours", """{"aliases":{"mine":{}}}""");
+        await old.Client.SendAsync("PUT", "/shop-1", """{"settings":{"number_of_replicas":0},"aliases":{"shop":{}}}""");
+        await old.Client.SendAsync("PUT", "/shop-2", $$$"""{"settings":{"number_of_replicas":3,"{{{OldSide.AmazonsSetting}}}":"all"}}""");
+        await old.SnapshotAsync("backups", "first");
+        var first = await RoundAsync("", succeeds: true, "shop-1 had no replica", "A replica of shop-2", "so it is taken off shop-2");
+        Assert.DoesNotContain("was removed", first, StringComparison.Ordinal);
+
+        await old.Client.SendAsync("POST", "/shop-2/_close");
+        await RoundAsync("--dry-run", succeeds: false, "These would stop the last round");
+        await RoundAsync("--move-last", succeeds: false, "Nothing was restored", "it has been closed");
+        await RoundAsync("--move-except shop-1", succeeds: false, "no open index that is chosen");
+        await old.Client.SendAsync("POST", "/shop-2/_open");
+
+        await LastRoundBesideWritesAsync(["shop-1", "shop-3"], succeeds: false, "shop-1: shard 0", "shop-3: the old cluster has made");
+        Assert.Matches("\"index.blocks.write\":\"true\"", await Lab.SendAsync("GET", "/shop-2/_settings?flat_settings=true"));
+
+        await old.SnapshotAsync("backups", "last");
+        var last = await LastRoundBesideWritesAsync(["other"], succeeds: true, "shop-1: 1 document", "from earlier rounds");
+        Assert.Matches(@"Aliases: shop\s", last);
+
+        async Task<string> RoundAsync(string options, bool succeeds, params string[] words) =>
+            Require(await Lab.RunAsync(PrintedAdvice.Words($"{move} {options}"), old.Login), succeeds, words);
+
+        async Task<string> LastRoundBesideWritesAsync(string[] indices, bool succeeds, params string[] words)
+        {
+            var writes = new List<Task>();
+            var run = await Lab.RunAsync(PrintedAdvice.Words($"{move} --move-last"), old.Login with { Printed = WriteAfterThePlan });
+            await Task.WhenAll(writes);
+            return Require(run, succeeds, words);
+
+            void WriteAfterThePlan(string printed)
+            {
+                if (writes is [] && printed.Contains("No template", StringComparison.Ordinal))
+                    writes.AddRange(indices.Select(index => old.Client.SendAsync("PUT", $"/{index}/_doc/late", "{}")));
+            }
+        }
+    }
+
+    private static string Require(LabRun run, bool succeeds, params string[] words)
+    {
+        Assert.True(run.Succeeded == succeeds && words.All(run.Output.Contains), run.Output);
+        return run.Output;
+    }
+
+    private async Task SaysAsync(string command, string words) => Require(await Lab.RunAsync(command), succeeds: true, words);
+}
