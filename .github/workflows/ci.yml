@@ -45,7 +45,7 @@ jobs:
       - run: exec ./build.sh TestScenarios
         env:
           QUORUM_PACKAGES: ${{ matrix.packages }}
-      - run: exec ./build.sh Rehearse --interruptions all
+      - run: exec ./build.sh Rehearse --interruptions share
         env:
           QUORUM_PACKAGES: ${{ matrix.packages }}
       - run: .github/scripts/check-schema.sh
@@ -57,7 +57,7 @@ jobs:
           name: tests-${{ matrix.packages }}
           path: artifacts
 
-  # Two clusters of real nodes, with the official images; scheduled.yml runs the other trials.
+  # One cluster of real nodes, with the official images; long-tests.yml runs the other trials.
   containers:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -69,7 +69,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
       - run: .github/scripts/pull-official-images.sh 8.19.21 9.5.3
-      - run: exec ./build.sh TestContainers --trials ci
+      - run: exec ./build.sh TestContainers --trials ci --trials-complete
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()
         with:

@@ -1,4 +1,5 @@
 # A tag such as v1.2.0 becomes a release, with the packages, and that version's section of CHANGELOG.md as its notes.
+# It waits for every tier of the tests, and for every trial on real nodes.
 # Where the repository's variable PACKAGE_FEED names a NuGet feed, they go there too, with the secret PACKAGE_FEED_KEY.
 name: release
 on:
@@ -14,8 +15,15 @@ jobs:
     permissions:
       contents: read # to check the code out
 
+  long-tests:
+    uses: ./.github/workflows/long-tests.yml
+    with:
+      complete: true
+    permissions:
+      contents: read # to check the code out
+
   pack:
-    needs: test
+    needs: [test, long-tests]
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:

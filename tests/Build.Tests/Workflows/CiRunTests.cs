@@ -21,16 +21,44 @@ public sealed class CiRunTests
     }
 
     [Theory]
-    [InlineData("ci.yml", "Test, TestScenarios, TestContainers --trials ci, Rehearse --interruptions all")]
-    [InlineData("scheduled.yml", "TestScheduled, TestContainers --trials scheduled", "scheduled")]
-    public async Task Tier_AtADeskAndOnGitHub_IsPlayedByTheSameCommands(string workflow, string commands, params string[] arguments)
+    [InlineData("trials-2", Starts, "2 passed, 0 failed")]
+    [InlineData("trials-2", "echo 'there is no fixture'; exit 3", "0 passed, 1 failed")]
+    [InlineData("tests-1", "exit 3", "2 passed, 0 failed")]
+    public async Task ScheduledPart_ThatNeedsRealNodes_IsRedWithoutThem(string part, string engine, string counts) =>
+        Assert.EndsWith($"\n{counts}\n", (await RunAsync(Passes, engine, "scheduled", part)).Output, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task ScheduledPart_ThatDoesNotExist_IsRefusedWithTheKnownOnes()
+    {
+        var run = await RunAsync(Passes, Starts, "scheduled", "trials-99");
+
+        Assert.Equal((64, ""), (run.ExitCode, run.Output));
+        Assert.Contains("tests-1 tests-2", run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ci.yml")]
+    [InlineData("long-tests.yml", "scheduled")]
+    public async Task Tier_AtADeskAndOnGitHub_IsPlayedByTheSameCommands(string workflow, params string[] arguments)
     {
         var run = await RunAsync(Passes, Starts, arguments);
 
         var played = run.Lines.Where(line => line.StartsWith("ran ", StringComparison.Ordinal)).Select(line => line[4..]).ToList();
-        var steps = File.ReadAllText(Path.Combine(ProcessRun.Repository, ".github", "workflows", workflow));
-        Assert.Equal(commands, string.Join(", ", played));
-        Assert.All(played, command => Assert.Contains($"run: exec ./build.sh {command}\n", steps, StringComparison.Ordinal));
+        Assert.NotEmpty(played);
+        // The played folder is no clone, so its formatting is not checked.
+        Assert.Equal(CommandsOf(workflow).Except(["TestFormat"]).Order(), played.Order());
+    }
+
+    /// <summary>Returns what a workflow runs, with each part of a job by itself.</summary>
+    private static IEnumerable<string> CommandsOf(string workflow)
+    {
+        const string build = "exec ./build.sh ";
+        var jobs = Yaml.Parse(File.ReadAllText(Path.Combine(ProcessRun.Repository, ".github", "workflows", workflow)))["jobs"];
+        return from job in jobs.Entries
+               from part in job.Value["strategy"]["matrix"]["part"].Items.Select(part => part.Text).DefaultIfEmpty("")
+               from run in job.Value["steps"].Items.Select(step => step["run"].Text ?? "")
+               where run.StartsWith(build, StringComparison.Ordinal)
+               select run[build.Length..].Replace("\"", "").Replace("$PART", part).Replace(" $COMPLETE", "");
     }
 
     private static async Task<ProcessResult> RunAsync(string build, string engine, params string[] arguments)

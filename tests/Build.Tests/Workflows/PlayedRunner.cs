@@ -142,6 +142,9 @@ internal sealed partial class PlayedRunner(
             """);
         // A played job installs nothing on this machine.
         Double("bin/sudo", """[ "$1" = apt-get ]""");
+        Double("bin/apt-get", """shift 2; for package; do touch "${package}_0.deb"; done""");
+        Double("bin/dpkg", "exit 0");
+        Double("bin/micromamba", "exit 0");
         Double("bin/python3", $"""
             [ "$1 $2" = '-m venv' ] || exec '{ProcessRun.OnPath("python3")}' "$@"
             mkdir -p "$3/bin" && printf '#!/bin/sh\n' >"$3/bin/pip" && chmod +x "$3/bin/pip"

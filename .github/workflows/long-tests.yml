@@ -1,0 +1,64 @@
+# The scheduled tier of docs/testing.md, in the parts of .ci/run. The nightly run and each release call it.
+name: long-tests
+on:
+  workflow_call:
+    inputs:
+      complete:
+        description: Fail where a trial would be left out, as some are on GitHub's own runners.
+        type: boolean
+        default: false
+
+permissions: {}
+
+jobs:
+  tests:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3, 4, 5]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: read # to check the code out
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # the tests of a team's repository start from the first release
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - run: .github/scripts/install-test-tools.sh
+      - run: .github/scripts/install-provider.sh
+      - run: exec ./build.sh TestScheduled --test-part "$PART/5"
+        env:
+          PART: ${{ matrix.part }}
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        if: always()
+        with:
+          name: scheduled-tests-${{ matrix.part }}
+          path: artifacts
+
+  trials:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3, 4, 5, 6, 7, 8]
+    runs-on: ${{ vars.TRIALS_RUNNER || 'ubuntu-24.04' }}
+    timeout-minutes: 30
+    permissions:
+      contents: read # to check the code out
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - run: .github/scripts/install-test-tools.sh
+      - run: .github/scripts/pull-official-images.sh
+      - run: exec ./build.sh TestContainers --trials scheduled --test-part "$PART/8" --trials-complete "$COMPLETE"
+        env:
+          PART: ${{ matrix.part }}
+          COMPLETE: ${{ inputs.complete }}
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        if: always()
+        with:
+          name: scheduled-trials-${{ matrix.part }}
+          path: artifacts
