@@ -69,7 +69,7 @@ public sealed class IndexRestoreTests : HttpMessageHandler
         }
     }
 
-    private sealed class HurriedClock : IClock
+    internal sealed class HurriedClock : IClock
     {
         public DateTimeOffset Now { get; private set; } = Healthy.Now;
 

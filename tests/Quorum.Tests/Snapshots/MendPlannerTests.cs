@@ -42,6 +42,16 @@ public sealed class MendPlannerTests : HttpMessageHandler
         Assert.Equal("nightly-1", (await PlanAsync("nightly-1")).Snapshots);
     }
 
+    [Theory]
+    [InlineData("FAILED")]
+    [InlineData("IN_PROGRESS")]
+    public async Task Snapshot_ByItsBeginning_IsTheNewestThatHasEndedWell(string state)
+    {
+        _snapshots = [Old, New, Taken("nightly-3", at: 30) with { State = state }, Taken("hourly-1", at: 40)];
+
+        Assert.Equal("nightly-2", (await PlanAsync("nightly")).Snapshots);
+    }
+
     [Fact]
     public async Task Index_YoungerThanEverySnapshot_IsLeftWithTheCommandThatGivesItUp()
     {
@@ -74,6 +84,7 @@ public sealed class MendPlannerTests : HttpMessageHandler
         Assert.Contains("allocate_stale_primary", left.Problem.Remedy[0]);
         Assert.EndsWith("--restore-snapshot nightly-2", left.Problem.Remedy[1]);
         Assert.Contains("  deletes the outdated copy on b", chosen.Lines());
+        await LeftAsync("only an outdated copy", named: "mistyped");
     }
 
     [Theory]
@@ -98,6 +109,24 @@ public sealed class MendPlannerTests : HttpMessageHandler
     }
 
     [Fact]
+    public async Task LookupIndex_WithOrdinaryFields_IsMended()
+    {
+        _mappings = """{"properties":{"title":{"type":"keyword"}}}""";
+        _settings = """{"index.mode":"lookup"}""";
+
+        Assert.Single((await PlanAsync()).Damaged);
+    }
+
+    [Fact]
+    public async Task Index_ThatIsReadOnly_IsLeftUntilItsBlockIsLifted()
+    {
+        var settings = new Dictionary<string, string>(_seen.Indices["books"].All) { ["index.blocks.read_only"] = "true" };
+        _seen = _seen with { Indices = new Dictionary<string, IndexSettings> { ["books"] = new("books", settings) } };
+
+        await LeftAsync("has the setting index.blocks.read_only");
+    }
+
+    [Fact]
     public async Task Refill_WithoutATunnel_IsRefusedUnlessNoShardSurvives()
     {
         _byCommands = true;
@@ -112,6 +141,10 @@ public sealed class MendPlannerTests : HttpMessageHandler
     {
         _seen = RestorePlanTests.Site("books", room: 0, created: 5);
         await LeftAsync("do not fit");
+
+        // The copy of an interrupted run gives its room back.
+        _seen = RestorePlanTests.Site("books quorum-refill-books", room: 0, created: 5);
+        Assert.Single((await PlanAsync()).Damaged);
     }
 
     [Fact]
@@ -123,6 +156,30 @@ public sealed class MendPlannerTests : HttpMessageHandler
         var plan = await PlanAsync();
 
         Assert.Equal("books[1] nightly-1", $"{plan} {plan.Snapshots}");
+    }
+
+    [Fact]
+    public async Task RefillOfARelease_WhoseSnapshotIsGone_KeepsItsCopyAndIsGivenUpOnlyForThat()
+    {
+        _missing = [];
+        _record = _record.With(new("books", "deleted", [1]) { Emptied = [1] });
+
+        Assert.True((await LeftAsync("its snapshot deleted is gone")).KeepsCopy);
+        Assert.False((await LeftAsync("no snapshot named mistyped", named: "mistyped")).IsForGood);
+    }
+
+    [Theory]
+    [InlineData(true, "films")]
+    [InlineData(false, "books films")]
+    public async Task Record_OfAnIndexThatIsWholeAgainOrDeleted_IsEndedAndNothingIsReplaced(bool lacksAShard, string ended)
+    {
+        _missing = lacksAShard ? [1] : [];
+        _record = _record.With(new("books", Old.Snapshot, [1])).With(new("films", Old.Snapshot, [1]) { Emptied = [1] });
+
+        var plan = await PlanAsync();
+
+        Assert.Equal(ended, string.Join(' ', plan.Abandoned.Select(mend => mend.Index)));
+        Assert.Equal(lacksAShard, plan.Mends);
     }
 
     [Theory]
@@ -146,6 +203,15 @@ public sealed class MendPlannerTests : HttpMessageHandler
 
         Assert.Equal(expected == "again" ? New.Snapshot : Old.Snapshot, plan.Snapshots);
         Assert.Equal(expected == "again", plan.Replaced.Count == 0);
+    }
+
+    [Fact]
+    public async Task Record_OfAnIndexThatIsStillBeingRestored_IsContinuedThoughItsBlockWasLifted()
+    {
+        _settings = """{"index.history.uuid":"new"}""";
+        _record = _record.With(new("books", Old.Snapshot, [1]) { Replacement = new("proved", "copy", "copy") });
+
+        Assert.Single((await PlanAsync()).Replaced);
     }
 
     [Theory]
@@ -229,10 +295,11 @@ public sealed class MendPlannerTests : HttpMessageHandler
     private string Detailed(string name) => JsonSerializer.Serialize(
         new { snapshots = _snapshots.Where(each => each.Snapshot == name) }, ElasticsearchClient.Format);
 
-    private async Task<LeftIndex> LeftAsync(string why)
+    private async Task<LeftIndex> LeftAsync(string why, string? named = null)
     {
-        var plan = await PlanAsync();
+        var plan = await PlanAsync(named);
         Assert.Empty(plan.Damaged);
+        Assert.Equal(_record.Open, plan.Abandoned);
 
         var left = Assert.Single(plan.Left);
         Assert.Contains(why, left.Problem.What);
@@ -243,6 +310,7 @@ public sealed class MendPlannerTests : HttpMessageHandler
     {
         var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")]);
         var site = new MendSite(client, _seen, "prod", [_slot], SystemClock.Instance) { ByCommands = _byCommands };
-        return new MendPlanner(site, _record, _snapshots, named).PlanAsync(["books"], default);
+        var indices = _record.Open.Select(mend => mend.Index).Prepend("books").Distinct();
+        return new MendPlanner(site, _record, _snapshots, named).PlanAsync(indices, default);
     }
 }

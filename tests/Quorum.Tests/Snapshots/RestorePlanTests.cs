@@ -28,6 +28,8 @@ public sealed class RestorePlanTests
     [InlineData("*", null, $"{Logs} books {Shrunk}", "logs books")]
     [InlineData("lo*", "x-", $".ds-x-logs-2027.01.31-000002 x-{Shrunk}", "logs")]
     [InlineData(Logs, "x-", $"x-{Logs}", Logs)]
+    [InlineData(null, "x-", $".ds-x-logs-2027.01.31-000002 x-books x-{Shrunk}", "logs books")]
+    [InlineData("quorum-proof-1", null, "quorum-proof-1", "quorum-proof-1")]
     public void Plan_OfARequest_NamesWhatElasticsearchWillMake(string? indices, string? prefix, string made, string ordered)
     {
         var plan = new RestorePlan(RestoreRequest.Read(indices: indices, prefix: prefix), Taken, Site());
@@ -42,8 +44,25 @@ public sealed class RestorePlanTests
         Assert.Contains("  skip    security (restored only by --restore-features security), ilm-history-7, .alerts", plan.Lines());
     }
 
+    [Fact]
+    public void WholeCluster_WithAHiddenDataStream_LeavesThatOut()
+    {
+        var taken = Taken with { Indices = ["books", ".ds-.events-2027.01.31-000001"], DataStreams = [".events"] };
+        Assert.Equal(["books"], new RestorePlan(RestoreRequest.Read(), taken, Site()).Order.Names);
+    }
+
+    [Fact]
+    public void WholeCluster_Resumed_GoesOnBesideWhatItHasRestoredAndStillProvesThat()
+    {
+        var plan = new RestorePlan(RestoreRequest.Read(), Taken, Site(".alerts books"), resumes: true);
+        Assert.Equal(["logs"], plan.Order.Names);
+        Assert.Contains(plan.Indices, index => index.Name == ".alerts");
+    }
+
     [Theory]
     [InlineData("logs", "logs", "8.17.2", "data", 9, "these exist: logs")]
+    [InlineData(".alerts", ".alerts", "8.17.2", "data", 9, "these exist: .alerts")]
+    [InlineData(null, "books", "8.17.2", "data", 9, "these exist: books")]
     [InlineData(null, "films", "8.17.2", "data", 9, "only into an empty one, and this one has films")]
     [InlineData(".security-7", "", "8.17.2", "data", 9, "no index or data stream .security-7; it has: logs, books")]
     [InlineData("books", "", "8.15.0", "data", 9, "this cluster has nodes of 8.15.0")]
@@ -70,8 +89,38 @@ public sealed class RestorePlanTests
         Assert.Throws<StageException>(() => new RestorePlan(request, Taken, Site("books", created: Ended + 1), resumes: true));
     }
 
+    [Fact]
+    public void Resumed_IndexThatHasLostAShardOrAnAliasOfItsName_IsNotTakenForTheRestoredOne()
+    {
+        var request = RestoreRequest.Read(indices: "books");
+        var damaged = Site("books") with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
+        var alias = Site("books") with { Indices = Site().Indices };
+        Assert.Throws<StageException>(() => new RestorePlan(request, Taken, damaged, resumes: true));
+        Assert.Throws<StageException>(() => new RestorePlan(request, Taken, alias, resumes: true));
+    }
+
+    [Fact]
+    public void Snapshot_ThatIsNamedAndHasFailed_IsRefusedAndNoOtherStandsIn()
+    {
+        var request = RestoreRequest.Read("nightly", "books");
+        var chosen = RestoreSelection.Choose([Taken with { State = "FAILED" }, Taken with { Snapshot = "nightly-2" }], request, default);
+        Assert.Contains("its state is FAILED", Refusal(request, chosen, Site()));
+    }
+
+    [Fact]
+    public void Snapshot_WhoseVersionIsUnknown_IsNotCalledTooOld() =>
+        Assert.NotEmpty(new RestorePlan(RestoreRequest.Read(), Taken with { Version = "" }, Site()).Pending);
+
+    [Fact]
+    public void Snapshot_TooNewForTheCluster_IsNotPassedOverUnasked()
+    {
+        var newest = Taken with { Snapshot = "newest", StartTimeInMillis = 1, Version = "9.0.0" };
+        Assert.Same(newest, RestoreSelection.Choose([Taken, newest], RestoreRequest.Read(), new(8, 17, 2)));
+    }
+
     [Theory]
     [InlineData(null, "before-8.17.20-1")]
+    [InlineData("before-*-2", "before-8.17.2-2")]
     [InlineData("before-8.17.2", "before-8.17.2-1")]
     [InlineData("before-8.17.2-2", "before-8.17.2-2")]
     public void Snapshot_ByItsBeginning_IsTheNewestThatTheClusterCanRead(string? asked, string chosen)

@@ -109,6 +109,80 @@ public sealed class SnapshotChoiceTests
             parts.SelectMany(part => part.Request.Features.Concat(part.Request.Indices)));
     }
 
+    [Theory]
+    [InlineData("Manual 1 films+orders, Nightly 2 orders", "*", null, "2 orders")]
+    [InlineData("Manual 1 films+orders, Nightly 2 orders", "f*", null, "1 films")]
+    [InlineData("TeamsPart 1 orders, Undo 2 films+orders", "*", null, "1 orders")]
+    [InlineData("Nightly 1 orders", "films", null, "1 films")]
+    [InlineData("Nightly 1 orders", "orders", "global-state", "1 orders")]
+    [InlineData("Nightly 1 orders, RedNightly 2 orders", null, "global-state", "1")]
+    [InlineData("Manual 1", null, null, "1")]
+    [InlineData("TeamsWhole 1 films, TeamsPart 2 orders", null, null, "1")]
+    [InlineData("TeamsPart 1 orders, TeamsWhole 40 films", null, null, "40")]
+    [InlineData("Drill 1 orders, TeamsWhole 2 films", null, null, "2")]
+    [InlineData("TeamsWhole 1 films+orders, TeamsWhole 2 orders", null, null, "2")]
+    [InlineData("TeamsWhole 1 films+orders, TeamsPartWithState 2 orders", null, null, "1")]
+    [InlineData("Manual 1 films+orders, TeamsPartWithState 40 orders, TeamsPartWithState 80 orders", null, null, "1")]
+    [InlineData("Manual 1 films+orders, Manual 40, TeamsPartWithState 80 orders", null, null, "1")]
+    [InlineData("Manual 1 films+orders, Undo 40 orders, TeamsPartWithState 80 orders", null, null, "1")]
+    public void Request_AfterThisHistory_ComesFromTheSnapshotOfThatHour(string history, string? indices, string? features, string expected)
+    {
+        var request = RestoreRequest.Read(indices: indices, features: features);
+
+        var part = Assert.Single(SnapshotChoice.For(Snapshots(history), request, Version).Parts);
+
+        var hour = part.Snapshot.StartTimeInMillis / 3_600_000;
+        Assert.Equal(expected, string.Join(' ', part.Request.Indices.Prepend($"{hour}")));
+    }
+
+    [Theory]
+    [InlineData("Nightly 1 orders, TeamsPart 2 orders", "have a later state of orders")]
+    [InlineData("TeamsWhole 1 orders", "check that this plan lacks no index")]
+    [InlineData("TeamsPart 1 orders, Nightly 2 orders, Failed 3 orders, Drill 4 orders", null)]
+    public void WholeCluster_FromASnapshotThatMayLackSomething_SaysSo(string history, string? note)
+    {
+        var lines = SnapshotChoice.For(Snapshots(history), RestoreRequest.Read(), Version).Lines;
+        Assert.EndsWith(note ?? "no note", lines.FirstOrDefault() ?? "no note");
+    }
+
+    [Fact]
+    public void Snapshot_ByHandThatLacksWhatTheOneBeforeHeld_IsNotWhole()
+    {
+        var all = Snapshots("TeamsWhole 1 films+orders, TeamsWhole 2 orders").ConvertAll(each => each with { Metadata = null });
+        Assert.False(WholeSnapshots.IsWhole(all[1], all));
+    }
+
+    [Fact]
+    public void Age_OfAClusterWithoutData_IsNotThatOfASnapshotOfNothing() =>
+        Assert.Null(WholeSnapshots.Newest([Take(Kind.Empty, 1, []).Info], []));
+
+    [Fact]
+    public void Snapshot_NamedInFull_IsTakenThoughANewerOneBeginsWithThatName()
+    {
+        var named = RestorePlanTests.Taken;
+        var newer = named with { Snapshot = $"{named.Snapshot}-2", StartTimeInMillis = 1 };
+
+        var choice = SnapshotChoice.For([named, newer], RestoreRequest.Read(named.Snapshot, "books"), Version);
+
+        Assert.Same(named, Assert.Single(choice.Parts).Snapshot);
+        Assert.Empty(choice.Lines);
+    }
+
+    [Fact]
+    public void SystemIndex_NamedBesideAnother_IsLeftToItsFeature()
+    {
+        var choice = SnapshotChoice.For([RestorePlanTests.Taken], RestoreRequest.Read(indices: "books+.security-7"), Version);
+        Assert.Equal([".security-7"], choice.Unsaved);
+    }
+
+    /// <param name="history">For each snapshot its kind, its hour, and the names that the cluster had.</param>
+    private static List<SnapshotContent> Snapshots(string history) =>
+    [
+        .. history.Split(", ")
+            .Select(each => each.Split(' ', '+'))
+            .Select(words => Take(Enum.Parse<Kind>(words[0]), int.Parse(words[1], CultureInfo.InvariantCulture), words[2..]).Content),
+    ];
+
     private static void Check(Action<History> law)
     {
         var cases = 0;
