@@ -65,6 +65,48 @@ public sealed class RedactionTests : IDisposable
     }
 
     [Fact]
+    public void Secret_OfSeveralLines_IsGoneLineByLineWhileOrdinaryLinesStay()
+    {
+        _redaction.Add("-----BEGIN CERTIFICATE-----\nMIIEvQIBADANBgkqhkiG\ncluster\n-----END CERTIFICATE-----");
+
+        var shown = _redaction.Apply("cluster: -----BEGIN CERTIFICATE----- MIIEvQIBADANBgkqhkiG");
+
+        Assert.Equal($"cluster: -----BEGIN CERTIFICATE----- {Redaction.Mark}", shown);
+    }
+
+    [Fact]
+    public void Secret_ThatIsTooShortOnOneLine_TakesNoOrdinaryWords()
+    {
+        _redaction.Add("it\r\nis");
+
+        Assert.Equal("it is green", _redaction.Apply("it is green"));
+    }
+
+    [Theory]
+    [InlineData("GITHUB_TOKEN", "open/sesame", true)]
+    [InlineData("HTTPS_PROXY", "http://robot:open%2Fsesame@proxy:3128", true)]
+    [InlineData("AWS_WEB_IDENTITY_TOKEN_FILE", "open/sesame", false)]
+    [InlineData("PWD", "open/sesame", false)]
+    public void Variable_OfTheEnvironment_IsSecretByItsNameOrAsAPasswordInAUrl(string name, string value, bool isSecret)
+    {
+        SecretVariables.Register(_redaction, new Dictionary<string, string> { [name] = value });
+
+        Assert.Equal(isSecret ? Redaction.Mark : "open/sesame", _redaction.Apply("open/sesame"));
+    }
+
+    [Fact]
+    public void Writer_GivenASecret_WritesTheTextAroundIt()
+    {
+        using var console = new StringWriter { NewLine = "\n" };
+        using var writer = new RedactingWriter(console, _redaction);
+
+        writer.Write($"as {Password}");
+        writer.WriteLine($" or {Password}");
+
+        Assert.Equal($"as {Redaction.Mark} or {Redaction.Mark}\n", console.ToString());
+    }
+
+    [Fact]
     public void Secrets_OneInsideAnother_LeaveNoRest()
     {
         var redaction = new Redaction();

@@ -1,5 +1,6 @@
 using Quorum.Rollout;
 using Quorum.Rollout.Observing;
+using Quorum.Rollout.Rules;
 
 namespace Quorum.Tests.Rollout;
 
@@ -17,6 +18,8 @@ public sealed class PlacementRuleTests
     });
 
     private static readonly ShardView OnA1AndC2 = Make.Shard("logs", 0, 0, 5);
+
+    private static readonly AllocationFilter? OnlyA1 = AllocationFilter.Of(["index.routing.allocation.require._name=es-a1"]);
 
     [Theory]
     [InlineData("require._name=es-a1", "allows es-a1, with places for 1 of each shard's 2 copies")]
@@ -60,6 +63,65 @@ public sealed class PlacementRuleTests
     public void Roll_NodesOverTheClustersLimit_HaltsOnlyWithoutPlaces(int shards, string? why) =>
         AssertHalts(Decide(Shards(shards), mostPerNode: 1), why, "cluster.routing.allocation.total_shards_per_node");
 
+    [Fact]
+    public void Roll_NodeOverTheClustersLimit_NamesAnIndexOfThatNode() => AssertHalts(
+        Decide([Make.Shard("others", 0, 2, 4), .. Shards(4)], mostPerNode: 1),
+        "copies of logs could not return",
+        "cluster.routing.allocation.total_shards_per_node");
+
+    [Theory]
+    [InlineData(new[] { 5 })]
+    [InlineData(new[] { 0, 1, 2, 3, 4, 5, ClusterSnapshot.Nowhere })]
+    public void Filter_OfASolePrimaryOrOfMoreCopiesThanSlots_IsNotInTheWay(int[] slots)
+    {
+        var nobody = AllocationFilter.Of(["index.routing.allocation.require._name=nobody"]);
+
+        Assert.Null(View(Make.Shard("logs", 0, slots) with { Filter = nobody }).CannotReturn);
+    }
+
+    [Fact]
+    public void Filter_WhileASlotNeedsItsRestartToTakeACopy_IsNotInTheWay()
+    {
+        var shard = OnA1AndC2 with { Filter = OnlyA1, Failure = new(SlotSet.Of(3), "no such file") };
+
+        Assert.Null(View(shard, seen => seen with { Cluster = seen.Cluster with { Health = HealthStatus.Yellow } }).CannotReturn);
+    }
+
+    [Theory]
+    [InlineData(0, null)]
+    [InlineData(5, "logs")]
+    public void Filter_ThatBarsOneOfTwoCopies_IsOnlyInTheWayOfThatCopysSlot(int restarting, string? index) =>
+        Assert.Equal(index, PlacementRules.Find(View(OnA1AndC2 with { Filter = OnlyA1 }), SlotSet.Of(restarting))?.Index);
+
+    [Fact]
+    public void Filter_OnTheWayBack_IsNotInTheWay() =>
+        Assert.Null(View(OnA1AndC2 with { Filter = OnlyA1 }, seen => seen with { Record = seen.Record.TurnBack("failed") }).CannotReturn);
+
+    [Theory]
+    [InlineData("", Rule)]
+    [InlineData("the rule is switched off", null)]
+    [InlineData("the roll has turned back", null)]
+    [InlineData("it is a rollback", null)]
+    [InlineData("a slot is away", null)]
+    [InlineData("something else is awaited", null)]
+    [InlineData("the index has all its copies", null)]
+    public void WaitForGreen_ReplicaThatAFilterBars_IsHopelessUnlessSomethingMayChange(string but, string? instead)
+    {
+        CopyView nowhere = new(ClusterSnapshot.Nowhere, Primary: false, CopyState.Unassigned, InSync: false);
+        var shard = but == "the index has all its copies" ? OnA1AndC2 : new ShardView("logs", 0, [OnA1AndC2.Copies[0], nowhere]);
+        var view = View(
+            shard with { Filter = OnlyA1 },
+            seen => seen with
+            {
+                Record = but == "the roll has turned back" ? seen.Record.TurnBack("failed") : seen.Record,
+                Cluster = but == "a slot is away" ? seen.Cluster with { Joined = Goal.All - SlotSet.Of(3) } : seen.Cluster,
+            },
+            Policy.Default with { SkipRules = but == "the rule is switched off" ? [Rule] : [], TakesBack = but == "it is a rollback" });
+        var awaited = new Finding(but == "something else is awaited" ? "no-snapshot-running" : "green", "", "");
+
+        Assert.Equal(instead, HopelessWait.InsteadOf(awaited, view)?.Name);
+    }
+
     [Theory]
     [InlineData(true, 0, DecisionKind.Halt, "shard-lost")]
     [InlineData(true, 1, DecisionKind.Wait, "green")]
@@ -86,6 +148,12 @@ public sealed class PlacementRuleTests
 
     private static ShardView[] Shards(int count) =>
         [.. Enumerable.Range(0, count).Select(number => Make.Shard("logs", number, 0, 5))];
+
+    private static RollView View(ShardView shard, Func<Observation, Observation>? change = null, Policy? policy = null)
+    {
+        var seen = Make.Calm(Goal, cluster: calm => calm with { Shards = [shard] });
+        return new(change?.Invoke(seen) ?? seen, Goal, policy ?? Policy.Default);
+    }
 
     private static Decision Decide(ShardView[] shards, int? mostPerNode = null)
     {

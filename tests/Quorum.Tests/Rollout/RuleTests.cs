@@ -1,4 +1,5 @@
 using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 using Quorum.Rollout.Rules;
 
 namespace Quorum.Tests.Rollout;
@@ -7,6 +8,9 @@ namespace Quorum.Tests.Rollout;
 public sealed class RuleTests
 {
     private static readonly Goal Goal = Make.Goal(3, 2);
+
+    /// <summary>Every slot runs its revision already.</summary>
+    private static readonly Goal Reached = Make.Goal(3, 2, revision: 1);
 
     // es-a1 0, es-a2 1, es-b1 2, es-b2 3, es-c1 4, es-c2 5
     private static readonly SlotSet A2 = SlotSet.Of(1);
@@ -20,11 +24,12 @@ public sealed class RuleTests
         string version = "8.17.2",
         Func<EcsSnapshot, EcsSnapshot>? ecs = null,
         Func<RollRecord, RollRecord>? record = null,
-        string bootstrapped = "uuid-1")
+        string bootstrapped = "uuid-1",
+        Func<RollMemory, RollMemory>? memory = null)
     {
         goal ??= Goal;
         policy ??= Policy.Default;
-        var observation = Make.Calm(goal, version, cluster, ecs, record) with { Bootstrapped = bootstrapped };
+        var observation = Make.Calm(goal, version, cluster, ecs, record, memory) with { Bootstrapped = bootstrapped };
         var finding = Make.Rule(rule).Check(new RollView(observation, goal, policy), set);
         return (finding?.Name ?? "", finding?.Text ?? "", finding?.WayOut ?? "");
     }
@@ -59,6 +64,10 @@ public sealed class RuleTests
             "red, shard [logs][7] has no started primary"),
         ("green", A2, c => c with { Health = HealthStatus.Yellow, Shards = [Started(1, 0, 2), Unreplicated(1)] }, "shard [logs][0] has"),
         ("green", A2, c => c with { Health = HealthStatus.Yellow }, "health is yellow"),
+        ("green", A2, c => c with { Health = HealthStatus.Red, Shards = [Unreplicated(1), Shard(1, (-1, CopyState.Unassigned, false))] },
+            "shard [logs][7] has no started primary"),
+        ("green", A2, c => c with { Health = HealthStatus.Yellow, Shards = [Unreplicated(ClusterSnapshot.Foreign)] }, "a node could take"),
+        ("green", SlotSet.Empty, c => c with { Health = HealthStatus.Yellow }, "cluster health is yellow"),
 
         ("copy-outside-set", A2, c => c with { Shards = [Started(1, 1, 3)] }, ""),
         ("copy-outside-set", SlotSet.Of(0, 1), c => c with { Shards = [Started(1, 0, 1)] },
@@ -84,6 +93,7 @@ public sealed class RuleTests
         ("disk-low-watermark", A2, c => Node(c, n => n with { DiskUsed = 0.85 }), "es-c1"),
         ("disk-low-watermark", A2, c => Node(c, n => n with { DiskUsed = double.NaN }), ""),
         ("disk-low-watermark", A2, c => Node(c, n => n with { DiskUsed = 0.99, Roles = SlotRoles.Master }), ""),
+        ("disk-low-watermark", A2, c => Node(c, n => n with { DiskUsed = 0.99, Roles = SlotRoles.Frozen }), ""),
 
         ("one-zone", A2, c => c with { Joined = c.Joined - SlotSet.Of(3) }, "es-b2 in zone us-east-1b"),
         ("one-zone", SlotSet.Of(1, 3), c => c, "es-b2"),
@@ -110,6 +120,8 @@ public sealed class RuleTests
         ("no-leftovers", A2, c => c with { StuckSettings = ["cluster.routing.allocation.exclude._name=es-a2"] }, "exclude._name"),
         ("no-leftovers", A2, c => c with { StuckSettings = ["cluster.routing.allocation.exclude._name=old-*"] }, ""),
         ("no-leftovers", A2, c => c with { StuckSettings = ["cluster.routing.allocation.exclude._name=es-a2"], Shards = [] }, ""),
+        ("no-leftovers", A2, c => c with { StuckSettings = ["cluster.routing.allocation.exclude._name=es-a2"], Shards = [Started(1, 0)] },
+            ""),
         ("no-leftovers", A2, c => c with { StuckSettings = ["cluster.routing.allocation.include._name=es-a*,es-b*"] }, "to es-c1, es-c2"),
         ("no-leftovers", A2, c => c with { VotingExclusions = ["old-node"] }, "old-node"),
         ("no-leftovers", A2, c => c with { ShutdownRecords = [new("n3", 3, "RESTART", "by Ann")] },
@@ -151,6 +163,133 @@ public sealed class RuleTests
                 Make.Goal(3, 2, version: "8.18.0")),
             "green",
             "a node could take");
+
+    [Theory]
+    [InlineData(SlotRoles.Hot, SlotRoles.Warm, "")]
+    [InlineData(SlotRoles.Hot, SlotRoles.Hot, "green")]
+    [InlineData(SlotRoles.Data, SlotRoles.Warm, "green")]
+    public void Green_YellowBesideAFreeNewNode_BlocksOnlyWhenThatServesTheShardsTier(SlotRoles others, SlotRoles free, string blocks)
+    {
+        var goal = Make.Goal(3, 2, version: "8.18.0", roles: name => SlotRoles.Master | (name == "es-b2" ? free : others));
+
+        var answer = Ask("green", A2, c => Upgraded(c, 1, 3) with { Health = HealthStatus.Yellow, Shards = [Unreplicated(1)] }, goal);
+
+        Assert.Equal(blocks, answer.Name);
+    }
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("red", "green")]
+    [InlineData("a slot is away", "green")]
+    [InlineData("every slot is back", "green")]
+    [InlineData("just stuck", "green")]
+    public void Green_StuckOnTheWayBack_PassesOnlyWhenARestartIsAllThatCanHelp(string but, string blocks)
+    {
+        var answer = Ask(
+            "green",
+            A2,
+            c => c with
+            {
+                Health = but == "red" ? HealthStatus.Red : HealthStatus.Yellow,
+                Joined = but == "a slot is away" ? c.Joined - SlotSet.Of(3) : c.Joined,
+            },
+            but == "every slot is back" ? Reached : Goal,
+            record: r => r.TurnBack("failed"),
+            memory: m => m with { StuckSince = Make.Now.AddSeconds(but == "just stuck" ? -1 : -60) });
+
+        Assert.Equal(blocks, answer.Name);
+    }
+
+    [Fact]
+    public void Green_SlotWhereACopyFailed_MayRestartUnlessKeepsShardsIsSwitchedOff()
+    {
+        Passes(Ask("green", SlotSet.Of(3), WithFailedCopies));
+        Blocks(Ask("green", SlotSet.Of(3), WithFailedCopies, policy: Skipping("keeps-shards")), "green", "has given up a copy");
+    }
+
+    [Fact]
+    public void KeepsShards_CopiesFailedOnTwoSlots_NamesTheShardOfTheSlotThatItNames() =>
+        Blocks(Ask("keeps-shards", A2, WithFailedCopies, Reached), "keeps-shards", "es-b2 is in", "[logs][0]: failed on es-b2");
+
+    [Fact]
+    public void KeepsShards_FailedCopyThatIsAcceptedOrMadeGood_Passes()
+    {
+        Passes(Ask("keeps-shards", A2, WithFailedCopies, Reached, Skipping("green")));
+        Passes(Ask("keeps-shards", A2, c => WithFailedCopies(c) with { Health = HealthStatus.Green }, Reached));
+    }
+
+    [Theory]
+    [InlineData(RollDirection.Forward, false, true)]
+    [InlineData(RollDirection.Forward, true, false)]
+    [InlineData(RollDirection.Back, false, false)]
+    public void KeepsShards_CopyFailedOnARestartedSlot_OffersARollbackOnlyOfANewRevision(RollDirection way, bool refreshes, bool offers)
+    {
+        var goal = refreshes ? Make.Refresh(3, 2) : Reached;
+
+        var answer = Ask("keeps-shards", A2, WithFailedCopies, goal, record: r => r.Open(SlotSet.Of(3)) with { Direction = way });
+
+        Assert.Equal(("keeps-shards", offers), (answer.Name, answer.WayOut.Contains("or go back", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(RollDirection.Forward, "keeps-shards")]
+    [InlineData(RollDirection.Back, "")]
+    public void KeepsShards_CopyFailedWithASlotStillToRestart_DoesNotHaltTheWayBack(RollDirection way, string blocks)
+    {
+        var answer = Ask(
+            "keeps-shards",
+            A2,
+            WithFailedCopies,
+            Reached,
+            ecs: e => e.With(1, s => s with { TaskDefinition = Make.Arn("es-a2", 2) }),
+            record: r => r with { Direction = way });
+
+        Assert.Equal(blocks, answer.Name);
+    }
+
+    [Theory]
+    [InlineData("cluster", 4, "keeps-shards")]
+    [InlineData("index", 4, "keeps-shards")]
+    [InlineData("index", 2, "")]
+    public void KeepsShards_RevisionDropsAnAttribute_BlocksOnlyForASlotThatHoldsAShardByIt(string scope, int holder, string blocks)
+    {
+        var none = new PlannedAttributes(new Dictionary<string, string?>(), AreAll: true);
+        var goal = new Goal("q", Goal.Slots.Select(slot => slot with { Attributes = new(none) }));
+        string[] filter = [$"{scope}.routing.allocation.require.box=old"];
+        var shard = Started(1, 0, holder) with { Filter = scope == "index" ? AllocationFilter.Of(filter) : null };
+
+        var answer = Ask(
+            "keeps-shards", A2, c => InOldBox(c) with { Shards = [shard], StuckSettings = scope == "index" ? [] : [.. filter] }, goal);
+
+        Assert.Equal(blocks, answer.Name);
+    }
+
+    [Fact]
+    public void KeepsShards_SlotBackOutsideAFilterThatNeverAdmittedIt_Passes()
+    {
+        var seen = InOldBox(Make.Calm(Reached).Cluster) with { Shards = [Requiring("old", 4), Requiring("other", 2)] };
+
+        Passes(Ask("keeps-shards", A2, _ => seen, Reached, record: r => r.Holding(SlotSet.Of(4), seen)));
+
+        static ShardView Requiring(string box, int slot) =>
+            Make.Shard(box, 0, slot) with { Filter = AllocationFilter.Of([$"index.routing.allocation.require.box={box}"]) };
+    }
+
+    [Theory]
+    [InlineData(RollDirection.Forward, false, "planned-roles")]
+    [InlineData(RollDirection.Forward, true, "")]
+    [InlineData(RollDirection.Back, false, "")]
+    public void PlannedRoles_SlotBackWithOthers_BlocksOnlyWithANewRevision(RollDirection way, bool refreshes, string blocks)
+    {
+        var answer = Ask(
+            "planned-roles",
+            A2,
+            c => Node(c, n => n with { Roles = SlotRoles.Data }),
+            refreshes ? Make.Refresh(3, 2) : Reached,
+            record: r => r.Open(SlotSet.Of(4)) with { Direction = way });
+
+        Assert.Equal(blocks, answer.Name);
+    }
 
     /// <summary>Who accepts indices without replicas has not accepted the loss of those that have some.</summary>
     [Fact]
@@ -218,6 +357,7 @@ public sealed class RuleTests
         var allowed = Policy.Default with { AllowVersions = [name] };
         var answer = Ask("upgrade-path", A2, goal: goal, version: from, policy: allowed);
         Assert.Equal(passes ? "" : "upgrade-path", answer.Name);
+        Assert.DoesNotContain("--allow-versions", answer.WayOut, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -252,6 +392,7 @@ public sealed class RuleTests
         Blocks(Ask("same-cluster", A2, bootstrapped: "uuid-0"), "same-cluster", "uuid-0", "uuid-1");
         Passes(Ask("same-cluster", A2));
         Assert.False(Make.Rule("same-cluster").CanBeSwitchedOff);
+        Blocks(Ask("same-cluster", A2, policy: Skipping("same-cluster"), bootstrapped: "uuid-0"), "same-cluster");
     }
 
     [Fact]
@@ -264,6 +405,21 @@ public sealed class RuleTests
         Assert.NotNull(AllRules.Check(new RollView(observation, Goal, Policy.Default), A2));
         Assert.Null(AllRules.Check(new RollView(observation, Goal, Policy.Default with { SkipRules = ["no-snapshot-running"] }), A2));
     }
+
+    private static Policy Skipping(string rule) => Policy.Default with { SkipRules = [rule] };
+
+    private static ClusterSnapshot InOldBox(ClusterSnapshot cluster) =>
+        Node(cluster, node => node with { Attributes = new Dictionary<string, string> { ["box"] = "old" } });
+
+    private static ClusterSnapshot WithFailedCopies(ClusterSnapshot cluster) => cluster with
+    {
+        Health = HealthStatus.Yellow,
+        Shards =
+        [
+            Started(1, 0) with { Failure = new(SlotSet.Of(5), "failed on es-c2") },
+            Unreplicated(0) with { Failure = new(SlotSet.Of(3), "failed on es-b2") },
+        ],
+    };
 
     private static ShardView Unreplicated(int slot) =>
         new("logs", 0, [new CopyView(slot, true, CopyState.Started, true), new CopyView(-1, false, CopyState.Unassigned, false)]);

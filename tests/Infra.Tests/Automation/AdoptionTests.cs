@@ -1,0 +1,193 @@
+using System.Net;
+using System.Text.Json;
+using Quorum.Features.Provisioning;
+using Quorum.Features.Stacks;
+using Quorum.Features.Stacks.Engines;
+using Quorum.Features.Stacks.Finding;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+
+namespace Infra.Tests.Automation;
+
+/// <summary>After a run has died, the stack adopts what that run made, and nothing that only looks like it.</summary>
+public sealed class AdoptionTests
+{
+    private const string Role = "aws:iam/role:Role";
+    private const string Association = "aws:ec2/routeTableAssociation:RouteTableAssociation";
+    private const string Balancer = "aws:lb/loadBalancer:LoadBalancer";
+    private const string Zone = "aws:route53/zone:Zone";
+    private const string Tags = "'tags':{'Name':'data','quorum:cluster':'books'}";
+    private const string KeyInputs = $"'description':'Data of books',{Tags}";
+
+    [Theory]
+    [InlineData(AwsTypes.Volume, $"'region':'us-west-2',{Tags}")]
+    [InlineData(AwsTypes.Volume, "'tags':{'Name':'data'}")]
+    [InlineData(AwsTypes.Volume, "'tags':{'quorum:cluster':'books'}")]
+    [InlineData(AwsTypes.Key, $"'description':'A key of the team',{Tags}")]
+    [InlineData(Role, "'namePrefix':'books'")]
+    [InlineData(Balancer, "'namePrefix':'books'")]
+    [InlineData(Association, "'routeTableId':'rtb-1'")]
+    [InlineData(Association, "'subnetId':'subnet-1'")]
+    [InlineData(Zone, "'name':'books.internal','vpcs':[]")]
+    [InlineData("aws:sqs/queue:Queue", "'name':'books'")]
+    public async Task Create_ThatItsInputsDoNotIdentify_IsLeftToAPerson(string type, string inputs) =>
+        Assert.Contains("Quorum cannot look it up", await RefusalAsync(Killed(type, inputs)));
+
+    [Fact]
+    public async Task Volume_BesideOneWithItsTagsInAnotherZone_IsAdopted()
+    {
+        var volumes = Ec2(
+            "Volumes",
+            "<volumeId>other</volumeId><availabilityZone>b</availabilityZone>",
+            "<volumeId>own</volumeId><availabilityZone>a</availabilityZone>");
+
+        Assert.Equal(["own"], await AdoptedAsync(Killed(AwsTypes.Volume, $"'availabilityZone':'a',{Tags}"), volumes));
+    }
+
+    [Fact]
+    public async Task SecurityGroup_ThatStillLetsAllTrafficOut_IsNotAdopted()
+    {
+        var state = Killed("aws:ec2/securityGroup:SecurityGroup", Tags);
+
+        Assert.Contains("the account has sg-1, but it is half made", await RefusalAsync(state, LettingOut("-1")));
+        Assert.Equal(["sg-1"], await AdoptedAsync(state, LettingOut("tcp")));
+
+        static string LettingOut(string protocol) => Ec2(
+            "SecurityGroups",
+            $"<groupId>sg-1</groupId><ipPermissionsEgress><item><ipProtocol>{protocol}</ipProtocol></item></ipPermissionsEgress>");
+    }
+
+    [Theory]
+    [InlineData("<isEgress>false", "<isEgress>true")]
+    [InlineData("tcp", "udp")]
+    [InlineData("<toPort>9200", "<toPort>9300")]
+    [InlineData("sg-clients", "sg-others")]
+    public async Task Rule_BesideOneThatDiffersInOneField_IsAdopted(string field, string changed)
+    {
+        const string rule = "<securityGroupRuleId>own</securityGroupRuleId><isEgress>false</isEgress><ipProtocol>tcp</ipProtocol>"
+            + "<fromPort>9200</fromPort><toPort>9200</toPort><referencedGroupInfo><groupId>sg-clients</groupId></referencedGroupInfo>";
+        var state = Killed(
+            "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule",
+            "'ipProtocol':'tcp','fromPort':9200,'toPort':9200,'referencedSecurityGroupId':'sg-clients'");
+        var other = rule.Replace("own", "other").Replace(field, changed);
+
+        Assert.Equal(["own"], await AdoptedAsync(state, Ec2("SecurityGroupRules", other, rule)));
+    }
+
+    [Theory]
+    [InlineData("subnet-1", "subnet-1/rtb-1")]
+    [InlineData("subnet-2", null)]
+    public async Task Association_OfATable_IsAdoptedOnlyForItsOwnSubnet(string associated, string? id)
+    {
+        var tables = Ec2("RouteTables", $"<associationSet><item><subnetId>{associated}</subnetId></item></associationSet>");
+
+        var adopted = await AdoptedAsync(Killed(Association, "'subnetId':'subnet-1','routeTableId':'rtb-1'"), tables);
+
+        Assert.Equal(id, adopted.SingleOrDefault());
+    }
+
+    [Fact]
+    public async Task Listener_BesideOneOnAnotherPort_IsAdopted()
+    {
+        const string listeners = """
+            <Listeners><member><ListenerArn>other</ListenerArn><Port>443</Port></member>
+            <member><ListenerArn>own</ListenerArn><Port>9200</Port></member></Listeners>
+            """;
+
+        Assert.Equal(["own"], await AdoptedAsync(Killed("aws:lb/listener:Listener", "'port':9200"), listeners));
+    }
+
+    [Fact]
+    public async Task Balancer_ThatAwsDoesNotShow_CountsAsNeverMadeOnlyWhenAwsSaysSo()
+    {
+        var state = Killed(Balancer, "'name':'books'");
+
+        Assert.Empty(await AdoptedAsync(state, "<Error><Code>LoadBalancerNotFound</Code></Error>"));
+        Assert.Contains("AWS could not be asked", await RefusalAsync(state, "<Error><Code>AccessDenied</Code></Error>"));
+    }
+
+    [Fact]
+    public async Task Zone_OnTheSecondPage_IsAdopted()
+    {
+        var state = Killed(Zone, "'name':'books.internal','vpcs':[{'vpcId':'vpc-1'}]");
+
+        var adopted = await AdoptedAsync(
+            state,
+            "<Page><HostedZoneSummaries/><NextToken>2</NextToken></Page>",
+            "<HostedZoneSummaries><a><HostedZoneId>own</HostedZoneId><Name>books.internal.</Name></a></HostedZoneSummaries>");
+
+        Assert.Equal(["own"], adopted);
+    }
+
+    [Fact]
+    public async Task Key_AmongOthersOnTwoPages_IsAdopted()
+    {
+        var adopted = await AdoptedAsync(
+            Killed(AwsTypes.Key, KeyInputs),
+            "{'Keys':[{'KeyId':'other'},{'KeyId':'deleted'},{'KeyId':'closed'}],'NextMarker':'2'}",
+            "{'KeyMetadata':{'KeyState':'Enabled','Description':'Data of films'}}",
+            "{'KeyMetadata':{'KeyState':'PendingDeletion','Description':'Data of books'}}",
+            "{'__type':'AccessDeniedException'}",
+            "{'Keys':[{'KeyId':'own'}]}",
+            "{'KeyMetadata':{'KeyState':'Enabled','Description':'Data of books'}}");
+
+        Assert.Equal(["own"], adopted);
+    }
+
+    [Fact]
+    public async Task Key_WhileKmsThrottles_DoesNotCountAsNeverMade() => Assert.Contains(
+        "AWS could not be asked",
+        await RefusalAsync(Killed(AwsTypes.Key, KeyInputs), "{'Keys':[{'KeyId':'own'}]}", "{'__type':'ThrottlingException'}"));
+
+    [Theory]
+    [InlineData(PendingOperation.Creating, true, "books")]
+    [InlineData(PendingOperation.Creating, false, null)]
+    [InlineData(PendingOperation.Updating, true, null)]
+    [InlineData(PendingOperation.Deleting, true, null)]
+    public async Task Operation_ThatWasUnderWay_IsAdoptedOnlyAsTheCreateOfARealResource(string kind, bool isReal, string? id)
+    {
+        var state = StackState.Missing with { Pending = [new(kind, Resource(Role, "'name':'books'") with { Custom = isReal })] };
+
+        Assert.Equal(id, (await AdoptedAsync(state)).SingleOrDefault());
+    }
+
+    [Fact]
+    public async Task Name_ThatTheStackHasGotSinceUnderAnotherId_IsNoSecondResource()
+    {
+        var state = Killed(AwsTypes.EcsCluster, "'name':'books'");
+        var known = state.Pending[0].Resource with { Id = "arn:aws:ecs:eu-west-1:000000000000:cluster/books" };
+
+        Assert.Empty(await AdoptedAsync(state with { Graph = state.Graph with { Resources = [known] } }));
+    }
+
+    private static GraphResource Resource(string type, string inputs) =>
+        new(type, "it", "urn:it", null, true, JsonElement.Parse($"{{{inputs}}}".Replace('\'', '"')), null, [], false);
+
+    private static StackState Killed(string type, string inputs) =>
+        StackState.Missing with { Pending = [new(PendingOperation.Creating, Resource(type, inputs))] };
+
+    private static string Ec2(string kind, params string[] items) =>
+        $"<Describe{kind}Response><set>{string.Concat(items.Select(item => $"<item>{item}</item>"))}</set></Describe{kind}Response>";
+
+    private static async Task<string> RefusalAsync(StackState state, params string[] answers) =>
+        (await Assert.ThrowsAsync<StageException>(() => AdoptedAsync(state, answers))).Message;
+
+    private static async Task<List<string>> AdoptedAsync(StackState state, params string[] answers)
+    {
+        var left = new Queue<string>(answers);
+        var lookup = new Lookup(
+            _ => new(new InTurn(left)) { BaseAddress = new("http://127.0.0.1") }, "000000000000", "eu-west-1", default);
+        var adopted = await new Adoption(lookup.FindAsync, []).DecideAsync(state);
+        return [.. adopted.Values];
+    }
+
+    private sealed class InTurn(Queue<string> answers) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var answer = answers.Dequeue().Replace('\'', '"');
+            var status = answer.Contains("__type") || answer.Contains("<Error>") ? HttpStatusCode.BadRequest : HttpStatusCode.OK;
+            return Task.FromResult(new HttpResponseMessage(status) { Content = new StringContent(answer) });
+        }
+    }
+}

@@ -1,0 +1,147 @@
+using System.Net;
+using System.Text.Json;
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Amazon.ECS;
+using Amazon.ECS.Model;
+using Amazon.SimpleSystemsManagement;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Clients.Local;
+using Quorum.Features.Stacks;
+using Quorum.Features.Stacks.Engines;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Tests.Access;
+using Task = System.Threading.Tasks.Task;
+
+namespace Infra.Tests.Automation;
+
+/// <summary>Which cluster a stack belongs to, and which run its lock.</summary>
+public sealed class StackOwnershipTests
+{
+    private const int NoProcess = 99999999;
+
+    private static readonly DateTimeOffset Began = new(2026, 11, 20, 10, 0, 0, TimeSpan.Zero);
+
+    /// <summary>The run was on another machine, and held the cluster's lock.</summary>
+    private static readonly EngineRun Run = new(new("ci", "runner", NoProcess, Began), "elsewhere", true, Began.AddMinutes(1));
+
+    private static readonly StackLock Held = Run.Runner with { Since = Began.AddSeconds(30) };
+
+    private static readonly StackLock HeldByALiveProcess = Held with { Pid = Environment.ProcessId };
+
+    private static Dictionary<string, (EngineRun Run, StackLock Held)> Locks => new()
+    {
+        ["the run's"] = (Run, Held),
+        ["another user's"] = (Run, Held with { User = "ann" }),
+        ["another machine's"] = (Run, Held with { Host = "laptop" }),
+        ["taken after the command had ended"] = (Run.EndedAt(Began.AddSeconds(10)), Held),
+        ["of a run without the cluster's lock"] = (Run with { HeldClusterLock = false }, Held),
+        ["with an id that a process here has too"] = (Run, HeldByALiveProcess),
+        ["of an engine here that goes on"] = (Run with { Place = Processes.Place }, HeldByALiveProcess),
+        ["of an engine within this process"] = (
+            Run with { Place = Processes.Place, Runner = Run.Runner with { Pid = Environment.ProcessId } }, HeldByALiveProcess),
+    };
+
+    [Theory]
+    [InlineData("the run's", true)]
+    [InlineData("another user's", false)]
+    [InlineData("another machine's", false)]
+    [InlineData("taken after the command had ended", false)]
+    [InlineData("of a run without the cluster's lock", false)]
+    [InlineData("with an id that a process here has too", true)]
+    [InlineData("of an engine here that goes on", false)]
+    [InlineData("of an engine within this process", true)]
+    public void Lock_SeenByWhoHoldsTheClustersLock_IsLeftOverOnlyFromARunThatIsOver(string name, bool isLeftOver)
+    {
+        var (run, held) = Locks[name];
+
+        Assert.Equal(isLeftOver, run.HasLeft(held, holdsClusterLock: true));
+    }
+
+    [Theory]
+    [InlineData(1, "dead", true)]
+    [InlineData(1, "alive", false)]
+    [InlineData(2, "dead", false)]
+    [InlineData(0, "", false)]
+    public void Locks_InTheBackendsMessage_AreStaleOnlyWhenEachIsOfOurOwnDeadProcess(int count, string named, bool areStale)
+    {
+        var own = StackLock.OfThisProcess(since: null);
+        var holder = named == "" ? "" : $"created by {own with { Pid = named == "dead" ? NoProcess : own.Pid }}";
+
+        Assert.Equal(areStale, StackLock.AreAllOwnAndStale($"the stack is currently locked by {count} lock(s). {holder}"));
+    }
+
+    [Theory]
+    [InlineData("s3://state", "staging", "s3://state", false)]
+    [InlineData("", "staging", "", false)]
+    [InlineData("", "prod", "s3://state", true)]
+    [InlineData("s3://state", "prod", "", true)]
+    public void Home_OfProd_MayBeTheSameStackInTheBackendOfTheLogin(string known, string stack, string backend, bool mayBe) =>
+        Assert.Equal(mayBe, StackHome.Of("prod", known).MayBe(StackHome.Of(stack, backend)));
+
+    [Theory]
+    [InlineData("arn:aws:s3:::books-snapshots", "111111111111", "eu-west-1")]
+    [InlineData("arn:aws:sns:eu-north-1:333333333333:alarms", "333333333333", "eu-north-1")]
+    public void Owner_OfAStackWithATeamsOwnResources_IsToldByWhatHasTheClustersTag(string arn, string account, string region)
+    {
+        var export = JsonElement.Parse($$"""
+            { "deployment": { "resources": [
+              { "urn": "team", "id": "1", "inputs": { "allowedAccountIds": "[\"222222222222\"]", "region": "us-west-2" } },
+              { "urn": "aws", "id": "2", "inputs": { "allowedAccountIds": "[\"111111111111\"]", "region": "eu-west-1" } },
+              { "type": "aws:ebs/volume:Volume", "provider": "team::1" },
+              { "provider": "aws::2", "inputs": { "tags": { "quorum:cluster": "books" } }, "outputs": { "arn": "{{arn}}" } }
+            ] } }
+            """);
+
+        Assert.Equal(new StackOwner("books", account, region, HasEcsCluster: false), StackOwner.Of(export));
+    }
+
+    [Theory]
+    [InlineData("deleting")]
+    [InlineData("deleted")]
+    public async Task NewStack_BesideWhatIsLeftOfADeletedCluster_IsNotRefused(string volume) =>
+        Assert.Null(await RefusalAsync(StackState.Missing, "INACTIVE", volume));
+
+    [Fact]
+    public async Task NewStack_WhileEcsShowsNoInstances_PassesOnlyWhenEcsKnowsNoCluster()
+    {
+        var missing = new ClusterNotFoundException("no such cluster") { StatusCode = HttpStatusCode.BadRequest };
+        var denied = new AmazonECSException("not allowed") { StatusCode = HttpStatusCode.BadRequest };
+
+        Assert.Null(await RefusalAsync(StackState.Missing, failure: missing));
+        Assert.IsType<StageException>(await RefusalAsync(StackState.Missing, failure: denied));
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task Stack_AtTheRecordedHomeOfARunningCluster_IsRefusedUnlessItHasTheEcsCluster(bool hasEcsCluster, bool isRefused)
+    {
+        var state = StackState.Missing with { Owner = new("quorum-local", null, null, hasEcsCluster) };
+
+        Assert.Equal(isRefused, await RefusalAsync(state, service: "ACTIVE") is WrongStackException);
+    }
+
+    /// <summary>The cluster's record names this stack as its home. The account lists one service and one volume.</summary>
+    private static async Task<Exception?> RefusalAsync(
+        StackState state, string service = "INACTIVE", string volume = "deleted", Exception? failure = null)
+    {
+        const string record = """{"home":{"stack":"local","backend":""},"runs":[]}""";
+        var clients = new StackClients(
+            Scripted.Client<IAmazonECS>(Answer),
+            Scripted.Client<IAmazonEC2>(Answer),
+            Scripted.Client<IAmazonSimpleSystemsManagement>(Answer),
+            _ => throw new NotSupportedException());
+        return await Record.ExceptionAsync(() => new StackGuard(Configs.Local("unused"), clients).RequireAsync(state, default));
+
+        object Answer(object request) => request switch
+        {
+            GetParameterRequest => new GetParameterResponse { Parameter = new() { Value = record } },
+            DescribeVolumesRequest => new DescribeVolumesResponse { Volumes = [new() { VolumeId = "vol-1", State = volume }] },
+            ListServicesRequest => new ListServicesResponse { ServiceArns = ["es-a1"] },
+            DescribeServicesRequest => new DescribeServicesResponse { Services = [new() { Status = service }] },
+            _ => failure is null ? new ListContainerInstancesResponse() : throw failure,
+        };
+    }
+}

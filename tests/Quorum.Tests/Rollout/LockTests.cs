@@ -1,0 +1,165 @@
+using System.Net;
+using System.Text.Json;
+using Amazon.SimpleSystemsManagement;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Clients.Local;
+using Quorum.Features.Roll;
+using Quorum.Rollout;
+using Quorum.Tests.Access;
+
+namespace Quorum.Tests.Rollout;
+
+/// <summary>The cluster's lock beside a second run, and on a store that fails.</summary>
+public sealed class LockTests
+{
+    private static readonly LockOwner Ann = new("Ann", "a");
+    private static readonly TimeSpan Expiry = Policy.Default.Lock.Expiry;
+
+    private readonly ObedientCluster _cluster = new(Make.Goal(3, 1));
+
+    /// <summary>The versions of the lock's parameter. One that SSM has dropped is null.</summary>
+    private readonly List<string?> _versions = [];
+
+    private SsmLock Stored => new(Scripted.Client<IAmazonSimpleSystemsManagement>(Answer), "lock");
+
+    private RollLock Lock => new(_cluster, Ann, _cluster, Policy.Default, _cluster);
+
+    [Fact]
+    public async Task Acquire_RepeatedAfterALostAnswer_HoldsTheLock()
+    {
+        await Stored.AcquireAsync(Ann, Make.Now, Expiry, default);
+
+        Assert.True((await Stored.AcquireAsync(Ann, Make.Now, Expiry, default)).Held);
+    }
+
+    [Theory]
+    [InlineData(true, 0, true)]
+    [InlineData(false, 0, false)]
+    [InlineData(false, 91, true)]
+    public async Task Acquire_OfADeadRunsLock_WaitsForItsExpiryUnlessItRanHere(bool ranHere, int seconds, bool isTaken)
+    {
+        _versions.Add(HeldBy("Bob", host: ranHere ? Processes.Place : "elsewhere"));
+
+        Assert.Equal(isTaken, (await Stored.AcquireAsync(Ann, Make.Now.AddSeconds(seconds), Expiry, default)).Held);
+    }
+
+    [Fact]
+    public async Task Holder_OfAReleaseThatNamesNoVersion_Counts()
+    {
+        _versions.AddRange([HeldBy("Eve"), HeldBy("Bob")]);
+
+        Assert.Equal("Bob", await Stored.HolderAsync(Make.Now, Expiry, default));
+    }
+
+    [Theory]
+    [InlineData(false, "Eve")]
+    [InlineData(true, "Bob")]
+    public async Task Holder_WhoWroteTooLate_CountsOnlyWhenTheEarlierVersionsAreGone(bool areGone, string holder)
+    {
+        _versions.AddRange([null, areGone ? null : HeldBy("Eve", follows: 1), HeldBy("Bob", follows: 1)]);
+
+        Assert.Equal(holder, await Stored.HolderAsync(Make.Now, Expiry, default));
+    }
+
+    [Fact]
+    public async Task Release_ByARunThatHasLostTheLock_LeavesItWithItsHolder()
+    {
+        _versions.Add(HeldBy("Bob"));
+
+        await Stored.ReleaseAsync(Ann, default);
+
+        Assert.Equal("Bob", await Stored.HolderAsync(Make.Now, Expiry, default));
+    }
+
+    [Fact]
+    public async Task Break_OfALockThatWasNeverTaken_LeavesNoParameter()
+    {
+        await Stored.BreakAsync(default);
+
+        Assert.Empty(_versions);
+    }
+
+    [Fact]
+    public async Task Lock_ThatIsLent_IsNeitherTakenNorFreed()
+    {
+        var lent = new RollLock(_cluster, Ann with { IsLent = true }, _cluster, Policy.Default, _cluster);
+
+        await lent.TakeAsync("q", default);
+        await lent.ReleaseAsync();
+
+        Assert.Empty(_cluster.Told);
+    }
+
+    [Fact]
+    public async Task Take_BehindASilentHolder_SaysOnceWhomItWaitsFor()
+    {
+        var awaited = new List<string>();
+        _cluster.Before = _ => _cluster.Holder = _cluster.Now < Make.Now + Expiry ? new(false, "Bob", Make.Now) : null;
+
+        await new RollLock(_cluster, Ann, _cluster, Policy.Default, _cluster) { WhenWaiting = awaited.Add }.TakeAsync("q", default);
+
+        Assert.Equal(["Bob"], awaited);
+    }
+
+    [Fact]
+    public async Task Calls_AfterASleepInWhichNobodyTookTheLock_AreSentAfterOneHeartbeat()
+    {
+        var held = Lock;
+        await held.TakeAsync("q", default);
+        _cluster.Now += Expiry;
+
+        (await held.TermAsync()).Require();
+        (await held.TermAsync()).Require();
+
+        Assert.Equal(["lock", "beat"], _cluster.Told);
+    }
+
+    [Fact]
+    public async Task Call_AfterASleepInWhichAnotherRunTookTheLock_IsRefusedAndEndsTheRun()
+    {
+        string? lostTo = null;
+        var held = new RollLock(_cluster, Ann, _cluster, Policy.Default, _cluster) { WhenLost = holder => lostTo = holder };
+        await held.TakeAsync("q", default);
+        _cluster.Now += Expiry;
+        _cluster.Holder = new(false, "Bob", _cluster.Now);
+
+        await Assert.ThrowsAsync<TransientPortException>(async () => await held.TermAsync());
+
+        Assert.Equal("Bob", lostTo);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task HeartbeatAndRelease_ThatFail_PassOverOnlyTheStoresOwnTrouble(bool isTheStores)
+    {
+        Exception failure = isTheStores ? new TransientPortException("throttled") : new InvalidOperationException("a bug");
+        var work = new TaskCompletionSource();
+        _cluster.Before = call =>
+        {
+            work.TrySetResult();
+            if (call is "beat" or "unlock") throw failure;
+        };
+        var thrown = isTheStores ? null : failure;
+
+        Assert.Same(thrown, await Record.ExceptionAsync(() => Lock.KeepDuringAsync(work.Task)));
+        Assert.Same(thrown, await Record.ExceptionAsync(() => Lock.ReleaseAsync().AsTask()));
+    }
+
+    private static string HeldBy(string name, int follows = 0, string host = "elsewhere") =>
+        JsonSerializer.Serialize(new { name, token = name, heartbeat = Make.Now, host, process = 99999999, follows });
+
+    private object Answer(object request)
+    {
+        if (request is PutParameterRequest put)
+        {
+            _versions.Add(put.Value);
+            return new PutParameterResponse { Version = _versions.Count };
+        }
+
+        var version = ((GetParameterRequest)request).Name.Split(':') is [_, var number] ? int.Parse(number, null) : _versions.Count;
+        return _versions.ElementAtOrDefault(version - 1) is { } value
+            ? new GetParameterResponse { Parameter = new() { Value = value, Version = version } }
+            : throw new ParameterNotFoundException("no such version") { StatusCode = HttpStatusCode.BadRequest };
+    }
+}
