@@ -60,6 +60,25 @@ public sealed class SlotChangeTests
         Expect(null, Change(One, Two).RequireNoSmallerVolume);
     }
 
+    [Fact]
+    public void Volume_ThatIsReplaced_MayBeSmaller()
+    {
+        var change = Change(One with { VolumeSize = 900 }, One);
+        Expect(null, (change with { Leaving = [.. change.Present.Keys] }).RequireNoSmallerVolume);
+    }
+
+    [Fact]
+    public void Slots_WithoutAVote_DoNotMakeUpForMastersThatLeave() => Expect(
+        "1 of 3 votes",
+        () => (Change(Two, Two) with { Leaving = ["es-b1", "es-c1"] }).RequireQuorum(Nodes(Two), Voting(Two)));
+
+    [Fact]
+    public void Shards_TooManyToName_AreCounted()
+    {
+        var copies = Enumerable.Range(0, 23).Select(shard => new ShardCopy("books", shard, true, ShardState.Started, "es-a2", "es-a2"));
+        Expect("and 3 more", () => Change(Two, One).RequireCopies(Nodes(Two), [.. copies]));
+    }
+
     private static void Expect(string? refusal, Action rule)
     {
         if (refusal is null) rule();

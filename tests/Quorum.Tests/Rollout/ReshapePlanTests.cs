@@ -45,6 +45,14 @@ public sealed class ReshapePlanTests
         ["two masters are accepted"] = (new("a1:md b1:md c1:md>d") { Policy = new() { SkipRules = ["ha-cluster"] } }, null),
         ["a new version, and slots leave"] = (new("*1:md *2:d>", "8.18.1"), "from 8.17.2 to 8.18.1 while slots leave"),
         ["a new version, and slots come"] = (new("*1:md *2:>d", "8.18.1"), null),
+        ["a new version, and roles change"] = (new("*0:m *1:md>d", "8.18.1"), "from 8.17.2 to 8.18.1 while slots leave or change"),
+        ["a new version, and the leaving slot is down"] = (new Reshaped("*1:md a2:d>", "8.18.1").Down("a2"), null),
+        ["the version is not known"] = (new("*1:md *2:d>", ""), null),
+        ["there never was a hot tier"] = (new("*1:mw *2:w>"), null),
+        ["the only master stays"] = (new("a1:md a2:d>"), null),
+        ["roles change without a drain"] = (new Reshaped("*1:md>mh").Shard("a1 b1 c1"), null),
+        ["a place on the way, but none at the end"] = (
+            new Reshaped("*0:m a1:d>m *2:d *3:d>").Shard("a1 b2 c2", 45).Shard("a3 b3 c3", 41), "but only 255 GiB would fit"),
         ["nothing could be read"] = (new Reshaped("*1:md *2:d>").With(seen => seen with { Unread = "503" }), "cannot be read: 503"),
     };
 

@@ -117,6 +117,25 @@ public sealed class ReshapeSituationTests
     }
 
     [Fact]
+    public void Master_WhoseHeirIsNoMasterYet_MayNotLeave()
+    {
+        var cluster = new Reshaped("a1:md b1:md c1:md> c2:d>md");
+
+        var finding = ReshapeRules.Check(cluster.View, cluster.Slots("c1"));
+
+        Assert.Contains("3 voters, and 2 masters besides c1", finding?.Text);
+    }
+
+    [Fact]
+    public void Slot_ThatStaysAndKeepsItsVote_IsNotHeldForVotersOrOnlyCopies()
+    {
+        var cluster = new Reshaped("*1:md>mh").Voters("a1");
+
+        Assert.Null(ReshapeRules.Check(cluster.View, cluster.Slots("a1")));
+        Assert.Equal("green", ReshapeRules.Check(cluster.Shard("-").View, cluster.Slots("a1"))?.Name);
+    }
+
+    [Fact]
     public void Drain_WhereNoRecordCanBeMade_UsesTheFilter()
     {
         var slot = Shrinks.Slots("a2");

@@ -77,6 +77,35 @@ public sealed class DeployedCommitTests : IDisposable
         Assert.Contains("uncommitted", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
     }
 
+    /// <summary>The deployed commit is dated before or after every other one, so that its time can contradict the history.</summary>
+    [Theory]
+    [InlineData(0L)]
+    [InlineData(long.MaxValue)]
+    public void Checkout_OfTheMainBranchsWorkflow_IsOlderByItsHistoryAndElseByItsTime(long time)
+    {
+        var deployed = new DeployedCommit(new DatedCommit(Deploy().Id, time));
+        var unknown = new DeployedCommit(new DatedCommit(new('a', 40), time));
+        Clone();
+        Run(Theirs, "reset", "--quiet", "--hard", "HEAD~1");
+
+        Assert.False(IsOlder(deployed, Ours));
+        Assert.True(IsOlder(deployed, Theirs));
+        Assert.Equal(time > 0, IsOlder(unknown, Ours));
+        Assert.False(IsOlder(unknown, _folder.Path));
+        Assert.False(unknown.Commit.IsNewerThan(new(_folder.Path)));
+
+        static bool IsOlder(DeployedCommit commit, string root) =>
+            Gap.Between(commit, root, isMainsWorkflow: true, Advice.Deploy) is not null;
+    }
+
+    [Fact]
+    public void Checkout_ShallowAndOlder_IsToldThatItIsOlder()
+    {
+        Clone("--depth", "1");
+
+        Assert.Contains("is older than", WhyUnknown(new(new DatedCommit(new('a', 40), long.MaxValue)), Theirs), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("refs/heads/main", "", "work/search", true, false)]
     [InlineData("refs/heads/feature", "", "work", false, false)]

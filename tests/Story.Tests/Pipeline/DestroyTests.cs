@@ -72,6 +72,20 @@ public sealed class DestroyTests : Story
         Assert.Empty(await Lab.InstancesAsync("running"));
     }
 
+    /// <summary>The embedded AWS loses its stack with the last resource, and the records go only after that.</summary>
+    [Fact]
+    [FromNothing]
+    public async Task Destroy_AfterARunThatDiedBehindTheLastResource_ForgetsTheCluster()
+    {
+        await Lab.MustAsync("LocalUp");
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        await context.Aws.Ssm.WriteAsync($"{Lab.Settings.ParameterPath}/bootstrapped", "uuid", overwrite: true, Lab.Cancellation);
+
+        await DestroyAsync([.. Volumes, "snapshot-bucket"]);
+
+        Assert.Null(await context.Store.ReadBootstrappedAsync(Lab.Cancellation));
+    }
+
     private async Task<StageOutcome> DestroyAsync(params string[] named)
     {
         using var context = new StageContext(Lab.Settings, Lab.Clock);

@@ -1,0 +1,49 @@
+using System.Runtime.Versioning;
+using Quorum.Features.Stacks;
+using Quorum.Foundation;
+
+namespace Infra.Tests.Automation;
+
+/// <summary>A Destroy that follows an earlier one.</summary>
+[UnsupportedOSPlatform("windows")]
+public sealed class TeardownTests : PulumiTest
+{
+    [Fact]
+    public async Task Name_ThatTheStackLacks_IsASlipUnlessAnEarlierRunMayHaveDeletedIt()
+    {
+        pulumi.State = Recorded.Text(17, "state");
+        using var stack = await ClusterStack.OpenAsync(new(SystemClock.Instance, null, Clients), Settings, false, Progress, default);
+
+        await Assert.ThrowsAsync<InputException>(() => new Teardown(stack, ["es-z9-data"], Progress).PlanAsync(default));
+        Assert.Empty((await new Teardown(stack, ["es-z9-data"], Progress) { AreNamesChecked = true }.PlanAsync(default)).Deleted);
+        Assert.Empty((await new Teardown(stack, ["key", "github-provider"], Progress).PlanAsync(default)).Deleted);
+    }
+
+    [Fact]
+    public async Task Destroy_WithNothingLeftToDo_WritesNoState()
+    {
+        pulumi.State = Recorded.Text(17, "state");
+
+        Assert.Equal(StageResult.Unchanged, (await DestroyAsync()).Result);
+        Assert.False(pulumi.Called("stack import") || pulumi.Called("destroy"));
+        Assert.Contains("\"stack\":\"prod\"", Records[^1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Bucket_LeftOpen_IsClosedAndHoldsTheClustersNameUntilItGoes()
+    {
+        pulumi.State = Recorded.Text(19, "state");
+        var asked = new List<string>();
+        Wire = request =>
+        {
+            asked.Add(request);
+            return "<ListVersionsResult/>";
+        };
+
+        Assert.Equal(StageResult.Changed, (await DestroyAsync()).Result);
+        Assert.Contains(Recorded.Cluster, Assert.Single(asked), StringComparison.Ordinal);
+
+        await DestroyAsync("snapshot-bucket");
+        Assert.DoesNotContain("prod", Records[^1], StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,151 @@
+using Quorum.Cluster.History;
+using Quorum.Commands.Deploy.Consent;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Stories.Kibana;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>What a checkout that lacks the deployed commit may do, and what it is told.</summary>
+public sealed class RemovalGuardTests : Story
+{
+    private const string Users = "cluster/users.json";
+
+    [Fact]
+    [FromNothing]
+    public async Task Stack_FromAnOlderCommit_IsRefusedForEachThingThatItWouldLose()
+    {
+        Lab.Copy.Configure(("Kibana", "true"), ("SlotsPerZone", "2"), Option("loadBalancer=true"));
+        var older = Lab.Commit("Begin");
+        Lab.Commit("Go on");
+        await Lab.MustAsync("ProvisionInfra");
+        Lab.SwitchTo(older);
+        var parameters = File.ReadAllText(Lab.At(Lab.ParameterFile));
+
+        Assert.Empty(await LostAsync(Option("loadBalancer=true;logRetentionDays=60;snapshotVersionDays=31")));
+        Assert.Equal(["remove 3 slots: es-a2, es-b2, es-c2"], await LostAsync(("SlotsPerZone", "1")));
+        Assert.Equal(["remove Kibana"], await LostAsync(("Kibana", "false"), ("InfraOptions", "loadBalancer=true")));
+        Assert.Equal(["remove Kibana's address"], await LostAsync(("InfraOptions", "loadBalancer=true")));
+        Assert.Equal(["remove the load balancer"], await LostAsync(Option("loadBalancer=false")));
+        Assert.Equal(
+            ["shorten the retention of the logs: 30 → 7 days", "shorten the retention of deleted files of snapshots: 30 → 29 days"],
+            await LostAsync(Option("loadBalancer=true;logRetentionDays=7;snapshotVersionDays=29")));
+
+        // A cluster that has never formed has no definitions to lose.
+        Assert.Empty(await DefinitionsLostAsync());
+
+        // Only the cluster's own name is consent.
+        Assert.NotEmpty(await RefusedAsync(context => new RemovalGuard(context, "another").RequireAsync(Lab.Cancellation)));
+        Assert.Empty(await RefusedAsync(context => new RemovalGuard(context, Lab.ClusterName).RequireForInfraAsync(Lab.Cancellation)));
+
+        static (string, string) Option(string option) => ("InfraOptions", $"{KibanaAddressTests.Ours};{option}");
+
+        Task<string[]> LostAsync(params (string Name, string Value)[] edits)
+        {
+            Lab.Copy.Write(Lab.ParameterFile, parameters);
+            Lab.Copy.Configure(edits);
+            return InfraLostAsync();
+        }
+    }
+
+    [Fact]
+    public async Task Definitions_FromAnOlderCommit_AreRefusedWhenSomethingEndsOrNothingCanBeRead()
+    {
+        var older = Lab.Commit("Begin");
+        Lab.Copy.Write(Users, """
+            {"ada":{"read":["a"],"api_key":true},"bob":{"read":["a"]},"cyd":{"read":["a"],"api_key":true},
+             "dee":{"read":["a"],"api_key":true}}
+            """);
+        var newer = Lab.Commit("Add users");
+        await NoteAsync();
+        Lab.SwitchTo(older);
+        Assert.Empty(await InfraLostAsync());
+        Assert.Empty(await DefinitionsLostAsync());
+
+        Lab.SwitchTo(newer);
+        await Lab.MustAsync("RollService");
+        Lab.SwitchTo(older);
+        Lab.Copy.Write(Users, """{"ada":{"read":["b"],"api_key":true},"bob":{"read":["b"]},"cyd":{"read":["a"]}}""");
+        Assert.Equal(["disable user dee", "end the API key of user cyd"], await DefinitionsLostAsync());
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.OnClusterAsync(
+            (context, cluster) => new Removals(context).OfDefinitionsAsync(cluster, new(canceled: true))));
+
+        await Lab.StopAsync("es-a1", "es-b1", "es-c1");
+        Assert.Equal(["perhaps remove definitions, which cannot be read"], await DefinitionsLostAsync());
+    }
+
+    [Fact]
+    [FromNothing]
+    public async Task Checkout_BesideTheDeployedCommit_IsToldThatItGoesBackOnlyIfItDoes()
+    {
+        // A preview goes on while the embedded AWS is down.
+        Assert.Null(await WayBackAsync(isPreview: true));
+
+        await Lab.MustAsync("LocalUp");
+        var older = Lab.Commit("Begin");
+        var deployed = Lab.Commit("Go on");
+        await NoteAsync();
+
+        Lab.SwitchTo(older);
+        Assert.Contains("to the older commit", await WayBackAsync(isPreview: true), StringComparison.Ordinal);
+
+        // Without a stack there is nothing to lose.
+        Assert.Empty(await InfraLostAsync());
+
+        // A workflow on the main branch is the team's decision, and so is the preview of a pull request into it.
+        Lab.Commit("Go another way");
+        Assert.Contains("does not contain it", await WayBackAsync(isPreview: true), StringComparison.Ordinal);
+        Assert.Contains("does not contain it", await WayBackAsync(job: ("GITHUB_BASE_REF", "main")), StringComparison.Ordinal);
+        Assert.Null(await WayBackAsync(isPreview: true, job: ("GITHUB_BASE_REF", "main")));
+        Assert.Null(await WayBackAsync(job: ("GITHUB_REF", "refs/heads/main")));
+
+        Lab.SwitchTo(deployed);
+        Lab.Commit("Go further");
+        Assert.Null(await WayBackAsync());
+        Lab.MakeShallow();
+        Assert.Null(await WayBackAsync());
+
+        Directory.Delete(Lab.At(".git"), recursive: true);
+        Assert.Null(await WayBackAsync());
+        await NoteAsync();
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        Assert.Equal(deployed, (await DeployedCommit.ReadAsync(context, Lab.Cancellation))?.Id);
+    }
+
+    private async Task<string?> WayBackAsync(bool isPreview = false, (string Name, string Value)? job = null)
+    {
+        var variables = new Dictionary<string, string>();
+        if (job is var (name, value)) variables = new() { ["GITHUB_ACTIONS"] = "true", ["GITHUB_WORKSPACE"] = Lab.Root, [name] = value };
+        Invocation.Current = new(Lab.Profile, [], []) { Variable = variables.GetValueOrDefault };
+
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        return await new RemovalGuard(context, null) { IsPreview = isPreview }.WayBackAsync(Lab.Cancellation);
+    }
+
+    private async Task NoteAsync()
+    {
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        await new RemovalGuard(context, null).NoteAsync(Lab.Cancellation);
+    }
+
+    private Task<string[]> InfraLostAsync() =>
+        RefusedAsync(context => new RemovalGuard(context, null).RequireForInfraAsync(Lab.Cancellation));
+
+    private Task<string[]> DefinitionsLostAsync() => RefusedAsync(async context =>
+    {
+        var cluster = await context.ReadClusterAsync(Lab.Cancellation);
+        await new RemovalGuard(context, null).RequireForDefinitionsAsync(cluster, Lab.Cancellation);
+    });
+
+    /// <returns>The losses that the refusal lists, and none without a refusal.</returns>
+    private async Task<string[]> RefusedAsync(Func<StageContext, Task> check)
+    {
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        var refusal = await Record.ExceptionAsync(() => check(context));
+        if (refusal is null) return [];
+
+        Assert.Contains("a deployment would:\n  ", refusal.Message, StringComparison.Ordinal);
+        return refusal.Message.Split("\n  ")[1..];
+    }
+}
