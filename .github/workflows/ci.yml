@@ -42,7 +42,7 @@ jobs:
       - run: exec ./build.sh Test
         env:
           QUORUM_PACKAGES: ${{ matrix.packages }}
-      - run: exec ./build.sh TestScenarios
+      - run: exec ./build.sh TestScenarios --test-part share
         env:
           QUORUM_PACKAGES: ${{ matrix.packages }}
       - run: exec ./build.sh Rehearse --interruptions share

@@ -7,8 +7,11 @@ internal static class Tier
 
     public const string Test = "Test";
 
-    /// <summary><c>.ci/run</c> plays it for every commit.</summary>
+    /// <summary>Each commit plays a share of these, and the scheduled run plays all.</summary>
     public const string Ci = "Ci";
+
+    /// <summary>A trait of its own, which puts a test of <see cref="Ci"/> into every share. Its value says why.</summary>
+    public const string EveryCommit = "EveryCommit";
 
     /// <summary>The scheduled workflow plays it.</summary>
     public const string Scheduled = "Scheduled";

@@ -15,6 +15,7 @@ public sealed class ReleasedRepositoryTests(Desk desk) : IClassFixture<Desk>
 
     [Theory]
     [MemberData(nameof(Releases))]
+    [Trait(Tier.EveryCommit, "the packages are what teams get")]
     public async Task Repository_WithTodaysPackages_IsToldItsStepsOnceAndKeepsItsCluster(string release)
     {
         await desk.RunAsync(release, $"tar -xzf '{Folder}/{release}/repository.tgz' && git init -q");

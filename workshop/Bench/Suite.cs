@@ -6,7 +6,7 @@ namespace Quorum.Bench;
 internal static class Suite
 {
     private const string TimesFile = "artifacts/ci-times.json";
-    private const int TestAimMinutes = 6, CiAimMinutes = 30, ShortCommit = 7;
+    private const int TestAimMinutes = 6, CiAimMinutes = 20, ShortCommit = 7;
 
     private static readonly JsonSerializerOptions Format =
         new(JsonSerializerDefaults.Web) { RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true };
@@ -19,7 +19,7 @@ internal static class Suite
             ? "Tests"
             : $"From a clean clone, at {string.Concat(times.Commit.Take(ShortCommit))}: {times.Passed:N0} passed, {times.Failed:N0} failed";
         Add("`./build.sh Test`", times?.Test, TestAimMinutes);
-        Add("`./build.sh TestScenarios`", times?.Scenarios, null);
+        Add("a share of the scenarios", times?.Scenarios, null);
         Add("`.ci/run`", times?.Ci, CiAimMinutes);
 
         void Add(string what, double? seconds, int? aim) => bench.Add(new(point, what, "min", seconds is { } took ? [took / 60] : [])

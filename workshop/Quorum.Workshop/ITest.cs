@@ -15,7 +15,7 @@ public interface ITest : IStage
     [Parameter("Test: runs the tests of any tier whose name has this text, e.g. DestroyTests")]
     string? TestName => TryGetValue(() => TestName);
 
-    [Parameter("TestScheduled, TestContainers: plays one of several parts of the chosen tests, e.g. 2/5; all when not given")]
+    [Parameter("TestScenarios, TestScheduled, TestContainers: one of several parts, e.g. 2/5, or share; all when not given")]
     string? TestPart => TryGetValue(() => TestPart);
 
     [Parameter("TestFormat: corrects the files")]
@@ -48,11 +48,12 @@ public interface ITest : IStage
     /// <param name="tiers">Their trials are left to <c>TestContainers</c>. Only a run of the scheduled tier plays the whole law.</param>
     private Task RunTestsAsync(string target, string label, params string[] tiers) => Session.ShowAsync(target, command =>
     {
+        var part = Testing.TestPart.Parse(TestPart);
         var run = new TestRun(RootDirectory, label, WorkshopCommands.Say)
         {
             Project = TestProject,
-            OwnPart = Testing.TestPart.Parse(TestPart),
-            Precompiles = tiers is not [Tier.Test],
+            OwnPart = part,
+            Precompiles = tiers is not [Tier.Test] && !part.IsAShare,
         };
         return Session.PlayAsync(run, IsChosen, command.Cancellation);
 

@@ -47,6 +47,19 @@ public sealed class TestRunTests
         List<TestCase> Shuffled(TestCase[] tests) => [.. tests.OrderBy(_ => chance.Next())];
     }
 
+    [Fact]
+    public void Share_OfAnyCommit_HasAFifthAndTheTestsOfEveryCommit()
+    {
+        var marked = new TestCase("a", "A.a", "A", new() { [Tier.EveryCommit] = ["it is important"] });
+        TestCase[] always = [marked, marked with { ID = "b", DisplayName = "A.b" }];
+        var others = Enumerable.Range(0, 50).Select(id => new TestCase($"{id}", $"A.{id}", "A"));
+
+        var share = TestPart.Parse("share").Of([.. always, .. others], test => test);
+
+        Assert.Equal(always, share.Take(2));
+        Assert.Equal(12, share.Count);
+    }
+
     [Theory]
     [InlineData("2")]
     [InlineData("0/5")]

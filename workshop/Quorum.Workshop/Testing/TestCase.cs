@@ -15,6 +15,8 @@ internal sealed record TestCase(string ID, string DisplayName, string Class, Dic
     /// <summary>It plays the whole law of interruptions for one situation.</summary>
     public bool IsOfTheLaw => Values("Law").Contains("Interruptions");
 
+    public bool IsOfEveryCommit => Values(Tiers.EveryCommit) is not [];
+
     /// <summary>Tests with the same text here are played by one process, because they share something that is slow to make.</summary>
     public string Fixture => Values("Fixture").FirstOrDefault(DisplayName);
 

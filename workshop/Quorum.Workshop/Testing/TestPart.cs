@@ -1,5 +1,6 @@
 using System.Globalization;
 using Quorum.Foundation;
+using Quorum.Testing;
 
 namespace Quorum.Workshop.Testing;
 
@@ -7,31 +8,36 @@ namespace Quorum.Workshop.Testing;
 /// <param name="Number">Counts from 1.</param>
 internal sealed record TestPart(int Number, int Count)
 {
-    private const int MostParts = 100;
+    private const int MostParts = 100, Shares = 5;
 
-    /// <param name="text">As in <c>2/5</c>. Null means the whole.</param>
+    /// <summary>A commit's share also has the tests that every commit plays.</summary>
+    public bool IsAShare { get; private init; }
+
+    /// <param name="text">As in <c>2/5</c>, or <c>share</c> for the part that the commit chooses. Null means the whole.</param>
     /// <exception cref="InputException">It is something else.</exception>
     public static TestPart Parse(string? text)
     {
         if (text is null) return new(1, 1);
+        if (text == "share") return new(1 + (int)(CommitSeed.Value % Shares), Shares) { IsAShare = true };
 
         var numbers = text.Split('/').Select(word => int.TryParse(word, NumberStyles.None, null, out var number) ? number : 0).ToList();
         if (numbers is [> 0 and var part, <= MostParts and var count] && part <= count) return new(part, count);
 
-        throw new InputException([new("TestPart", text, $"expected a part and the number of parts, e.g. 2/5; at most {MostParts}")]);
+        throw new InputException([new("TestPart", text, $"expected share, or one of at most {MostParts} parts, e.g. 2/5")]);
     }
 
     /// <summary>Goes by names and weights only, so that jobs on different machines agree.</summary>
     public List<T> Of<T>(IReadOnlyList<T> items, Func<T, TestCase> testOf)
     {
+        var own = items.Where(item => IsAShare && testOf(item).IsOfEveryCommit).ToHashSet();
+
         // Tests that share a fixture stay together, or each part would make it again.
-        var groups = items.GroupBy(item => testOf(item).Fixture)
+        var groups = items.Except(own).GroupBy(item => testOf(item).Fixture)
             .Select(group => (group.Key, Items: group, Weight: group.Sum(item => testOf(item).Weight)))
             .OrderByDescending(group => group.Weight)
             .ThenBy(group => group.Key, StringComparer.Ordinal);
 
         var loads = new int[Count];
-        var own = new HashSet<T>();
         foreach (var group in groups)
         {
             var lightest = Array.IndexOf(loads, loads.Min());
