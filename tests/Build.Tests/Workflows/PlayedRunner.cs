@@ -147,7 +147,8 @@ internal sealed partial class PlayedRunner(
         Double("bin/micromamba", "exit 0");
         Double("bin/python3", $"""
             [ "$1 $2" = '-m venv' ] || exec '{ProcessRun.OnPath("python3")}' "$@"
-            mkdir -p "$3/bin" && printf '#!/bin/sh\n' >"$3/bin/pip" && chmod +x "$3/bin/pip"
+            for folder; do :; done
+            mkdir -p "$folder/bin" && printf '#!/bin/sh\n' >"$folder/bin/pip" && chmod +x "$folder/bin/pip"
             """);
         Double("bin/docker", $"echo \"docker $*\" >>'{outside}/calls'");
         Double("bin/gh", $$"""

@@ -198,8 +198,10 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
         _repository.Secrets["PACKAGE_FEED_KEY"] = "k";
         _repository.Failing.Add(failing);
 
-        await _repository.PlayAsync("release.yml");
+        var jobs = await _repository.PlayAsync("release.yml");
 
+        var failed = jobs.SelectMany(job => job.Steps).Where(step => step.Outcome == "failure");
+        Assert.All(failed, step => Assert.StartsWith($"exec ./build.sh {failing.Split(' ')[0]}", step.What));
         const string package = "artifacts/packages/Quorum.Build.1.10.0.nupkg";
         string[] published =
         [
