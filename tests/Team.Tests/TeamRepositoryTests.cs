@@ -6,6 +6,7 @@ namespace Team.Tests;
 
 /// <summary>What docs/your-repository.md and docs/from-a-fork.md promise, with real packages in a folder feed.</summary>
 [Trait(Tier.Name, Tier.Scheduled)]
+[Trait("Weight", "40")]
 [Trait("Fixture", nameof(TeamRepositoryTests))]
 public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsyncLifetime
 {

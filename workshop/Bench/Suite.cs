@@ -19,7 +19,7 @@ internal static class Suite
             ? "Tests"
             : $"From a clean clone, at {string.Concat(times.Commit.Take(ShortCommit))}: {times.Passed:N0} passed, {times.Failed:N0} failed";
         Add("`./build.sh Test`", times?.Test, TestAimMinutes);
-        Add("a share of the scenarios", times?.Scenarios, null);
+        Add("`./build.sh TestScenarios`", times?.Scenarios, null);
         Add("`.ci/run`", times?.Ci, CiAimMinutes);
 
         void Add(string what, double? seconds, int? aim) => bench.Add(new(point, what, "min", seconds is { } took ? [took / 60] : [])

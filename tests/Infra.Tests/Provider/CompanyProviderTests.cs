@@ -11,6 +11,7 @@ using Quorum.Infra;
 namespace Infra.Tests.Provider;
 
 [Trait(Tier.Name, Tier.Scheduled)]
+[Trait("Weight", "60")]
 public sealed class CompanyProviderTests : IAsyncLifetime
 {
     private const string RobotsKey = "Backup Plan";

@@ -1,6 +1,7 @@
 namespace Infra.Tests.Provider;
 
 [Trait(Tier.Name, Tier.Scheduled)]
+[Trait("Weight", "60")]
 public sealed class ProviderTests
 {
     [Fact]

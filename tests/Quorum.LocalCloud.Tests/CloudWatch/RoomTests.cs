@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Quorum.Commands;
@@ -61,7 +62,7 @@ public sealed class RoomTests : IAsyncLifetime
             hot: too full to rebuild a lost zone's copies (over 57 %)
 
             """,
-            await StatusAsync());
+            WithoutTheVersionsEnd(await StatusAsync()));
         var json = JsonNode.Parse((await RunAsync(new StatusCommand(Watch: false, Json: true))).Text)!;
         Assert.Equal(30, (int)json["room"]![0]!["daysToLowWatermark"]!);
         Assert.Equal("enough", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.ForTheIssue);
@@ -84,6 +85,9 @@ public sealed class RoomTests : IAsyncLifetime
         var status = await StatusAsync();
         Assert.Contains("the start-up script of es-hot-a1, es-hot-a2, es-hot-b1 and 3 more is too old to report bytes", status);
     }
+
+    /// <summary>This test has the real clock, so the day decides whether Status names the end of the version's support.</summary>
+    private static string WithoutTheVersionsEnd(string status) => Regex.Replace(status, @".*\n  → upgrade to .*\n\z", "");
 
     /// <summary>A screen that refreshes reads the history once an hour.</summary>
     private async Task WatchAsync()

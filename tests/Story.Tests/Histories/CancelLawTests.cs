@@ -16,6 +16,7 @@ public sealed class CancelLawTests
     [Theory]
     [MemberData(nameof(OfTheWorkflows))]
     [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
     public Task Run_CancelledAtEachPoint_StopsReportsAndLetsTheNextOneFinish(string situation) =>
         RequireAsync(situation, histories => histories);
 

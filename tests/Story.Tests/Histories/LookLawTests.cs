@@ -30,6 +30,7 @@ public sealed partial class LookLawTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "100")]
     public Task Looks_InEachHistory_ExpectWhatWasDeployed() => Team.PlayAsync<Trouble>(Law, Histories, int.MaxValue, PlayAsync);
 
     [Fact]

@@ -40,6 +40,7 @@ public sealed class OlderCommitLawTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "100")]
     public Task Deploy_InEachHistory_TakesNothingAwayUnasked() =>
         Team.PlayAsync<Origin>(Law, [.. Team.Histories, .. Raised], int.MaxValue, PlayAsync);
 

@@ -10,6 +10,7 @@ public sealed class PlanLawTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "100")]
     public Task Plan_OfEachHistory_IsTheDeployment() => PlayAsync(int.MaxValue);
 
     [Fact]

@@ -12,6 +12,8 @@ public sealed class TrialTests(SharedCluster cluster, ITestOutputHelper output) 
     public static IEnumerable<TheoryDataRow<string>> Trials => AllTrials.InOrder.Select(trial => new TheoryDataRow<string>(trial.Name)
         .WithTrait("Trial", trial.Name)
         .WithTrait("Promise", trial.Promise)
+        .WithTrait("Fixture", AllTrials.GroupOf(trial))
+        .WithTrait("Weight", $"{trial.Weight}")
         .WithTrait(Tier.Name, AllTrials.OfCi.Contains(trial.Name) ? Tier.Ci : Tier.Scheduled));
 
     [Theory]

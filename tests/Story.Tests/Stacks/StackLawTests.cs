@@ -17,6 +17,7 @@ public sealed class StackLawTests
     [Theory]
     [MemberData(nameof(Changes))]
     [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
     public Task Change_BrokenAtEachResource_IsFinishedByThePrintedCommand(string change) => PlayAsync(change, int.MaxValue);
 
     [Fact]

@@ -12,15 +12,20 @@ namespace Quorum.Stories.Real.Parity;
 /// <summary>Holds simulated nodes against the lab's real ones.</summary>
 internal static class ParityTests
 {
-    private const int MostShown = 20, Turns = 8;
+    private const int MostShown = 20, Turns = 4;
 
     public static readonly RealTrial SameAnswers = new(
-        "parity", "simulated nodes allow and deny what real ones do, and refuse by name what they lack", lab => SameAnswersAsync(lab, 1));
+        "parity",
+        "simulated nodes allow and deny what real ones do, and refuse by name what they lack",
+        lab => SameAnswersAsync(lab, (_, _) => true));
 
+    /// <summary>The routes that write cannot take turns, because one takes back what another has made.</summary>
     public static readonly RealTrial Share = new(
-        "parity-share", "parity, for a share of the routes that changes with the commit", lab => SameAnswersAsync(lab, Turns));
+        "parity-share",
+        "parity, for restores, logins, and a share of the routes that read",
+        lab => SameAnswersAsync(lab, (route, place) => route.Reads && CommitSeed.HasTurn(place, Turns)));
 
-    private static async Task<Sight> SameAnswersAsync(Lab lab, int turns)
+    private static async Task<Sight> SameAnswersAsync(Lab lab, Func<SimulatedRoute, int, bool> isPlayed)
     {
         Assert.SkipUnless(lab.IsReal, "it compares simulated nodes with real ones");
 
@@ -33,7 +38,7 @@ internal static class ParityTests
         var superuser = new Login("elastic", real.Superuser, simulated.Superuser);
         var both = new Comparison(new(real.Http, real.Node), new(simulated.Http, simulated.Node), superuser, lab.Cancellation);
 
-        var routes = (await RoutesAsync(beside)).Where((_, place) => CommitSeed.HasTurn(place, turns));
+        var routes = (await RoutesAsync(beside)).Where(isPlayed);
         var lacked = await ParityRun.PlayAsync(both, [.. routes]);
 
         var counts = ParityRun.Counts(both.Findings);

@@ -33,7 +33,7 @@ internal sealed class RouteCases(Comparison both, Fixture fixture)
 
     private async Task SendAsync(SimulatedRoute route, Request request, IReadOnlyList<Login> logins)
     {
-        if (route.Method is "GET" or "HEAD")
+        if (route.Reads)
         {
             await Task.WhenAll(logins.Select(login => SendAsync(route, request, login)));
             return;

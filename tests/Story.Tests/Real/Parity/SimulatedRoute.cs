@@ -18,6 +18,8 @@ internal sealed partial record SimulatedRoute(string[] Methods, string Path, str
 
     public string Method => Methods[0];
 
+    public bool Reads => Method is "GET" or "HEAD";
+
     public bool Deletes => Method == "DELETE";
 
     private bool TakesIndex => Path.Contains("{index", StringComparison.Ordinal);
@@ -29,7 +31,7 @@ internal sealed partial record SimulatedRoute(string[] Methods, string Path, str
     public IEnumerable<Request> Requests()
     {
         if (!TakesIndex) return [Plain];
-        if (Method is not ("GET" or "HEAD")) return Names.Select(For);
+        if (!Reads) return Names.Select(For);
 
         string[] none = Path.Contains("{index?}", StringComparison.Ordinal) ? [""] : [];
         return Names.Concat(NamesForReading).Concat(none).Select(For);
