@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 namespace Build.Tests.Workflows;
 
 /// <summary>What <c>nightly-issue.sh</c> does with the issues after each kind of night.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class NightlyIssueTests
 {
     private const string Smoke = "The nightly smoke test of prod fails", Drill = "The nightly restore drill of staging fails";
