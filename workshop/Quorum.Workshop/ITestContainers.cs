@@ -1,5 +1,4 @@
 using Nuke.Common;
-using Quorum.Build;
 using Quorum.Foundation;
 using Quorum.Settings;
 using Quorum.Workshop.Testing;
