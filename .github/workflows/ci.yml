@@ -68,7 +68,7 @@ jobs:
         with:
           persist-credentials: false
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
-      - run: .github/scripts/pull-official-images.sh 8.19.21 9.5.3
+      - run: .github/scripts/pull-official-images.sh 8.19.21
       - run: exec ./build.sh TestContainers --trials ci --trials-complete
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()

@@ -15,7 +15,10 @@ internal static class AllTrials
 {
     /// <summary><c>.ci/run</c> has the time for these, on one cluster. All others are scheduled.</summary>
     public static readonly string[] OfCi =
-        ["first-deployment-8.19", "parity-share", "restore-short", "upgrade-8.19-9.5", "refuse-9.5-8.19"];
+    [
+        "first-deployment-small", "small-deploy", "shell-connection", "cluster-folder",
+        "role-smoke", "role-application", "role-deploy", "parity-share", "restore-short",
+    ];
 
     private const string SeedPrefix = "restore-seed-";
     private const int TrialsInAGroup = 5;
@@ -57,8 +60,10 @@ internal static class AllTrials
             ApplicationTests.Samples,
             .. ApiKeyTests.Trials,
             .. RoleTests.All,
-            // It compares the first 100 hits of all indices, so it must come before the restores' many documents.
+            // They compare the first 100 hits of all indices, so they must come before the restores' many documents.
+            ParityTests.Share,
             ParityTests.SameAnswers,
+            RestoreTests.Short,
             .. RestoreTests.Trials,
             RestoreSeed.TrialOf("restore-seeds", 1, 2),
         ]),

@@ -1,7 +1,6 @@
 using Quorum.Pipeline.Tests;
 using Quorum.Roll;
 using Quorum.Stories.BadDays;
-using Quorum.Stories.Real.Parity;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real;
@@ -27,8 +26,6 @@ internal static class MajorVersionTests
     public static readonly IReadOnlyList<RealTrial> Upgrade =
     [
         new("first-deployment-8.19", "three nodes of 8.19.21 form one cluster", RollTests.FirstAsync),
-        ParityTests.Share,
-        RestoreTests.Short,
         new("upgrade-8.19-9.5", "8.19.21 → 9.5.3, taken up again after its canary failed: the write proof holds", UpgradeAsync),
         new("refuse-9.5-8.19", "9.5.3 → 8.19.21 is refused before anything changes", RollTests.RefusedAsync(Lab.UsualVersion))
         {

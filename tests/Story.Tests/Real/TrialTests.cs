@@ -40,7 +40,7 @@ public sealed class TrialTests(SharedCluster cluster, ITestOutputHelper output) 
     {
         var trials = AllTrials.OfCi.Select(AllTrials.Find).ToList();
 
-        Assert.Equal(["first-deployment-8.19"], trials.Select(trial => trial.Cluster).Distinct());
+        Assert.Equal(["first-deployment-small"], trials.Select(trial => trial.Cluster).Distinct());
         Assert.Empty(trials.Select(trial => trial.Needs).OfType<string>().Except(AllTrials.OfCi));
     }
 
