@@ -11,7 +11,7 @@ internal sealed class Choice(string text)
     public const string All = "all", Share = "share", Sample = "sample";
 
     /// <summary>A share has one of every so many situations, and one of every so many of their points.</summary>
-    private const int SituationTurns = 3, PointTurns = 10;
+    private const int SituationTurns = 3, PointTurns = 20;
 
     private readonly string[][] _names = [.. text.Split('+').Select(name => name.Split(':', 2))];
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Quorum.Foundation;
-using Quorum.Testing;
+using Seed = Quorum.Testing.CommitSeed;
 
 namespace Quorum.Workshop.Testing;
 
@@ -18,7 +18,7 @@ internal sealed record TestPart(int Number, int Count)
     public static TestPart Parse(string? text)
     {
         if (text is null) return new(1, 1);
-        if (text == "share") return new(1 + (int)(CommitSeed.Value % Shares), Shares) { IsAShare = true };
+        if (text == "share") return new(1 + (int)(Seed.Value % Shares), Shares) { IsAShare = true };
 
         var numbers = text.Split('/').Select(word => int.TryParse(word, NumberStyles.None, null, out var number) ? number : 0).ToList();
         if (numbers is [> 0 and var part, <= MostParts and var count] && part <= count) return new(part, count);

@@ -45,7 +45,7 @@ internal static class ParityTests
         var faults = both.Findings.Where(finding => finding.IsFault).OrderBy(finding => finding.Likeness).ToList();
         Require(faults.Count == 0, $"{counts}. The first:\n{string.Join('\n', faults.Take(MostShown))}");
 
-        var notCompared = $"Not compared, because the test nodes lack them: {string.Join(", ", lacked)}";
+        var notCompared = $"Not compared, because the test nodes lack them: {(lacked is [] ? "none" : string.Join(", ", lacked))}";
         return new($"{counts}. {notCompared}. {RouteSamples.KinderOnTestNodes}");
     }
 
