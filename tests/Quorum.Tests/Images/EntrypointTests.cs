@@ -94,6 +94,16 @@ public sealed class EntrypointTests : IDisposable
         return Refuses(code, says);
     }
 
+    /// <summary>Only a handler can say this. Without one, the first process of a container does not get the signal at all.</summary>
+    [Fact]
+    public Task Stop_WhileTheKeystoreIsFilled_StartsNoNode()
+    {
+        environment["ELASTIC_PASSWORD"] = "a password";
+        folder.Write("home/bin/elasticsearch-keystore", "#!/bin/bash\nkill -TERM $PPID\n", executable: true);
+
+        return Refuses(143, "stopped before Elasticsearch was started");
+    }
+
     [Fact]
     public async Task Start_EverythingInOrder_BecomesTheOfficialEntryPoint()
     {

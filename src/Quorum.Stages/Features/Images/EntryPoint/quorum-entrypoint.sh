@@ -17,10 +17,10 @@
 #   ELASTIC_PASSWORD                the bootstrap password, and
 #   QUORUM_KEYSTORE_<setting>       any other secure setting; both go into Elasticsearch's keystore, and no further
 #
-# Exit codes: 64 wrong environment, 65 wrong data volume, 75 data still in use, 78 the instance is not prepared.
+# Exit codes: 64 wrong environment, 65 wrong data volume, 75 data still in use, 78 the instance is not prepared, 143 stopped.
 set -euo pipefail
 
-readonly E_ENVIRONMENT=64 E_VOLUME=65 E_LOCKED=75 E_INSTANCE=78
+readonly E_ENVIRONMENT=64 E_VOLUME=65 E_LOCKED=75 E_INSTANCE=78 E_STOPPED=143
 readonly MIN_MAP_COUNT=262144 DEFAULT_LOCK_WAIT=120
 readonly home="${QUORUM_ES_HOME:-/usr/share/elasticsearch}" proc="${QUORUM_PROC:-/proc}"
 readonly data="${QUORUM_DATA_MOUNT:-$home/data}" secrets="$home/config/quorum"
@@ -354,6 +354,8 @@ main() {
   local official="${QUORUM_OFFICIAL_ENTRYPOINT:-/usr/local/bin/docker-entrypoint.sh}" tini="${QUORUM_TINI:-/bin/tini}"
   # Anything but the server (a shell, elasticsearch-node) is a person's business: no checks.
   if [[ "${1:-eswrapper}" != eswrapper ]]; then exec "$tini" -- "$official" "$@"; fi
+  # A container's first process gets no signal for which it has no handler. The node would start, and be killed after the stop timeout.
+  trap 'die $E_STOPPED "stopped before Elasticsearch was started"' TERM
   umask 0002
   check_environment
   check_map_count
