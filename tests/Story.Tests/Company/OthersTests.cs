@@ -25,6 +25,7 @@ public sealed class OthersTests : CompanyStory
         await InTheWorkflowAsync("Plan");
         await InTheWorkflowAsync("Deploy");
         Assert.Contains("nothing to change", await InTheWorkflowAsync("ProvisionInfra --dry-run"));
+        Assert.Contains("would change nothing", await InTheWorkflowAsync("Plan"));
 
         // These two update every resource that has tags.
         foreach (var tags in (string[])["""{"Owner":"search"}""", "{}"])

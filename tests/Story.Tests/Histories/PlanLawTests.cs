@@ -18,6 +18,14 @@ public sealed class PlanLawTests
     public Task Plan_OfSomeHistories_IsTheDeployment() => PlayAsync(HistoriesInASample);
 
     [Fact]
+    public async Task Plan_WhenIgnoredTagsAreNoLongerDeclared_IsTheDeployment()
+    {
+        await using var lab = await Lab.OpenAsync(Edits.Start);
+
+        Assert.Equal([], await new PlanTrial(lab, History.Named("revert ignoreTags")).PlayAsync());
+    }
+
+    [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Law_WithPlantedBugs_Fails()
     {

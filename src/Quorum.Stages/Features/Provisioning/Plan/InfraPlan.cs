@@ -25,12 +25,15 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     /// </param>
     public static async Task<InfraPlan> MakeAsync(QuorumSettings settings, CancellationToken cancellation, string? since = null)
     {
-        var json = await GraphExport.ExportAsync(AmiLock.Pinned(settings), settings.Profile);
         var slotsNeedX86 = settings.Infra.Slots.Any(slot => InstanceTypes.Find(slot.InstanceType) is { Arm: false });
         var hasSpareX86Image = settings.Platforms.Count > 1 && !slotsNeedX86;
-        var graph = ResourceGraph.Parse(json) with { HasSpareX86Image = hasSpareX86Image };
         if (settings.Cloud == CloudKind.Local) since ??= (await AppliedGraph.ReadAsync(settings, cancellation))?.Json;
         var before = since is null ? null : ResourceGraph.Parse(since) with { HasSpareX86Image = hasSpareX86Image };
+
+        var declared = AmiLock.Pinned(settings);
+        var config = declared with { IgnoreTags = new ForeignTags(declared, before).Ignored() };
+        var json = await GraphExport.ExportAsync(config, settings.Profile);
+        var graph = ResourceGraph.Parse(json) with { HasSpareX86Image = hasSpareX86Image };
         return new(graph, json, GraphDiff.Between(before, graph), GraphPolicies.Check(graph)) { Before = before };
     }
 

@@ -15,18 +15,14 @@ namespace Quorum.Features.Stacks.Company;
 /// </summary>
 internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, InfraConfig declared, IProgress<StageProgress> progress)
 {
-    private readonly List<string> _ignoredBefore = StackTags.IgnoredBy(stack);
-
-    private readonly HashSet<string> _ownKeys =
-        [.. TagRules.KeysOf(declared), .. stack.Resources.SelectMany(resource => StackTags.KeysIn(resource.Inputs))];
-
+    private readonly ForeignTags _tags = new(declared, stack);
     private InfraConfig? _config;
 
     /// <summary>
     /// Pulumi refreshes with the provider of the last update, which would read a newly ignored tag and then remove it.
     /// So the update that changes the list goes by the state alone.
     /// </summary>
-    public bool MayRefresh => stack.Resources.Count == 0 || !_config!.IgnoreTags.Except(_ignoredBefore).Any();
+    public bool MayRefresh => stack.Resources.Count == 0 || !_config!.IgnoreTags.Except(_tags.IgnoredBefore).Any();
 
     /// <summary>Configures the engine, and returns the plan that an update would then carry out.</summary>
     public async Task<StackPlan> RunAsync(bool refresh, CancellationToken cancellation)
@@ -34,20 +30,17 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
         if (_config is null) await engine.ConfigureAsync(_config = Remembered(), cancellation);
         var plan = await engine.PreviewAsync(refresh && MayRefresh, cancellation);
 
-        var foreign = plan.PresentTags.Where(IsForeign).Except(_config.IgnoreTags).ToList();
+        var foreign = plan.PresentTags.Where(_tags.IsForeign).Except(_config.IgnoreTags).ToList();
         var moving = Moving(plan.Steps).Except(_config.Moving).ToList();
         if (foreign.Count == 0 && moving.Count == 0) return plan;
 
         if (foreign.Count > 0) progress.Report(new("tags of others", "kept", Detail: Words.List(foreign)));
-        _config = _config with { IgnoreTags = Sorted(_config.IgnoreTags.Concat(foreign)), Moving = [.. _config.Moving, .. moving] };
+        _config = _config with { IgnoreTags = _tags.Ignored([.. _config.IgnoreTags, .. foreign]), Moving = [.. _config.Moving, .. moving] };
         await engine.ConfigureAsync(_config, cancellation);
         return await engine.PreviewAsync(refresh && MayRefresh, cancellation);
     }
 
-    private InfraConfig Remembered() =>
-        declared with { IgnoreTags = Sorted(declared.IgnoreTags.Union(_ignoredBefore.Where(IsForeign))), Moving = [.. Moving([])] };
-
-    private bool IsForeign(string pattern) => !_ownKeys.Any(key => TagRules.Covers(pattern, key));
+    private InfraConfig Remembered() => declared with { IgnoreTags = _tags.Ignored(), Moving = [.. Moving([])] };
 
     /// <summary>Returns the resources whose VPCs or image must not be ignored this time, because the old ones no longer fit.</summary>
     private IEnumerable<string> Moving(IReadOnlyList<PlannedStep> plan)
@@ -64,6 +57,4 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
     }
 
     private static bool IsArm(string type) => InstanceTypes.Find(type) is { Arm: true };
-
-    private static string[] Sorted(IEnumerable<string> keys) => [.. keys.Order(StringComparer.Ordinal)];
 }
