@@ -149,8 +149,8 @@ public sealed partial class EcsModel
         if (!_tasks.TryGetValue(taskArn, out var task) || !task.InRuntime) return;
         task.InRuntime = false;
         task.ExitCode = exitCode;
-        // What was said of it while it ran stays when its end has no reason of its own.
-        task.ContainerReason = reason ?? task.ContainerReason;
+        // A remark from its lifetime, such as UlimitsNotSet, would be taken for the cause of its end.
+        task.ContainerReason = reason;
         if (task.Live)
         {
             task.DesiredStatus = EcsTaskStatus.Stopped;

@@ -41,6 +41,22 @@ public sealed class TaskTests
     }
 
     [Fact]
+    public void Task_ThatRanWithoutItsUlimits_DoesNotNameThemForItsEnd()
+    {
+        var world = new EcsWorld();
+        world.Register();
+        var service = world.Service("f");
+        world.Run(5);
+        var task = Assert.Single(service.Tasks);
+        world.Model.Limited(task.Arn, ["memlock"]);
+        Assert.StartsWith("UlimitsNotSet", task.ContainerReason);
+
+        world.Model.Exited(task.Arn, 137, reason: null);
+
+        Assert.Null(task.ContainerReason);
+    }
+
+    [Fact]
     public void Stopped_Task_CanBeDescribedForAnHour()
     {
         var world = new EcsWorld();

@@ -114,6 +114,8 @@ public sealed class DeciderTests
             + "installed, or check the breaking changes documentation for removed settings",
         1, "unknown setting [no.such.setting]")]
     [InlineData(
+        "fatal exception while booting Elasticsearchjava.lang.IllegalArgumentException: unknown setting [a]", 1, "unknown setting [a]")]
+    [InlineData(
         "Essential container in task exited", 78, "a bootstrap check failed (exit code 78): vm.max_map_count, ulimits or memory lock")]
     [InlineData("CannotPullContainerError: pull access denied", null, "CannotPullContainerError: pull access denied")]
     public void Failed_SlotWhoseTaskEnded_SaysWhyInPlainWords(string reason, int? code, string why)
