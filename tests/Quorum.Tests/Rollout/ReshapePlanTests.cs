@@ -76,6 +76,16 @@ public sealed class ReshapePlanTests
         else Assert.Contains(expected, Assert.Single(refusals).Text);
     }
 
+    [Theory]
+    [InlineData("*1:md *2:d>", "same-cluster")]
+    [InlineData("*1:md *2:>d", null)]
+    public void Nodes_OfAnotherCluster_RefuseOnlyAChangeThatTakesSomethingAway(string slots, string? refusal)
+    {
+        var cluster = new Reshaped(slots).With(seen => seen with { ClusterUuid = "another" });
+
+        Assert.Equal(refusal, Refusals.Of(cluster.View).SingleOrDefault()?.Name);
+    }
+
     [Fact]
     public void Plan_SeveralProblems_TellsAllAtOnce()
     {

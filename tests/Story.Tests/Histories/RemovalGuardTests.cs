@@ -113,6 +113,18 @@ public sealed class RemovalGuardTests : Story
         Assert.Equal(deployed, (await DeployedCommit.ReadAsync(context, Lab.Cancellation))?.Id);
     }
 
+    /// <summary>The cancel ends the call to AWS, which the SDK would otherwise repeat in real time.</summary>
+    [Fact]
+    [FromNothing]
+    public async Task Deployment_WhileTheEmbeddedAwsIsDown_StillAsksForTheDeployedCommit()
+    {
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        var cancelled = new CancellationToken(canceled: true);
+
+        Assert.Null(await new RemovalGuard(context, null) { IsPreview = true }.WayBackAsync(cancelled));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new RemovalGuard(context, null).WayBackAsync(cancelled));
+    }
+
     private async Task<string?> WayBackAsync(bool isPreview = false, (string Name, string Value)? job = null)
     {
         var variables = new Dictionary<string, string>();

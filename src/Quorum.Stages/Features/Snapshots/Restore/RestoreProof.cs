@@ -16,12 +16,16 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
     /// <summary>True when the index is known to differ from what the snapshot should hold.</summary>
     public bool Fails { get; init; }
 
-    public static async Task<IReadOnlyList<RestoreProof>> ReadAsync(
-        ElasticsearchClient client, RestorePlan plan, IProgress<StageProgress> progress, CancellationToken cancellation)
+    public static Task<IReadOnlyList<RestoreProof>> ReadAsync(
+        ElasticsearchClient client, RestorePlan plan, IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        ReadAsync(client, plan, MostDocuments, progress, cancellation);
+
+    internal static async Task<IReadOnlyList<RestoreProof>> ReadAsync(
+        ElasticsearchClient client, RestorePlan plan, long mostDocuments, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var readable = await ReadableIndicesAsync(client, cancellation);
         var proofs = new List<RestoreProof>();
-        var left = MostDocuments;
+        var left = mostDocuments;
         foreach (var index in plan.Indices)
         {
             progress.Report(new("proof", "reading", (double)proofs.Count / plan.Indices.Count, index.As));

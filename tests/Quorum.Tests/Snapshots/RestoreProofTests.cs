@@ -1,0 +1,44 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Tests.Snapshots;
+
+/// <summary>Which restored indices get a checksum, against one node that has these.</summary>
+public sealed class RestoreProofTests : HttpMessageHandler
+{
+    private static readonly Dictionary<string, int> Documents = new() { ["a"] = 3, ["b"] = 3, ["c"] = 2, ["d"] = 4, ["e"] = 1 };
+
+    [Fact]
+    public async Task Indices_BeyondTheLimitOfOneRestore_AreOnlyCountedUnlessTheSnapshotHasTheirChecksum()
+    {
+        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")]);
+        var checksum = SnapshotChecksums.Text(await IndexDigest.ReadAsync(client, "d", default));
+        var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["d"] = checksum } };
+        var snapshot = RestorePlanTests.Taken with { Indices = [.. Documents.Keys], DataStreams = [], Metadata = notes };
+        var plan = new RestorePlan(RestoreRequest.Read(indices: "*"), snapshot, RestorePlanTests.Site());
+        var quiet = new SynchronousProgress<StageProgress>(_ => { });
+
+        var proofs = await RestoreProof.ReadAsync(client, plan, mostDocuments: 5, quiet, default);
+
+        Assert.Equal(["a", "c", "d"], proofs.Where(proof => proof.Digest.Sha256 != "").Select(proof => proof.Index));
+        Assert.Equal(Documents.Values, proofs.Select(proof => (int)proof.Digest.Count));
+        Assert.DoesNotContain(proofs, proof => proof.Fails);
+    }
+
+    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        object answer = request.RequestUri!.AbsolutePath.Split('/')[1..] switch
+        {
+            ["_cat", ..] => Array.Empty<object>(),
+            [var index, "_count"] => new { count = Documents[index] },
+            [var index, "_search"] when Documents.ContainsKey(index) => new { hits = new { hits = Hits(Documents[index]) } },
+            _ => new(),
+        };
+        return Task.FromResult(new HttpResponseMessage { Content = new StringContent(JsonSerializer.Serialize(answer)) });
+    }
+
+    private static IEnumerable<object> Hits(int count) => Enumerable.Range(0, count).Select(id => new { _id = $"{id}", _source = new { } });
+}
