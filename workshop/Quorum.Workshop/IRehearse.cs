@@ -64,7 +64,7 @@ public interface IRehearse : IStage
             Variables = { ["QUORUM_INTERRUPTIONS"] = choice },
             Ended = situation => WorkshopCommands.Say($"{situation.End} in {situation.Seconds:0} s: {situation.Name}"),
         };
-        return Session.PlayAsync(law, test => test.IsOfTheLaw, cancellation);
+        return Session.PlayAsync(law, test => test.IsOfTheLaw, Testing.TestPart.Whole, cancellation);
     }
 
     private RehearsalOptions Options()

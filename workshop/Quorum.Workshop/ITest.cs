@@ -52,10 +52,9 @@ public interface ITest : IStage
         var run = new TestRun(RootDirectory, label, WorkshopCommands.Say)
         {
             Project = TestProject,
-            OwnPart = part,
             Precompiles = tiers is not [Tier.Test] && !part.IsAShare,
         };
-        return Session.PlayAsync(run, IsChosen, command.Cancellation);
+        return Session.PlayAsync(run, IsChosen, part, command.Cancellation);
 
         bool IsChosen(TestCase test) =>
             test.Trial is null && (TestName is null ? IsInTheTiers(test) : test.DisplayName.Contains(TestName));

@@ -21,12 +21,13 @@ internal static class WorkshopCommands
     public static void Say(string line) => Log.Information("{Line}", line);
 
     /// <summary>Runs the chosen tests, and ends the build's output with their report.</summary>
+    /// <param name="part">Other jobs play the other parts of the chosen tests.</param>
     /// <exception cref="StageException">A test failed, or none ran.</exception>
     public static async Task PlayAsync(
-        this BuildSession session, TestRun run, Func<TestCase, bool> isChosen, CancellationToken cancellation)
+        this BuildSession session, TestRun run, Func<TestCase, bool> isChosen, TestPart part, CancellationToken cancellation)
     {
         var all = await run.ListAsync(cancellation);
-        var chosen = run.OwnPart.Of(all.FindAll(each => isChosen(each.Test)), each => each.Test);
+        var chosen = part.Of(all.FindAll(each => isChosen(each.Test)), each => each.Test);
         var report = await run.RunAsync(chosen, cancellation);
 
         session.SayLast($"The seed of the samples: {CommitSeed.Variable}={CommitSeed.Value}");

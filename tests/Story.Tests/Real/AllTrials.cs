@@ -21,7 +21,6 @@ internal static class AllTrials
     ];
 
     private const string SeedPrefix = "restore-seed-";
-    private const int TrialsInAGroup = 5;
 
     /// <summary>What <c>TestContainers</c> was asked for. It gives the seeds, and the days' order and version.</summary>
     private static readonly string[] Named = Environment.GetEnvironmentVariable("QUORUM_NAMED_TRIALS")?.Split('+') ?? [];
@@ -75,13 +74,6 @@ internal static class AllTrials
     ];
 
     public static RealTrial Find(string name) => InOrder.Single(trial => trial.Name == name);
-
-    /// <summary>Names the trials that one part of a run plays together. Each group may cost a first deployment.</summary>
-    public static string GroupOf(RealTrial trial)
-    {
-        var place = InOrder.FindAll(other => other.Cluster == trial.Cluster).IndexOf(trial);
-        return $"{trial.Cluster} {place / TrialsInAGroup}";
-    }
 
     // 8.17.2 came out before the last 7.17 and 8.16, which the upgrades start from: there are no other images.
     // The only image of 9.x has a known problem, in a feature that no test uses.

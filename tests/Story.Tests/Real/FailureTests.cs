@@ -140,12 +140,31 @@ internal static class FailureTests
         async Task StrikeAsync(string kind, string slot)
         {
             using var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client();
+            var before = lab.Clock.Now;
             using var answer = await http.PostAsync($"{lab.Settings.LocalEndpoint}/_quorum/nodes/{slot}/kill", null);
 
-            // The node is not up again from the last blow, so the next step of this kind is struck.
-            if (answer.StatusCode == HttpStatusCode.Conflict) struck.TryRemove(kind, out _);
-            else answer.EnsureSuccessStatusCode();
+            // The node is down anyway, so the next step of this kind is struck.
+            if (answer.StatusCode == HttpStatusCode.Conflict)
+            {
+                struck.TryRemove(kind, out _);
+                return;
+            }
+
+            answer.EnsureSuccessStatusCode();
+            await lab.UntilAsync(() => HasAHealthyTaskAsync(lab, slot, startedAfter: before));
         }
+    }
+
+    /// <summary>ECS forgets a slot's failed tasks when one is healthy. A roll takes two of them for a revision that cannot start.</summary>
+    private static async Task<bool> HasAHealthyTaskAsync(Lab lab, string slot, DateTimeOffset startedAfter)
+    {
+        using var aws = new AwsClients(lab.Settings);
+        var reader = new EcsClusterReader(aws.Ecs, lab.Settings.EcsClusterName);
+        var tasks = await reader.TasksAsync([Amazon.ECS.DesiredStatus.RUNNING], lab.Cancellation);
+        return tasks.Any(task =>
+            task.Group == $"service:{slot}"
+            && task.HealthStatus?.Value == "HEALTHY"
+            && task.StartedAt?.ToUniversalTime() > startedAfter.UtcDateTime);
     }
 
     private static async Task<Sight> OtherNodeIdAsync(Lab lab)

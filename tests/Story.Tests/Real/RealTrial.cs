@@ -18,9 +18,6 @@ internal sealed record RealTrial(string Name, string Promise, Func<Lab, Task<Sig
     /// <summary>The data streams of earlier trials may stay when the cluster is put back.</summary>
     public bool KeepsStreams { get; init; }
 
-    /// <summary>A trial takes about as long as one restart of each node, and a restart as long as six usual tests.</summary>
-    public int Weight => Shape.Parameters.Contains(("SlotsPerZone", "2")) ? 36 : 18;
-
     /// <summary>Plays a story of a class whose tests have simulated nodes.</summary>
     public static RealTrial Of<T>(string name, string promise, Func<T, Task> story) where T : Story, new() =>
         new(name, promise, async lab =>

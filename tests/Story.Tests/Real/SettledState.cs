@@ -2,6 +2,7 @@ using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Aws;
 using Quorum.Features.Roll;
+using Quorum.Secrets;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real;
@@ -116,6 +117,10 @@ internal sealed class SettledState(Lab lab)
         await new SsmLock(aws.Ssm, LockName).BreakAsync(lab.Cancellation);
 
         var present = await ParametersAsync();
+        var uuid = TaskSecrets.BootstrappedParameter(lab.Settings.ParameterPath);
+        var isAnother = present.TryGetValue(uuid, out var formed) && formed.Value != _parameters[uuid].Value;
+        Require(!isAnother, "the last day formed another cluster");
+
         foreach (var (name, settled) in _parameters)
         {
             if (present.GetValueOrDefault(name)?.Value == settled.Value) continue;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Text.Json;
 using Xunit.Sdk;
 using Xunit.v3;
@@ -9,12 +10,17 @@ namespace Quorum.Stories.Real;
 [TestCaseOrderer(typeof(AsListed))]
 public sealed class TrialTests(SharedCluster cluster, ITestOutputHelper output) : IClassFixture<SharedCluster>
 {
-    public static IEnumerable<TheoryDataRow<string>> Trials => AllTrials.InOrder.Select(trial => new TheoryDataRow<string>(trial.Name)
-        .WithTrait("Trial", trial.Name)
-        .WithTrait("Promise", trial.Promise)
-        .WithTrait("Fixture", AllTrials.GroupOf(trial))
-        .WithTrait("Weight", $"{trial.Weight}")
-        .WithTrait(Tier.Name, AllTrials.OfCi.Contains(trial.Name) ? Tier.Ci : Tier.Scheduled));
+    private const int SecondsInAWeight = 5;
+
+    public static IEnumerable<TheoryDataRow<string>> Trials =>
+        from each in TrialGroups.Of(AllTrials.InOrder)
+        let name = each.Trial.Name
+        select new TheoryDataRow<string>(name)
+            .WithTrait("Trial", name)
+            .WithTrait("Promise", each.Trial.Promise)
+            .WithTrait("Fixture", each.Group)
+            .WithTrait("Weight", $"{1 + (each.Seconds / SecondsInAWeight)}")
+            .WithTrait(Tier.Name, AllTrials.OfCi.Contains(name) ? Tier.Ci : Tier.Scheduled);
 
     [Theory]
     [MemberData(nameof(Trials))]
@@ -42,6 +48,22 @@ public sealed class TrialTests(SharedCluster cluster, ITestOutputHelper output) 
 
         Assert.Equal(["first-deployment-small"], trials.Select(trial => trial.Cluster).Distinct());
         Assert.Empty(trials.Select(trial => trial.Needs).OfType<string>().Except(AllTrials.OfCi));
+    }
+
+    /// <summary>A job has 30 minutes, and needs a third of them for the compile, the engine and the images.</summary>
+    [Fact]
+    public void Trials_ByTheirSeconds_FitIntoThePartsOfTheScheduledTier()
+    {
+        var script = File.ReadAllText(Path.Combine(ProcessRun.Repository, ".ci", "run"));
+        var parts = int.Parse(script.Split("trial_parts=")[1].Split('\n')[0], CultureInfo.InvariantCulture);
+        var groups = TrialGroups.Of(AllTrials.InOrder).GroupBy(each => each.Group, each => each.Seconds).Select(group => group.Sum());
+
+        Assert.Equal(AllTrials.InOrder.Select(trial => trial.Name).Order(), TrialGroups.Seconds.Keys.Order());
+        Assert.InRange(groups.Max(), 1, TrialGroups.MostSeconds);
+
+        // With no more long groups than parts, the runner never deals two of them to the same part.
+        Assert.InRange(groups.Count(seconds => seconds > TrialGroups.MostSeconds / 2), 1, parts);
+        Assert.InRange(groups.Sum() / parts, 1, TrialGroups.MostSeconds);
     }
 
     /// <summary>Keeps the trials of a cluster together.</summary>

@@ -10,6 +10,8 @@ internal sealed record TestPart(int Number, int Count)
 {
     private const int MostParts = 100, Shares = 5;
 
+    public static TestPart Whole { get; } = new(1, 1);
+
     /// <summary>A commit's share also has the tests that every commit plays.</summary>
     public bool IsAShare { get; private init; }
 
@@ -17,7 +19,7 @@ internal sealed record TestPart(int Number, int Count)
     /// <exception cref="InputException">It is something else.</exception>
     public static TestPart Parse(string? text)
     {
-        if (text is null) return new(1, 1);
+        if (text is null) return Whole;
         if (text == "share") return new(1 + (int)(Seed.Value % Shares), Shares) { IsAShare = true };
 
         var numbers = text.Split('/').Select(word => int.TryParse(word, NumberStyles.None, null, out var number) ? number : 0).ToList();

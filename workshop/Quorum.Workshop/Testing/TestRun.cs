@@ -23,9 +23,6 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     /// <summary>Null for all.</summary>
     public string? Project { get; init; }
 
-    /// <summary>Other jobs play the other parts of the chosen tests.</summary>
-    public TestPart OwnPart { get; init; } = new(1, 1);
-
     /// <summary>Tests also wait, so there is one program more than there are cores. With 1, no program is split.</summary>
     public int AtOnce { get; init; } = Environment.ProcessorCount + 1;
 
