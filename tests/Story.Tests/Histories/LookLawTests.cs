@@ -135,11 +135,15 @@ public sealed partial class LookLawTests
     /// <summary>Returns what a look has printed, without the commits and without what changes from moment to moment.</summary>
     private static IEnumerable<string> Verdict(LabRun look) =>
         from line in look.Output.Split('\n')
-        where !line.Contains("deployed: ", StringComparison.Ordinal) && !line.Contains("looking again", StringComparison.Ordinal)
+        where !line.Contains("deployed: ", StringComparison.Ordinal) && !Progress.IsMatch(line)
         select Passing.Replace(line, "");
 
     [GeneratedRegex(@"(git switch --detach (?<commit>\w+) && )?\./build\.sh (Deploy|ProvisionInfra|RollService|SmokeTestCluster)\b")]
     private static partial Regex Deploying { get; }
+
+    /// <summary>Whether a wait prints such a line depends on the length of its pauses.</summary>
+    [GeneratedRegex(@"looking again|^[\d:]+ waiting for .* of at most ")]
+    private static partial Regex Progress { get; }
 
     /// <summary>Times, ids and the widths of columns. A version stays.</summary>
     [GeneratedRegex(@"git switch --detach \w+ && |\d\d:\d\d(:\d\d)?|[\d.]+ ?(ms|s|m|h|%)(?!\w)|[0-9a-f]{8,}|[\s─-]")]

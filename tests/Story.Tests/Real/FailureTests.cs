@@ -15,6 +15,8 @@ namespace Quorum.Stories.Real;
 /// <summary>Rolls that cannot go well, and blows from outside while one is under way.</summary>
 internal static class FailureTests
 {
+    private static readonly TimeSpan UntilEcsNotices = TimeSpan.FromSeconds(10);
+
     /// <summary>Step of a roll by the words its progress begins with, in the order they come.</summary>
     private static readonly (string Step, string Words)[] Steps =
     [
@@ -140,7 +142,6 @@ internal static class FailureTests
         async Task StrikeAsync(string kind, string slot)
         {
             using var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client();
-            var before = lab.Clock.Now;
             using var answer = await http.PostAsync($"{lab.Settings.LocalEndpoint}/_quorum/nodes/{slot}/kill", null);
 
             // The node is down anyway, so the next step of this kind is struck.
@@ -151,20 +152,18 @@ internal static class FailureTests
             }
 
             answer.EnsureSuccessStatusCode();
-            await lab.UntilAsync(() => HasAHealthyTaskAsync(lab, slot, startedAfter: before));
+            await lab.Clock.Delay(UntilEcsNotices, lab.Cancellation);
+            await lab.UntilAsync(() => HasAHealthyTaskAsync(lab, slot));
         }
     }
 
     /// <summary>ECS forgets a slot's failed tasks when one is healthy. A roll takes two of them for a revision that cannot start.</summary>
-    private static async Task<bool> HasAHealthyTaskAsync(Lab lab, string slot, DateTimeOffset startedAfter)
+    private static async Task<bool> HasAHealthyTaskAsync(Lab lab, string slot)
     {
         using var aws = new AwsClients(lab.Settings);
         var reader = new EcsClusterReader(aws.Ecs, lab.Settings.EcsClusterName);
         var tasks = await reader.TasksAsync([Amazon.ECS.DesiredStatus.RUNNING], lab.Cancellation);
-        return tasks.Any(task =>
-            task.Group == $"service:{slot}"
-            && task.HealthStatus?.Value == "HEALTHY"
-            && task.StartedAt?.ToUniversalTime() > startedAfter.UtcDateTime);
+        return tasks.Any(task => task.Group == $"service:{slot}" && task.HealthStatus?.Value == "HEALTHY");
     }
 
     private static async Task<Sight> OtherNodeIdAsync(Lab lab)
