@@ -26,6 +26,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : Story
     /// <summary>Most merges change nothing on the nodes, and this team reads no warning.</summary>
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
     public Task Team_ThatMergesEachWeek_IsNeverLockedOut() => LiveAsync(Week, async day =>
     {
         if (_random.Next(maxValue: 40) == 0) Lab.ConfigureRecovery($"{day}mb");
@@ -37,6 +38,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : Story
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
     public Task Team_ThatFollowsTheNightlyEachWeek_IsNeverLockedOut() => LiveAsync(Week, _ => FollowTheNightlyAsync());
 
     [Fact]
@@ -58,6 +60,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : Story
     [InlineData(1826, false)]
     [InlineData(SixYears, true)]
     [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
     public Task Team_ThatComesBackAroundTheEndOfTheCa_HasEveryDocument(int day, bool hasRestarted) =>
         ComeBackAsync(day, hasRestarted);
 

@@ -4,7 +4,6 @@ using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Infra.Components;
-using Quorum.Infra.Config;
 using Quorum.Provisioning;
 
 namespace Quorum.Features.Stacks.Company;
