@@ -34,7 +34,7 @@ internal static partial class SlotFailure
         """
         Essential\ container\ in\ task\ exited
         | \[\d{4}-\d\d-\d\dT[^\]]*\] (\s*\[[^\]]*\])*                        # the log's own columns
-        | fatal\ exception\ while\ booting\ Elasticsearch                    # 8.19 puts no space after it
+        | fatal\ exception\ while\ booting\ Elasticsearch                    # the exception may follow without a space
         | (\b|(?<=Elasticsearch)) ([a-z]\w*\.)+\w+(Exception|Error):\        # java.lang.IllegalArgumentException:
         | \ please\ check\ that\ any\ required\ plugins\ are\ installed.*
         """, RegexOptions.IgnorePatternWhitespace | RegexOptions.Singleline)]

@@ -94,7 +94,7 @@ public sealed class EntrypointTests : IDisposable
         return Refuses(code, says);
     }
 
-    /// <summary>Only a handler can say this. Without one, the first process of a container does not get the signal at all.</summary>
+    /// <summary>The message proves that the script has a handler. Without one, a container's first process never gets SIGTERM.</summary>
     [Fact]
     public Task Stop_WhileTheKeystoreIsFilled_StartsNoNode()
     {
