@@ -85,7 +85,7 @@ public static class Decider
         var (memory, policy) = (view.Memory, view.Policy);
         if (decision.IsEnd) return decision;
         if (view.Now - memory.StartedAt > policy.RollBudget) return Halt(HaltReason.RollBudget(policy.RollBudget));
-        if (decision.Kind != DecisionKind.Wait || view.Now - memory.LastActionAt <= policy.NoProgressBudget) return decision;
+        if (decision.Kind != DecisionKind.Wait || memory.Idle(view.Now) <= policy.NoProgressBudget) return decision;
         return Halt(decision.Why ?? HaltReason.NoProgress(view, decision), decision.Slots);
     }
 
@@ -99,7 +99,7 @@ public static class Decider
     internal static Decision Wait(RollView view, WaitFor what, Finding why, TimeSpan patience, SlotSet slots = default)
     {
         var wait = new Decision(DecisionKind.Wait, slots, what, why);
-        var waitedTooLong = view.Memory.Waiting == wait.Key && view.Now - view.Memory.WaitingSince > patience;
+        var waitedTooLong = view.Memory.Waited(wait.Key, why, view.Now) > patience;
         return patience <= TimeSpan.Zero || waitedTooLong ? Halt(why, slots) : wait;
     }
 }

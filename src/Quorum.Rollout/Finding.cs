@@ -11,4 +11,7 @@ public sealed record Finding(string Name, string Text, string WayOut)
 
     /// <summary>How long a roll waits for it to pass; zero: waiting cannot help.</summary>
     public TimeSpan Patience { get; init; }
+
+    /// <summary>It passes when a recovery or a snapshot ends, so its patience counts from the last byte that moved.</summary>
+    internal bool AwaitsWork { get; init; }
 }

@@ -84,19 +84,19 @@ public sealed record Policy
     /// <summary>Tasks of a new revision that may fail before the slot counts as failed.</summary>
     public int MaxFailedTasks { get; init; } = 2;
 
-    /// <summary>Longest wait for copies to recover before the next set.</summary>
+    /// <summary>Longest wait for copies to recover or move, from the last byte that moved.</summary>
     public TimeSpan RecoveryBudget { get; init; } = TimeSpan.FromHours(2);
 
     /// <summary>Longest wait for something short: pending tasks, voters, a cluster that does not answer.</summary>
     public TimeSpan ShortBudget { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>Longest wait for a snapshot or a shrink to end.</summary>
+    /// <summary>Longest wait for a snapshot or a shrink to end, from the last byte that moved.</summary>
     public TimeSpan BackgroundWorkBudget { get; init; } = TimeSpan.FromMinutes(30);
 
     /// <summary>If rules block a chosen set right before its stop for longer than this, the set is given up and chosen again.</summary>
     public TimeSpan RecheckBudget { get; init; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>The roll halts after this long without a single action, whatever it waits for.</summary>
+    /// <summary>The roll halts after this long without an action or a byte that moved, whatever it waits for.</summary>
     public TimeSpan NoProgressBudget { get; init; } = TimeSpan.FromHours(3);
 
     public TimeSpan RollBudget { get; init; } = TimeSpan.FromHours(24);

@@ -81,6 +81,12 @@ public sealed partial class RollView
     /// <summary>Why copies could not return to the outdated slots. It too is found once.</summary>
     internal Rules.Obstacle? CannotReturn => (_cannotReturn ??= [Rules.PlacementRules.CopiesReturn(this)])[0];
 
+    /// <summary>
+    /// A rule may stop the roll for a slot whose turn has not come. Not so on the way back, where a halt would leave two revisions, and
+    /// not while a slot is unfit, because its restart is the cure.
+    /// </summary>
+    internal bool CanBeRefusedWhole => Record.Direction == RollDirection.Forward && !Unfit.Overlaps(Outdated);
+
     /// <summary>Slots with a shutdown record of ours.</summary>
     public SlotSet OurRecords { get; private set; }
 

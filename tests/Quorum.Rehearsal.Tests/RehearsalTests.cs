@@ -52,6 +52,10 @@ public sealed class RehearsalTests(ITestOutputHelper output)
     public void Roll_CanaryGetsAShardLateAndCannotTakeItAfterwards_BreaksNoPromise() =>
         Assert.Empty(Rehearse.Run(ScenarioGenerator.Make(80999), trace: false).Violations);
 
+    /// <summary>In this seed the heartbeats of a waiting runner fail until a second runner has its lock.</summary>
+    [Fact]
+    public void Roll_LockExpiresDuringALongWait_WritesNothingMore() => Assert.False(Rehearse.Run(ScenarioGenerator.Make(5768)).Failed);
+
     [Fact]
     public void Trace_WrittenAndRead_PlaysTheSame()
     {

@@ -29,6 +29,7 @@ internal static class ClusterSettings
         "cluster.routing.allocation.include.*",
         "cluster.routing.allocation.require.*",
         "cluster.routing.allocation.awareness.force.zone.values",
+        "indices.recovery.max_bytes_per_sec",
     ];
 
     // Nobody could tell from outside whether these are obeyed, so there is nothing to say about them.

@@ -80,7 +80,7 @@ public sealed partial class Rest
     private object CatRecovery(RestCall call, ClusterState state)
     {
         static object Files(ShardCopy copy) => copy.FileRecovery ? 1 : 0;
-        object Percent(ShardCopy copy) => $"{Done(copy):0.0%}";
+        object Percent(ShardCopy copy) => $"{model.Recovered(copy):0.0%}";
         static string? SnapshotOf(ShardCopy copy) => copy.Recovery == RecoveryKind.EmptyStore ? copy.Group.Index.RestoredFrom : null;
         ByteSize Bytes(ShardCopy copy, double share) =>
             new(copy.FileRecovery || SnapshotOf(copy) is not null ? (long)(copy.Group.Bytes * share) : 0);
@@ -102,7 +102,7 @@ public sealed partial class Rest
             new("files_percent fp", Percent),
             new("files_total tf", Files),
             new("bytes b", c => Bytes(c, 1)),
-            new("bytes_recovered br", c => Bytes(c, Done(c))),
+            new("bytes_recovered br", c => Bytes(c, model.Recovered(c))),
             new("bytes_percent bp", Percent),
             new("bytes_total tb", c => Bytes(c, 1)),
             new("translog_ops to", _ => 0),
@@ -111,9 +111,6 @@ public sealed partial class Rest
     }
 
     private static bool Recovers(ShardCopy copy) => copy.State is CopyState.Initializing or CopyState.Relocating;
-
-    private double Done(ShardCopy copy) =>
-        Recovers(copy) ? Math.Clamp((model.Now - copy.RecoveryStarted) / (copy.RecoveryEnds - copy.RecoveryStarted), 0, 1) : 1;
 
     private object CatHealth(RestCall call, ClusterState state) => CatTable.Make(call, [model.Health(state)],
         new("epoch t time", _ => world.UtcNow.ToUnixTimeSeconds()),

@@ -3,11 +3,11 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// The commands of a reroute: giving up a lost shard, taking its outdated copy, and stopping a replica.
+// The commands of a reroute: giving up a lost shard, taking its outdated copy, stopping a replica, and moving a copy.
 public sealed partial class Rest
 {
     private const string EmptyPrimary = "allocate_empty_primary", StalePrimary = "allocate_stale_primary";
-    private const string CancelCopy = "cancel";
+    private const string CancelCopy = "cancel", MoveCopy = "move";
 
     /// <summary>All commands are checked before the first is carried out.</summary>
     private UpdateOutcome RunCommands(RestCall call, ClusterState state)
@@ -22,16 +22,16 @@ public sealed partial class Rest
         if (given is not JsonObject { Count: 1 } one) throw RestError.NotModelled(call);
 
         var (kind, command) = one.First();
-        if (kind is not (EmptyPrimary or StalePrimary or CancelCopy) || command is not JsonObject)
+        if (kind is not (EmptyPrimary or StalePrimary or CancelCopy or MoveCopy) || command is not JsonObject)
             throw RestError.NotModelled(call, kind);
 
-        var name = $"{command["node"]}";
-        var node = state.Nodes.Find(each => each.Roles.HoldsData() && (each.Name == name || each.Id == name))
-            ?? throw RestError.Argument($"failed to resolve [{name}], no matching nodes");
+        var name = $"{command[kind == MoveCopy ? "from_node" : "node"]}";
+        var node = DataNode(state, name);
         var index = state.Index($"{command["index"]}") ?? throw RestError.IndexNotFound($"{command["index"]}");
         var shard = index.Shards.FirstOrDefault(each => $"{each.Number}" == $"{command["shard"]}")
             ?? throw new RestError(404, "shard_not_found_exception", "no such shard");
         if (kind == CancelCopy) return CancelStep(call, shard, node);
+        if (kind == MoveCopy) return MoveStep(call, state, shard, node, DataNode(state, $"{command["to_node"]}"));
 
         if (shard.Primary.State != CopyState.Unassigned)
             throw RestError.Argument($"[{kind}] primary {shard} is already assigned");
@@ -44,6 +44,22 @@ public sealed partial class Rest
         var stored = node.Volume.Find(index.Uuid, shard.Number) ?? throw RestError.Argument(
             $"No data for shard [{shard.Number}] of index [{index.Name}] found on node [{name}]");
         return () => model.TakeOutdated(call.Node, shard, stored);
+    }
+
+    private static ElasticsearchNode DataNode(ClusterState state, string name) =>
+        state.Nodes.Find(each => each.Roles.HoldsData() && (each.Name == name || each.Id == name))
+        ?? throw RestError.Argument($"failed to resolve [{name}], no matching nodes");
+
+    private Func<UpdateOutcome> MoveStep(RestCall call, ClusterState state, ShardGroup shard, ElasticsearchNode from, ElasticsearchNode to)
+    {
+        var copy = shard.Copies.Find(each => each.Node == from && each.State == CopyState.Started)
+            ?? throw RestError.Argument($"[move_allocation] can't move {shard.Number}, it is not started on node {{{from.Name}}}");
+        return model.Decide(state, copy, to, null) switch
+        {
+            AllocationVerdict.Yes => () => model.Move(call.Node, copy, to),
+            AllocationVerdict.No => throw RestError.Argument($"[move_allocation] can't move {shard.Number}, since its not allowed"),
+            _ => throw RestError.NotModelled(call, "a move that is throttled"),
+        };
     }
 
     private Func<UpdateOutcome> CancelStep(RestCall call, ShardGroup shard, ElasticsearchNode node)

@@ -141,28 +141,43 @@ public sealed partial class Rest
 
     private static bool IsOfKibana(string index) => index.StartsWith(".kibana_", StringComparison.Ordinal);
 
-    private object SnapshotStatus(RestCall call, ClusterState state) => new
+    private object SnapshotStatus(RestCall call, ClusterState state) =>
+        new { snapshots = FindSnapshots(call, state).Select(each => StatusOf(state, each.Repository, each.Snapshot)) };
+
+    /// <summary>Only a running snapshot has its bytes and its shards here.</summary>
+    private object StatusOf(ClusterState state, SnapshotRepository repository, Snapshot snapshot)
     {
-        snapshots =
-            from each in FindSnapshots(call, state)
-            let done = each.Snapshot.EndedAt is not null
-            select new
+        var shards = state.ShardSnapshots.FindAll(each => each.Snapshot == snapshot);
+        var unsaved = shards.Count(each => each.Done(model.Now) < 1);
+        var copied = (long)shards.Sum(each => each.Shard.Bytes * each.Done(model.Now));
+        var runs = snapshot.EndedAt is null;
+        return new
+        {
+            snapshot = snapshot.Name,
+            repository = repository.Name,
+            uuid = snapshot.Uuid,
+            state = runs ? "STARTED" : "SUCCESS",
+            shards_stats = new
             {
-                snapshot = each.Snapshot.Name,
-                repository = each.Repository.Name,
-                uuid = each.Snapshot.Uuid,
-                state = done ? "SUCCESS" : "STARTED",
-                shards_stats = new
-                {
-                    initializing = 0,
-                    started = done ? 0 : each.Snapshot.Shards,
-                    finalizing = 0,
-                    done = done ? each.Snapshot.Shards : 0,
-                    failed = 0,
-                    total = each.Snapshot.Shards,
-                },
+                initializing = 0,
+                started = unsaved,
+                finalizing = 0,
+                done = snapshot.Shards - unsaved,
+                failed = 0,
+                total = snapshot.Shards,
             },
-    };
+            stats = !runs ? null : new
+            {
+                incremental = new { file_count = shards.Count, size_in_bytes = shards.Sum(each => each.Shard.Bytes) },
+                processed = unsaved == 0 ? null : new { file_count = shards.Count - unsaved, size_in_bytes = copied },
+            },
+            indices = !runs ? null : shards.GroupBy(each => each.Shard.Index.Name).ToDictionary(index => index.Key, Stages),
+        };
+
+        object Stages(IEnumerable<ShardSnapshot> index) => new { shards = index.ToDictionary(each => $"{each.Shard.Number}", Stage) };
+
+        object Stage(ShardSnapshot shard) => new { stage = shard.Done(model.Now) < 1 ? "STARTED" : "DONE" };
+    }
 
     private async Task<RestReply> TakeSnapshotAsync(RestCall call)
     {
@@ -223,7 +238,7 @@ public sealed partial class Rest
                 $"[{repository.Name}:{name}] Indices don't have primary shards [{string.Join(", ", missing.Select(index => index.Name))}]");
         SnapshotFiles.RequireWritable(repository);
         if (state.Master is not { } master
-            || model.StartSnapshot(master, repository.Name, name, SnapshotDuration, indices, policy) is not { } started)
+            || model.StartSnapshot(master, repository.Name, name, DurationOf(repository, indices), indices, policy) is not { } started)
             return null;
         var kept = ClusterModel.StateOf(state);
         files.Save(master, repository, started, ClusterModel.Content(indices), kept with
@@ -239,6 +254,14 @@ public sealed partial class Rest
 
         // Unless features are named, all of them come with the global state.
         bool Saves(string feature) => features?.Contains(feature) ?? withGlobal;
+    }
+
+    /// <summary>Every snapshot here copies all its bytes, and takes time for that only in a repository with a limit of its own.</summary>
+    private static TimeSpan DurationOf(SnapshotRepository repository, List<IndexState> indices)
+    {
+        var rate = ByteRate.Parse(repository.Settings.GetValueOrDefault("max_snapshot_bytes_per_sec"));
+        var bytes = indices.SelectMany(index => index.Shards).Sum(shard => shard.Bytes);
+        return SnapshotDuration + TimeSpan.FromSeconds(bytes / rate ?? 0);
     }
 
     private UpdateOutcome DeleteSnapshot(RestCall call, ClusterState state)

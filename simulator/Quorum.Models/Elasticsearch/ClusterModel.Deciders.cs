@@ -59,7 +59,13 @@ public sealed partial class ClusterModel
             if (words is null) return verdict;
             words.Add(new DeciderWord(name, verdict, why(at)));
         }
-        if (verdict == AllocationVerdict.No || !IsBusy(at)) return verdict;
+        if (verdict == AllocationVerdict.No) return verdict;
+        if (IsBeingSaved(state, copy))
+        {
+            words?.Add(new DeciderWord("snapshot_in_progress", AllocationVerdict.Throttle, "a snapshot of this shard has not ended"));
+            return AllocationVerdict.Throttle;
+        }
+        if (!IsBusy(at)) return verdict;
         words?.Add(new DeciderWord("throttling", AllocationVerdict.Throttle, "reached the limit of concurrent recoveries"));
         return AllocationVerdict.Throttle;
     }
@@ -161,6 +167,9 @@ public sealed partial class ClusterModel
     private static double Used(ElasticsearchNode node) => (double)node.Volume.UsedBytes / node.Volume.TotalBytes;
 
     private int MostRecoveries(ClusterState state) => state.Allocation.ConcurrentRecoveries ?? Options.NodeConcurrentRecoveries;
+
+    private bool IsBeingSaved(ClusterState state, ShardCopy copy) =>
+        state.ShardSnapshots.Count > 0 && copy is { Primary: true, Active: true } && Unsaved(state).Any(each => each.Shard == copy.Group);
 
     private bool IsBusy(Placement at)
     {

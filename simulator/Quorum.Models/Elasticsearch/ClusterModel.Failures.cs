@@ -19,6 +19,11 @@ public sealed partial class ClusterModel
                     if (copy.State == CopyState.Relocating && nodes.Contains(copy.Target!)) CancelRelocation(copy);
                     if (copy.Node is not { } node || !nodes.Contains(node)) continue;
                     if (copy.Primary) primaryLost = true;
+                    else if (copy.State == CopyState.Relocating)
+                    {
+                        RecoverAtTarget(state, copy);
+                        continue;
+                    }
                     var restarting = state.Shutdowns.TryGetValue(node.Id, out var record) && record.Type == ShutdownType.Restart;
                     Unassign(copy, restarting ? UnassignedReason.NodeRestarting : UnassignedReason.NodeLeft, $"node_left [{node.Id}]");
                     copy.Delayed = DelayOf(state, copy) > TimeSpan.Zero;
@@ -28,6 +33,19 @@ public sealed partial class ClusterModel
             }
         DeleteLeftovers(state, state.Nodes);
         foreach (var node in nodes) (node.Copies, node.IncomingRecoveries, node.OutgoingRecoveries, node.InitialPrimaries) = (0, 0, 0, 0);
+    }
+
+    /// <summary>A moving replica recovers from its primary, so the move outlasts its source. Until it ends, the copy is missing.</summary>
+    private void RecoverAtTarget(ClusterState state, ShardCopy copy)
+    {
+        copy.Stored!.LastActive = Now;
+        copy.Node!.Leaving.Remove(copy);
+        (copy.Node, copy.Stored, copy.Target, copy.TargetStored) = (copy.Target, copy.TargetStored, null, null);
+        (copy.State, copy.Reason, copy.UnassignedAt) = (CopyState.Initializing, UnassignedReason.NodeLeft, Now);
+
+        var left = copy.RecoveryEnds > Now ? copy.RecoveryEnds - Now : TimeSpan.Zero;
+        copy.RecoveryEvent?.Dispose();
+        copy.RecoveryEvent = _queue.After(left, () => Finish(state, copy, () => Started(state, copy)));
     }
 
     private void ReplacePrimary(ShardGroup group)

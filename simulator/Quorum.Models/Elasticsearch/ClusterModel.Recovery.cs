@@ -25,7 +25,7 @@ public sealed partial class ClusterModel
         if (kind != RecoveryKind.ExistingStore) stored.Bytes = group.Bytes;
         // A primary that comes back keeps its identity; every other assignment is a new copy.
         if (kind != RecoveryKind.ExistingStore) stored.AllocationId = ++_allocationIds;
-        Run(state, copy, Duration(copy.FileRecovery, primary, stored), () => Started(state, copy));
+        Run(state, copy, Duration(copy, primary, stored), () => Started(state, copy));
     }
 
     private void Relocate(ClusterState state, ShardCopy copy, ElasticsearchNode target)
@@ -44,16 +44,35 @@ public sealed partial class ClusterModel
         target.Copies++;
         target.IncomingRecoveries++;
         copy.RecoverySource!.OutgoingRecoveries++;
-        Run(state, copy, Duration(copy.FileRecovery, group.Primary.Stored!, copy.TargetStored), () => Moved(state, copy));
+        Run(state, copy, Duration(copy, group.Primary.Stored!, copy.TargetStored), () => Moved(state, copy));
     }
 
-    private TimeSpan Duration(bool files, StoredCopy? from, StoredCopy to)
+    /// <summary>The command <c>move</c> of <c>POST /_cluster/reroute</c>.</summary>
+    public UpdateOutcome Move(ElasticsearchNode via, ShardCopy copy, ElasticsearchNode target) =>
+        via.Cluster is { } cluster && copy.State == CopyState.Started && Decide(cluster, copy, target, null) == AllocationVerdict.Yes
+            ? Update(via, state => Relocate(state, copy, target))
+            : UpdateOutcome.Refused;
+
+    /// <summary>A recovery is as fast as the cluster's limit and the slower of its two volumes allow when it begins.</summary>
+    private long RateOf(ShardCopy copy)
+    {
+        var (source, target) = (copy.RecoverySource!, copy.Target ?? copy.Node!);
+        var limit = ByteRate.Parse(source.Cluster?.Setting("indices.recovery.max_bytes_per_sec")) ?? Options.RecoveryBytesPerSecond;
+        return Math.Min(limit, Math.Min(source.Volume.BytesPerSecond, target.Volume.BytesPerSecond));
+    }
+
+    private TimeSpan Duration(ShardCopy copy, StoredCopy? from, StoredCopy to)
     {
         var time = _random.Between(Options.RecoveryBaseMin, Options.RecoveryBaseMax);
         if (from is null) return time;
-        if (files) return time + TimeSpan.FromSeconds((double)from.Bytes / Options.RecoveryBytesPerSecond);
+        if (copy.FileRecovery) return time + TimeSpan.FromSeconds((double)from.Bytes / RateOf(copy));
         return time + TimeSpan.FromSeconds((double)Math.Max(0, from.Operations - to.Operations) / Options.RecoveryOperationsPerSecond);
     }
+
+    /// <summary>The share of its last recovery that the copy has done, from 0 to 1.</summary>
+    public double Recovered(ShardCopy copy) => copy.State is CopyState.Initializing or CopyState.Relocating
+        ? Math.Clamp((Now - copy.RecoveryStarted) / (copy.RecoveryEnds - copy.RecoveryStarted), 0, 1)
+        : 1;
 
     private void Run(ClusterState state, ShardCopy copy, TimeSpan duration, Action done)
     {
@@ -152,7 +171,7 @@ public sealed partial class ClusterModel
             Run(
                 state,
                 copy,
-                Duration(copy.FileRecovery, group.Primary.Stored!, moves ? copy.TargetStored! : copy.Stored!),
+                Duration(copy, group.Primary.Stored!, moves ? copy.TargetStored! : copy.Stored!),
                 moves ? () => Moved(state, copy) : () => Started(state, copy));
         }
     }

@@ -99,21 +99,33 @@ public sealed partial class ClusterModel
             null,
             policy);
         target.Snapshots.Add(snapshot);
+        var shards = indices.SelectMany(index => index.Shards).ToList();
+        state.ShardSnapshots.AddRange(
+            shards.Select((shard, order) => new ShardSnapshot(snapshot, shard, duration * (order + 1) / shards.Count)));
         Commit(state, metadata: true);
         _queue.After(duration, () =>
         {
+            state.ShardSnapshots.RemoveAll(each => each.Snapshot == snapshot);
             var at = target.Snapshots.IndexOf(snapshot);
             if (at < 0) return;
             target.Snapshots[at] = snapshot with { EndedAt = Now };
             if (CanCommit(state)) Commit(state, metadata: true); else Touch();
+            // Its primaries may move again.
+            Reroute(state);
         });
         return snapshot;
     }
 
     public UpdateOutcome DeleteSnapshot(ElasticsearchNode via, SnapshotRepository repository, Snapshot snapshot) =>
-        Update(via, _ => repository.Snapshots.Remove(snapshot));
+        Update(via, state =>
+        {
+            repository.Snapshots.Remove(snapshot);
+            state.ShardSnapshots.RemoveAll(each => each.Snapshot == snapshot);
+        });
 
-    /// <summary>Whether a snapshot is running: a shard that is being snapshotted should not lose its node.</summary>
+    /// <summary>The shards that running snapshots have not saved yet.</summary>
+    public IEnumerable<ShardSnapshot> Unsaved(ClusterState state) => state.ShardSnapshots.Where(each => each.Done(Now) < 1);
+
     public static bool SnapshotRunning(ClusterState state)
     {
         foreach (var repository in state.Repositories.Values)

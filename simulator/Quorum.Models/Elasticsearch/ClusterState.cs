@@ -31,6 +31,9 @@ public sealed class ClusterState
     public Dictionary<string, SnapshotRepository> Repositories { get; } = new(StringComparer.Ordinal);
     public Dictionary<string, SlmPolicy> SlmPolicies { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The shards of the running snapshots. Like a recovery under way, they are not saved.</summary>
+    public List<ShardSnapshot> ShardSnapshots { get; } = [];
+
     /// <summary>Users and roles: what Elasticsearch keeps in its security index, by the documents' ids.</summary>
     public SortedDictionary<string, string> Security { get; } = new(StringComparer.Ordinal);
 

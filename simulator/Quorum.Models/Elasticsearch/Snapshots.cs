@@ -19,6 +19,14 @@ public sealed record Snapshot(
     TimeSpan? EndedAt,
     string? Policy = null);
 
+/// <summary>One shard of a running snapshot. Its primary cannot move until it is saved.</summary>
+/// <param name="Takes">From the start of the snapshot.</param>
+public sealed record ShardSnapshot(Snapshot Snapshot, ShardGroup Shard, TimeSpan Takes)
+{
+    /// <summary>The share that is saved, from 0 to 1.</summary>
+    public double Done(TimeSpan now) => now - Snapshot.StartedAt >= Takes ? 1 : (now - Snapshot.StartedAt) / Takes;
+}
+
 /// <summary>One index as a snapshot holds it: settings and every live document with its version.</summary>
 /// <param name="Settings">Flat names with <c>index.</c>, without the numbers of shards and replicas.</param>
 /// <param name="Documents">By shard.</param>

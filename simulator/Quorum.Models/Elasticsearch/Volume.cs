@@ -35,6 +35,10 @@ public sealed class Volume(string id)
 
     public long TotalBytes { get; set; } = DefaultBytes;
 
+    /// <summary>How fast it can read or write the files of a recovery.</summary>
+    [JsonIgnore]
+    public long BytesPerSecond { get; set; } = long.MaxValue;
+
     /// <summary>Bytes used by something other than shards.</summary>
     public long OtherBytes { get; set; }
 

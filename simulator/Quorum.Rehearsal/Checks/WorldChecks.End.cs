@@ -1,6 +1,7 @@
 using Quorum.Models.Ecs;
 using Quorum.Models.Elasticsearch;
 using Quorum.Models.Kernel;
+using Quorum.Rehearsal.Scenarios;
 using Quorum.Rollout;
 using CopyState = Quorum.Models.Elasticsearch.CopyState;
 using ModelHealth = Quorum.Models.Elasticsearch.HealthStatus;
@@ -27,11 +28,20 @@ internal sealed partial class WorldChecks
     {
         if (result.End is RollEnd.Halted or RollEnd.Superseded && (result.Reason.Length == 0 || result.WayOut.Length == 0))
             Fail("one-outcome", $"{result.End} without a reason and a way out");
+        if (result.End == RollEnd.Halted) DoesNotGiveUp(result.Decision.Why!);
         if (result.End is not (RollEnd.Completed or RollEnd.RolledBack)) return;
         // What happens between the last look and the report nobody can know.
         for (var slot = 0; slot < goal.Slots.Length && !IsExcused(); slot++) Arrived(result, goal, slot);
         AllTakeTheirShards($"{result.End} is reported");
         NothingLeft(result.End.ToString());
+    }
+
+    /// <summary>Without a fault, no wait runs out, however busy the cluster is. A refusal is no wait.</summary>
+    private void DoesNotGiveUp(Finding why)
+    {
+        var isHealthy = _world.Scenario is { Faults: [], Change: not ChangeKind.MovedData, Reshaping: null or { DeadSlot: null } };
+        var hasWaited = why.Patience > TimeSpan.Zero || why.Name is "draining" or "no-progress" or "roll-budget";
+        if (isHealthy && hasWaited) Fail("gets-done", $"the run gives up on a healthy cluster: {why.Text}");
     }
 
     private void Arrived(RollResult result, Goal goal, int slot)

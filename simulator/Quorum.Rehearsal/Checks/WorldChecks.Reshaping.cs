@@ -52,7 +52,9 @@ internal sealed partial class WorldChecks
     {
         if (result.End != RollEnd.Completed)
         {
+            if (result.Rolls is [.., { End: RollEnd.Halted } roll]) DoesNotGiveUp(roll.Decision.Why!);
             if (_world.Scenario is { Faults: [], Reshaping.DeadSlot: null }) NoMarksLeft("after a halt");
+            foreach (var why in result.Why) DoesNotGiveUp(why);
             return;
         }
         NothingLeft("Completed");

@@ -135,6 +135,7 @@ internal sealed partial class WorldChecks
             OneZone(slot, $"{name} is stopped");
             Copies(slot, name, node, state, isFirstOfASet);
             Surroundings(name, state);
+            SnapshotsStayWhole(node, state);
             AllTakeTheirShards($"{name} is stopped", slot);
             Drained(name, node, state);
         }
@@ -211,9 +212,10 @@ internal sealed partial class WorldChecks
                     + "nobody is elected");
     }
 
-    /// <summary>A roll that nothing disturbs loses no time: it never waits for nothing, and takes a zone at once.</summary>
+    /// <summary>A roll of a resting cluster that nothing disturbs never waits for nothing, and takes a zone at once.</summary>
     private void InTime(string does)
     {
+        if (_world.Scenario.Weather is not null) return;
         if (_world.Scenario.Faults is [var first, ..] && _world.Queue.Now - _world.Begun >= TimeSpan.FromSeconds(first.At)) return;
         var pause = _world.Queue.Now - (_wholeSince > _runBegan ? _wholeSince : _runBegan);
         if (_wholeSince is not null && pause > LongestPause) Fail("in-time", $"{does} {pause:m\\:ss} after everything was back");
@@ -231,10 +233,10 @@ internal sealed partial class WorldChecks
             if (mustBeWhole && group.ActiveCopies < group.Copies.Count)
                 Fail("recovered-first", $"{name} is stopped while {group} has {group.ActiveCopies} of {group.Copies.Count} copies");
             var active = group.Copies.Where(copy => copy.Active).ToList();
-            if (active.Exists(copy => copy.Node == node)
-                && !active.Exists(copy => copy.Node != node && !IsGoing(_world.SlotOf(copy.Node!.Name)))
+            if (active.Exists(copy => EndsOf(copy).Contains(node))
+                && active.TrueForAll(copy => EndsOf(copy).Any(end => end == node || IsGoing(_world.SlotOf(end.Name))))
                 && !IsExempt(group))
-                Fail("copy-outside-set", $"{name} is stopped and holds the only started copy of {group}");
+                Fail("copy-outside-set", $"{name} is stopped, and no started copy of {group} is sure to be left");
         }
         for (var other = 0; other < _stoppedByUs.Length; other++)
         {
@@ -243,18 +245,29 @@ internal sealed partial class WorldChecks
         }
     }
 
+    /// <summary>A moving copy may arrive before the stop takes effect. Nobody can know of a move that has only just begun.</summary>
+    private ElasticsearchNode[] EndsOf(ShardCopy copy) =>
+        copy.Target is { } target && IsLong(copy.RecoveryStarted) ? [copy.Node!, target] : [copy.Node!];
+
     private void Surroundings(string name, ClusterState state)
     {
         if (IsLong(_trouble.ForeignSince) && _trouble.ForeignStands(state))
             Fail("leftovers", $"{name} is stopped while somebody else's setting, exclusion or record stands");
         if (IsLong(_killedStop) && _world.Store.Record is { Direction: RollDirection.Forward })
             Fail("graceful-stop", $"{name} is stopped after another stop of this run ended in 137");
-        if (ClusterModel.SnapshotRunning(state) && IsLong(_trouble.SnapshotSince))
-            Fail("snapshot", $"{name} is stopped while a snapshot runs");
         var full = state.Nodes.FirstOrDefault(member =>
             member.Roles.HoldsData() && member.Volume.OtherBytes > 0 && member.Volume.UsedBytes >= 0.85 * member.Volume.TotalBytes);
         if (full is not null && IsLong(_trouble.DiskFullSince))
             Fail("disk", $"{name} is stopped while the disk of {full.Name} is over the low watermark");
+    }
+
+    private void SnapshotsStayWhole(ElasticsearchNode node, ClusterState state)
+    {
+        foreach (var unsaved in _world.Search.Unsaved(state))
+        {
+            if (unsaved.Shard.Primary.Node == node && IsLong(unsaved.Snapshot.StartedAt))
+                Fail("snapshot", $"{node.Name} is stopped before a snapshot has saved its primary of {unsaved.Shard}");
+        }
     }
 
     private void Drained(string name, ElasticsearchNode node, ClusterState state)

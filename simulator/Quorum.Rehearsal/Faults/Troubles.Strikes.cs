@@ -24,8 +24,6 @@ internal sealed partial class Troubles
     /// <summary>When a disk was last filled; it may have been emptied since.</summary>
     public TimeSpan DiskFullSince { get; private set; }
 
-    public TimeSpan SnapshotSince { get; private set; }
-
     /// <returns>False when there was nothing to hit, or when the fault has a time span and strikes each call or start in it.</returns>
     private bool Strike(Fault fault)
     {
@@ -44,7 +42,7 @@ internal sealed partial class Troubles
             FaultKind.HealthCheckFlap => Flap(slot),
             FaultKind.NotJoined or FaultKind.NotJoinedWith401 => GiveAnotherState(slot),
             FaultKind.DiskOverWatermark => Fill(slot, DiskHigh + DiskRange * fault.Amount),
-            FaultKind.SnapshotRunning => Snapshot(fault),
+            FaultKind.SnapshotRunning => _world.StartSnapshot(TimeSpan.FromSeconds(fault.For)),
             FaultKind.IndexCreated => Create(fault),
             FaultKind.PendingTasks => Pend(fault.Amount > 0.3 ? ManyPendingTasks : 1),
             FaultKind.ForeignSetting => Foreign(via =>
@@ -203,18 +201,6 @@ internal sealed partial class Troubles
     }
 
     // ---- other people -------------------------------------------------------------------------------------------------------------------
-
-    private bool Snapshot(Fault fault)
-    {
-        const string repository = "backup";
-        if (_world.Search.Cluster is not { Master: { } master } state) return false;
-        var isRegistered = state.Repositories.ContainsKey(repository)
-            || _world.Search.PutRepository(master, new(repository, "fs", new Dictionary<string, string>())) == UpdateOutcome.Done;
-        if (!isRegistered) return false;
-        SnapshotSince = _world.Queue.Now;
-        var name = $"nightly-{_world.Queue.Now.Ticks}";
-        return _world.Search.StartSnapshot(master, repository, name, TimeSpan.FromSeconds(fault.For)) is not null;
-    }
 
     private bool Create(Fault fault)
     {

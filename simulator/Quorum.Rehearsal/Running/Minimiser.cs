@@ -27,6 +27,7 @@ internal static class Minimiser
             for (var start = 0; start + size <= whole.Faults.Length; start += size)
                 yield return whole with { Faults = whole.Faults.RemoveRange(start, size) };
         }
+        if (whole.Weather is not null) yield return whole with { Weather = null };
         // With less data there may be nothing to refuse.
         if (whole.Reshaping?.Refusal is not null) yield break;
         foreach (var index in whole.Indices)

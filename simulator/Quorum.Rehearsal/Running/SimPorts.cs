@@ -143,6 +143,12 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
 
     public ValueTask RetryFailedCopiesAsync(CancellationToken cancellation) => Write("POST reroute retry_failed", _search.RetryFailed);
 
+    public async ValueTask<IReadOnlyDictionary<string, long>> WorkDoneAsync(CancellationToken cancellation)
+    {
+        var done = await runner.CallAsync(CallKind.Search, "", () => Via()?.Cluster is { } state ? _reader.WorkDone(state) : []);
+        return runner.Hooks.WorkDone(done);
+    }
+
     private ClusterSnapshot Read(DateTimeOffset at, int slots)
     {
         if (watched.Trouble.Strikes(FaultKind.ClusterUnreadable, certain: true))

@@ -42,11 +42,13 @@ internal sealed class SlotMap(int[] sources, int[] targets)
     };
 
     private ShardView Map(ShardView shard) =>
-        new(shard.Index, shard.Number, [.. shard.Copies.Select(copy => copy with { Slot = Map(copy.Slot) })], shard.WaitForActive)
+        new(shard.Index, shard.Number, [.. shard.Copies.Select(Map)], shard.WaitForActive)
         {
             Filter = shard.Filter,
             Failure = shard.Failure is { } failure ? failure with { On = Map(failure.On) } : null,
         };
+
+    private CopyView Map(CopyView copy) => copy with { Slot = Map(copy.Slot), Target = copy.Target is { } target ? Map(target) : null };
 
     private SlotSet Map(SlotSet slots) => SlotSet.Of(slots.AsEnumerable().Select(Map).Where(slot => slot >= 0));
 

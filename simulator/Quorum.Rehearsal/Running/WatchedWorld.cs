@@ -13,11 +13,15 @@ internal sealed class WatchedWorld
         World = new SimWorld(scenario, trace);
         Trouble = new Troubles(World);
         Checks = new WorldChecks(World, Trouble);
+        if (scenario.Weather is { } weather) Weather = new WeatherMaker(World, weather);
+        Weather?.Begin();
     }
 
     public SimWorld World { get; }
 
     public Troubles Trouble { get; }
+
+    public WeatherMaker? Weather { get; }
 
     public WorldChecks Checks { get; }
 }

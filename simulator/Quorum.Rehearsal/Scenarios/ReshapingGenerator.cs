@@ -40,6 +40,8 @@ public static class ReshapingGenerator
         {
             // Somebody else's revision would have roles of its own, and nothing can be promised about those.
             Faults = faults.RemoveAll(fault => fault.Kind == FaultKind.ForeignDeploy),
+            // While any copy moves, a drain that cannot end is not told from one that waits for its turn.
+            Weather = scenario.Reshaping!.IsPinned ? null : Weather.Draw(random.Fork("weather")),
             SafetySeconds = safety,
             SettingMode = random.Chance(0.3),
             HasBalancer = random.Chance(0.3),

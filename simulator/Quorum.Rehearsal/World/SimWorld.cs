@@ -158,6 +158,16 @@ public sealed partial class SimWorld
     public Goal InstancesGoal() =>
         new("q", Goal(OldRevision).Slots.Select(slot => slot with { Target = null, Digest = "", Launch = Machines.Wanted }));
 
+    /// <returns>False when there is no master to begin it.</returns>
+    internal bool StartSnapshot(TimeSpan duration)
+    {
+        const string repository = "backup";
+        if (Search.Cluster is not { Master: { } master } state) return false;
+        var isRegistered = state.Repositories.ContainsKey(repository)
+            || Search.PutRepository(master, new(repository, "fs", new Dictionary<string, string>())) == UpdateOutcome.Done;
+        return isRegistered && Search.StartSnapshot(master, repository, $"nightly-{Queue.Now.Ticks}", duration) is not null;
+    }
+
     /// <summary>The machine of a slot dies.</summary>
     internal void EndInstance(int slot)
     {

@@ -24,7 +24,7 @@ internal sealed class SnapshotReader(SimWorld world)
     public ClusterSnapshot Read(ClusterState state, DateTimeOffset at)
     {
         var now = (world.Search.Revision, world.DiskRevision, state.PendingTasks);
-        if (_seen is { } seen && _seenAt == now) return seen with { At = at };
+        if (_seen is { } seen && _seenAt == now) return seen with { At = at, Unsaved = Unsaved(state) };
         _seenAt = now;
         return _seen = Read(state, state.Nodes, at);
     }
@@ -89,8 +89,26 @@ internal sealed class SnapshotReader(SimWorld world)
                 : AllocationEnable.All,
             StuckSettings = Settings(state),
             SnapshotsInFlight = ClusterModel.SnapshotRunning(state) ? 1 : 0,
+            Unsaved = Unsaved(state),
         };
     }
+
+    /// <summary>The bytes that each recovery and each snapshot has copied.</summary>
+    public Dictionary<string, long> WorkDone(ClusterState state)
+    {
+        var recoveries = from index in state.Indices
+                         from shard in index.Shards
+                         from copy in shard.Copies
+                         where copy.RecoveryEnds > world.Queue.Now && copy.Node is not null
+                         select (Name: $"{shard}", Bytes: shard.Bytes * world.Search.Recovered(copy));
+        var snapshots = state.ShardSnapshots.Select(each => (each.Snapshot.Name, Bytes: each.Shard.Bytes * each.Done(world.Queue.Now)));
+        return recoveries.Concat(snapshots).AggregateBy(work => work.Name, 0L, (sum, work) => sum + (long)work.Bytes).ToDictionary();
+    }
+
+    /// <summary>A shard's snapshot ends without a change of the cluster's state, so it is read each time.</summary>
+    private IReadOnlySet<(string, int)> Unsaved(ClusterState state) => state.ShardSnapshots.Count == 0
+        ? ImmutableHashSet<(string, int)>.Empty
+        : world.Search.Unsaved(state).Select(each => (each.Shard.Index.Name, each.Shard.Number)).ToHashSet();
 
     private ImmutableArray<ShardView> Shards(ClusterState state) =>
     [
@@ -134,7 +152,10 @@ internal sealed class SnapshotReader(SimWorld world)
             Models.Elasticsearch.CopyState.Initializing => CopyState.Initializing,
             _ => CopyState.Unassigned,
         },
-        copy.Stored is { } stored && group.InSync.Contains(stored.AllocationId));
+        copy.Stored is { } stored && group.InSync.Contains(stored.AllocationId))
+    {
+        Target = copy.Target is { } target ? world.SlotOf(target.Name) : null,
+    };
 
     private ImmutableArray<ShutdownRecord> Records(ClusterState state) => state.Shutdowns.Count == 0 ? [] :
     [

@@ -42,7 +42,8 @@ internal static class OpenSet
     private static Decision WaitOrRelease(RollView view, SlotSet set, Finding blocked)
     {
         if (blocked.Name == AllRules.GracefulStop.Name) return Decider.Halt(blocked, set);
-        var wait = Decider.Wait(view, WaitFor.Rule, blocked, view.Policy.RecheckBudget, set);
+        // The set's slots are out of the load balancer, so they must not wait for as long as a snapshot gets on.
+        var wait = Decider.Wait(view, WaitFor.Rule, blocked with { AwaitsWork = false }, view.Policy.RecheckBudget, set);
         return wait.Kind == DecisionKind.Wait ? wait : new Decision(DecisionKind.ReleaseSet, set, Why: blocked);
     }
 }

@@ -44,6 +44,11 @@ public interface IElasticsearchPort
 
     /// <summary><c>POST /_cluster/reroute?retry_failed=true</c>.</summary>
     ValueTask RetryFailedCopiesAsync(CancellationToken cancellation) => default;
+
+    /// <returns>
+    /// How much each running recovery and snapshot has copied. A recovery is named by its shard, as <c>[index][0]</c>.
+    /// </returns>
+    ValueTask<IReadOnlyDictionary<string, long>> WorkDoneAsync(CancellationToken cancellation) => new(new Dictionary<string, long>());
 }
 
 /// <summary>Where a roll keeps its lock, its record and the bootstrapped flag; same exceptions as <see cref="IEcsPort"/>.</summary>

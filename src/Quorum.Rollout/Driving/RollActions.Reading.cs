@@ -13,6 +13,9 @@ internal sealed partial class RollActions
     /// <summary>By slot: the node that was last seen there. One that is away must come back too.</summary>
     private ImmutableArray<NodeView?> _nodes = [];
 
+    /// <summary>The slots that ran and were in the cluster at the last look.</summary>
+    private SlotSet _present;
+
     /// <summary>Reads the record of the last roll and gets ready for the first look.</summary>
     public async ValueTask LoadAsync(Goal goal, CancellationToken cancellation)
     {
@@ -38,6 +41,7 @@ internal sealed partial class RollActions
         var now = world.Clock.Now;
         Memory = Memory with { UnreadSince = _cluster.Unread is null ? null : Memory.UnreadSince ?? now };
         Memory = Memory with { StuckSince = StuckSince(now) };
+        NoteWhoLeft(now);
         if (_record is null && _ecs.Unread is null)
         {
             _record = RollRecords.For(_stored, Goal, _ecs, _cluster, now, world.Chance());
@@ -55,6 +59,16 @@ internal sealed partial class RollActions
         var isHeldBack = _cluster.Allocation != AllocationEnable.All || _cluster.ShutdownRecords.Any(record => record.IsOurs);
         if (!isHeldBack) return Memory.StuckSince ?? now;
         return now - Memory.StuckSince >= policy.StaleReadWindow ? Memory.StuckSince : null;
+    }
+
+    /// <summary>Either ECS or the cluster may be the first to notice a crash.</summary>
+    private void NoteWhoLeft(DateTimeOffset now)
+    {
+        if (_cluster.Unread is not null || _ecs.Unread is not null) return;
+
+        var present = _cluster.Joined.Where(slot => _ecs.Slots[slot].Task is { Phase: TaskPhase.Running });
+        foreach (var slot in _present - present) Memory = Memory with { LeftAt = Memory.LeftAt.SetItem(slot, now) };
+        _present = present;
     }
 
     private NodeView? LastSeen(int slot) => slot < _nodes.Length ? _nodes[slot] : null;

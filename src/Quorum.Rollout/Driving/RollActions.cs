@@ -3,6 +3,7 @@ namespace Quorum.Rollout.Driving;
 /// <summary>Carries decisions out, and keeps what this run knows: record, memory, last reads.</summary>
 internal sealed partial class RollActions(RollWorld world, Policy policy)
 {
+    private readonly WorkWatch _work = new(world);
     private Goal _forward = null!;
     private RollRecord? _record;
     private RollRecord? _stored;
@@ -28,6 +29,9 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
     };
 
     public void WaitsFor(WaitKey key, DateTimeOffset now) => Memory = Memory with { Waiting = key, WaitingSince = now };
+
+    public async ValueTask WatchWorkAsync(Finding why, CancellationToken cancellation) =>
+        Memory = await _work.NoteAsync(why, Memory, _cluster, cancellation);
 
     /// <summary>The action is the one done last: it did not take effect, or its effect is not visible yet.</summary>
     public bool Repeats(Decision decision) => decision.Kind == _lastAction?.Kind && decision.Slots == _lastAction.Slots;

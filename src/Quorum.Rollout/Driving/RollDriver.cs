@@ -173,23 +173,32 @@ public sealed class RollDriver(RollWorld world, Policy policy)
         return end;
     }
 
-    /// <summary>The lock is proven before anything that cannot be undone, else whenever a heartbeat is due.</summary>
+    /// <summary>
+    /// The lock is proven before anything that cannot be undone, and before any action after failed heartbeats. Otherwise it is proven
+    /// whenever a heartbeat is due.
+    /// </summary>
     private async ValueTask<Decision?> FindLockLostAsync(Decision decision)
     {
         var cannotBeUndone = decision.Kind is DecisionKind.Stop or DecisionKind.Replace or DecisionKind.TurnBack;
-        return await _lock.FindOtherHolderAsync(now: cannotBeUndone) is { } holder
+        var actsInDoubt = decision.Kind != DecisionKind.Wait && _lock.IsInDoubt;
+        return await _lock.FindOtherHolderAsync(now: cannotBeUndone || actsInDoubt) is { } holder
             ? new Decision(DecisionKind.Superseded, SlotSet.Empty, Why: HaltReason.LockLost(holder))
             : null;
     }
 
     // ---- waiting ------------------------------------------------------------------------------------------------------------------------
 
-    private Task WaitAsync(Decision decision, CancellationToken cancellation)
+    private async Task WaitAsync(Decision decision, CancellationToken cancellation)
     {
-        var poll = policy.Poll;
-        if (decision.Until is not { } until) return world.Clock.Delay(GrowingDelay(_last.At - _actions.Memory.WaitingSince), cancellation);
+        if (decision.Why is { AwaitsWork: true } why) await _actions.WatchWorkAsync(why, cancellation);
+        await world.Clock.Delay(PauseOf(decision), cancellation);
+    }
+
+    private TimeSpan PauseOf(Decision wait)
+    {
+        if (wait.Until is not { } until) return GrowingDelay(_last.At - _actions.Memory.WaitingSince);
         var left = until - _last.At;
-        return world.Clock.Delay(left < poll.Watching ? left : poll.Watching, cancellation);
+        return left < policy.Poll.Watching ? left : policy.Poll.Watching;
     }
 
     private TimeSpan GrowingDelay(TimeSpan waited) => policy.Poll.After(waited, world.Chance());

@@ -17,6 +17,9 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
     /// <summary>Gets the other holder when the lock is first found taken, before the wait for its next heartbeat.</summary>
     internal Action<string>? WhenWaiting { get; init; }
 
+    /// <summary>The last heartbeats have failed, so the lock may have expired.</summary>
+    internal bool IsInDoubt => _term is { IsRenewalOverdue: true };
+
     /// <exception cref="RollLockedException">Somebody who is alive holds it.</exception>
     public async ValueTask TakeAsync(string clusterName, CancellationToken cancellation)
     {

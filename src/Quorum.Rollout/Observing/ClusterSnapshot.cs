@@ -82,7 +82,10 @@ public sealed record ClusterSnapshot
 
     public int SnapshotsInFlight { get; init; }
 
-    /// <summary>Indices in an ILM shrink or forced merge step.</summary>
+    /// <summary>The shards that a running snapshot has not saved yet. Null when that is not known, so it may be any.</summary>
+    internal IReadOnlySet<(string Index, int Number)>? Unsaved { get; init; }
+
+    /// <summary>Indices in an ILM shrink step.</summary>
     public ImmutableArray<string> Shrinking { get; init; } = [];
 
     public static ClusterSnapshot Unreachable(DateTimeOffset at, string why, int slots) =>
@@ -116,7 +119,21 @@ public sealed record ShutdownRecord(string NodeId, int Slot, string Type, string
 public enum CopyState { Unassigned, Initializing, Started, Relocating }
 
 /// <param name="Slot">Where it is; <see cref="ClusterSnapshot.Nowhere"/> when unassigned.</param>
-public readonly record struct CopyView(int Slot, bool Primary, CopyState State, bool InSync);
+public readonly record struct CopyView(int Slot, bool Primary, CopyState State, bool InSync)
+{
+    /// <summary>The slot that it relocates to. Null when it does not move, or when its target is not known.</summary>
+    internal int? Target { get; init; }
+
+    /// <summary>A relocating copy serves from its source until its target has started.</summary>
+    internal bool Serves => InSync && State is CopyState.Started or CopyState.Relocating;
+
+    /// <summary>A target that is not known may be any slot.</summary>
+    internal bool MovesInto(SlotSet set) =>
+        State == CopyState.Relocating && (Target is { } target ? set.Contains(target) : !set.IsEmpty);
+
+    /// <summary>A move may end at any moment, so a copy counts at both its ends.</summary>
+    internal bool Touches(SlotSet set) => set.Contains(Slot) || MovesInto(set);
+}
 
 /// <summary>One shard with all its copies.</summary>
 public sealed record ShardView
@@ -129,8 +146,8 @@ public sealed record ShardView
             if (copy.Primary) PrimarySlot = copy.Slot;
             if (copy.Slot >= 0) Placed |= SlotSet.Of(copy.Slot);
             if (copy.State == CopyState.Unassigned) Unassigned++;
-            // A relocating copy still serves from its source until it is done.
-            if (copy.State is not (CopyState.Started or CopyState.Relocating) || !copy.InSync) continue;
+            if (copy.State == CopyState.Relocating) IsMoving = true;
+            if (!copy.Serves) continue;
             if (copy.Slot >= 0) Started |= SlotSet.Of(copy.Slot); else StartedElsewhere++;
         }
     }
@@ -181,8 +198,20 @@ public sealed record ShardView
 
     public int Unassigned { get; }
 
+    internal bool IsMoving { get; }
+
     /// <summary>A copy that serves is left when these slots are down.</summary>
-    public bool HasStartedOutside(SlotSet set) => StartedElsewhere > 0 || !(Started - set).IsEmpty;
+    public bool HasStartedOutside(SlotSet set) => StartedOutside(set) > 0;
+
+    /// <summary>Counts the copies that serve when these slots are down. One that is moving into them may have arrived by then.</summary>
+    internal int StartedOutside(SlotSet set) => IsMoving ? CountOutside(set) : (Started - set).Count + StartedElsewhere;
+
+    /// <summary>These slots hold a copy, or one is moving to them.</summary>
+    internal bool Touches(SlotSet set) => Placed.Overlaps(set) || (IsMoving && HasArrivalIn(set));
+
+    private int CountOutside(SlotSet set) => Copies.Count(copy => copy.Serves && !copy.Touches(set));
+
+    private bool HasArrivalIn(SlotSet set) => Copies.Any(copy => copy.MovesInto(set));
 
     public int PrimarySlot { get; } = ClusterSnapshot.Nowhere;
 

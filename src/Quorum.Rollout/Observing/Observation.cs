@@ -43,6 +43,12 @@ public sealed record RollMemory
 
     public DateTimeOffset WaitingSince { get; init; }
 
+    /// <summary>When a recovery or a snapshot that was waited for last got on.</summary>
+    internal DateTimeOffset ProgressAt { get; init; }
+
+    /// <summary>By slot: when this run saw its node leave the cluster.</summary>
+    internal ImmutableDictionary<int, DateTimeOffset> LeftAt { get; init; } = ImmutableDictionary<int, DateTimeOffset>.Empty;
+
     /// <summary>Since when no read of Elasticsearch has worked in this run; null when the last one did.</summary>
     public DateTimeOffset? UnreadSince { get; init; }
 
@@ -74,8 +80,21 @@ public sealed record RollMemory
 
     /// <summary>
     /// Since when a slot is waited for. A resumed runner gives it the whole budget again: it cannot know how long the last one had waited.
+    /// So does a node that had joined and left again, because a long roll must outlast one crash.
     /// </summary>
-    public DateTimeOffset AwaitedSince(int slot, DateTimeOffset begun) => new[] { begun, StartedAt, WriteOf(slot)?.At ?? default }.Max();
+    public DateTimeOffset AwaitedSince(int slot, DateTimeOffset begun) =>
+        new[] { begun, StartedAt, WriteOf(slot)?.At ?? default, LeftAt.GetValueOrDefault(slot) }.Max();
+
+    /// <summary>How much of its patience a wait has used.</summary>
+    internal TimeSpan Waited(WaitKey wait, Finding why, DateTimeOffset now)
+    {
+        if (Waiting != wait) return TimeSpan.Zero;
+
+        return now - (why.AwaitsWork && ProgressAt > WaitingSince ? ProgressAt : WaitingSince);
+    }
+
+    /// <summary>How long neither this run nor the work that it waits for has got on.</summary>
+    internal TimeSpan Idle(DateTimeOffset now) => now - (ProgressAt > LastActionAt ? ProgressAt : LastActionAt);
 }
 
 public readonly record struct WaitKey(WaitFor For, string? Rule);

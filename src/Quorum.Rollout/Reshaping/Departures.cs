@@ -66,7 +66,8 @@ internal static class Departures
         var unmarked = needRecord | needFilter;
         if (!unmarked.IsEmpty) return new(ReshapeKind.Drain, unmarked);
 
-        var holdCopies = view.Cluster.Shards.Any(shard => shard.Placed.Overlaps(slots));
+        // A copy may have set out for these slots before the drain began.
+        var holdCopies = view.Cluster.Shards.Any(shard => shard.Touches(slots));
         if (!holdCopies) return null;
 
         // A shard does not move while it is being copied into a snapshot.

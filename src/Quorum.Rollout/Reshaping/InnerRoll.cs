@@ -42,7 +42,7 @@ internal static class InnerRoll
             if (votes) return ReshapeReason.InUseAgain(name, votes: true);
 
             var holdsCopies = view.MustBeEmptied(slot)
-                && now.Cluster.Shards.Any(shard => shard.Placed.Contains(inRoll));
+                && now.Cluster.Shards.Any(shard => shard.Touches(SlotSet.Of(inRoll)));
             if (holdsCopies) return ReshapeReason.InUseAgain(name, votes: false);
         }
 
@@ -132,5 +132,8 @@ internal static class InnerRoll
 
         public ValueTask RetryFailedCopiesAsync(CancellationToken cancellation) =>
             port.RetryFailedCopiesAsync(cancellation);
+
+        public ValueTask<IReadOnlyDictionary<string, long>> WorkDoneAsync(CancellationToken cancellation) =>
+            port.WorkDoneAsync(cancellation);
     }
 }

@@ -1,3 +1,5 @@
+using Quorum.Rollout.Driving;
+
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
@@ -6,6 +8,8 @@ namespace Quorum.Rollout.Reshaping;
 internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort port, Policy policy)
 {
     private readonly HashSet<ReshapeKind> _done = [];
+    private readonly LeftFiles _leftFiles = new(shape.Staying - shape.Goal.Data);
+    private readonly WorkWatch _work = new(world);
     private RollMemory _memory = new() { StartedAt = world.Clock.Now, LastActionAt = world.Clock.Now };
     private string? _bootstrapped;
     private bool _hasPassedRefusals;
@@ -42,6 +46,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
             HasRolled = _done.Contains(ReshapeKind.Roll),
             HasRevived = _done.Contains(ReshapeKind.Revive),
             HasPassedRefusals = _hasPassedRefusals,
+            WithLeftFiles = _leftFiles.Note(cluster),
         };
     }
 
@@ -56,6 +61,9 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
 
         if (view.Slots.ClusterRead && _drain is not null) NoteProgress(view, _drain);
     }
+
+    public async ValueTask WatchWorkAsync(ReshapeView view, Finding why, CancellationToken cancellation) =>
+        _memory = await _work.NoteAsync(why, _memory, view.Cluster, cancellation);
 
     public void Did(ReshapeView view, ReshapeDecision decision)
     {

@@ -49,8 +49,8 @@ internal static class ReshapeDecider
         var now = view.Slots.Now;
 
         var cannotHelp = patience <= TimeSpan.Zero;
-        var hasWaitedTooLong = memory.Waiting == wait.Key && now - memory.WaitingSince > patience;
-        var makesNoProgress = now - memory.LastActionAt > view.Policy.NoProgressBudget;
+        var hasWaitedTooLong = memory.Waited(wait.Key, why, now) > patience;
+        var makesNoProgress = memory.Idle(now) > view.Policy.NoProgressBudget;
         return cannotHelp || hasWaitedTooLong || makesNoProgress ? wait with { Kind = ReshapeKind.Halt } : wait;
     }
 }

@@ -32,7 +32,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
             _actions = new ReshapeActions(shape, _ports, world.Port, policy);
 
             var result = await ReshapeAsync(cancellation);
-            if (_reshapes && result.End != RollEnd.Completed) await CleanUpAsync();
+            if (_reshapes && result.End != RollEnd.Completed) await CleanUpAsync(result.Why);
             return result;
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -97,6 +97,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
             case ReshapeKind.Halt:
                 return End(RollEnd.Halted, await ExplainAsync(view, decision, cancellation));
             case ReshapeKind.Wait:
+                if (decision.Why is [{ AwaitsWork: true } why]) await _actions.WatchWorkAsync(view, why, cancellation);
                 await PauseAsync(_actions.Waited, cancellation);
                 return null;
             default:
@@ -177,8 +178,8 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         }
     }
 
-    /// <summary>Takes our marks back as far as possible. The next run finds those that are left.</summary>
-    private async ValueTask CleanUpAsync()
+    /// <summary>Takes back the marks that must not outlast the run, as far as possible. The next run finds those that are left.</summary>
+    private async ValueTask CleanUpAsync(ImmutableArray<Finding> why)
     {
         for (var tries = 0; tries < CleaningTries; tries++)
         {
@@ -187,7 +188,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
                 var view = await _actions.ObserveAsync(CancellationToken.None);
                 if (view.Slots is not { Ecs.Unread: null, ReadTooEarly: null }) return;
 
-                var cleaning = Tidying.AfterAHalt(view);
+                var cleaning = Tidying.AfterAHalt(view, why);
                 if (cleaning is null || !cleaning.Why.IsEmpty) return;
 
                 var holder = await _lock.FindOtherHolderAsync(now: true);

@@ -8,7 +8,6 @@ internal static class ReshapeReason
 {
     public const string DrainingName = "draining";
     public const string StalledName = "drain-stalled";
-    public const string WatchRecoveries = "watch GET /_cat/recovery?active_only=true; run again to continue";
     public const string SeeVoters =
         "see GET /_cluster/state?filter_path=metadata.cluster_coordination; then run again";
 
@@ -18,7 +17,7 @@ internal static class ReshapeReason
         new("balancer", "the load balancer may still send connections to leaving slots", "run again");
 
     public static Finding Draining(ReshapeView view, SlotSet slots) =>
-        new(DrainingName, Left(view, slots), WatchRecoveries);
+        new(DrainingName, Left(view, slots), WatchRecoveries) { AwaitsWork = true };
 
     public static Finding Stalled(ReshapeView view, SlotSet slots)
     {
@@ -32,8 +31,8 @@ internal static class ReshapeReason
 
     public static (ShardView Shard, CopyView Copy) FirstCopyOn(ReshapeView view, SlotSet slots)
     {
-        var shard = view.Cluster.Shards.First(each => each.Placed.Overlaps(slots));
-        return (shard, shard.Copies.First(copy => slots.Contains(copy.Slot)));
+        var shard = view.Cluster.Shards.First(each => each.Touches(slots));
+        return (shard, shard.Copies.First(copy => copy.Touches(slots)));
     }
 
     public static Finding StillVotes(ReshapeView view, SlotSet slot) =>
@@ -63,7 +62,7 @@ internal static class ReshapeReason
     private static string Left(ReshapeView view, SlotSet slots)
     {
         var (copies, bytes) = view.LoadOf(slots);
-        var holding = view.Cluster.Shards.Aggregate(SlotSet.Empty, (all, shard) => all | shard.Placed) & slots;
+        var holding = slots.Where(slot => view.Cluster.Shards.Any(shard => shard.Touches(SlotSet.Of(slot))));
         return $"{Count(copies, "copy", "copies")} ({Size(bytes)}) left on {view.Goal.Names(holding)}";
     }
 }

@@ -18,7 +18,7 @@ internal static class ReshapeRules
         Rule("only-copy", policy => policy.ShortBudget, NoOnlyCopy),
         Rule("record-of-others", policy => policy.ShortBudget, NoRecordOfOthers),
         OfTheRoll("green"),
-        Rule("nothing-moves", policy => policy.RecoveryBudget, NothingMoves),
+        Rule("files-left", policy => policy.RecoveryBudget, NoFilesLeft),
         OfTheRoll("pending-tasks"),
         Rule("three-voters", policy => policy.ShortBudget, ThreeVoters),
         OfTheRoll("no-snapshot-running"),
@@ -42,7 +42,7 @@ internal static class ReshapeRules
             var obstacle = find(view, slots);
             if (obstacle is null) return null;
 
-            return new(name, obstacle.Text, obstacle.WayOut) { Patience = patience(view.Policy) };
+            return new(name, obstacle.Text, obstacle.WayOut) { Patience = patience(view.Policy), AwaitsWork = obstacle.IsPassing };
         };
     }
 
@@ -92,15 +92,15 @@ internal static class ReshapeRules
             $"when nobody needs it: DELETE /_nodes/{theirs.NodeId}/shutdown; then run again");
     }
 
-    /// <summary>
-    /// Requires that no copy moves. A moving copy is listed at its source, and it may have set out for one of these
-    /// slots before the drain began.
-    /// </summary>
-    private static Obstacle? NothingMoves(ReshapeView view, SlotSet slots)
+    private static Obstacle? NoFilesLeft(ReshapeView view, SlotSet slots)
     {
-        var moving = view.Cluster.Shards
-            .FirstOrDefault(shard => shard.Copies.Any(copy => copy.State == CopyState.Relocating));
-        return moving is null ? null : new($"shard {moving} is moving", ReshapeReason.WatchRecoveries);
+        var slot = (slots & view.Present.Serving(SlotRoles.AnyData)).Where(view.WithLeftFiles.ContainsKey).First;
+        if (slot < 0) return null;
+
+        return new($"shard {view.WithLeftFiles[slot]} is moving, so {view.Slots.NameOf(slot)} may still have files of it", WatchRecoveries)
+        {
+            IsPassing = true,
+        };
     }
 
     /// <summary>

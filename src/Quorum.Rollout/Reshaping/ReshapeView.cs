@@ -33,6 +33,9 @@ internal sealed class ReshapeView
     /// <summary>This run has checked the refusals, and none applied.</summary>
     public bool HasPassedRefusals { get; init; }
 
+    /// <summary>By slot that is declared without a data role: a moving shard whose files may still be there.</summary>
+    public Dictionary<int, ShardView> WithLeftFiles { get; init; } = [];
+
     public Shape Shape { get; }
 
     /// <summary>The state of each slot, as a roll sorts them.</summary>
@@ -113,9 +116,9 @@ internal sealed class ReshapeView
 
     public (int Copies, long Bytes) LoadOf(SlotSet slots)
     {
-        var copies = Cluster.Shards.Sum(shard => (shard.Placed & slots).Count);
-        var bytes = Cluster.Shards.Sum(shard => (shard.Placed & slots).Count * shard.Bytes);
-        return (copies, bytes);
+        return (Cluster.Shards.Sum(CopiesOf), Cluster.Shards.Sum(shard => CopiesOf(shard) * shard.Bytes));
+
+        int CopiesOf(ShardView shard) => shard.Copies.Count(copy => copy.Touches(slots));
     }
 
     private bool LosesRoles(int slot) => (Present[slot] & ~Declared[slot]) != 0;

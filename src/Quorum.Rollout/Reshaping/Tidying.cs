@@ -1,19 +1,32 @@
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>Takes our marks back when their slot is done, the declaration has changed or the run halts.</summary>
+/// <summary>Takes our marks back when their slot is done, the declaration has changed or they cannot reach their goal.</summary>
 internal static class Tidying
 {
     public static ReshapeDecision? MarksAreNoLongerNeeded(ReshapeView view)
     {
-        var atWork = view.Changing.IsEmpty ? view.ToStop : view.Next(view.Changing);
-        var draining = atWork.Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot));
-
         // No exclusion is kept before the first roll of a run, because that roll waits until every master may vote.
-        var excluded = view.HasRolled ? atWork & view.LosingVote : SlotSet.Empty;
-        return Keep(view, draining, excluded);
+        var excluded = view.HasRolled ? AtWork(view) & view.LosingVote : SlotSet.Empty;
+        return Keep(view, Draining(view), excluded);
     }
 
-    public static ReshapeDecision? AfterAHalt(ReshapeView view) => Keep(view, SlotSet.Empty, SlotSet.Empty);
+    /// <summary>
+    /// A drain outlasts a halt, because hours of copying would otherwise move back. It ends only when it cannot finish, or when the
+    /// cluster lacks copies and may need the drained slots for them.
+    /// </summary>
+    public static ReshapeDecision? AfterAHalt(ReshapeView view, IEnumerable<Finding> why)
+    {
+        var canFinish = view.Slots.ClusterRead
+            && view.Cluster.Health == HealthStatus.Green
+            && why.All(finding => finding.Name is not (ReshapeReason.StalledName or ReshapeReason.DrainingName))
+            && Refusals.Of(view).IsEmpty;
+        return Keep(view, canFinish ? Draining(view) : SlotSet.Empty, SlotSet.Empty);
+    }
+
+    private static SlotSet AtWork(ReshapeView view) => view.Changing.IsEmpty ? view.ToStop : view.Next(view.Changing);
+
+    private static SlotSet Draining(ReshapeView view) =>
+        AtWork(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot));
 
     /// <summary>
     /// Takes back all marks but those of the given slots. A node that is about to end always keeps its marks, because

@@ -43,9 +43,12 @@ public static class AllRules
     /// <summary>Whether the cluster has recovered.</summary>
     internal static readonly RollRule Green = new(
         "green",
-        "not green; in a version change yellow passes when only older nodes are left for each unassigned replica and nothing moves",
+        "not green; in a version change yellow passes when only older nodes are left for each unassigned replica",
         Recovery,
-        ClusterRules.Green);
+        ClusterRules.Green)
+    {
+        AwaitsWork = true,
+    };
 
     public static readonly ImmutableArray<RollRule> InOrder =
     [
@@ -65,7 +68,7 @@ public static class AllRules
             ClusterRules.NoLeftovers),
         new(
             PlacementRules.Name,
-            "a filter, a tier or `total_shards_per_node` leaves a copy no node to return to, as before a shrink",
+            "a filter, a tier or `total_shards_per_node` leaves a copy no node to return to",
             NoWait,
             (view, _) => view.CannotReturn),
         GracefulStop,
@@ -80,7 +83,7 @@ public static class AllRules
             TopologyRules.VotersUnderHalf),
         new(
             CopyRules.ZeroReplicasName,
-            "an index without replicas, other than a mounted snapshot, has a shard in the set",
+            "an index without replicas, other than a mounted snapshot, has a shard on a slot that is to restart",
             NoWait,
             CopyRules.ZeroReplicas),
         new(
@@ -95,8 +98,14 @@ public static class AllRules
             NoWait,
             CopyRules.WaitForActiveShards),
         new("disk-low-watermark", "a data disk is above the low watermark", NoWait, NodeRules.DiskLowWatermark),
-        new("no-snapshot-running", "a snapshot is running", BackgroundWork, ClusterRules.NoSnapshot),
-        new("no-ilm-shrink", "ILM is shrinking or merging an index", BackgroundWork, ClusterRules.NoShrink),
+        new("no-snapshot-running", "a running snapshot has not yet saved a primary in the set", BackgroundWork, WorkRules.NoSnapshot)
+        {
+            AwaitsWork = true,
+        },
+        new("no-ilm-shrink", "ILM is shrinking an index that has a copy in the set", BackgroundWork, WorkRules.NoShrink)
+        {
+            AwaitsWork = true,
+        },
     ];
 
     /// <summary>The first rule that stands against taking <paramref name="set"/> down now; null when none does.</summary>

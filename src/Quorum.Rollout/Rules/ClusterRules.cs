@@ -17,8 +17,8 @@ internal static class ClusterRules
     }
 
     /// <summary>
-    /// A missing copy means that the next failure may cost a shard; moving copies mean that the picture is about to change. During a
-    /// version change yellow passes too, if only because old nodes cannot take replicas of newer primaries.
+    /// A missing copy means that the next failure may cost a shard. A moving copy is not missing: <see cref="CopyRules"/> look at where it
+    /// goes. During a version change yellow passes too, if only because old nodes cannot take replicas of newer primaries.
     /// </summary>
     public static Obstacle? Green(RollView view, SlotSet set)
     {
@@ -26,8 +26,7 @@ internal static class ClusterRules
         var cluster = view.Cluster;
         // Their restart is what may bring the copies back.
         if (!set.IsEmpty && set.IsWithin(view.Unfit & view.Outdated)) return null;
-        var moving = cluster.Initializing + cluster.Relocating;
-        if (moving > 0) return new($"{Count(moving, "copy", "copies")} initializing or relocating", goesOn);
+        if (cluster.Initializing > 0) return new($"{Count(cluster.Initializing, "copy", "copies")} initializing", goesOn);
         if (cluster.InFlightFetches > 0)
             return new($"Elasticsearch is still asking nodes what they hold of {Count(cluster.InFlightFetches, "shard")}", goesOn);
         if (cluster.Health == HealthStatus.Green) return null;
@@ -57,16 +56,6 @@ internal static class ClusterRules
         view.Cluster.PendingTasks <= view.Policy.MaxPendingTasks ? null : new(
         $"the master has {view.Cluster.PendingTasks} pending tasks, more than {view.Policy.MaxPendingTasks}",
         "see GET /_cat/pending_tasks as elastic; run again when it has caught up");
-
-    /// <summary>Stopping a node makes a running snapshot partial, and that may be the one needed later.</summary>
-    public static Obstacle? NoSnapshot(RollView view, SlotSet set) => view.Cluster.SnapshotsInFlight == 0 ? null : new(
-        $"{Count(view.Cluster.SnapshotsInFlight, "snapshot")} running",
-        $"wait for it: GET /_snapshot/_status; {OrSkip("no-snapshot-running")}");
-
-    /// <summary>A shrink keeps all copies of an index on one node for a while.</summary>
-    public static Obstacle? NoShrink(RollView view, SlotSet set) => view.Cluster.Shrinking.IsEmpty ? null : new(
-        $"ILM is shrinking {string.Join(", ", view.Cluster.Shrinking)}",
-        $"wait for it: GET /{view.Cluster.Shrinking[0]}/_ilm/explain; {OrSkip("no-ilm-shrink")}");
 
     /// <summary>
     /// A setting that keeps copies from their places makes every later wait endless and every count of copies wrong. Ours are recognised by

@@ -18,7 +18,9 @@ internal static class CopyRules
         {
             // An index without replicas is another rule's business, and that one may be switched off.
             if (shard.Copies.Length == 1 && (shard.IsMounted || view.Policy.SkipRules.Contains(ZeroReplicasName))) continue;
-            if (!shard.Placed.Overlaps(set) || shard.HasStartedOutside(set)) continue;
+            if (!shard.Touches(set) || shard.HasStartedOutside(set)) continue;
+            if (IsLeftAfterMoves(shard, set, needed: 1)) return Moving(view, shard);
+
             return new(
                 $"shard {shard} has no started copy outside the set: it is on {view.Goal.Names(shard.Placed)}",
                 $"let its replica start in another zone: {ExplainAllocation(shard, primary: false)}; then run again");
@@ -26,12 +28,16 @@ internal static class CopyRules
         return null;
     }
 
-    /// <summary>An index without replicas is away as long as its node is: that must be somebody's decision.</summary>
+    /// <summary>
+    /// An index without replicas is away as long as its node is: that must be somebody's decision. It is asked for before the first stop,
+    /// and not when half of the slots have restarted.
+    /// </summary>
     public static Obstacle? ZeroReplicas(RollView view, SlotSet set)
     {
+        var restarting = view.Record.SetsDone == 0 && view.CanBeRefusedWhole ? set | view.Outdated : set;
         foreach (var shard in view.Cluster.Shards)
         {
-            if (!shard.LacksReplica || !shard.Placed.Overlaps(set)) continue;
+            if (!shard.LacksReplica || !shard.Touches(restarting)) continue;
             var indices = view.Cluster.Shards.Where(each => each.LacksReplica).Select(each => each.Index).Distinct();
             return new(
                 $"shard {shard} on {view.Goal.Names(shard.Placed)} has no replica (indices without replicas: {string.Join(", ", indices)})",
@@ -45,14 +51,31 @@ internal static class CopyRules
     {
         foreach (var shard in view.Cluster.Shards)
         {
-            if (shard.WaitForActive <= 1 || !shard.Placed.Overlaps(set)) continue;
-            var left = (shard.Started - set).Count + shard.StartedElsewhere;
+            if (shard.WaitForActive <= 1 || !shard.Touches(set)) continue;
+            var left = shard.StartedOutside(set);
             if (left >= shard.WaitForActive) continue;
+            if (IsLeftAfterMoves(shard, set, shard.WaitForActive)) return Moving(view, shard);
+
             return new(
                 $"shard {shard} would keep {Count(left, "started copy", "started copies")}, its index demands "
                     + $"{shard.WaitForActive} for each write",
                 $$"""PUT /{{shard.Index}}/_settings {"index.write.wait_for_active_shards":"1"}; {{OrSkip("wait-for-active-shards")}}""");
         }
         return null;
+    }
+
+    /// <summary>One copy can leave a zone while another enters it. Until they arrive, neither is sure to be outside the set.</summary>
+    private static bool IsLeftAfterMoves(ShardView shard, SlotSet set, int needed) =>
+        shard.Copies.Count(copy => copy.Serves && !set.Contains(copy.Target ?? copy.Slot)) >= needed;
+
+    private static Obstacle Moving(RollView view, ShardView shard)
+    {
+        var moves = shard.Copies
+            .Where(copy => copy.State == CopyState.Relocating)
+            .Select(copy => $"from {view.NameOf(copy.Slot)} to {view.NameOf(copy.Target ?? ClusterSnapshot.Foreign)}");
+        return new($"shard {shard} is moving {List(moves)}, so too few copies are sure to be outside the set", WatchRecoveries)
+        {
+            IsPassing = true,
+        };
     }
 }

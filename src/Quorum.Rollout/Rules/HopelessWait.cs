@@ -38,7 +38,7 @@ internal static class HopelessWait
         if (goesBack || view.Policy.SkipRules.Contains(PlacementRules.Name)) return null;
 
         var cramped = PlacementRules.FindLacking(view);
-        if (cramped is null) return null;
+        if (cramped is null || view.Cluster.Shrinking.Contains(cramped.Index)) return null;
 
         return new(
             PlacementRules.Name,

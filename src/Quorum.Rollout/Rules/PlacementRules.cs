@@ -24,15 +24,17 @@ internal static class PlacementRules
     /// <summary>It looks at every slot that is still to restart, so that a roll halts before its first stop.</summary>
     public static Obstacle? CopiesReturn(RollView view)
     {
-        // Halting half way back would leave two revisions, and the restart of an unfit slot is its cure.
-        if (view.Record.Direction == RollDirection.Back || view.Unfit.Overlaps(view.Outdated)) return null;
+        if (!view.CanBeRefusedWhole) return null;
 
         var cramped = Find(view, view.Outdated);
         if (cramped is null) return null;
 
         return new(
             $"copies of {cramped.Index} could not return after a restart: {cramped.Why}",
-            $"{HowToFree(cramped)}, then {Advice.Again}\n{WaysOut.OrSkip(Name)}");
+            $"{HowToFree(cramped)}, then {Advice.Again}\n{WaysOut.OrSkip(Name)}")
+        {
+            IsPassing = view.Cluster.Shrinking.Contains(cramped.Index),
+        };
     }
 
     public static string HowToFree(CrampedIndex cramped) =>
@@ -111,7 +113,7 @@ internal static class PlacementRules
         var shards = view.Cluster.Shards;
         foreach (var slot in restarting.Where(each => CopiesOn(shards, each) > most))
         {
-            var shard = shards.First(each => each.Placed.Contains(slot));
+            var shard = shards.First(each => each.Touches(SlotSet.Of(slot)));
             var tier = InTier(view, shard).AsEnumerable().ToList();
             var held = tier.Sum(each => CopiesOn(shards, each));
             var fit = (long)most * tier.Count;
@@ -142,8 +144,9 @@ internal static class PlacementRules
     private static SlotRoles RolesOf(RollView view, int slot) =>
         (view.Goal.Slots[slot].Roles | (view.Cluster.Nodes[slot]?.Roles ?? SlotRoles.None)).Duties();
 
+    /// <summary>Elasticsearch's limits count a moving copy at its target.</summary>
     private static int CopiesOn(IEnumerable<ShardView> shards, int slot) =>
-        shards.Count(shard => shard.Placed.Contains(slot));
+        shards.Sum(shard => shard.Copies.Count(copy => (copy.Target ?? copy.Slot) == slot));
 
     private static int Places(RollView view, SlotSet slots, int copies) =>
         Zones(view, slots).Sum(zone => InZone(view, zone, copies));

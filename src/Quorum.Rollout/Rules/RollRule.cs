@@ -14,14 +14,25 @@ public sealed record RollRule(
     /// <summary>False for a rule without which nothing can be known at all.</summary>
     public bool CanBeSwitchedOff { get; init; } = true;
 
+    /// <summary>See <see cref="Finding.AwaitsWork"/>.</summary>
+    internal bool AwaitsWork { get; init; }
+
     public Finding? Check(RollView view, SlotSet set)
     {
         if (CanBeSwitchedOff && view.Policy.SkipRules is { IsEmpty: false } skipped && skipped.Contains(Name)) return null;
-        return Find(view, set) is { } found
-            ? new Finding(Name, found.Text, found.WayOut) { Patience = Patience(view.Policy) }
-            : null;
+        if (Find(view, set) is not { } found) return null;
+
+        return new Finding(Name, found.Text, found.WayOut)
+        {
+            Patience = found.IsPassing ? view.Policy.RecoveryBudget : Patience(view.Policy),
+            AwaitsWork = AwaitsWork || found.IsPassing,
+        };
     }
 }
 
 /// <summary>What a rule found, in words; see <see cref="Finding"/>.</summary>
-public sealed record Obstacle(string Text, string WayOut);
+public sealed record Obstacle(string Text, string WayOut)
+{
+    /// <summary>It ends with a move or a shrink that is under way, so even a rule that otherwise halts at once waits for it.</summary>
+    internal bool IsPassing { get; init; }
+}

@@ -5,6 +5,8 @@ namespace Quorum.Rollout.Rules;
 /// <summary>Ways out that several rules name.</summary>
 internal static class WaysOut
 {
+    public const string WatchRecoveries = "watch GET /_cat/recovery?active_only=true; run again to continue";
+
     /// <summary>How to run the pipeline with a rule off.</summary>
     public static string OrSkip(string rule) =>
         $"or continue without this rule: {Advice.Again.With("--skip-rules", rule)}";

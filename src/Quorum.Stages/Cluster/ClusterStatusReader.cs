@@ -9,6 +9,7 @@ using Quorum.Input.Settings;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Rollout;
+using Quorum.Rollout.Rules;
 using Quorum.Secrets;
 using Quorum.Smoke;
 
@@ -177,7 +178,10 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
             Tls: login is not null,
             digest,
             await tasks,
-            formedAt);
+            formedAt)
+        {
+            AcceptsZeroReplicas = context.Settings.SkipRules.Contains(CopyRules.ZeroReplicasName),
+        };
         return (cluster.Connect(login, await nodes), expected);
 
         ExpectedSlot Expected(SlotOutputs slot) => new(slot.Name, slot.Zone, slot.MasterEligible)

@@ -23,7 +23,7 @@ public sealed class SecuredNodesTests
     }
 
     [Fact]
-    public async Task Roll_WhileAHiddenIndexIsInAShrinkStep_SeesItAsShrinking()
+    public async Task Roll_WhileAHiddenIndexIsInAShrinkStep_SeesItAsShrinkingButNotOneThatMerges()
     {
         await using var cluster = new RecordedCluster(ApiSpecification.Eight);
         await cluster.StartAsync();
@@ -32,7 +32,7 @@ public sealed class SecuredNodesTests
         var version = ElasticsearchVersion.Parse(ApiSpecification.Eight);
         var goal = new Goal("test", cluster.Nodes.Names.Select(name => new RollSlot(name, name[3..4], SlotRoles.All, "", "", version)));
         await cluster.SucceedAsync("PUT", "/_ilm/policy/small", """
-            {"policy":{"phases":{"warm":{"actions":{"shrink":{"number_of_shards":1}}}}}}
+            {"policy":{"phases":{"warm":{"actions":{"shrink":{"number_of_shards":1},"forcemerge":{"max_num_segments":1}}}}}}
             """);
         foreach (var index in new[] { "old", "new" })
             await cluster.SucceedAsync("PUT", $"/{index}", """{"settings":{"index.lifecycle.name":"small","index.hidden":true}}""");
@@ -41,6 +41,10 @@ public sealed class SecuredNodesTests
         await cluster.SucceedAsync("POST", "/_ilm/move/old", """
             {"current_step":{"phase":"new","action":"complete","name":"complete"},
              "next_step":{"phase":"warm","action":"shrink","name":"shrink"}}
+            """);
+        await cluster.SucceedAsync("POST", "/_ilm/move/new", """
+            {"current_step":{"phase":"new","action":"complete","name":"complete"},
+             "next_step":{"phase":"warm","action":"forcemerge","name":"forcemerge"}}
             """);
 
         Assert.Equal(["old"], await ShrinkingAsync());

@@ -317,6 +317,52 @@ public sealed class AllocationTests
         Assert.Equal(CopyState.Started, replica.State);
     }
 
+    [Fact]
+    public void Move_OfAReplicaWhoseNodeStops_GoesOnAndLeavesTheShardYellowUntilItEnds()
+    {
+        var (scene, index, free) = WithAFreeNode();
+        var replica = Scene.Replica(index);
+        Assert.Equal(UpdateOutcome.Done, scene.Model.Move(scene.Any(), replica, free));
+
+        scene.Model.StopNode(replica.Node!);
+        scene.Run(50);
+        Assert.Equal((CopyState.Initializing, free, HealthStatus.Yellow), (replica.State, replica.Node, scene.Status));
+
+        scene.Run(60);
+        Assert.Equal((CopyState.Started, free, HealthStatus.Green), (replica.State, replica.Node, scene.Status));
+    }
+
+    [Fact]
+    public void Move_OfAPrimaryThatASnapshotHasNotSaved_MustWait()
+    {
+        var (scene, index, free) = WithAFreeNode();
+        scene.Model.PutRepository(scene.Any(), new("backup", "fs", new Dictionary<string, string>()));
+        scene.Model.StartSnapshot(scene.Any(), "backup", "first", TimeSpan.FromSeconds(30));
+
+        Assert.Equal(UpdateOutcome.Refused, scene.Model.Move(scene.Any(), index.Shards[0].Primary, free));
+        scene.Run(31);
+        Assert.Equal(UpdateOutcome.Done, scene.Model.Move(scene.Any(), index.Shards[0].Primary, free));
+    }
+
+    [Theory]
+    [InlineData("40mb", 40L << 20)]
+    [InlineData("1.5K", 1536L)]
+    [InlineData("7b", 7L)]
+    [InlineData("0", long.MaxValue)]
+    [InlineData("-1", long.MaxValue)]
+    [InlineData("fast", null)]
+    [InlineData(null, null)]
+    public void Rate_AsASettingHasIt_IsReadInBytes(string? text, long? bytes) => Assert.Equal(bytes, ByteRate.Parse(text));
+
+    /// <summary>A move of the index's one shard takes 100 s.</summary>
+    private static (Scene Scene, IndexState Index, ElasticsearchNode Free) WithAFreeNode()
+    {
+        var scene = Scene.Formed();
+        var index = scene.Index(bytes: 100 << 20);
+        scene.Model.PutSettings(scene.Any(), Setting("indices.recovery.max_bytes_per_sec", "1mb"));
+        return (scene, index, scene.State.Nodes.Single(node => !index.Shards[0].Copies.Exists(copy => copy.Node == node)));
+    }
+
     // Rehearsed: the delay of a lost copy ended while the master stalled for some seconds, and nobody ever looked at that copy again.
     [Fact]
     public void Delay_EndsWhileTheMasterStalls_IsNoticedWhenItGoesOn()

@@ -50,7 +50,7 @@ public sealed class DeciderTests
         Assert.Equal((DecisionKind.OpenSet, SlotSet.Of(0, 1, 3)), KindAndSlots(decision));
     }
 
-    private static readonly Gen<(int Zones, int PerZone, (int A, int B)[] Shards, int Down, int Moving, int Outdated)> Worlds = Gen.Select(
+    private static readonly Gen<(int Zones, int PerZone, (int A, int B)[] Shards, int Down, int Missing, int Outdated)> Worlds = Gen.Select(
         Gen.Int[2, 4],
         Gen.Int[1, 5],
         Gen.Select(Gen.Int[0, 19], Gen.Int[-1, 19]).Array[0, 12],
@@ -83,7 +83,7 @@ public sealed class DeciderTests
                                         : Make.Shard("x", number, pair.A % slots, pair.B % slots)),
                         ],
                         Joined = c.Joined - down,
-                        Relocating = world.Moving,
+                        Initializing = world.Missing,
                     });
                 var policy = Policy.Default with { SkipRules = ["zero-replicas"] };
                 var decision = Decider.Decide(observation, goal, policy);
@@ -97,7 +97,7 @@ public sealed class DeciderTests
                 Assert.True(
                     (observation.Cluster.Voters & set).Count * 2 < observation.Cluster.Voters.Count
                         || !observation.Cluster.Voters.Overlaps(decision.Slots));
-                Assert.Equal(0, world.Moving);
+                Assert.Equal(0, world.Missing);
                 foreach (var shard in observation.Cluster.Shards)
                     if (shard.Copies.Length > 1 && shard.Placed.Overlaps(decision.Slots))
                         Assert.False((shard.Started - decision.Slots).IsEmpty);

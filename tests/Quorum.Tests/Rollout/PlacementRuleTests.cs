@@ -94,6 +94,28 @@ public sealed class PlacementRuleTests
         Assert.Equal(index, PlacementRules.Find(View(OnA1AndC2 with { Filter = OnlyA1 }), SlotSet.Of(restarting))?.Index);
 
     [Fact]
+    public void Roll_FilterOfAShrinkThatIsUnderWay_IsWaitedFor()
+    {
+        var seen = Make.Calm(Goal, cluster: calm => calm with { Shards = [OnA1AndC2 with { Filter = OnlyA1 }], Shrinking = ["logs"] });
+
+        var decision = Decider.Decide(seen, Goal, Policy.Default);
+
+        Assert.Equal((DecisionKind.Wait, Rule), (decision.Kind, decision.Why?.Name));
+    }
+
+    [Fact]
+    public void Roll_CopyMovesFromANodeAtItsLimit_IsCountedAtItsTarget()
+    {
+        var leaving = new CopyView(0, Primary: true, CopyState.Relocating, InSync: true) { Target = 2 };
+        ShardView[] shards = [new("logs", 0, [leaving, OnA1AndC2.Copies[1]]), Make.Shard("logs", 1, 0, 4), Make.Shard("logs", 2, 1, 3)];
+
+        // The index has more copies than places, but no slot will be over its limit.
+        shards = [.. shards, Make.Shard("logs", 3, ClusterSnapshot.Foreign, ClusterSnapshot.Foreign)];
+
+        AssertHalts(Decide([.. shards.Select(shard => shard with { MostPerNode = 1 })]), why: null, "");
+    }
+
+    [Fact]
     public void Filter_OnTheWayBack_IsNotInTheWay() =>
         Assert.Null(View(OnA1AndC2 with { Filter = OnlyA1 }, seen => seen with { Record = seen.Record.TurnBack("failed") }).CannotReturn);
 
@@ -103,6 +125,7 @@ public sealed class PlacementRuleTests
     [InlineData("the roll has turned back", null)]
     [InlineData("it is a rollback", null)]
     [InlineData("a slot is away", null)]
+    [InlineData("a shrink will end it", null)]
     [InlineData("something else is awaited", null)]
     [InlineData("the index has all its copies", null)]
     public void WaitForGreen_ReplicaThatAFilterBars_IsHopelessUnlessSomethingMayChange(string but, string? instead)
@@ -114,7 +137,11 @@ public sealed class PlacementRuleTests
             seen => seen with
             {
                 Record = but == "the roll has turned back" ? seen.Record.TurnBack("failed") : seen.Record,
-                Cluster = but == "a slot is away" ? seen.Cluster with { Joined = Goal.All - SlotSet.Of(3) } : seen.Cluster,
+                Cluster = seen.Cluster with
+                {
+                    Joined = but == "a slot is away" ? Goal.All - SlotSet.Of(3) : Goal.All,
+                    Shrinking = but == "a shrink will end it" ? ["logs"] : [],
+                },
             },
             Policy.Default with { SkipRules = but == "the rule is switched off" ? [Rule] : [], TakesBack = but == "it is a rollback" });
         var awaited = new Finding(but == "something else is awaited" ? "no-snapshot-running" : "green", "", "");

@@ -52,7 +52,9 @@ public sealed class ReshapeSituationTests
             "Halt a2 drain-stalled"),
         ["a copy is being built"] = (Drains.Shard("a2 b1").With(seen => seen with { Initializing = 1 }), "Wait a2 draining"),
         ["a snapshot holds a copy"] = (Drains.Shard("a2 b1").With(seen => seen with { SnapshotsInFlight = 1 }), "Wait a2 draining"),
-        ["a copy may be on its way to it"] = (Drains.Shard("a1 b1", moves: true), "Wait a2 nothing-moves"),
+        ["a copy is on its way to it"] = (
+            Drains.Shard("a1 b1", movesTo: "a2").With(seen => seen with { Relocating = 1 }), "Wait a2 draining"),
+        ["a copy moves elsewhere"] = (Drains.Shard("a1 b1", movesTo: "c1").With(seen => seen with { Relocating = 1 }), "Stop a2"),
         ["clients may still come"] = (Drains with { Policy = new() { BalancerDrain = TimeSpan.FromMinutes(1) } }, "Wait a2 balancer"),
         ["a slot that stays is down"] = (Drains.Down("b1"), "Wait a2 declared-slots-up"),
         ["somebody else is at work on it"] = (Shrinks.Recorded("a2", "rack").Filter(OursA2), "Wait a2 record-of-others"),
@@ -90,6 +92,9 @@ public sealed class ReshapeSituationTests
         ["roles change before slots leave"] = (new("*0:m> *1:d>md"), "ChangeRoles a1"),
         ["a slot gives up its data"] = (LosesData.Shard("a1 b1"), "Drain a1"),
         ["it has given up its data"] = (LosesData.Shard("a2 b1").Filter(OursA1), "ChangeRoles a1"),
+        ["it may have files of a moving shard"] = (LosesData.Shard("a2 b2", movesTo: "c2").Filter(OursA1), "Wait a1 files-left"),
+        ["it keeps its data role while a shard moves"] = (
+            Dedicates.Shard("a1 b1", movesTo: "c1").Excluded(OursA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
         ["it gives up a tier in use"] = (new Reshaped("*1:md>mh *2:w").Shard("a1 b1", tier: SlotRoles.Warm), "Drain a1"),
         ["it gives up unused tiers"] = (new Reshaped("*1:md>mh").Shard("a1 b1"), "ChangeRoles a1"),
 
@@ -114,6 +119,37 @@ public sealed class ReshapeSituationTests
 
         string[] words = [$"{decision.Kind}", cluster.Shape.Goal.Names(decision.Slots), .. decision.Why.Select(why => why.Name)];
         Assert.Equal(expected, string.Join(' ', words.Where(word => word != "")));
+    }
+
+    [Theory]
+    [InlineData("a2 b1", "pending-tasks", true)]
+    [InlineData("a2 b1", "drain-stalled", false)]
+    [InlineData("a2 b1", "draining", false)]
+    [InlineData("a2 -", "green", false)]
+    [InlineData("a1 a2 b1 c1", "too-many-replicas", false)]
+    public void Drain_AfterAHalt_StaysIfItCanEnd(string copies, string reason, bool stays)
+    {
+        var cleaning = Tidying.AfterAHalt(Drains.Shard(copies).View, [new(reason, "", "")]);
+
+        Assert.Equal(stays ? null : ReshapeKind.EndDrain, cleaning?.Kind);
+    }
+
+    /// <param name="looks">At each look, the slots of a shard's copies, and after <c>&gt;</c> where the first moves to.</param>
+    [Theory]
+    [InlineData(true, "a2 b2>c2")]
+    [InlineData(true, "a1 b2", "b2 a2>c2")]
+    [InlineData(true, "a1 b2>a2", "b2 a2>c2", "b2 a2>c2")]
+    [InlineData(false, "a1 b2>a2", "a2 b2")]
+    [InlineData(false, "a1 b2>a2", "a2 b2", "a2 b2>c2")]
+    public void Files_OfADrainedShard_MayBeLeftUntilItWasSeenAtRest(bool mayBeLeft, params string[] looks)
+    {
+        var files = new LeftFiles(LosesData.Slots("a1"));
+
+        var found = looks.Select(look => look.Split('>'))
+            .Select(look => files.Note(LosesData.Shard(look[0], movesTo: look.ElementAtOrDefault(1)).Cluster))
+            .ToList();
+
+        Assert.Equal(mayBeLeft, found[^1].Count > 0);
     }
 
     [Fact]

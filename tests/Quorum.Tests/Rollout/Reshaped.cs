@@ -59,7 +59,12 @@ internal sealed record Reshaped
     public ReshapeView View =>
         new(Shape, Policy, Now, EcsUnread is null ? new(Now, Services) : EcsSnapshot.Unreadable(EcsUnread, Services.Length), Cluster,
             Bootstrapped, Memory)
-        { HasRolled = HasRolled, HasRevived = HasRevived, HasPassedRefusals = HasPassedRefusals };
+        {
+            HasRolled = HasRolled,
+            HasRevived = HasRevived,
+            HasPassedRefusals = HasPassedRefusals,
+            WithLeftFiles = new LeftFiles(Shape.Staying - Shape.Goal.Data).Note(Cluster),
+        };
 
     public ReshapePlan Plan(DrainPace last = default) => ReshapePlan.Of(Shape, new(Now, Services), Cluster, Policy, last);
 
@@ -68,11 +73,11 @@ internal sealed record Reshaped
     public Reshaped With(Func<ClusterSnapshot, ClusterSnapshot> change) => this with { Cluster = change(Cluster) };
 
     /// <param name="on">The slots of its copies; <c>-</c> is an unassigned one.</param>
-    public Reshaped Shard(string on, long gib = 1, SlotRoles tier = SlotRoles.Content, int? least = null, bool moves = false)
+    public Reshaped Shard(string on, long gib = 1, SlotRoles tier = SlotRoles.Content, int? least = null, string? movesTo = null)
     {
-        var state = moves ? CopyState.Relocating : CopyState.Started;
         var copies = on.Split(' ').Select((name, number) => new CopyView(
-            Shape.Goal.IndexOf(name), number == 0, name == "-" ? CopyState.Unassigned : state, true));
+            Shape.Goal.IndexOf(name), number == 0, name == "-" ? CopyState.Unassigned : CopyState.Started, true)).ToArray();
+        if (movesTo is not null) copies[0] = copies[0] with { State = CopyState.Relocating, Target = Shape.Goal.IndexOf(movesTo) };
         var shard = new ShardView("logs", Cluster.Shards.Length, [.. copies]) { Bytes = gib << 30, Tiers = [tier], LeastCopies = least };
         var health = shard.Started.IsEmpty ? HealthStatus.Red : shard.Unassigned > 0 ? HealthStatus.Yellow : Cluster.Health;
         return With(cluster => cluster with { Shards = cluster.Shards.Add(shard), Health = health });

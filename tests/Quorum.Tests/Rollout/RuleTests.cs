@@ -53,11 +53,23 @@ public sealed class RuleTests
     private static ShardView Beside(CopyState state, bool inSync = true, int slot = 3) =>
         Shard(1, (1, CopyState.Started, true), (slot, state, inSync));
 
+    /// <param name="copies">A copy whose two slots differ is moving. The first is the primary.</param>
+    private static ShardView Moving(int waitForActive, params (int From, int To)[] copies)
+    {
+        var started = copies.Select((copy, order) => new CopyView(copy.From, order == 0, CopyState.Started, InSync: true));
+        var moving = started.Zip(copies, (view, copy) =>
+            copy.From == copy.To ? view : view with { State = CopyState.Relocating, Target = copy.To });
+        return new("logs", 7, [.. moving], waitForActive);
+    }
+
+    private static ClusterSnapshot Saving(ClusterSnapshot cluster, ShardView shard, int unsaved = 7) =>
+        cluster with { SnapshotsInFlight = 1, Shards = [shard], Unsaved = new HashSet<(string, int)> { ("logs", unsaved) } };
+
     /// <summary>By rule: the set to take down, what is seen of the cluster, and words of the answer; none when the set may go.</summary>
     private static readonly (string Rule, SlotSet Set, Func<ClusterSnapshot, ClusterSnapshot> Seen, string Says)[] Table =
     [
         ("green", A2, c => c, ""),
-        ("green", A2, c => c with { Relocating = 2 }, "2 copies"),
+        ("green", A2, c => c with { Relocating = 2 }, ""),
         ("green", A2, c => c with { Initializing = 1 }, "1 copy init"),
         ("green", A2, c => c with { InFlightFetches = 1 }, "what they hold of 1 shard"),
         ("green", A2, c => c with { Health = HealthStatus.Red, Shards = [Shard(1, (-1, CopyState.Unassigned, false)), Unreplicated(1)] },
@@ -76,18 +88,27 @@ public sealed class RuleTests
         ("copy-outside-set", A2, c => c with { Shards = [Shard(1, (-1, CopyState.Unassigned, false))] }, ""),
         ("copy-outside-set", A2, c => c with { Shards = [Beside(CopyState.Started, inSync: false)] }, "[logs][7]"),
         ("copy-outside-set", A2, c => c with { Shards = [Beside(CopyState.Initializing)] }, "[logs][7]"),
-        ("copy-outside-set", A2, c => c with { Shards = [Beside(CopyState.Relocating)] }, ""),
+        ("copy-outside-set", A2, c => c with { Shards = [Moving(1, (1, 1), (3, 5))] }, ""),
+        ("copy-outside-set", A2, c => c with { Shards = [Moving(1, (3, 3), (5, 1))] }, ""),
+        ("copy-outside-set", A2, c => c with { Shards = [Moving(1, (3, 1))] }, "has no started copy outside the set"),
+        ("copy-outside-set", SlotSet.Of(0, 1), c => c with { Shards = [Moving(1, (0, 5), (3, 1))] },
+            "is moving from es-a1 to es-c2, from es-b2 to es-a2"),
+        ("copy-outside-set", A2, c => c with { Shards = [Beside(CopyState.Relocating)] }, "[logs][7] is moving"),
         ("copy-outside-set", A2, c => c with { Shards = [Beside(CopyState.Started, slot: ClusterSnapshot.Foreign)] }, ""),
 
         ("zero-replicas", A2, c => c with { Shards = [Started(1, 1), Make.Shard("others", 0, 1, 3)] },
             "es-a2 has no replica (indices without replicas: logs)"),
-        ("zero-replicas", SlotSet.Of(3), c => c with { Shards = [Started(1, 1)] }, ""),
+        ("zero-replicas", SlotSet.Of(3), c => c with { Shards = [Started(1, 1)] }, "es-a2 has no replica"),
+        ("zero-replicas", A2, c => c with { Shards = [Started(1, ClusterSnapshot.Foreign)] }, ""),
+        ("zero-replicas", A2, c => c with { Shards = [Moving(1, (ClusterSnapshot.Foreign, 1))] }, "has no replica"),
 
         ("wait-for-active-shards", A2, c => c with { Shards = [Started(2, 1, 3)] }, "would keep 1 started copy, its index demands 2"),
         ("wait-for-active-shards", A2, c => c with { Shards = [Started(2, 1, 3, 5)] }, ""),
         ("wait-for-active-shards", A2, c => c with { Shards = [Started(2, 1, 3, ClusterSnapshot.Foreign)] }, ""),
         ("wait-for-active-shards", A2, c => c with { Shards = [Started(3, 3, 5)] }, ""),
         ("wait-for-active-shards", A2, c => c with { Shards = [Started(1, 1)] }, ""),
+        ("wait-for-active-shards", A2, c => c with { Shards = [Moving(2, (3, 3), (5, 1))] }, "would keep 1 started copy"),
+        ("wait-for-active-shards", A2, c => c with { Shards = [Moving(2, (3, 3), (1, 5))] }, "is moving from es-a2 to es-c2"),
 
         ("disk-low-watermark", A2, c => Node(c, n => n with { DiskUsed = 0.871 }), "es-c1 is 87.1 % full, the low watermark is 85 %"),
         ("disk-low-watermark", A2, c => Node(c, n => n with { DiskUsed = 0.85 }), "es-c1"),
@@ -110,7 +131,14 @@ public sealed class RuleTests
 
         ("no-snapshot-running", A2, c => c with { SnapshotsInFlight = 1 }, "1 snapshot"),
         ("no-snapshot-running", A2, c => c, ""),
-        ("no-ilm-shrink", A2, c => c with { Shrinking = ["logs-1"] }, "logs-1"),
+        ("no-snapshot-running", A2, c => Saving(c, Started(1, 1, 3)), "primaries still to save on es-a2"),
+        ("no-snapshot-running", A2, c => Saving(c, Moving(1, (5, 1), (3, 3))), "primaries still to save on es-a2"),
+        ("no-snapshot-running", A2, c => Saving(c, Started(1, 3, 1)), ""),
+        ("no-snapshot-running", A2, c => Saving(c, Started(1, 1, 3), unsaved: 6), ""),
+        ("no-ilm-shrink", A2, c => c with { Shrinking = ["logs"] }, "shrinking logs"),
+        ("no-ilm-shrink", A2, c => c with { Shrinking = ["logs"], Shards = [Moving(1, (3, 3), (5, 1))] }, "shrinking logs"),
+        ("no-ilm-shrink", A2, c => c with { Shrinking = ["logs"], Shards = [Started(1, 3, 5)] }, ""),
+        ("no-ilm-shrink", A2, c => c with { Shrinking = ["others"] }, ""),
         ("no-ilm-shrink", A2, c => c, ""),
         ("pending-tasks", A2, c => c with { PendingTasks = 21 }, "21 pending tasks, more than 20"),
         ("pending-tasks", A2, c => c with { PendingTasks = 20 }, ""),
@@ -128,6 +156,31 @@ public sealed class RuleTests
             "es-b2 has a shutdown record of somebody else: \"by Ann"),
         ("no-leftovers", A2, c => c with { ShutdownRecords = [new("n3", 3, "RESTART", "quorum:20260101-000000-0001")] }, ""),
     ];
+
+    [Theory]
+    [InlineData(1, RollDirection.Forward)]
+    [InlineData(0, RollDirection.Back)]
+    public void ZeroReplicas_OnceTheRollIsUnderWay_BlocksOnlyItsOwnSlot(int setsDone, RollDirection direction)
+    {
+        Passes(AskOf(SlotSet.Of(3)));
+        Blocks(AskOf(A2), "zero-replicas");
+
+        (string, string, string) AskOf(SlotSet set) => Ask(
+            "zero-replicas",
+            set,
+            cluster => cluster with { Shards = [Started(1, 1)] },
+            record: record => record with { SetsDone = setsDone, Direction = direction });
+    }
+
+    [Fact]
+    public void RuleThatHaltsAtOnce_WhenAMoveWillEndItsObstacle_Waits()
+    {
+        var observation = Make.Calm(Goal, cluster: c => c with { Shards = [Moving(2, (3, 3), (1, 5))] });
+
+        var finding = Make.Rule("wait-for-active-shards").Check(new RollView(observation, Goal, Policy.Default), A2);
+
+        Assert.Equal((Policy.Default.RecoveryBudget, true), (finding?.Patience, finding?.AwaitsWork));
+    }
 
     public static TheoryData<int, string> Rows => [.. Table.Select((row, number) => (number, $"{row.Rule}: {row.Says}"))];
 

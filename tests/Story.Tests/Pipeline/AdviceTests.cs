@@ -113,8 +113,7 @@ public sealed class AdviceTests : Story
         await client.CreateIndexAsync("single", shards: 3, replicas: 0, default);
         var halted = await Assert.ThrowsAsync<RollEndedException>(() => Lab.RollbackAsync());
 
-        // The smoke test after it fails, as it should for an index without replicas.
-        var run = await Lab.RunAsync(halted.Commands("Rollback")[0]);
+        var run = await Lab.MustAsync(halted.Commands("Rollback")[0]);
 
         await client.DeleteIndexAsync("single", default);
         await File.WriteAllTextAsync(Lab.ConfigPath, good);

@@ -119,6 +119,9 @@ public sealed record ShardCopy(
     /// <summary>A relocating copy keeps serving until its target has started.</summary>
     public bool Serves => State is ShardState.Started or ShardState.Relocating;
 
+    /// <summary>The node that it relocates to. Only the cluster's layout has it.</summary>
+    internal string? TargetName { get; init; }
+
     /// <summary>E.g. <c>logs[2]</c>.</summary>
     public string ShardName => $"{Index}[{Shard}]";
 

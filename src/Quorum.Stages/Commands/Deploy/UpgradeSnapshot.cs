@@ -3,6 +3,7 @@ using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
 using Quorum.Settings;
+using Quorum.Snapshots;
 
 namespace Quorum.Commands.Deploy;
 
@@ -14,10 +15,7 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
 {
     private const string Fact = "Snapshot before the upgrade";
 
-    /// <summary>
-    /// An interrupted upgrade that is run again need not take the snapshot again. The first one is also the better one: all nodes had the
-    /// old version.
-    /// </summary>
+    /// <summary>An upgrade that was interrupted before its first restart need not take another snapshot for this long.</summary>
     private static readonly TimeSpan Life = TimeSpan.FromHours(24);
 
     /// <returns>For the stage's outcome; empty when the version does not change.</returns>
@@ -35,18 +33,16 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
         var why = $"before-{wanted}";
         var newest = await snapshots.NewestAsync(cancellation);
 
-        // Once a slot has the new version, no later snapshot can take the place of the one from the beginning.
-        if (newest is not null && running.Contains(wanted)) newest = await snapshots.NewestForAsync(why, cancellation);
-        if (newest is not null
-            && newest.Snapshot.StartsWith($"quorum-{why}-", StringComparison.Ordinal)
-            && context.Clock.Now - newest.Ended < Life)
-        {
+        // Once a slot has the new version, the old one cannot restore a later snapshot. So the first one stands at any age.
+        var hasBegun = running.Contains(wanted);
+        if (newest is not null && hasBegun) newest = await snapshots.NewestForAsync(why, cancellation);
+        if (newest is not null && ClusterSnapshots.IsFor(why, newest.Snapshot) && (hasBegun || context.Clock.Now - newest.Ended < Life))
             return [new(Fact, $"{newest.Repository}/{newest.Snapshot}, taken when this upgrade began")];
-        }
+
         try
         {
             await snapshots.EnsureAsync(progress, cancellation);
-            var taken = await snapshots.TakeAsync(why, null, progress, cancellation);
+            var taken = await snapshots.TakeOrAdoptAsync(why, progress, cancellation);
             var features = cluster.Kibana is null ? "" : await FeaturesAsync(taken, cancellation);
             return [new(Fact, $"{taken.Repository}/{taken.Snapshot}: {taken.State}, {taken.Shards} shards{features}")];
         }
@@ -80,7 +76,7 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
             var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
             var repository = await snapshots.EnsureAsync(progress, cancellation);
             var newest = await snapshots.NewestAsync(cancellation);
-            if (newest is null) newest = await snapshots.TakeAsync("first", null, progress, cancellation);
+            if (newest is null) newest = await snapshots.TakeOrAdoptAsync("first", progress, cancellation);
             else if (MissedItsNight(newest)) newest = await snapshots.TakeAsync("local", null, progress, cancellation);
 
             return new("Snapshots", $"{repository.Name} ({repository.Type}), newest {newest.Snapshot}; policy {repository.Policy}");

@@ -147,7 +147,7 @@ internal sealed class DrillExercise(
             $"{Advice.Status}, then GET /_cluster/allocation/explain");
 
         async Task<bool> IsWholeAsync() =>
-            (health = await HealthAsync(cancellation)) is { Status: HealthStatus.Green, InitializingShards: 0, RelocatingShards: 0 }
+            (health = await HealthAsync(cancellation)) is { Status: HealthStatus.Green }
             && health.NumberOfNodes == nodes
             && (kind != DrillKind.Disk || await FloodedAsync(cancellation) == 0);
     }

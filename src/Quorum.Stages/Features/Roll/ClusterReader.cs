@@ -1,3 +1,4 @@
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Roll;
 using Quorum.Rollout;
@@ -33,7 +34,7 @@ internal sealed class ClusterReader(
         var settingsRead = client.SettingsAsync(cancellation);
         var statsRead = Optional("disk", client.StatsAsync(cancellation)!);
         var shutdownsRead = Optional("node shutdown", client.ShutdownsAsync(cancellation));
-        var snapshots = client.SnapshotsUnderWayAsync(cancellation);
+        var snapshots = client.RunningSnapshotsAsync(cancellation);
         var lifecycle = Optional("index lifecycle", client.IlmStepsAsync(cancellation));
         await Task.WhenAll(healthRead, nodesRead, tableRead, settingsRead, statsRead, shutdownsRead, snapshots, lifecycle);
         var ((health, reachedMaster), (layout, shards, gaveTable), settings) = (await healthRead, await tableRead, await settingsRead);
@@ -90,15 +91,19 @@ internal sealed class ClusterReader(
                    select $"{name}={settings.Given(name)}",
             ],
             MostPerNode = ShardTable.Limit(settings.Effective($"cluster.{ShardTable.MostPerNode}")),
-            SnapshotsInFlight = await snapshots,
+            SnapshotsInFlight = (await snapshots).Count,
+            Unsaved = Unsaved(await snapshots),
             Shrinking =
             [
                 .. (await lifecycle ?? [])
-                    .Where(step => step.Action is "shrink" or "forcemerge" && step.Step is not ("complete" or null))
+                    .Where(step => step.Action == "shrink" && step.Step is not ("complete" or null))
                     .Select(step => step.Index),
             ],
         };
     }
+
+    private static HashSet<(string, int)>? Unsaved(IReadOnlyList<RunningSnapshot> snapshots) =>
+        snapshots.Any(snapshot => snapshot.Unsaved is null) ? null : [.. snapshots.SelectMany(snapshot => snapshot.Unsaved!)];
 
     private NodeView?[] Views(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<NodeStats>? stats, DiskWatermark low)
     {

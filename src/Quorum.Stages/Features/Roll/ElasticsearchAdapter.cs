@@ -91,6 +91,19 @@ public sealed class ElasticsearchAdapter(
     public ValueTask RetryFailedCopiesAsync(CancellationToken cancellation) =>
         Sorted(client => client.RetryFailedCopiesAsync(cancellation));
 
+    async ValueTask<IReadOnlyDictionary<string, long>> IElasticsearchPort.WorkDoneAsync(CancellationToken cancellation)
+    {
+        List<(string Name, long Done)> work = [];
+        await Sorted(async client =>
+        {
+            var (recoveries, snapshots) = (client.RecoveriesAsync(cancellation), client.RunningSnapshotsAsync(cancellation));
+            await Task.WhenAll(recoveries, snapshots);
+            foreach (var each in await recoveries) work.Add((each.ShardName, each.BytesRecovered + each.TranslogOpsRecovered));
+            foreach (var each in await snapshots) work.Add((each.Name, each.Copied));
+        });
+        return work.AggregateBy(each => each.Name, 0L, (sum, each) => sum + each.Done).ToDictionary();
+    }
+
     /// <summary>Makes a call on the nodes that were read last, with the exceptions of a port.</summary>
     internal async ValueTask Sorted(Func<ElasticsearchClient, Task> call)
     {

@@ -81,7 +81,7 @@ public sealed class ShardTable
             .. from copy in copies
                group copy by (copy.Index, copy.Shard) into shard
                let set = sets.GetValueOrDefault(shard.Key)
-               let views = shard.Select(copy => View(slots[copy.NodeName ?? ""], copy, set)).ToImmutableArray()
+               let views = shard.Select(copy => View(goal, slots[copy.NodeName ?? ""], copy, set)).ToImmutableArray()
                let index = byName.GetValueOrDefault(shard.Key.Index)
                let wait = Wait(index?["index.write.wait_for_active_shards"], views.Length)
                select index is { IsMounted: true }
@@ -97,7 +97,7 @@ public sealed class ShardTable
         : goal.IndexOf(node) is >= 0 and var found ? found
         : ClusterSnapshot.Foreign;
 
-    private static CopyView View(int slot, ShardCopy copy, IReadOnlyList<string>? inSync)
+    private static CopyView View(Goal goal, int slot, ShardCopy copy, IReadOnlyList<string>? inSync)
     {
         var state = copy.State switch
         {
@@ -107,7 +107,10 @@ public sealed class ShardTable
             _ => CopyState.Unassigned,
         };
         // The cluster state tells exactly which copies are in sync. Where it does not, assume it of every started copy.
-        return new CopyView(slot, copy.Primary, state, inSync?.Contains(copy.NodeId) ?? copy.Serves);
+        return new CopyView(slot, copy.Primary, state, inSync?.Contains(copy.NodeId) ?? copy.Serves)
+        {
+            Target = copy.TargetName is null ? null : SlotOf(goal, copy.TargetName),
+        };
     }
 
     private static int Wait(string? text, int copies) => text switch

@@ -11,7 +11,11 @@ namespace Quorum.Smoke;
 /// </param>
 public sealed record SmokeExpectation(
     string ClusterName, string Version, IReadOnlyList<ExpectedSlot> Slots, bool Tls, string? ImageDigest, IReadOnlyList<RunningTask>? Tasks,
-    DateTimeOffset? BootstrappedAt);
+    DateTimeOffset? BootstrappedAt)
+{
+    /// <summary>Somebody has accepted indices without replicas, by skipping the roll's rule against them.</summary>
+    internal bool AcceptsZeroReplicas { get; init; }
+}
 
 /// <param name="Zone">Availability zone, e.g. <c>us-east-1a</c>; the same text as the node attribute <c>zone</c>.</param>
 public sealed record ExpectedSlot(string Name, string Zone, bool MasterEligible)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 
@@ -8,11 +9,6 @@ namespace Quorum.Snapshots;
 /// <summary>Manages the snapshots of one cluster: configures its repository and policy, takes snapshots and checks them.</summary>
 public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal goal, IClock clock)
 {
-    /// <summary>The first snapshot copies everything, so that a large cluster needs long. Later ones copy only what changed.</summary>
-    private static readonly TimeSpan SnapshotLimit = TimeSpan.FromHours(2);
-
-    private static readonly TimeSpan ShortestLook = TimeSpan.FromMilliseconds(250), LongestLook = TimeSpan.FromSeconds(10);
-
     /// <summary>Registers and verifies the repository and sets the policy where they differ. A second call changes nothing.</summary>
     /// <exception cref="StageException">The repository cannot be registered, or not every node reaches it.</exception>
     public async Task<RepositoryState> EnsureAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -102,14 +98,14 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
     internal async Task<SnapshotInfo?> NewestForAsync(string why, CancellationToken cancellation)
     {
         var all = await client.SnapshotsAsync(goal.Name, cancellation);
-        var taken = all.Where(each => each.Snapshot.StartsWith($"quorum-{why}-", StringComparison.Ordinal));
+        var taken = all.Where(each => IsFor(why, each.Snapshot));
         return taken.Where(WholeSnapshots.MayBeWhole).MaxBy(each => each.Ended);
     }
 
     /// <summary>Takes a snapshot and waits for its success: state SUCCESS and no failed shard.</summary>
     /// <param name="why">Part of the name, e.g. <c>manual</c>, <c>before-8.18.0</c>.</param>
     /// <param name="indices">Null: everything.</param>
-    /// <exception cref="StageException">The snapshot failed or took too long.</exception>
+    /// <exception cref="StageException">The snapshot failed, or stood still for too long.</exception>
     public async Task<SnapshotInfo> TakeAsync(
         string why, string? indices, IProgress<StageProgress> progress, CancellationToken cancellation,
         Dictionary<string, string?>? notes = null)
@@ -117,42 +113,46 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         var name = string.Create(CultureInfo.InvariantCulture, $"quorum-{why}-{clock.Now.UtcDateTime:yyyyMMdd-HHmmss-fff}");
         try
         {
-            return await FollowAsync(
-                name, () => client.CreateSnapshotAsync(goal.Name, name, indices, cancellation, notes), progress, cancellation);
-        }
-        catch (ElasticsearchException e)
-        {
-            throw new StageException(
-                $"Snapshot {goal.Name}/{name} could not be taken: {e.Message}",
-                $"{Advice.Status} shows the cluster's state; then {Advice.Snapshot}",
-                e);
-        }
-    }
-
-    private async Task<SnapshotInfo> FollowAsync(
-        string name, Func<Task> start, IProgress<StageProgress> progress, CancellationToken cancellation)
-    {
-        try
-        {
-            await start();
+            await client.CreateSnapshotAsync(goal.Name, name, indices, cancellation, notes);
         }
         catch (ElasticsearchException e) when (e.Type == ElasticsearchException.TypeNoAnswer)
         {
-            // The snapshot may or may not have started; the list below tells.
+            // The snapshot may or may not have started; following it tells.
+        }
+        catch (ElasticsearchException e)
+        {
+            throw NotTaken(name, e);
         }
 
-        SnapshotInfo? seen = null;
-        var wait = new Wait($"the snapshot {name}", SnapshotLimit, Wait.Growing(ShortestLook, LongestLook), clock);
-        await foreach (var _ in wait.LooksAsync(cancellation))
-        {
-            seen = (await client.SnapshotsAsync(goal.Name, cancellation)).FirstOrDefault(each => each.Snapshot == name);
-            progress.Report(new($"snapshot {name}", seen?.State.ToLowerInvariant() ?? "starting"));
-            if (seen is { State: not ("IN_PROGRESS" or "STARTED") }) return Judge(seen);
-        }
-        throw new StageException(
-            $"Snapshot {goal.Name}/{name} is {seen?.State ?? "not listed"} after {SnapshotLimit.TotalHours:0} h.",
-            $"GET /_snapshot/{goal.Name}/{name}/_status shows which shards; then {Advice.Snapshot}");
+        return await FollowAsync(name, progress, cancellation);
     }
+
+    /// <summary>Takes a snapshot of everything. If an interrupted run has begun one for the same reason, it follows that instead.</summary>
+    internal async Task<SnapshotInfo> TakeOrAdoptAsync(string why, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var running = await client.RunningSnapshotsAsync(cancellation);
+        var begun = running.FirstOrDefault(each => each.Repository == goal.Name && IsFor(why, each.Name));
+        return begun is null ? await TakeAsync(why, null, progress, cancellation) : await FollowAsync(begun.Name, progress, cancellation);
+    }
+
+    internal static bool IsFor(string why, string snapshot) => snapshot.StartsWith($"quorum-{why}-", StringComparison.Ordinal);
+
+    private async Task<SnapshotInfo> FollowAsync(string name, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        try
+        {
+            return Judge(await new SnapshotWatch(client, clock, progress).EndOfAsync(goal.Name, name, cancellation));
+        }
+        catch (ElasticsearchException e)
+        {
+            throw NotTaken(name, e);
+        }
+    }
+
+    private StageException NotTaken(string name, ElasticsearchException cause) => new(
+        $"Snapshot {goal.Name}/{name} could not be taken: {cause.Message}",
+        $"{Advice.Status} shows the cluster's state; then {Advice.Snapshot}",
+        cause);
 
     private SnapshotInfo Judge(SnapshotInfo taken) => taken.Complete
         ? taken

@@ -246,7 +246,7 @@ public sealed partial class ElasticsearchClient
 
     private sealed record WireCopy(
         ShardState State, bool Primary, string? Node = null, WireAllocation? AllocationId = null, WireSource? RecoverySource = null,
-        WireUnassigned? UnassignedInfo = null)
+        WireUnassigned? UnassignedInfo = null, string? RelocatingNode = null)
     {
         public bool Serves => State is ShardState.Started or ShardState.Relocating;
 

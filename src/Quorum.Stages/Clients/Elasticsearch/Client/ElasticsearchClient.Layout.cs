@@ -50,7 +50,7 @@ public sealed partial class ElasticsearchClient
         + $",{EachIndex}.settings.{Placement},{EachIndex}.settings.{MostRetries}"
         + $",{EachCopy}.unassigned_info.failed_attempts,{EachCopy}.unassigned_info.failed_nodes"
         + $",{EachCopy}.unassigned_info.details"
-        + $",{EachCopy}.state,{EachCopy}.primary,{EachCopy}.node,{EachCopy}.allocation_id.id";
+        + $",{EachCopy}.state,{EachCopy}.primary,{EachCopy}.node,{EachCopy}.relocating_node,{EachCopy}.allocation_id.id";
 
     /// <summary>Reads the voting configuration and its exclusions.</summary>
     public async Task<Coordination> CoordinationAsync(CancellationToken cancellation) =>
@@ -131,7 +131,10 @@ public sealed partial class ElasticsearchClient
 
     private static IEnumerable<ShardCopy> CopiesOf(
         WireState state, string index, int shard, IEnumerable<WireCopy> placed) => placed
-        .Select(copy => new ShardCopy(index, shard, copy.Primary, copy.State, NodeNameOf(state, copy.Node), copy.Node))
+        .Select(copy => new ShardCopy(index, shard, copy.Primary, copy.State, NodeNameOf(state, copy.Node), copy.Node)
+        {
+            TargetName = copy.State == ShardState.Relocating ? NodeNameOf(state, copy.RelocatingNode) : null,
+        })
         .OrderByDescending(copy => copy.Primary)
         .ThenBy(copy => copy.NodeName, StringComparer.Ordinal);
 

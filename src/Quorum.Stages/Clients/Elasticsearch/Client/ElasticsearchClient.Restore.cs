@@ -128,14 +128,6 @@ public sealed partial class ElasticsearchClient
         return byKind.SelectMany(kind => kind.Value).Select(each => each.Name).ToHashSet();
     }
 
-    /// <summary>Returns the bytes that the running recoveries have copied, by index.</summary>
-    public async Task<ILookup<string, long>> RecoveredBytesAsync(CancellationToken cancellation)
-    {
-        const string path = "/_cat/recovery?format=json&active_only=true&bytes=b&h=index,bytes_recovered";
-        var recoveries = await GetAsync<List<WireRecovery>>(path, cancellation);
-        return recoveries.ToLookup(each => each.Index, each => each.BytesRecovered);
-    }
-
     /// <summary>Tells why no node has this copy, in Elasticsearch's words.</summary>
     public async Task<string> WhyUnassignedAsync(ShardCopy copy, CancellationToken cancellation)
     {
@@ -158,6 +150,4 @@ public sealed partial class ElasticsearchClient
     private sealed record WireContents(List<SnapshotContent> Snapshots);
 
     private sealed record WireName(string Name);
-
-    private sealed record WireRecovery(string Index, long BytesRecovered);
 }

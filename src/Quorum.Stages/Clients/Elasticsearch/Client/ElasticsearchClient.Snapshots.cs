@@ -13,20 +13,20 @@ public sealed partial class ElasticsearchClient
     /// <summary>Snapshot calls are slow: they ask every node or read a remote repository.</summary>
     private static readonly TimeSpan RepositoryTime = TimeSpan.FromSeconds(60);
 
-    /// <returns>Number of snapshots being taken now.</returns>
-    public async Task<int> SnapshotsUnderWayAsync(CancellationToken cancellation) =>
-        ((await GetIfKnownAsync<JsonObject>("/_snapshot/_status", cancellation))?["snapshots"] as JsonArray)?.Count ?? 0;
-
     public async Task<IReadOnlyList<SnapshotRepository>> RepositoriesAsync(CancellationToken cancellation)
     {
         var wire = await GetIfKnownAsync<Dictionary<string, WireRepository>>("/_snapshot", cancellation) ?? [];
         return [.. wire.Select(pair => new SnapshotRepository(pair.Key, pair.Value.Type, Flat(pair.Value.Settings)))];
     }
 
-    public async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(string repository, CancellationToken cancellation)
+    public Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(string repository, CancellationToken cancellation) =>
+        SnapshotsAsync(repository, "_all", cancellation);
+
+    /// <param name="name">A name that no snapshot has gives an empty list.</param>
+    internal async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(string repository, string name, CancellationToken cancellation)
     {
         var wire = await GetAsync<WireSnapshots>(
-            $"/_snapshot/{Escape(repository)}/_all?ignore_unavailable=true", cancellation, RepositoryTime);
+            $"/_snapshot/{Escape(repository)}/{Escape(name)}?ignore_unavailable=true", cancellation, RepositoryTime);
         return
         [
             .. (wire.Snapshots ?? []).Select(each => new SnapshotInfo(repository, each.Snapshot, each.State, Time(each.EndTimeInMillis))
@@ -59,7 +59,7 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>
-    /// Starts a snapshot; follow it with <see cref="SnapshotsAsync"/>. Never repeated, because a name can be used only once.
+    /// Starts a snapshot; the list of snapshots tells when it ends. Never repeated, because a name can be used only once.
     /// </summary>
     /// <param name="indices">Null: everything.</param>
     public Task CreateSnapshotAsync(

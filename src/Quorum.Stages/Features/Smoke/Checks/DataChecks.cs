@@ -22,9 +22,10 @@ internal static class DataChecks
                 + "right after a roll: wait",
             (seen, _) => seen.Health.Judge(health => Green(health, seen.Shards.Value ?? []))),
         new("copies-in-two-zones",
-            "Give the index at least one replica (PUT /<index>/_settings {\"index.number_of_replicas\": 1}); with replicas: allocation "
-                + $"awareness on zone must be set on every node. Then {Advice.Status}",
-            (seen, _) => seen.Nodes.Judge(_ => seen.Shards.Judge(copies => TwoZones(copies, seen.Zones, seen.Mounted))))
+            "Give the index at least one replica (PUT /<index>/_settings {\"index.number_of_replicas\": 1}), or accept it with "
+                + "zero-replicas in the profile's SkipRules; with replicas: allocation awareness on zone must be set on every node. "
+                + $"Then {Advice.Status}",
+            (seen, expected) => seen.Nodes.Judge(_ => seen.Shards.Judge(copies => TwoZones(copies, seen, expected))))
         {
             // Only a person can fix an index without replicas. A copy that starts or moves may be in place soon.
             Settles = seen => seen.Shards.Value is not { } copies
@@ -55,20 +56,21 @@ internal static class DataChecks
                 + $"initializing{(missing.Count > 0 ? $": {Some(missing)}" : "")}");
     }
 
-    private static Finding TwoZones(
-        IReadOnlyList<ShardCopy> copies, IReadOnlyDictionary<string, string> zones, IReadOnlySet<string> mounted)
+    private static Finding TwoZones(IReadOnlyList<ShardCopy> copies, SmokeObservation seen, SmokeExpectation expected)
     {
         var shards = copies.GroupBy(copy => copy.ShardName).ToList();
         if (shards.Count == 0) return Skip("there is no shard yet");
-        var inRepository = shards.RemoveAll(shard => shard.Count() == 1 && mounted.Contains(shard.First().Index));
+        var inRepository = shards.RemoveAll(shard => shard.Count() == 1 && seen.Mounted.Contains(shard.First().Index));
+        var accepted = shards.RemoveAll(shard => shard.Count() == 1 && expected.AcceptsZeroReplicas);
         var narrow = from shard in shards
-                     where Zones(shard, zones) < 2
+                     where Zones(shard, seen.Zones) < 2
                      let started = shard.Count(copy => copy.Serves)
                      select $"{shard.Key} has {started} started {(started == 1 ? "copy" : "copies in one zone")}";
         return narrow.ToList() is { Count: > 0 } found
             ? Fail($"{found.Count} of {shards.Count} shards would not survive the loss of a zone: {Some(found)}")
             : Pass($"{shards.Count} shards, each in two zones or more"
-                + (inRepository > 0 ? $"; {inRepository} more mounted from snapshots" : ""));
+                + (inRepository > 0 ? $"; {inRepository} more mounted from snapshots" : "")
+                + (accepted > 0 ? $"; {accepted} more without a replica, as accepted" : ""));
     }
 
     private static string Some(List<string> all) =>

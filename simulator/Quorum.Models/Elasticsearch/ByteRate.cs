@@ -1,0 +1,20 @@
+using System.Globalization;
+
+namespace Quorum.Models.Elasticsearch;
+
+/// <summary>Reads a setting that limits the bytes of each second, such as <c>40mb</c>.</summary>
+public static class ByteRate
+{
+    private const string Units = "bkmgtp";
+
+    /// <returns>Null when nothing is set. Zero and less mean no limit.</returns>
+    public static long? Parse(string? text)
+    {
+        var lower = text?.Trim().ToLowerInvariant() ?? "";
+        var digits = lower.TrimEnd([.. Units]);
+        if (!double.TryParse(digits, CultureInfo.InvariantCulture, out var number)) return null;
+
+        var power = digits.Length < lower.Length ? Units.IndexOf(lower[digits.Length]) : 0;
+        return number > 0 ? Math.Max(1, (long)(number * Math.Pow(1024, power))) : long.MaxValue;
+    }
+}

@@ -1,0 +1,53 @@
+namespace Quorum.Rollout.Driving;
+
+/// <summary>
+/// Notices whether the recoveries and snapshots that a wait began with get on. Later ones do not count: a busy cluster always has new
+/// work, and that must not keep a hopeless wait alive.
+/// </summary>
+internal sealed class WorkWatch(RollWorld world)
+{
+    /// <summary>The question goes to every data node, and most waits are over before it is asked.</summary>
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMinutes(1);
+
+    /// <summary>A failed read in between begins no new wait. Another reason does, and so does an action.</summary>
+    private (string Reason, DateTimeOffset LastActionAt) _wait;
+    private Dictionary<string, long>? _done;
+    private DateTimeOffset _lookedAt;
+
+    /// <returns>The memory, with the time of the progress if there was any.</returns>
+    public async ValueTask<RollMemory> NoteAsync(Finding why, RollMemory memory, ClusterSnapshot cluster, CancellationToken cancellation)
+    {
+        var now = world.Clock.Now;
+        var wait = (why.Name, memory.LastActionAt);
+        if (_wait != wait) (_wait, _done, _lookedAt) = (wait, null, now);
+        if (now - _lookedAt < LookEvery) return memory;
+
+        var done = await ReadAsync(cluster, cancellation);
+        var before = _done ?? done;
+        _done = done.Where(work => before.ContainsKey(work.Key)).ToDictionary();
+        _lookedAt = now;
+
+        var hasEnded = _done.Count < before.Count;
+        var hasCopied = _done.Any(work => work.Value != before[work.Key]);
+        return hasEnded || hasCopied ? memory with { ProgressAt = now } : memory;
+    }
+
+    private async ValueTask<Dictionary<string, long>> ReadAsync(ClusterSnapshot cluster, CancellationToken cancellation)
+    {
+        Dictionary<string, long> done = [];
+        try
+        {
+            done = new(await world.Elasticsearch.WorkDoneAsync(cancellation));
+        }
+        catch (RefusedPortException refusal)
+        {
+            // Without the bytes, each copy that starts still counts.
+            world.Events.Troubled(world.Clock.Now, refusal.Message);
+        }
+
+        // Most missing copies are still waiting for their turn.
+        var lacking = cluster.Shards.Where(shard => shard.StartedOutside(SlotSet.Empty) < shard.Copies.Length);
+        foreach (var shard in lacking) done.TryAdd($"{shard}", 0);
+        return done;
+    }
+}

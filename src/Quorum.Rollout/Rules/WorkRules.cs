@@ -1,0 +1,43 @@
+using static Quorum.Foundation.Words;
+using static Quorum.Rollout.Rules.WaysOut;
+
+namespace Quorum.Rollout.Rules;
+
+/// <summary>Protects Elasticsearch's long work from a stop. Work on other slots is no reason to wait.</summary>
+internal static class WorkRules
+{
+    /// <summary>A snapshot reads each shard from its primary. If that node stops first, the snapshot lacks the shard.</summary>
+    public static Obstacle? NoSnapshot(RollView view, SlotSet set)
+    {
+        var cluster = view.Cluster;
+        if (cluster.SnapshotsInFlight == 0) return null;
+
+        var text = $"{Count(cluster.SnapshotsInFlight, "snapshot")} running";
+        if (cluster.Unsaved is { } unsaved)
+        {
+            var needed = set.Where(slot => HasUnsavedPrimary(cluster, unsaved, SlotSet.Of(slot)));
+            if (needed.IsEmpty) return null;
+
+            text += $", with primaries still to save on {view.Goal.Names(needed)}";
+        }
+
+        return new(text, $"wait for it: GET /_snapshot/_status; {OrSkip("no-snapshot-running")}");
+    }
+
+    /// <summary>A shrink needs a copy of each shard of its index on one node.</summary>
+    public static Obstacle? NoShrink(RollView view, SlotSet set)
+    {
+        var cluster = view.Cluster;
+        if (cluster.Shrinking.IsEmpty) return null;
+
+        var shard = cluster.Shards.FirstOrDefault(each => each.Touches(set) && cluster.Shrinking.Contains(each.Index));
+        if (shard is null) return null;
+
+        return new($"ILM is shrinking {shard.Index}", $"wait for it: GET /{shard.Index}/_ilm/explain; {OrSkip("no-ilm-shrink")}");
+    }
+
+    private static bool HasUnsavedPrimary(ClusterSnapshot cluster, IReadOnlySet<(string, int)> unsaved, SlotSet slot) =>
+        cluster.Shards.Any(shard => shard.Touches(slot)
+            && unsaved.Contains((shard.Index, shard.Number))
+            && shard.Copies.Any(copy => copy.Primary && copy.Touches(slot)));
+}

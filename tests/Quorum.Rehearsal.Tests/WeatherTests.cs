@@ -1,0 +1,145 @@
+using Quorum.Models.Kernel;
+using Quorum.Rehearsal.Running;
+using Quorum.Rehearsal.Scenarios;
+using Quorum.Rollout;
+
+namespace Quorum.Rehearsal.Tests;
+
+/// <summary>On a healthy cluster the work gets done, however busy it is, and progress is never a failure.</summary>
+public sealed class WeatherTests
+{
+    private const int MostSeeds = 400;
+
+    /// <summary>Shorter than the waits of these tests, so that they need not play hours.</summary>
+    private static readonly Policy Impatient = ModelRoll.Quick with
+    {
+        RecoveryBudget = TimeSpan.FromMinutes(5),
+        BackgroundWorkBudget = TimeSpan.FromMinutes(5),
+        NoProgressBudget = TimeSpan.FromMinutes(8),
+    };
+
+    private static readonly Hooks SeesNoBytes = new() { WorkDone = _ => [] };
+
+    private static readonly Dictionary<string, (string Breaks, Hooks Bug)> Bugs = new()
+    {
+        ["a copy that moves into the set counts as outside"] = ("copy-outside-set", Copies(copy => copy with { Target = copy.Slot })),
+        ["a recovering copy counts as started"] = ("recovered-first", RecoveringIsStarted),
+        ["a snapshot needs no primary"] = ("snapshot", Sees(seen => seen with { Unsaved = new HashSet<(string, int)>() })),
+        ["any move blocks any set"] = ("gets-done", Sees(seen => seen with { Initializing = seen.Initializing + seen.Relocating })),
+    };
+
+    public static TheoryData<string> BugNames => [.. Bugs.Keys];
+
+    private static Hooks RecoveringIsStarted => Sees(seen => WithCopies(
+        seen with { Initializing = 0, Health = seen.Shards.All(shard => shard.Unassigned == 0) ? HealthStatus.Green : seen.Health },
+        copy => copy.State == CopyState.Initializing ? copy with { State = CopyState.Started, InSync = true } : copy));
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(20)]
+    public void Roll_OfAHealthyClusterInAnyWeather_EndsInOneRun(int perZone)
+    {
+        var result = Rehearse.Run(Busy(CommitSeed.Value, perZone));
+
+        Assert.Empty(result.Violations);
+        Assert.Equal(("Completed", 3 * perZone), (string.Join(", ", result.Ends), result.Stops));
+    }
+
+    [Theory]
+    [MemberData(nameof(BugNames))]
+    public void Roll_PlantedBug_BreaksItsPromise(string name)
+    {
+        var (breaks, bug) = Bugs[name];
+
+        var found = Enumerable.Range(1, MostSeeds)
+            .Select(seed => Rehearse.Run(Busy((ulong)seed, perZone: 2), trace: false, runner => runner.Hooks = bug))
+            .FirstOrDefault(result => result.Failure == breaks);
+
+        Assert.NotNull(found);
+        Assert.False(Rehearse.Run(found.Scenario).Failed);
+    }
+
+    [Theory]
+    [InlineData("green", true)]
+    [InlineData("green", false)]
+    [InlineData("no-snapshot-running", true)]
+    [InlineData("no-snapshot-running", false)]
+    public void Wait_LongerThanItsBudget_GoesOnOnlyWhileBytesMove(string rule, bool bytesMove)
+    {
+        var roll = new ModelRoll(ModelRoll.Cluster(perZone: 1));
+        var (search, state) = (roll.World.Search, roll.World.Search.Cluster!);
+        if (rule == "green")
+        {
+            search.PutSettings(state.Master!, Setting("indices.recovery.max_bytes_per_sec", "32kb"));
+            search.PutIndexSettings(state.Master!, state.Indices[0], Setting("index.number_of_replicas", "2"));
+        }
+        else
+        {
+            roll.World.StartSnapshot(TimeSpan.FromMinutes(40));
+        }
+
+        var result = roll.Run(roll.World.Goal(2), Impatient, bytesMove ? null : SeesNoBytes);
+
+        Assert.Equal(bytesMove ? (RollEnd.Completed, null) : (RollEnd.Halted, rule), (result.End, result.Decision.Why?.Name));
+    }
+
+    [Fact]
+    public void Wait_ThatCannotEnd_IsNotKeptAliveByNewMoves()
+    {
+        var roll = new ModelRoll(ModelRoll.Cluster(perZone: 2) with { Weather = new(Moves: 2, 0, 0, SlowestBytesPerSecond: 1 << 18) });
+        var (search, state) = (roll.World.Search, roll.World.Search.Cluster!);
+        search.CreateIndex(state.Master!, "too-wide", shards: 1, replicas: 6);
+
+        var result = roll.Run(roll.World.Goal(2), Impatient);
+
+        Assert.Equal((RollEnd.Halted, "green"), (result.End, result.Decision.Why?.Name));
+    }
+
+    [Fact]
+    public void Drain_OfOneCopyLongerThanEveryBudget_Ends()
+    {
+        var scenario = ReshapingGenerator.Between(1, ReshapingGenerator.Six, ReshapingGenerator.Three) with
+        {
+            Weather = new(Moves: 0, 0, 0, SlowestBytesPerSecond: 1 << 11),
+        };
+
+        var result = Rehearse.Run(scenario, trace: false, runner => runner.Hooks = new() { Policy = Hurried });
+        var blind = Rehearse.Run(scenario, trace: false, runner => runner.Hooks = SeesNoBytes with { Policy = Hurried });
+
+        Assert.Equal(["Completed"], result.Ends);
+        Assert.Equal("gets-done", blind.Failure);
+
+        static Policy Hurried(Policy policy) => policy with { NoProgressBudget = Impatient.NoProgressBudget };
+    }
+
+    [Fact]
+    public void Roll_FinishedSlotCrashesLongAfterItsStart_GoesOn()
+    {
+        var crash = new Fault(FaultKind.NodeCrash, At: 900, For: 0, Slot: 1, Amount: 0);
+        var roll = new ModelRoll(ModelRoll.Cluster(perZone: 2, faults: crash));
+
+        var result = roll.Run(roll.World.Goal(2), ModelRoll.Quick with { CanarySoak = TimeSpan.FromMinutes(20) });
+
+        Assert.Equal("es-a2", roll.Stopped.First());
+        Assert.Equal(RollEnd.Completed, result.End);
+    }
+
+    private static Scenario Busy(ulong seed, int perZone) => new()
+    {
+        Seed = seed,
+        Slots = ScenarioGenerator.Slots(perZone),
+        Indices = [new IndexPlan("logs", 2 * perZone, 1, 256L << 20, "data_content")],
+        Weather = Weather.Any(new SeededRandom(seed)),
+    };
+
+    private static Dictionary<string, string?> Setting(string name, string value) => new() { [name] = value };
+
+    private static Hooks Sees(Func<ClusterSnapshot, ClusterSnapshot> change) => new() { Cluster = (seen, _) => change(seen) };
+
+    private static Hooks Copies(Func<CopyView, CopyView> change) => Sees(seen => WithCopies(seen, change));
+
+    private static ClusterSnapshot WithCopies(ClusterSnapshot seen, Func<CopyView, CopyView> change) => seen with
+    {
+        Shards = [.. seen.Shards.Select(shard => new ShardView(shard.Index, shard.Number, [.. shard.Copies.Select(change)]))],
+    };
+}

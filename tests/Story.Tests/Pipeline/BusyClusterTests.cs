@@ -1,0 +1,182 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Stories;
+using Quorum.Stories.Real;
+
+namespace Quorum.Pipeline.Tests;
+
+/// <summary>Commands on a cluster that never rests: copies move, and snapshots take long.</summary>
+public sealed class BusyClusterTests : Story
+{
+    internal static readonly RealTrial Trial = RealTrial.Of<BusyClusterTests>(
+        "busy-roll",
+        "a roll and a Rollback end while a copy moves and a snapshot runs: never red, nothing lost, and each snapshot is whole",
+        story => story.RollAndRollback_WhileACopyMovesAndASnapshotRuns_EndAndLeaveEachSnapshotWhole());
+
+    private const string Moved = "moved", Saved = "saved", NextVersion = "8.19.26";
+    private const string RecoveryRate = "indices.recovery.max_bytes_per_sec";
+    private const int Documents = 20;
+
+    /// <summary>It is switched off, so that the story's own moves are the only ones at its low rate.</summary>
+    private const string Rebalancing = "cluster.routing.rebalance.enable";
+
+    /// <summary>A real node shares its limit among all recoveries, so a lower one would hold up the roll's own.</summary>
+    private int DocumentBytes => Lab.IsReal ? 500_000 : 50_000;
+
+    private int MoveSeconds => Lab.IsReal ? 60 : 3600;
+
+    private int SnapshotSeconds => Lab.IsReal ? 90 : 20;
+
+    [Fact]
+    public async Task RollAndRollback_WhileACopyMovesAndASnapshotRuns_EndAndLeaveEachSnapshotWhole()
+    {
+        var (before, good) = (await Lab.TasksAsync(), await File.ReadAllTextAsync(Lab.ConfigPath));
+        await SetAsync(Rebalancing, "none");
+        await SetAsync(RecoveryRate, $"{await FillAsync(Moved) / MoveSeconds}b");
+        Lab.ConfigureRecovery("62mb");
+
+        var rolled = await WhileBusyAsync("first", async () => RollTests.Proved(await Lab.MustDeployAsync()));
+        await WhileBusyAsync("second", () => Lab.MustAsync("Rollback"));
+
+        Assert.True(rolled.Acknowledged > 0);
+        Assert.Contains("no-snapshot-running", Lab.Printed);
+        Assert.Equal(Lab.Revisions(before), Lab.Revisions(await Lab.TasksAsync()));
+        Assert.Equal(Documents, (int)(await Lab.GetAsync($"/{Moved}/_count"))["count"]!);
+
+        await File.WriteAllTextAsync(Lab.ConfigPath, good);
+        await Lab.SendAsync("DELETE", $"/{Moved}");
+        await SetAsync(RecoveryRate, null);
+        await SetAsync(Rebalancing, null);
+        await LimitSnapshotsAsync(null);
+    }
+
+    [Fact]
+    public async Task Upgrade_WhoseSnapshotTakesHoursAndIsInterrupted_ShowsItsBytesAndTakesItOnce()
+    {
+        Lab.Begin(TimeSpan.FromHours(4));
+        await LimitSnapshotsAsync($"{await FillAsync(Saved) / (3 * 3600)}b");
+        Lab.Set("ElasticsearchVersion", NextVersion);
+
+        var interrupted = await Lab.RunAsync("Deploy", interruptAt: "in_progress");
+        var finished = await Lab.MustAsync("Deploy");
+
+        Assert.False(interrupted.Succeeded);
+        Assert.Matches(@"in_progress.* KiB of .*iB", finished.Output);
+        Assert.Single(await UpgradeSnapshotsAsync());
+    }
+
+    [Fact]
+    public async Task Upgrade_ResumedDaysAfterItsFirstRestart_KeepsItsFirstSnapshot()
+    {
+        Lab.Set("ElasticsearchVersion", NextVersion);
+        await Lab.RunAsync("Deploy", interruptAt: "back, recovered");
+        var first = Assert.Single(await UpgradeSnapshotsAsync());
+        await Lab.PassAsync(TimeSpan.FromDays(2));
+
+        await Lab.MustAsync("Deploy");
+
+        Assert.Equal([first], await UpgradeSnapshotsAsync());
+    }
+
+    [Fact]
+    public async Task Deploy_IndexWithoutAReplica_IsRefusedBeforeAnyStopAndPassesWithConsent()
+    {
+        await (await Lab.ClientAsync()).CreateIndexAsync("scratch", shards: 1, replicas: 0, Lab.Cancellation);
+        var before = await Lab.TasksAsync();
+        Lab.ConfigureRecovery("62mb");
+
+        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync());
+        Assert.Contains("indices without replicas: scratch", refused.Message);
+        Assert.Equal(before, await Lab.TasksAsync());
+
+        await Lab.MustAsync("Deploy --skip-rules zero-replicas");
+        Assert.Empty(before.Intersect(await Lab.TasksAsync()));
+        Assert.False((await Lab.RunAsync("Smoke")).Succeeded);
+        await Lab.MustAsync("Smoke --skip-rules zero-replicas");
+    }
+
+    /// <summary>Begins a snapshot, and keeps a primary moving until the work is done.</summary>
+    private async Task<T> WhileBusyAsync<T>(string snapshot, Func<Task<T>> work)
+    {
+        await LimitSnapshotsAsync($"{await FillAsync(Saved) / SnapshotSeconds}b");
+        await Lab.SendAsync("PUT", $"/_snapshot/quorum/{snapshot}", $$"""{"indices":"{{Saved}}","include_global_state":false}""");
+        var client = await Lab.ClientAsync();
+        await MoveAsync(client);
+
+        var working = work();
+        var moves = 0;
+        while (!working.IsCompleted)
+        {
+            if (await MoveAsync(client)) moves++;
+            await Lab.PauseAsync();
+        }
+
+        var result = await working;
+        Assert.True(moves > 0, "no move began while the slots restarted");
+        Assert.Equal("SUCCESS", (await client.SnapshotsAsync("quorum", snapshot, Lab.Cancellation)).Single().State);
+        await Lab.SendAsync("DELETE", $"/_snapshot/quorum/{snapshot}");
+        await Lab.SendAsync("DELETE", $"/{Saved}");
+        return result;
+    }
+
+    /// <returns>True when it has begun a move of the primary to the slot without a copy.</returns>
+    private async Task<bool> MoveAsync(ElasticsearchClient client)
+    {
+        try
+        {
+            var copies = (await client.ShardsAsync(Lab.Cancellation)).Where(copy => copy.Index == Moved).ToList();
+            var free = (await client.NodesAsync(Lab.Cancellation)).FirstOrDefault(node => copies.All(copy => copy.NodeName != node.Name));
+            if (free is null || copies.Any(copy => copy.State != ShardState.Started)) return false;
+
+            var move = new JsonObject
+            {
+                ["index"] = Moved,
+                ["shard"] = 0,
+                ["from_node"] = copies.Single(copy => copy.Primary).NodeName,
+                ["to_node"] = free.Name,
+            };
+            await Lab.SendAsync("POST", "/_cluster/reroute?metric=none", $$"""{"commands":[{"move":{{move.ToJsonString()}}}]}""");
+            return true;
+        }
+        catch (ElasticsearchException)
+        {
+            // The node that was asked, or one of the move, has just stopped.
+            return false;
+        }
+    }
+
+    /// <returns>The bytes of its one shard, which do not compress.</returns>
+    private async Task<long> FillAsync(string index)
+    {
+        const string shape = """{"settings":{"number_of_shards":1,"number_of_replicas":1},"mappings":{"dynamic":false}}""";
+        await Lab.SendAsync("PUT", $"/{index}", shape);
+        await Lab.SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green");
+        var (random, noise) = (new Random(1), new byte[DocumentBytes]);
+        var documents = Enumerable.Range(0, Documents).Select(number =>
+        {
+            random.NextBytes(noise);
+            return KeyValuePair.Create($"{number}", $$"""{"noise":"{{Convert.ToBase64String(noise)}}"}""");
+        });
+        await (await Lab.ClientAsync()).BulkCreateAsync(index, documents, refresh: true, Lab.Cancellation);
+        await Lab.SendAsync("POST", $"/{index}/_flush");
+        return (long)Documents * DocumentBytes * 4 / 3;
+    }
+
+    private Task<string> SetAsync(string setting, string? value) =>
+        Lab.SendAsync("PUT", "/_cluster/settings", new JsonObject { ["persistent"] = new JsonObject { [setting] = value } }.ToJsonString());
+
+    private async Task LimitSnapshotsAsync(string? rate)
+    {
+        var repository = (await Lab.GetAsync("/_snapshot/quorum"))["quorum"]!;
+        var settings = new JsonObject { ["location"] = $"{repository["settings"]!["location"]}" };
+        if (rate is not null) settings["max_snapshot_bytes_per_sec"] = rate;
+        await Lab.SendAsync("PUT", "/_snapshot/quorum", new JsonObject { ["type"] = "fs", ["settings"] = settings }.ToJsonString());
+    }
+
+    private async Task<List<string>> UpgradeSnapshotsAsync()
+    {
+        var all = await (await Lab.ClientAsync()).SnapshotsAsync("quorum", Lab.Cancellation);
+        return [.. all.Select(each => each.Snapshot).Where(name => name.StartsWith("quorum-before-", StringComparison.Ordinal))];
+    }
+}
