@@ -152,13 +152,15 @@ public sealed class BusyClusterTests : Story
         const string shape = """{"settings":{"number_of_shards":1,"number_of_replicas":1},"mappings":{"dynamic":false}}""";
         await Lab.SendAsync("PUT", $"/{index}", shape);
         await Lab.SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green");
+        var client = await Lab.ClientAsync();
         var (random, noise) = (new Random(1), new byte[DocumentBytes]);
-        var documents = Enumerable.Range(0, Documents).Select(number =>
+        for (var number = 0; number < Documents; number++)
         {
             random.NextBytes(noise);
-            return KeyValuePair.Create($"{number}", $$"""{"noise":"{{Convert.ToBase64String(noise)}}"}""");
-        });
-        await (await Lab.ClientAsync()).BulkCreateAsync(index, documents, refresh: true, Lab.Cancellation);
+            await client.CreateDocumentAsync(index, $"{number}", $$"""{"noise":"{{Convert.ToBase64String(noise)}}"}""", Lab.Cancellation);
+        }
+
+        await client.RefreshAsync(index, Lab.Cancellation);
         await Lab.SendAsync("POST", $"/{index}/_flush");
         return (long)Documents * DocumentBytes * 4 / 3;
     }

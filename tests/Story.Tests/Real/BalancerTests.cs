@@ -12,7 +12,7 @@ internal static class BalancerTests
     [
         new("behind-balancer", "six nodes, and a load balancer that passes connections on to them", FirstAsync),
         new("careless-behind-balancer", "restarts by a loop, for comparison: the balancer's clients notice", ScriptedRoll.CarelessAsync),
-        new("roll-behind-balancer", "a configuration change is rolled: no request through the load balancer fails", RollAsync),
+        new("roll-behind-balancer", "a configuration change is rolled: no request through the load balancer is refused or cut", RollAsync),
     ];
 
     private static async Task<Sight> FirstAsync(Lab lab)
@@ -28,7 +28,7 @@ internal static class BalancerTests
         lab.ConfigureRecovery("90mb");
         var run = await lab.MustDeployAsync();
         var proof = RollTests.Proved(run);
-        Require(proof.AtEndpoint is { Answered: > 0, Failed: 0 }, $"{proof.AtEndpoint}");
+        Require(proof.AtEndpoint is { Answered: > 0 } tried && tried.Failed == tried.Conflicts, $"{proof.AtEndpoint}");
         return new($"{RollTests.Sets(run)}; {proof.Seen}", proof, run.Roll!.Seconds);
     }
 }

@@ -61,7 +61,7 @@ internal abstract class ProofClient(
     {
         LeaveOutTheTunnel();
         var what = string.Create(CultureInfo.InvariantCulture, $"{clock.Now:HH:mm:ss.f} {answer.Message}");
-        Tried = Tried with { Failed = Tried.Failed + 1, FirstFailure = Tried.FirstFailure ?? what };
+        Tried = Tried.And(new(Answered: 0, Failed: 1, what) { Conflicts = answer.Status == HttpStatusCode.Conflict ? 1 : 0 });
         if (_tries.Count < MaxTries) _tries.Add(what);
         _node = (_node + 1) % nodes.Count;
     }

@@ -114,11 +114,24 @@ public sealed record ProofResult(DateTimeOffset Started, DateTimeOffset Ended, i
 /// <param name="Failed">Refused, cut off, or answered with an error.</param>
 public sealed record TriedRequests(int Answered, int Failed, string? FirstFailure = null)
 {
-    public TriedRequests And(TriedRequests other) =>
-        new(Answered + other.Answered, Failed + other.Failed, FirstFailure ?? other.FirstFailure);
+    /// <summary>
+    /// The failed requests that got 409, because their document was stored already. When a primary stops, Elasticsearch repeats a write on
+    /// the replica, which may have it. No load balancer can prevent that.
+    /// </summary>
+    internal int Conflicts { get; init; }
 
-    public override string ToString() =>
-        $", {Failed} of {Answered + Failed} requests through the load balancer failed{(Failed > 0 ? $" (first: {FirstFailure})" : "")}";
+    public TriedRequests And(TriedRequests other) =>
+        new(Answered + other.Answered, Failed + other.Failed, FirstFailure ?? other.FirstFailure)
+        {
+            Conflicts = Conflicts + other.Conflicts,
+        };
+
+    public override string ToString()
+    {
+        var first = Failed > 0 ? $" (first: {FirstFailure})" : "";
+        var stored = Conflicts > 0 ? $"; {Conflicts} of them got 409 for a write that was stored" : "";
+        return $", {Failed} of {Answered + Failed} requests through the load balancer failed{first}{stored}";
+    }
 }
 
 /// <param name="Client">Who noticed: <c>writer 1</c>, or the node and the shards.</param>

@@ -1,0 +1,26 @@
+using System.Net;
+using Quorum.Elasticsearch;
+using Quorum.Features.Smoke;
+using Quorum.Foundation;
+
+namespace Quorum.Tests.Smoke;
+
+public sealed class TriedRequestsTests
+{
+    [Fact]
+    public void Writer_WhoseWriteWasStoredButGot409_TellsThatApartFromOtherFailures()
+    {
+        using var http = new HttpClient();
+        var node = new Uri("http://127.0.0.1:1");
+        var writer = new ProofWriter(1, [new ElasticsearchClient(http, [node])], ["proof"], new(), SystemClock.Instance);
+
+        writer.Replay(1, null);
+        writer.Replay(2, Failure(HttpStatusCode.ServiceUnavailable));
+        writer.Replay(3, Failure(HttpStatusCode.Conflict));
+
+        Assert.Equal((1, 2, 1), (writer.Tried.Answered, writer.Tried.Failed, writer.Tried.Conflicts));
+        Assert.Matches("2 of 3 requests .* failed .*; 1 of them got 409 for a write that was stored$", $"{writer.Tried}");
+
+        ElasticsearchException Failure(HttpStatusCode status) => new("PUT /proof/_create/1", node, status, "failure", "it failed");
+    }
+}
