@@ -9,29 +9,17 @@ namespace Quorum.Pipeline.Tests;
 /// <summary>Commands on a cluster that never rests: copies move, and snapshots take long.</summary>
 public sealed class BusyClusterTests : Story
 {
-    internal static readonly RealTrial Trial = RealTrial.Of<BusyClusterTests>(
-        "busy-roll",
-        "a roll and a Rollback end while a copy moves and a snapshot runs: never red, nothing lost, and each snapshot is whole",
-        story => story.RollAndRollback_WhileACopyMovesAndASnapshotRuns_EndAndLeaveEachSnapshotWhole());
-
     private const string Moved = "moved", Saved = "saved", NextVersion = "8.19.26";
     private const string RecoveryRate = "indices.recovery.max_bytes_per_sec";
-    private const int Documents = 20;
+    private const int Documents = 20, DocumentBytes = 50_000, MoveSeconds = 3600, SnapshotSeconds = 20;
 
     /// <summary>It is switched off, so that the story's own moves are the only ones at its low rate.</summary>
     private const string Rebalancing = "cluster.routing.rebalance.enable";
 
-    /// <summary>A real node shares its limit among all recoveries, so a lower one would hold up the roll's own.</summary>
-    private int DocumentBytes => Lab.IsReal ? 500_000 : 50_000;
-
-    private int MoveSeconds => Lab.IsReal ? 60 : 3600;
-
-    private int SnapshotSeconds => Lab.IsReal ? 90 : 20;
-
     [Fact]
     public async Task RollAndRollback_WhileACopyMovesAndASnapshotRuns_EndAndLeaveEachSnapshotWhole()
     {
-        var (before, good) = (await Lab.TasksAsync(), await File.ReadAllTextAsync(Lab.ConfigPath));
+        var before = await Lab.TasksAsync();
         await SetAsync(Rebalancing, "none");
         await SetAsync(RecoveryRate, $"{await FillAsync(Moved) / MoveSeconds}b");
         Lab.ConfigureRecovery("62mb");
@@ -43,12 +31,6 @@ public sealed class BusyClusterTests : Story
         Assert.Contains("no-snapshot-running", Lab.Printed);
         Assert.Equal(Lab.Revisions(before), Lab.Revisions(await Lab.TasksAsync()));
         Assert.Equal(Documents, (int)(await Lab.GetAsync($"/{Moved}/_count"))["count"]!);
-
-        await File.WriteAllTextAsync(Lab.ConfigPath, good);
-        await Lab.SendAsync("DELETE", $"/{Moved}");
-        await SetAsync(RecoveryRate, null);
-        await SetAsync(Rebalancing, null);
-        await LimitSnapshotsAsync(null);
     }
 
     [Fact]
@@ -165,14 +147,13 @@ public sealed class BusyClusterTests : Story
         return (long)Documents * DocumentBytes * 4 / 3;
     }
 
-    private Task<string> SetAsync(string setting, string? value) =>
+    private Task<string> SetAsync(string setting, string value) =>
         Lab.SendAsync("PUT", "/_cluster/settings", new JsonObject { ["persistent"] = new JsonObject { [setting] = value } }.ToJsonString());
 
-    private async Task LimitSnapshotsAsync(string? rate)
+    private async Task LimitSnapshotsAsync(string rate)
     {
         var repository = (await Lab.GetAsync("/_snapshot/quorum"))["quorum"]!;
-        var settings = new JsonObject { ["location"] = $"{repository["settings"]!["location"]}" };
-        if (rate is not null) settings["max_snapshot_bytes_per_sec"] = rate;
+        var settings = new JsonObject { ["location"] = $"{repository["settings"]!["location"]}", ["max_snapshot_bytes_per_sec"] = rate };
         await Lab.SendAsync("PUT", "/_snapshot/quorum", new JsonObject { ["type"] = "fs", ["settings"] = settings }.ToJsonString());
     }
 

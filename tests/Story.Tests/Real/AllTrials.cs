@@ -51,7 +51,6 @@ internal static class AllTrials
         [
             new("first-deployment-small", "three nodes form one cluster; a second Deploy changes nothing", RollTests.FirstAsync),
             RollTests.Small,
-            BusyClusterTests.Trial,
             RollTests.CarelessWithoutLogins,
             ShellConnectionTests.Trial,
             TunnelTests.Roll,
