@@ -82,6 +82,7 @@ jobs:
       failure: ${{ steps.drill.outputs.failure }}
       busy: ${{ steps.drill.outputs.busy }}
     steps:
+      - run: echo "QUORUM_JOB_ENDS=$(($(date +%s) + 60 * 60))" >>"$GITHUB_ENV"
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false

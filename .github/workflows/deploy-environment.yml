@@ -38,6 +38,10 @@ on:
         description: An earlier commit of the run's branch to deploy, in the place of the run's own
         type: string
         default: ""
+      only:
+        description: The one environment that the run deploys; when empty or both, every one
+        type: string
+        default: ""
       options-for:
         description: The environment that gets the options below; when empty, this one
         type: string
@@ -79,16 +83,29 @@ on:
       revision:
         description: Task definition revisions that run
         value: ${{ jobs.deploy.outputs.revision }}
+      go-on:
+        description: true when the job's time was over after progress, so that another run would get further
+        value: ${{ jobs.deploy.outputs.go-on }}
 
 permissions: {}
 
 jobs:
+  # Without a job that succeeds, GitHub would also skip the caller's next environment.
+  left-out:
+    if: inputs.only != '' && inputs.only != 'both' && inputs.only != inputs.environment
+    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
+    timeout-minutes: 5
+    permissions: {}
+    steps:
+      - run: echo "This run is for another environment."
+
   deploy:
+    if: inputs.only == '' || inputs.only == 'both' || inputs.only == inputs.environment
     # The repository's variables take the place of GitHub's two runners. Any other label of the caller stays.
     runs-on: ${{ inputs.runner == 'ubuntu-24.04-arm' && (vars.QUORUM_RUNNER_ARM || vars.QUORUM_RUNNER)
       || inputs.runner == 'ubuntu-24.04' && vars.QUORUM_RUNNER
       || inputs.runner }}
-    timeout-minutes: 350 # above the roll's own deadline: the tool decides, not the runner
+    timeout-minutes: 350 # the first step tells the build, which stops before that with every node up
     environment: ${{ inputs.environment }}
     concurrency:
       group: deploy-${{ inputs.environment }}
@@ -100,7 +117,9 @@ jobs:
       result: ${{ steps.deploy.outputs.result || steps.unreported.outputs.result }}
       digest: ${{ steps.deploy.outputs.digest }}
       revision: ${{ steps.deploy.outputs.revision }}
+      go-on: ${{ steps.deploy.outputs.go-on || steps.refresh.outputs.go-on }}
     steps:
+      - run: echo "QUORUM_JOB_ENDS=$(($(date +%s) + 350 * 60))" >>"$GITHUB_ENV"
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
@@ -164,6 +183,7 @@ jobs:
           PROFILE: ${{ inputs.profile }}
           OPTIONS: ${{ steps.options.outputs.words }}
           QUORUM_WORKFLOW_ENVIRONMENT: ${{ inputs.environment }}
+          QUORUM_WORKFLOW_ONLY: ${{ inputs.only }}
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
@@ -187,6 +207,7 @@ jobs:
           PROFILE: ${{ inputs.profile }}
           OPTIONS: ${{ steps.options.outputs.words }}
           QUORUM_WORKFLOW_ENVIRONMENT: ${{ inputs.environment }}
+          QUORUM_WORKFLOW_ONLY: ${{ inputs.only }}
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}

@@ -13,6 +13,11 @@ on:
       commit:
         description: An earlier commit of this branch to deploy, in the place of the newest
         type: string
+      only:
+        description: The environments to deploy
+        type: choice
+        options: [both, staging, production]
+        default: both
       options-for:
         description: The environment that gets the options below. A job's summary says which it needs
         type: choice
@@ -58,6 +63,7 @@ jobs:
       profile: staging
       refresh-instances: ${{ inputs.refresh-instances == true }}
       commit: ${{ inputs.commit }}
+      only: ${{ inputs.only || 'both' }}
       options-for: ${{ inputs.options-for }}
       confirm: ${{ inputs.confirm }}
       allow: ${{ inputs.allow }}
@@ -81,9 +87,21 @@ jobs:
       runner: ubuntu-24.04-arm # of the profile's ImagePlatform, so that a RUN in the Dockerfile works
       refresh-instances: ${{ inputs.refresh-instances == true }}
       commit: ${{ inputs.commit }}
+      only: ${{ inputs.only || 'both' }}
       options-for: ${{ inputs.options-for }}
       confirm: ${{ inputs.confirm }}
       allow: ${{ inputs.allow }}
       allow-versions: ${{ inputs.allow-versions }}
       skip-rules: ${{ inputs.skip-rules }}
       clients-restarted: ${{ inputs.clients-restarted == true }}
+
+  # A job has under six hours. When a deployment has stopped for that after progress, this starts the workflow again.
+  go-on:
+    needs: [staging, production]
+    if: ${{ !cancelled() && (needs.staging.outputs.go-on == 'true' || needs.production.outputs.go-on == 'true') }}
+    uses: ./.github/workflows/deploy-again.yml
+    permissions:
+      actions: write # to start the next run
+      contents: read # to check the script out
+    with:
+      environment: ${{ needs.staging.outputs.go-on == 'true' && 'staging' || 'production' }}

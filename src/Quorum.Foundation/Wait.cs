@@ -22,6 +22,9 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
 
     private const double Growth = 1.5;
 
+    private object? _work;
+    private DateTimeOffset _movedAt;
+
     public Wait(string what, TimeSpan limit, TimeSpan pause, IClock clock) : this(what, limit, _ => pause, clock)
     {
     }
@@ -30,9 +33,25 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     public static Func<int, TimeSpan> Growing(TimeSpan first, TimeSpan longest) =>
         looks => first * Math.Min(Math.Pow(Growth, looks - 1), longest / first);
 
+    /// <summary>
+    /// Makes this a wait for long work, such as a snapshot. Its limit then counts from the last change of the work's state, and it ends
+    /// before the run's job does.
+    /// </summary>
+    /// <returns>True when the state differs from the last one.</returns>
+    public bool NoteWork(object state)
+    {
+        var hasMoved = _work?.Equals(state) == false;
+        _work = state;
+        if (!hasMoved) return false;
+
+        _movedAt = clock.Now;
+        RunEnd.Current?.HasProgressed = true;
+        return true;
+    }
+
     public StageProgress Describe(TimeSpan waited)
     {
-        var ofLimit = limit == NoLimit ? "" : $" of at most {Durations.Text(limit)}";
+        var ofLimit = limit == NoLimit || _work is not null ? "" : $" of at most {Durations.Text(limit)}";
         return new($"waiting for {what}", Durations.Text(waited) + ofLimit);
     }
 
@@ -42,7 +61,7 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     /// </summary>
     public async IAsyncEnumerable<TimeSpan> LooksAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
-        var began = clock.Now;
+        var began = _movedAt = clock.Now;
         var shown = UnderWay.Value;
         shown?.TryAdd(this, began);
         try
@@ -50,7 +69,9 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
             for (var looks = 1; ; looks++)
             {
                 yield return clock.Now - began;
-                if (clock.Now - began >= limit) yield break;
+                if (clock.Now - _movedAt >= limit) yield break;
+
+                if (_work is not null) RunEnd.Current?.Require(clock.Now, TimeSpan.Zero, $"the wait for {what}");
                 await clock.Delay(pause(looks), cancellation);
             }
         }

@@ -28,6 +28,9 @@ internal static class Words
         _ => $"{time.TotalHours:0.#} h",
     };
 
+    /// <summary>Like <see cref="Span"/>, for an estimate that may be too large for a <see cref="TimeSpan"/>.</summary>
+    public static string Seconds(double seconds) => Span(TimeSpan.FromSeconds(Math.Min(seconds, int.MaxValue)));
+
     public static string Size(double bytes) => bytes switch
     {
         < 1 << 20 => $"{bytes / (1 << 10):0} KiB",

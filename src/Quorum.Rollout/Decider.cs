@@ -84,6 +84,7 @@ public static class Decider
     {
         var (memory, policy) = (view.Memory, view.Policy);
         if (decision.IsEnd) return decision;
+        if (TimeLeft.Against(view, decision) is { } late) return Halt(late);
         if (view.Now - memory.StartedAt > policy.RollBudget) return Halt(HaltReason.RollBudget(policy.RollBudget));
         if (decision.Kind != DecisionKind.Wait || memory.Idle(view.Now) <= policy.NoProgressBudget) return decision;
         return Halt(decision.Why ?? HaltReason.NoProgress(view, decision), decision.Slots);

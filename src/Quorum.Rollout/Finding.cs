@@ -14,4 +14,7 @@ public sealed record Finding(string Name, string Text, string WayOut)
 
     /// <summary>It passes when a recovery or a snapshot ends, so its patience counts from the last byte that moved.</summary>
     internal bool AwaitsWork { get; init; }
+
+    /// <summary>A run that is out of time has seen the work that it waited for make progress.</summary>
+    internal bool HasProgressed { get; init; }
 }

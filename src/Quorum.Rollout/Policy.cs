@@ -99,7 +99,14 @@ public sealed record Policy
     /// <summary>The roll halts after this long without an action or a byte that moved, whatever it waits for.</summary>
     public TimeSpan NoProgressBudget { get; init; } = TimeSpan.FromHours(3);
 
-    public TimeSpan RollBudget { get; init; } = TimeSpan.FromHours(24);
+    /// <summary>Longest run of a roll that keeps making progress.</summary>
+    public TimeSpan RollBudget { get; init; } = TimeSpan.FromDays(14);
+
+    /// <summary>The run must have halted by then, with every node up. Null when its job and its credentials have no known end.</summary>
+    internal DateTimeOffset? StopsAt { get; init; }
+
+    /// <summary>The longest that a node which behaves is away for a restart.</summary>
+    internal TimeSpan RestartTime => StopTimeout + JoinBudget;
 
     /// <summary>ECS may answer with an older state for this long after a write.</summary>
     public TimeSpan StaleReadWindow { get; init; } = TimeSpan.FromSeconds(15);

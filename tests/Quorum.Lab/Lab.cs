@@ -55,6 +55,9 @@ internal sealed partial class Lab : IAsyncDisposable
     /// <summary>The inside of the embedded AWS. Only a lab in memory has it.</summary>
     public World World => _machine!.WorldAt(Path.Combine(Clouds, Profile));
 
+    /// <summary>Only a lab in memory has them.</summary>
+    public Conditions Conditions => _machine!.Conditions;
+
     private string Clouds => At(".nuke/temp/local");
 
     private int Port => _machine?.Port ?? Copy.Port;

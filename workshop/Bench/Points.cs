@@ -15,6 +15,7 @@ internal static class Points
         ["rehearsal"] = Rehearsals.RunAsync,
         ["context"] = ContextMemory.RunAsync,
         ["large-cluster"] = LargeCluster.RunAsync,
+        ["busy-cluster"] = BusyCluster.RunAsync,
         ["many-slots"] = ManySlots.RunAsync,
         ["warm-start"] = WarmStart.RunAsync,
         ["embedded-aws"] = EmbeddedAws.RunAsync,

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -27,6 +28,12 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
 
     /// <summary><c>http.max_content_length</c>.</summary>
     private const long MaxContentLength = 100L << 20;
+
+    /// <summary>A real node compresses small answers too. Here that would only cost time.</summary>
+    private const int LeastCompressed = 2048;
+
+    private const int DefaultLevel = 3;
+    private const string Gzip = "gzip";
 
     private readonly Lock _gate = new();
     private readonly Dictionary<ElasticsearchNode, Listener> _open = [];
@@ -138,7 +145,10 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
         using var cancel = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, listener.Cut.Token);
         try
         {
-            using var reader = new StreamReader(context.Request.Body, Encoding.UTF8);
+            var sent = context.Request.Body;
+            if (context.Request.Headers.ContentEncoding == Gzip) sent = new GZipStream(sent, CompressionMode.Decompress);
+
+            using var reader = new StreamReader(sent, Encoding.UTF8);
             var body = await reader.ReadToEndAsync(cancel.Token);
             // A stalled process does not answer, but the kernel still accepts connections.
             while (node.Paused) await Task.Delay(PausedLook, world.Time, cancel.Token);
@@ -150,7 +160,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
                 context.Response.Headers.Append("Warning", $"299 Quorum \"{warning}\"");
                 world.Log.Write($"node {node.Name}: {call.Method} {call.Path}: {warning}");
             }
-            await WriteAsync(context, reply);
+            await WriteAsync(context, reply, Compresses(node) && $"{context.Request.Headers.AcceptEncoding}".Contains(Gzip));
         }
         catch (OperationCanceledException)
         {
@@ -166,7 +176,18 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
 
     private static readonly TimeSpan PausedLook = TimeSpan.FromMilliseconds(100);
 
-    private static async Task WriteAsync(HttpContext context, RestReply reply)
+    /// <summary>With TLS, Elasticsearch compresses only when its configuration says so.</summary>
+    private bool Compresses(ElasticsearchNode node) =>
+        node.Start.Settings.GetValueOrDefault("http.compression") is { } given ? given == "true" : securities.Find(node) is null;
+
+    private static byte[] Compressed(byte[] bytes)
+    {
+        using var packed = new MemoryStream();
+        using (var gzip = new GZipStream(packed, new ZLibCompressionOptions { CompressionLevel = DefaultLevel })) gzip.Write(bytes);
+        return packed.ToArray();
+    }
+
+    private static async Task WriteAsync(HttpContext context, RestReply reply, bool compresses = false)
     {
         context.Response.StatusCode = reply.Status;
         context.Response.Headers["X-elastic-product"] = "Elasticsearch";
@@ -175,6 +196,12 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
             ? (reply.Text is { Length: > 0 } ? "text/plain; charset=UTF-8" : "application/json", reply.Text ?? "")
             : ("application/json", reply.Json.ToJsonString(reply.Pretty ? Indented : Compact) + (reply.Pretty ? "\n" : ""));
         var bytes = Encoding.UTF8.GetBytes(text);
+        if (compresses && bytes.Length > LeastCompressed)
+        {
+            bytes = Compressed(bytes);
+            context.Response.Headers.ContentEncoding = Gzip;
+        }
+
         context.Response.ContentType = type;
         context.Response.ContentLength = bytes.Length;
         if (HttpMethods.IsHead(context.Request.Method)) return;

@@ -42,6 +42,7 @@ public static partial class NodeSettings
         if (first && environment.GetValueOrDefault(InitialMasters) is { Length: > 0 } initial)
             settings.TryAdd("cluster.initial_master_nodes", initial);
 
+        AddDefaults(environment, settings);
         var versionText = launch.ImageConfig.Labels.GetValueOrDefault(VersionLabel)
             ?? environment.GetValueOrDefault("ELASTICSEARCH_VERSION")
             ?? DefaultVersion;
@@ -80,6 +81,17 @@ public static partial class NodeSettings
             ConfigurationError = error,
             Settings = settings,
         };
+    }
+
+    // As the entry point adds them where the team has no such setting.
+    private static void AddDefaults(SortedDictionary<string, string> environment, SortedDictionary<string, string> settings)
+    {
+        if (environment.ContainsKey("QUORUM_TLS_CERT")) settings.TryAdd("http.compression", "true");
+
+        var isTeams = settings.Keys.Any(name => name.StartsWith("node.bandwidth.", StringComparison.Ordinal));
+        if (isTeams || environment.GetValueOrDefault("QUORUM_BANDWIDTH") is not { } bandwidth) return;
+
+        foreach (var kind in (string[])["disk.read", "disk.write", "network"]) settings[$"node.bandwidth.recovery.{kind}"] = bandwidth;
     }
 
     // As the entry point puts them into the keystore. Their values are never looked at.

@@ -11,6 +11,7 @@ public sealed partial class Rest
     private static readonly TimeSpan SnapshotLimit = TimeSpan.FromMinutes(1);
 
     private const int MostMetadataBytes = 1024;
+    private static readonly ElasticsearchVersion FirstWithoutIndexNames = new(8, 3, 0);
 
     /// <summary>The features that have a state here.</summary>
     private const string SecurityFeature = "security", KibanaFeature = "kibana";
@@ -87,9 +88,30 @@ public sealed partial class Rest
 
     private object Snapshots(RestCall call, ClusterState state)
     {
-        var found = FindSnapshots(call, state).Select(each => Shown(call, each.Repository, each.Snapshot)).ToList();
-        if (call.Query("order") == "desc") found.Reverse();
-        return new { snapshots = found, total = found.Count, remaining = 0 };
+        if (call.Query("index_names") is not null && call.Node.Version < FirstWithoutIndexNames)
+            throw RestError.Argument($"request [{call.Path}] contains unrecognized parameter: [index_names]");
+        if (call.Query("sort") is not (null or "start_time")) throw RestError.NotModelled(call, $"sort={call.Query("sort")}");
+
+        // The place in the order is also the token of the next page, so a page follows on even if its last snapshot is deleted.
+        var isDescending = call.Query("order") == "desc";
+        var placed = FindSnapshots(call, state).Select(each => (each.Repository, each.Snapshot, Place: PlaceOf(each)));
+        var found = placed.OrderBy(each => each.Place, StringComparer.Ordinal).ToList();
+        if (isDescending) found.Reverse();
+
+        var rest = call.Query("after") is { } after
+            ? found.FindAll(each => string.CompareOrdinal(each.Place, after) * (isDescending ? -1 : 1) > 0)
+            : found;
+        var page = rest.Take(int.TryParse(call.Query("size"), out var size) && size > 0 ? size : rest.Count).ToList();
+        return new
+        {
+            snapshots = page.ConvertAll(each => Shown(call, each.Repository, each.Snapshot)),
+            next = page.Count < rest.Count ? page[^1].Place : null,
+            total = found.Count,
+            remaining = rest.Count - page.Count,
+        };
+
+        string PlaceOf((SnapshotRepository Repository, Snapshot Snapshot) each) =>
+            $"{files.ReadState(call.Node, each.Repository, each.Snapshot).StartedMillis:D15}-{each.Snapshot.Name}";
     }
 
     private object Shown(RestCall call, SnapshotRepository repository, Snapshot snapshot)
@@ -106,7 +128,7 @@ public sealed partial class Rest
             uuid = snapshot.Uuid,
             repository = repository.Name,
             version = $"{snapshot.Version}",
-            indices = snapshot.Indices,
+            indices = call.Flag("index_names", true) ? snapshot.Indices : null,
             index_details = !call.Flag("index_details") ? null : files.Read(call.Node, repository, snapshot).ToDictionary(
                 index => index.Name, index => new { shard_count = index.Documents.Count, size_in_bytes = ClusterModel.BytesOf(index) }),
             data_streams = StreamsOf(snapshot, kept),
@@ -176,7 +198,7 @@ public sealed partial class Rest
 
         object Stages(IEnumerable<ShardSnapshot> index) => new { shards = index.ToDictionary(each => $"{each.Shard.Number}", Stage) };
 
-        object Stage(ShardSnapshot shard) => new { stage = shard.Done(model.Now) < 1 ? "STARTED" : "DONE" };
+        object Stage(ShardSnapshot shard) => new { stage = shard.HasFailed ? "FAILURE" : shard.Done(model.Now) < 1 ? "STARTED" : "DONE" };
     }
 
     private async Task<RestReply> TakeSnapshotAsync(RestCall call)

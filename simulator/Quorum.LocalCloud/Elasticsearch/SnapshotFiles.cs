@@ -102,6 +102,21 @@ public sealed class SnapshotFiles(
             ? JsonSerializer.Deserialize<SnapshotState>(File.ReadAllText(path + StateExtension))!
             : new() { StartedMillis = new DateTimeOffset(File.GetLastWriteTimeUtc(path)).ToUnixTimeMilliseconds() };
 
+    /// <summary>Notes that a running snapshot will lack a shard.</summary>
+    internal void NoteFailure(ClusterState state, ShardSnapshot failed)
+    {
+        var repository = state.Repositories.Values.FirstOrDefault(each => each.Snapshots.Contains(failed.Snapshot));
+        var node = repository is null ? null : state.Nodes.Find(each => each.Alive && Folder(each, repository) is not null);
+        if (node is null) return;
+
+        var kept = ReadState(node, repository!, failed.Snapshot);
+        var lacking = kept.Lacking.ToDictionary();
+        var index = failed.Shard.Index.Name;
+        lacking[index] = [.. lacking.GetValueOrDefault(index, []).Union([failed.Shard.Number])];
+        var path = PathOf(node, repository!, failed.Snapshot);
+        File.WriteAllText(path + StateExtension, JsonSerializer.Serialize(kept with { Lacking = lacking }));
+    }
+
     private static Snapshot ReadInfo(string file) => JsonSerializer.Deserialize<Snapshot>(File.ReadAllText(file), Json)!;
 
     public static void RequireWritable(SnapshotRepository repository)

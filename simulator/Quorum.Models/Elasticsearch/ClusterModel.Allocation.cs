@@ -22,6 +22,7 @@ public sealed partial class ClusterModel
             state.DelayTimer = _queue.After(NextTry, () => Reroute(state));
             return;
         }
+        ShareRates();
         if (state.MayBeMisplaced && ExpandReplicas(state)) Commit(state, metadata: true);
         var changed = false;
         var nextDelay = TimeSpan.MaxValue;

@@ -29,7 +29,10 @@ public sealed partial class ClusterModel
                     copy.Delayed = DelayOf(state, copy) > TimeSpan.Zero;
                     copy.DelayStart = Now;
                 }
-                if (primaryLost) ReplacePrimary(group);
+                if (!primaryLost) continue;
+
+                ReplacePrimary(group);
+                FailSnapshotsOf(state, group);
             }
         DeleteLeftovers(state, state.Nodes);
         foreach (var node in nodes) (node.Copies, node.IncomingRecoveries, node.OutgoingRecoveries, node.InitialPrimaries) = (0, 0, 0, 0);
@@ -45,7 +48,10 @@ public sealed partial class ClusterModel
 
         var left = copy.RecoveryEnds > Now ? copy.RecoveryEnds - Now : TimeSpan.Zero;
         copy.RecoveryEvent?.Dispose();
-        copy.RecoveryEvent = _queue.After(left, () => Finish(state, copy, () => Started(state, copy)));
+        copy.RecoveryEvent = _queue.After(left, Arrive);
+        copy.Transfer?.Finish = Arrive;
+
+        void Arrive() => Finish(state, copy, () => Started(state, copy));
     }
 
     private void ReplacePrimary(ShardGroup group)

@@ -25,7 +25,7 @@ public sealed partial class ClusterModel
         if (kind != RecoveryKind.ExistingStore) stored.Bytes = group.Bytes;
         // A primary that comes back keeps its identity; every other assignment is a new copy.
         if (kind != RecoveryKind.ExistingStore) stored.AllocationId = ++_allocationIds;
-        Run(state, copy, Duration(copy, primary, stored), () => Started(state, copy));
+        Run(state, copy, primary, stored, () => Started(state, copy));
     }
 
     private void Relocate(ClusterState state, ShardCopy copy, ElasticsearchNode target)
@@ -44,7 +44,7 @@ public sealed partial class ClusterModel
         target.Copies++;
         target.IncomingRecoveries++;
         copy.RecoverySource!.OutgoingRecoveries++;
-        Run(state, copy, Duration(copy, group.Primary.Stored!, copy.TargetStored), () => Moved(state, copy));
+        Run(state, copy, group.Primary.Stored!, copy.TargetStored, () => Moved(state, copy));
     }
 
     /// <summary>The command <c>move</c> of <c>POST /_cluster/reroute</c>.</summary>
@@ -53,32 +53,34 @@ public sealed partial class ClusterModel
             ? Update(via, state => Relocate(state, copy, target))
             : UpdateOutcome.Refused;
 
-    /// <summary>A recovery is as fast as the cluster's limit and the slower of its two volumes allow when it begins.</summary>
-    private long RateOf(ShardCopy copy)
-    {
-        var (source, target) = (copy.RecoverySource!, copy.Target ?? copy.Node!);
-        var limit = ByteRate.Parse(source.Cluster?.Setting("indices.recovery.max_bytes_per_sec")) ?? Options.RecoveryBytesPerSecond;
-        return Math.Min(limit, Math.Min(source.Volume.BytesPerSecond, target.Volume.BytesPerSecond));
-    }
-
-    private TimeSpan Duration(ShardCopy copy, StoredCopy? from, StoredCopy to)
-    {
-        var time = _random.Between(Options.RecoveryBaseMin, Options.RecoveryBaseMax);
-        if (from is null) return time;
-        if (copy.FileRecovery) return time + TimeSpan.FromSeconds((double)from.Bytes / RateOf(copy));
-        return time + TimeSpan.FromSeconds((double)Math.Max(0, from.Operations - to.Operations) / Options.RecoveryOperationsPerSecond);
-    }
-
     /// <summary>The share of its last recovery that the copy has done, from 0 to 1.</summary>
-    public double Recovered(ShardCopy copy) => copy.State is CopyState.Initializing or CopyState.Relocating
-        ? Math.Clamp((Now - copy.RecoveryStarted) / (copy.RecoveryEnds - copy.RecoveryStarted), 0, 1)
-        : 1;
-
-    private void Run(ClusterState state, ShardCopy copy, TimeSpan duration, Action done)
+    public double Recovered(ShardCopy copy)
     {
+        if (copy.State is not (CopyState.Initializing or CopyState.Relocating)) return 1;
+
+        var (since, share) = copy.Transfer?.Planned ?? (copy.RecoveryStarted, 0);
+        return share + ((1 - share) * Math.Clamp((Now - since) / (copy.RecoveryEnds - since), 0, 1));
+    }
+
+    /// <param name="from">The primary's data. Null for a primary.</param>
+    private void Run(ClusterState state, ShardCopy copy, StoredCopy? from, StoredCopy to, Action done)
+    {
+        var isRestored = copy is { Recovery: RecoveryKind.EmptyStore, Group.Index.RestoredFrom: not null };
+        var bytes = isRestored ? copy.Group.Bytes : copy.FileRecovery ? from!.Bytes : 0;
+        var operations = from is null || copy.FileRecovery ? 0 : Math.Max(0, from.Operations - to.Operations);
+        var rate = bytes == 0 ? 1 : EndsOf(copy).Min(RateOf);
+        var duration = _random.Between(Options.RecoveryBaseMin, Options.RecoveryBaseMax)
+            + TimeSpan.FromSeconds(bytes / rate)
+            + TimeSpan.FromSeconds((double)operations / Options.RecoveryOperationsPerSecond);
+
         copy.RecoveryStarted = Now;
         copy.RecoveryEnds = Now + duration;
         copy.RecoveryEvent = _queue.After(duration, () => Finish(state, copy, done));
+        copy.Transfer = bytes > rate ? new(copy, rate, () => Finish(state, copy, done)) : null;
+        if (copy.Transfer is null) return;
+
+        _transfers.Add(copy.Transfer);
+        ShareRates();
     }
 
     private void Finish(ClusterState state, ShardCopy copy, Action done)
@@ -171,7 +173,8 @@ public sealed partial class ClusterModel
             Run(
                 state,
                 copy,
-                Duration(copy, group.Primary.Stored!, moves ? copy.TargetStored! : copy.Stored!),
+                group.Primary.Stored!,
+                moves ? copy.TargetStored! : copy.Stored!,
                 moves ? () => Moved(state, copy) : () => Started(state, copy));
         }
     }

@@ -124,7 +124,20 @@ public sealed partial class ClusterModel
         });
 
     /// <summary>The shards that running snapshots have not saved yet.</summary>
-    public IEnumerable<ShardSnapshot> Unsaved(ClusterState state) => state.ShardSnapshots.Where(each => each.Done(Now) < 1);
+    public IEnumerable<ShardSnapshot> Unsaved(ClusterState state) =>
+        state.ShardSnapshots.Where(each => !each.HasFailed && each.Done(Now) < 1);
+
+    /// <summary>A running snapshot has lost the primary of a shard that it had not saved yet. It will end as PARTIAL.</summary>
+    public event Action<ClusterState, ShardSnapshot>? ShardSnapshotFailed;
+
+    private void FailSnapshotsOf(ClusterState state, ShardGroup shard)
+    {
+        foreach (var unsaved in Unsaved(state).Where(each => each.Shard == shard))
+        {
+            unsaved.HasFailed = true;
+            ShardSnapshotFailed?.Invoke(state, unsaved);
+        }
+    }
 
     public static bool SnapshotRunning(ClusterState state)
     {

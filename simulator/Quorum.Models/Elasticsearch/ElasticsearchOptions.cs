@@ -43,7 +43,7 @@ public sealed record ElasticsearchOptions
     /// <summary>From this version on, copies that were given up are tried again when a node joins.</summary>
     public ElasticsearchVersion JoinRetriesFrom { get; init; } = new(8, 15, 0);
 
-    /// <summary><c>indices.recovery.max_bytes_per_sec</c>, bytes per second and recovery.</summary>
+    /// <summary><c>indices.recovery.max_bytes_per_sec</c>, for all recoveries of a node together.</summary>
     public long RecoveryBytesPerSecond { get; init; } = 40L << 20;
 
     /// <summary>Operations replayed per second when a copy comes back with its data.</summary>

@@ -187,6 +187,7 @@ public sealed class ShardCopy(ShardGroup group)
     public TimeSpan RecoveryEnds { get; internal set; }
     public bool FileRecovery { get; internal set; }
     internal IDisposable? RecoveryEvent { get; set; }
+    internal Transfer? Transfer { get; set; }
 
     /// <summary>STARTED, or RELOCATING and still serving.</summary>
     public bool Active => State is CopyState.Started or CopyState.Relocating;

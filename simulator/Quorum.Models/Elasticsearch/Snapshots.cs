@@ -23,6 +23,8 @@ public sealed record Snapshot(
 /// <param name="Takes">From the start of the snapshot.</param>
 public sealed record ShardSnapshot(Snapshot Snapshot, ShardGroup Shard, TimeSpan Takes)
 {
+    public bool HasFailed { get; internal set; }
+
     /// <summary>The share that is saved, from 0 to 1.</summary>
     public double Done(TimeSpan now) => now - Snapshot.StartedAt >= Takes ? 1 : (now - Snapshot.StartedAt) / Takes;
 }

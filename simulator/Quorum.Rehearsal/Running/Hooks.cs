@@ -1,4 +1,5 @@
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 using Quorum.Rollout.Observing;
 
 namespace Quorum.Rehearsal.Running;
@@ -17,7 +18,7 @@ internal sealed record Hooks
     /// <summary>Only for what could be read.</summary>
     public Func<ClusterSnapshot, Goal, ClusterSnapshot> Cluster { get; init; } = (seen, _) => seen;
 
-    public Func<Dictionary<string, long>, Dictionary<string, long>> WorkDone { get; init; } = seen => seen;
+    public Func<Dictionary<string, WorkDone>, Dictionary<string, WorkDone>> WorkDone { get; init; } = seen => seen;
 
     /// <summary>Why answers make no observation; null when they do.</summary>
     public Func<ClusterAnswers, string?> Disagreement { get; init; } = answers => answers.Disagreement;

@@ -3,6 +3,7 @@ using Quorum.Models.Elasticsearch;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rehearsal.World;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 using Quorum.Rollout.Observing;
 
 namespace Quorum.Rehearsal.Running;
@@ -143,7 +144,7 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
 
     public ValueTask RetryFailedCopiesAsync(CancellationToken cancellation) => Write("POST reroute retry_failed", _search.RetryFailed);
 
-    public async ValueTask<IReadOnlyDictionary<string, long>> WorkDoneAsync(CancellationToken cancellation)
+    public async ValueTask<IReadOnlyDictionary<string, WorkDone>> WorkDoneAsync(CancellationToken cancellation)
     {
         var done = await runner.CallAsync(CallKind.Search, "", () => Via()?.Cluster is { } state ? _reader.WorkDone(state) : []);
         return runner.Hooks.WorkDone(done);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorum.Models.Elasticsearch;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 using Quorum.Rollout.Observing;
 using AllocationEnable = Quorum.Rollout.AllocationEnable;
 using CopyState = Quorum.Rollout.CopyState;
@@ -94,15 +95,18 @@ internal sealed class SnapshotReader(SimWorld world)
     }
 
     /// <summary>The bytes that each recovery and each snapshot has copied.</summary>
-    public Dictionary<string, long> WorkDone(ClusterState state)
+    public Dictionary<string, WorkDone> WorkDone(ClusterState state)
     {
         var recoveries = from index in state.Indices
                          from shard in index.Shards
                          from copy in shard.Copies
                          where copy.RecoveryEnds > world.Queue.Now && copy.Node is not null
-                         select (Name: $"{shard}", Bytes: shard.Bytes * world.Search.Recovered(copy));
-        var snapshots = state.ShardSnapshots.Select(each => (each.Snapshot.Name, Bytes: each.Shard.Bytes * each.Done(world.Queue.Now)));
-        return recoveries.Concat(snapshots).AggregateBy(work => work.Name, 0L, (sum, work) => sum + (long)work.Bytes).ToDictionary();
+                         select (Name: $"{shard}", Done: Of(shard, world.Search.Recovered(copy)));
+        var snapshots = state.ShardSnapshots.Select(each => (each.Snapshot.Name, Done: Of(each.Shard, each.Done(world.Queue.Now))));
+        return recoveries.Concat(snapshots).AggregateBy(work => work.Name, default(WorkDone), (sum, work) => sum.Plus(work.Done))
+            .ToDictionary();
+
+        static WorkDone Of(ShardGroup shard, double share) => new((long)(shard.Bytes * share), shard.Bytes);
     }
 
     /// <summary>A shard's snapshot ends without a change of the cluster's state, so it is read each time.</summary>

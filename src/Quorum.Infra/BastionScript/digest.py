@@ -1,7 +1,7 @@
 # A job for requests.py, which stands above it in a command: the checksum of an index.
 import hashlib
 
-PAGE_SIZE = 500
+SAMPLE_SIZE, MOST_PER_PAGE, PAGE_BYTES = 16, 500, 1 << 20
 DECODER = json.JSONDecoder(strict=False, parse_int=str, parse_float=str)
 SEPARATORS = re.compile(r'[\s,:]*')
 
@@ -50,7 +50,10 @@ def job(order):
     count = int(whole(ask('GET', f'/{index}/_count'))['count'])
     if count > order['most']:
         return result(dict(count=count, sha256=''))
-    documents, page = [], ask('POST', f'/{index}/_search?scroll=1m', dict(size=PAGE_SIZE, sort=['_doc']))
+    # A page is sized in bytes, because the bastion has little memory.
+    sample = ask('POST', f'/{index}/_search', dict(size=SAMPLE_SIZE, sort=['_doc']))['hits']
+    size = max(1, min(MOST_PER_PAGE, PAGE_BYTES * SAMPLE_SIZE // len(sample)))
+    documents, page = [], ask('POST', f'/{index}/_search?scroll=1m', dict(size=size, sort=['_doc']))
     try:
         while hits := [members(hit) for hit in parts(members(whole(page)['hits'])['hits'])]:
             documents += [(json.loads(hit['_id']), hashlib.sha256(hit.get('_source', '').encode()).digest()) for hit in hits]

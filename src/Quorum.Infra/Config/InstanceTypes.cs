@@ -97,6 +97,23 @@ public static class InstanceTypes
             : new(Burstable[size].Cpus, Burstable[size].GiB * 1024, arm, Burstable: true);
     }
 
+    /// <summary>
+    /// Returns the MiB that the type can always exchange with EBS in a second; its network carries more. AWS publishes a baseline for
+    /// each size. This is the family's lowest one for each processor, so it is never too high.
+    /// </summary>
+    internal static int BandwidthOf(string type)
+    {
+        var shape = Find(type) ?? throw new ArgumentException($"{type} is not in the table.", nameof(type));
+        var megabits = type.Split('.')[0] switch
+        {
+            _ when shape.Burstable => 43,
+            "m5a" => 141,
+            "c5" or "m5" or "r5" or "i3en" => 197,
+            _ => 295,
+        };
+        return (int)(shape.VirtualCpus * megabits * 1e6 / 8 / (1 << 20));
+    }
+
     private static IReadOnlyCollection<string> SizesOf(string family) => family switch
     {
         "t3" or "t3a" or "t4g" => Burstable.Keys,

@@ -42,7 +42,7 @@ internal static class OpenSet
     private static Decision WaitOrRelease(RollView view, SlotSet set, Finding blocked)
     {
         if (blocked.Name == AllRules.GracefulStop.Name) return Decider.Halt(blocked, set);
-        // The set's slots are out of the load balancer, so they must not wait for as long as a snapshot gets on.
+        // The set's slots are out of the load balancer, so they must not wait for as long as a snapshot makes progress.
         var wait = Decider.Wait(view, WaitFor.Rule, blocked with { AwaitsWork = false }, view.Policy.RecheckBudget, set);
         return wait.Kind == DecisionKind.Wait ? wait : new Decision(DecisionKind.ReleaseSet, set, Why: blocked);
     }

@@ -1,3 +1,6 @@
+using Quorum.Foundation;
+using Quorum.Rollout.Driving;
+
 namespace Quorum.Rollout;
 
 /// <summary>
@@ -48,7 +51,8 @@ public interface IElasticsearchPort
     /// <returns>
     /// How much each running recovery and snapshot has copied. A recovery is named by its shard, as <c>[index][0]</c>.
     /// </returns>
-    ValueTask<IReadOnlyDictionary<string, long>> WorkDoneAsync(CancellationToken cancellation) => new(new Dictionary<string, long>());
+    ValueTask<IReadOnlyDictionary<string, WorkDone>> WorkDoneAsync(CancellationToken cancellation) =>
+        new(new Dictionary<string, WorkDone>());
 }
 
 /// <summary>Where a roll keeps its lock, its record and the bootstrapped flag; same exceptions as <see cref="IEcsPort"/>.</summary>
@@ -105,6 +109,9 @@ public interface IRollEvents
 
     /// <summary>A call failed and is going to be repeated.</summary>
     void Troubled(DateTimeOffset at, string what) { }
+
+    /// <summary>How far the recoveries and snapshots are that a long wait began with.</summary>
+    void Progressed(StageProgress work) { }
 }
 
 /// <summary>Listens to nothing.</summary>

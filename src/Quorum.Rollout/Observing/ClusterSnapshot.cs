@@ -107,6 +107,9 @@ public sealed record NodeView(
     double LowWatermark = 0.85)
 {
     internal IReadOnlyDictionary<string, string>? Attributes { get; init; }
+
+    /// <summary>The bytes that it copies in a second, for all its recoveries together. Null when no limit is known.</summary>
+    internal long? CopyRate { get; init; }
 }
 
 /// <param name="Slot">Slot of the node it is for; <see cref="ClusterSnapshot.Foreign"/> when that node is no slot's.</param>

@@ -43,7 +43,7 @@ public sealed record RollMemory
 
     public DateTimeOffset WaitingSince { get; init; }
 
-    /// <summary>When a recovery or a snapshot that was waited for last got on.</summary>
+    /// <summary>When a recovery or a snapshot that was waited for last made progress.</summary>
     internal DateTimeOffset ProgressAt { get; init; }
 
     /// <summary>By slot: when this run saw its node leave the cluster.</summary>
@@ -93,7 +93,7 @@ public sealed record RollMemory
         return now - (why.AwaitsWork && ProgressAt > WaitingSince ? ProgressAt : WaitingSince);
     }
 
-    /// <summary>How long neither this run nor the work that it waits for has got on.</summary>
+    /// <summary>How long neither this run nor the work that it waits for has made progress.</summary>
     internal TimeSpan Idle(DateTimeOffset now) => now - (ProgressAt > LastActionAt ? ProgressAt : LastActionAt);
 }
 

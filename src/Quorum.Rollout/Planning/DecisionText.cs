@@ -14,6 +14,8 @@ internal static class DecisionText
             DecisionKind.Create => $"create the services of {slots}",
             DecisionKind.OpenSet => $"next set: {slots} ({ReasonForSet(decision.Slots, observation, goal)})",
             DecisionKind.Prepare => $"keep copies of {slots} from being rebuilt elsewhere ({Suppression(observation, policy)})",
+            DecisionKind.Stop when Rules.WorkRules.CutsASnapshot(observation.Cluster, decision.Slots) =>
+                $"stop {slots}, although a running snapshot will then lack shards",
             DecisionKind.Stop => $"stop {slots}",
             DecisionKind.Replace => $"replace {Replaced(decision.Slots, observation, goal)}",
             DecisionKind.Start => $"start {slots}{(why.Length > 0 ? $" whenever its instance comes: {why}" : "")}",

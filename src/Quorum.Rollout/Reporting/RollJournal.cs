@@ -72,6 +72,8 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
 
     public void Troubled(DateTimeOffset at, string what) => _entries.Add(new JournalEntry(at, "Trouble", [], what));
 
+    void IRollEvents.Progressed(StageProgress work) => progress?.Report(work);
+
     public RollTimeline Timeline(RollResult result)
     {
         var ended = clock.Now;

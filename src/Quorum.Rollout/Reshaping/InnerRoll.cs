@@ -1,3 +1,4 @@
+using Quorum.Rollout.Driving;
 using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout.Reshaping;
@@ -133,7 +134,7 @@ internal static class InnerRoll
         public ValueTask RetryFailedCopiesAsync(CancellationToken cancellation) =>
             port.RetryFailedCopiesAsync(cancellation);
 
-        public ValueTask<IReadOnlyDictionary<string, long>> WorkDoneAsync(CancellationToken cancellation) =>
+        public ValueTask<IReadOnlyDictionary<string, WorkDone>> WorkDoneAsync(CancellationToken cancellation) =>
             port.WorkDoneAsync(cancellation);
     }
 }

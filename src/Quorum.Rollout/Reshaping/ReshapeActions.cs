@@ -103,6 +103,8 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
 
         var now = view.Slots.Now;
         _memory = _memory with { LastActionAt = now, WaitingSince = now };
+        if (drain.FewestCopies != int.MaxValue) _memory = _memory with { ProgressAt = now };
+
         _drain = copies > 0 ? drain with { FewestCopies = copies } : null;
         if (copies == 0) Pace = new(Pace.Bytes + drain.Bytes, Pace.Took + (now - drain.Since));
     }

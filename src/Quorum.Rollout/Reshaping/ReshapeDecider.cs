@@ -1,3 +1,4 @@
+using Quorum.Rollout.Cases;
 using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout.Reshaping;
@@ -30,8 +31,11 @@ internal static class ReshapeDecider
         Departures.AllHaveLeft,
     ];
 
-    public static ReshapeDecision Decide(ReshapeView view) =>
-        CasesInOrder.Select(applies => applies(view)).First(decision => decision is not null)!;
+    public static ReshapeDecision Decide(ReshapeView view)
+    {
+        var decision = CasesInOrder.Select(applies => applies(view)).First(each => each is not null)!;
+        return OutOfTime(view, decision) is { } late ? Halt(late) : decision;
+    }
 
     public static ReshapeDecision Halt(Finding why) => new(ReshapeKind.Halt) { Why = [why] };
 
@@ -52,5 +56,19 @@ internal static class ReshapeDecider
         var hasWaitedTooLong = memory.Waited(wait.Key, why, now) > patience;
         var makesNoProgress = memory.Idle(now) > view.Policy.NoProgressBudget;
         return cannotHelp || hasWaitedTooLong || makesNoProgress ? wait with { Kind = ReshapeKind.Halt } : wait;
+    }
+
+    /// <summary>A drain goes on without the run. A slot that has begun to leave is seen to its end.</summary>
+    private static Finding? OutOfTime(ReshapeView view, ReshapeDecision decision)
+    {
+        if (view.Policy.StopsAt is null || !view.Ending.IsEmpty) return null;
+
+        return decision.Kind switch
+        {
+            ReshapeKind.Wait => TimeLeft.For(view.Slots, TimeSpan.Zero, $"to wait: {decision.Explain(view.Shape)}"),
+            ReshapeKind.LeaveVoting or ReshapeKind.Stop or ReshapeKind.ChangeRoles =>
+                TimeLeft.For(view.Slots, view.Policy.RestartTime, $"to {decision.Explain(view.Shape)}"),
+            _ => null,
+        };
     }
 }

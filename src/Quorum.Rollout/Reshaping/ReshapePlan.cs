@@ -6,7 +6,11 @@ namespace Quorum.Rollout.Reshaping;
 /// <param name="Copies">
 /// The number of copies that move off the slots in this step, by what they hold at present.
 /// </param>
-public sealed record ReshapeStep(ReshapeKind Kind, IReadOnlyList<string> Slots, int Copies, long Bytes, string Text);
+public sealed record ReshapeStep(ReshapeKind Kind, IReadOnlyList<string> Slots, int Copies, long Bytes, string Text)
+{
+    /// <summary>How long a drain takes, and the rate of its slowest node. Null for a short one, and for any other step.</summary>
+    internal (double Seconds, long CopyRate)? Estimate { get; init; }
+}
 
 /// <summary>Lists the steps from the present cluster to the declared one. The new slots need not exist yet.</summary>
 public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArray<ReshapeStep> Steps)
@@ -59,13 +63,21 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
     {
         var (copies, bytes) = step.Kind == ReshapeKind.Drain ? view.LoadOf(step.Slots) : default;
         var load = copies > 0 ? $": {Count(copies, "copy", "copies")}, {Size(bytes)}" : "";
-        var time = copies > 0 && last.IsKnown ? $" (last time {Size(last.Bytes)} took {Span(last.Took)})" : "";
+        var estimate = copies > 0 ? EstimateOf(view, step.Slots) : null;
+        var time = estimate is var (seconds, rate) ? $", about {Seconds(seconds)} at {Size(rate)}/s" : "";
+        if (copies > 0 && last.IsKnown) time += $" (last time {Size(last.Bytes)} took {Span(last.Took)})";
+
         var text = step.Kind switch
         {
             ReshapeKind.EndDrain => $"end the drain of {view.Goal.Names(step.Slots)}, which an interrupted run began",
             ReshapeKind.ClearVotingExclusions => $"let {view.Goal.Names(step.Slots)} vote again",
             _ => step.Explain(view.Shape) + load + time,
         };
-        return new(step.Kind, view.Goal.NamesOf(step.Slots), copies, bytes, text);
+        return new(step.Kind, view.Goal.NamesOf(step.Slots), copies, bytes, text) { Estimate = estimate };
     }
+
+    private static (double Seconds, long CopyRate)? EstimateOf(ReshapeView view, SlotSet slots) =>
+        DrainTime.SecondsOf(view, slots) is { } seconds
+            ? (seconds, slots.AsEnumerable().Min(slot => view.Cluster.Nodes[slot]!.CopyRate!.Value))
+            : null;
 }

@@ -16,8 +16,11 @@ internal static class ReshapeReason
     public static readonly Finding Balancer =
         new("balancer", "the load balancer may still send connections to leaving slots", "run again");
 
-    public static Finding Draining(ReshapeView view, SlotSet slots) =>
-        new(DrainingName, Left(view, slots), WatchRecoveries) { AwaitsWork = true };
+    public static Finding Draining(ReshapeView view, SlotSet slots)
+    {
+        var time = DrainTime.SecondsOf(view, slots) is { } seconds ? $", for about {Seconds(seconds)}" : "";
+        return new(DrainingName, Left(view, slots) + time, WatchRecoveries) { AwaitsWork = true };
+    }
 
     public static Finding Stalled(ReshapeView view, SlotSet slots)
     {

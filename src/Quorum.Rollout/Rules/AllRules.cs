@@ -98,7 +98,11 @@ public static class AllRules
             NoWait,
             CopyRules.WaitForActiveShards),
         new("disk-low-watermark", "a data disk is above the low watermark", NoWait, NodeRules.DiskLowWatermark),
-        new("no-snapshot-running", "a running snapshot has not yet saved a primary in the set", BackgroundWork, WorkRules.NoSnapshot)
+        new(
+            "no-snapshot-running",
+            "a running snapshot has not yet saved a primary in the set (not checked by `Rollback`)",
+            BackgroundWork,
+            WorkRules.NoSnapshot)
         {
             AwaitsWork = true,
         },

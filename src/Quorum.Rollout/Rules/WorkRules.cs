@@ -6,11 +6,14 @@ namespace Quorum.Rollout.Rules;
 /// <summary>Protects Elasticsearch's long work from a stop. Work on other slots is no reason to wait.</summary>
 internal static class WorkRules
 {
-    /// <summary>A snapshot reads each shard from its primary. If that node stops first, the snapshot lacks the shard.</summary>
+    /// <summary>
+    /// A snapshot reads each shard from its primary. If that node stops first, the snapshot lacks the shard. A person who asks for a
+    /// rollback has a cluster in trouble, so that does not wait.
+    /// </summary>
     public static Obstacle? NoSnapshot(RollView view, SlotSet set)
     {
         var cluster = view.Cluster;
-        if (cluster.SnapshotsInFlight == 0) return null;
+        if (cluster.SnapshotsInFlight == 0 || view.Policy.TakesBack) return null;
 
         var text = $"{Count(cluster.SnapshotsInFlight, "snapshot")} running";
         if (cluster.Unsaved is { } unsaved)
@@ -35,6 +38,10 @@ internal static class WorkRules
 
         return new($"ILM is shrinking {shard.Index}", $"wait for it: GET /{shard.Index}/_ilm/explain; {OrSkip("no-ilm-shrink")}");
     }
+
+    /// <summary>Returns true when a stop of the set would leave a running snapshot without some of its shards.</summary>
+    public static bool CutsASnapshot(ClusterSnapshot cluster, SlotSet set) =>
+        cluster.SnapshotsInFlight > 0 && (cluster.Unsaved is not { } unsaved || HasUnsavedPrimary(cluster, unsaved, set));
 
     private static bool HasUnsavedPrimary(ClusterSnapshot cluster, IReadOnlySet<(string, int)> unsaved, SlotSet slot) =>
         cluster.Shards.Any(shard => shard.Touches(slot)

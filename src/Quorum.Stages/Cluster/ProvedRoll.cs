@@ -1,6 +1,7 @@
 using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Features.Roll;
+using Quorum.Features.Snapshots;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Roll;
@@ -126,10 +127,10 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
             var instances = new SlotsWithoutInstance(context, cluster.Infra);
             report = history.Report();
-            if (report is null) throw await instances.ExplainAsync(history.Halt!, cancellation);
+            if (report is not null) context.Artifacts.WriteText("roll.json", report.ToJson() + "\n");
 
-            context.Artifacts.WriteText("roll.json", report.ToJson() + "\n");
-            if (history.Halt is { } halt) throw await instances.ExplainAsync(halt, cancellation);
+            RequireInTime(history);
+            if (report is null || history.Halt is not null) throw await instances.ExplainAsync(history.Halt!, cancellation);
 
             var end = history.Rolls[^1].End;
             if (end == RollEnd.Halted)
@@ -148,6 +149,12 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             }
 
             var outcome = WithProof(history.Outcome(stage, goal, report), proved);
+            if (report.Touched.Count > 0 || history.Rolls[^1].Policy.TakesBack)
+            {
+                var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
+                outcome = await new CutSnapshot(snapshots).ReplaceAsync(outcome, progress, cancellation);
+            }
+
             return new(outcome, new(report, _before, proved));
         }
         catch (StageException ended)
@@ -165,6 +172,15 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         {
             if (_proof is not null) await _proof.DisposeAsync();
         }
+    }
+
+    private static void RequireInTime(RollHistory history)
+    {
+        if (RunEnd.Current is not { } end) return;
+
+        var late = history.OutOfTime;
+        end.HasProgressed |= history.HasChangedSlots || late is { HasProgressed: true };
+        if (late is not null) throw end.Stop(late.Text).AsFailure();
     }
 
     private async Task<RollReport> WithLastingProblemAsync(RollReport halted, CancellationToken cancellation)

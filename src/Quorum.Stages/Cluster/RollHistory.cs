@@ -1,5 +1,6 @@
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Rollout.Cases;
 using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Cluster;
@@ -19,6 +20,14 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
 
     /// <summary>Says why the reshaping ended between two rolls. It is null when the reshaping did not.</summary>
     public StageException? Halt => _reshaped is { Why: [_, ..] why } ? ShapeChange.Refusal(ReshapingEnd, why) : null;
+
+    /// <summary>Says why the run has halted before its job or its credentials end. It is null for any other end.</summary>
+    public Finding? OutOfTime =>
+        (_reshaped?.Why ?? []).Append(Rolls.LastOrDefault()?.Decision.Why).FirstOrDefault(why => why?.Name == TimeLeft.Name);
+
+    /// <summary>A slot was restarted, started or stopped for good.</summary>
+    public bool HasChangedSlots =>
+        Journal.Entries.Concat(_steps).Any(entry => entry.Kind is nameof(DecisionKind.Stop) or nameof(DecisionKind.Create));
 
     private string ReshapingEnd => $"{_reshaped?.End}".ToLowerInvariant();
 

@@ -110,7 +110,7 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
         new(Clock, check: check, keep: keep) { Clients = StackClients, BeforeUpdate = beforeUpdate, Fit = Fit };
 
     /// <summary>Null for a local profile, which has its account to itself.</summary>
-    private AccountFit? Fit => Settings.Cloud == CloudKind.Aws ? new(Settings, Aws.Ec2, Aws.Signed) : null;
+    private AccountFit? Fit => Settings.Cloud == CloudKind.Aws ? new(Settings, Aws.Ec2, Aws.Kms) : null;
 
     internal StackClients StackClients() => Features.Stacks.StackClients.Of(Aws) with { HoldsClusterLock = Aws.Permit is not null };
 

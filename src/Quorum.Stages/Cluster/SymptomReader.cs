@@ -4,6 +4,7 @@ using Quorum.Elasticsearch;
 using Quorum.Features.Renewal;
 using Quorum.Features.Secrets.Certificates;
 using Quorum.Features.Smoke.Diagnosis;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Mending;
 using Quorum.Foundation;
 using Quorum.Logs;
@@ -242,7 +243,10 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         IReadOnlyList<SnapshotContent> snapshots;
         try
         {
-            snapshots = await client.SnapshotContentsAsync(RepositoryGoal.DefaultName, snapshot: null, cancellation);
+            var catalogue = await SnapshotCatalogue.ListAsync(client, RepositoryGoal.DefaultName, cancellation);
+            var newestFirst = catalogue.All.Reverse();
+            await catalogue.FirstAsync(newestFirst, each => each is { State: "SUCCESS", FeatureStates.Count: > 0 }, cancellation);
+            snapshots = catalogue.All;
         }
         catch (ElasticsearchException)
         {

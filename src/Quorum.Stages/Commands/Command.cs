@@ -29,6 +29,9 @@ internal abstract record Command
 
     public bool HoldsLock => Effect is Effect.ChangesCluster or Effect.ChangesStack;
 
+    /// <summary>The command takes nodes down outside a roll. So it begins only with the time to bring them back.</summary>
+    public virtual bool StopsNodes => false;
+
     /// <summary>The runner keeps this command in the record of what is under way until it has ended.</summary>
     public virtual bool IsRecorded => HoldsLock;
 

@@ -2,6 +2,7 @@ using Quorum.Cluster.Losses;
 using Quorum.Commands.Reporting;
 using Quorum.Foundation;
 using Quorum.Pipeline;
+using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Settings;
 
@@ -21,6 +22,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     private IAsyncDisposable? _hold;
     private Exception? _failure;
     private RunStop? _stop;
+    private RunEnd? _end;
 
     /// <param name="plan">The commands of this run in their order. Neighbours that need the lock share it.</param>
     public CommandRunner(QuorumSettings settings, IClock clock, IReadOnlyList<Command> plan, IDisplay display)
@@ -117,6 +119,8 @@ internal sealed class CommandRunner : IAsyncDisposable
         catch (Exception failure)
         {
             _stop ??= StopBy(command, failure, interrupt);
+            if (_stop == RunStop.OutOfTime) Results.CanGoOn = _end!.HasProgressed;
+
             await _record.FailAsync(command, run, failure);
             await ReleaseLockAsync();
             Results.KeepEvidenceOf(failure);
@@ -128,6 +132,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     private RunStop StopBy(Command command, Exception failure, CancellationToken interrupt)
     {
         if (interrupt.IsCancellationRequested) return RunStop.Interrupted;
+        if (failure.InnerException is OutOfTimeException) return RunStop.OutOfTime;
         if (failure is RollLockedException || Results.Busy is not null) return RunStop.Locked;
 
         var isUntouched = !DryRun && Subject.LeadsToTheCluster(command.Name) && _record.HasChangedNothing(failure);
@@ -147,12 +152,30 @@ internal sealed class CommandRunner : IAsyncDisposable
         if (command.Effect == Effect.StopsLocalCloud && _ownsContext) await RequireFreeLockAsync(interrupt);
 
         var work = await _record.OpenAsync(command, run);
-        var outcome = await command.RunAsync(run with { Work = work });
+        var outcome = await RunInTimeAsync(command, run with { Work = work });
         outcome = await _record.CloseAsync(command, run, outcome);
 
         var next = _plan.SkipWhile(each => each.Name != command.Name).ElementAtOrDefault(1);
         if (next is not { HoldsLock: true }) await ReleaseLockAsync();
         return outcome;
+    }
+
+    private async Task<StageOutcome> RunInTimeAsync(Command command, CommandRun run)
+    {
+        if (!command.HoldsLock) return await command.RunAsync(run);
+
+        var variable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
+        RunEnd.Current = _end ??= RunEnd.Read(variable, usesAws: run.Settings.Cloud == CloudKind.Aws);
+        try
+        {
+            var needed = command.StopsNodes ? RollPolicies.For(run.Settings).RestartTime : TimeSpan.Zero;
+            _end?.Require(Context.Clock.Now, needed, command.Name);
+            return await command.RunAsync(run);
+        }
+        catch (OutOfTimeException late)
+        {
+            throw late.AsFailure();
+        }
     }
 
     private async Task RunAfterFailureAsync(CancellationToken interrupt)

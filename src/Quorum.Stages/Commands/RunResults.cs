@@ -59,6 +59,9 @@ internal sealed class RunResults
     /// <summary>Says which other run is changing the cluster, when this one could do or judge nothing for that reason.</summary>
     public string? Busy { get; set; }
 
+    /// <summary>The run was out of time after it had made progress, so a new one would get further.</summary>
+    public bool CanGoOn { get; set; }
+
     /// <summary>Keeps what a failed command had found out, because the report shows it.</summary>
     public void KeepEvidenceOf(Exception failure)
     {

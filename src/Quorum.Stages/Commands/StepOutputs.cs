@@ -23,6 +23,7 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
         }
 
         if (results.Busy is not null) github.SetOutput("busy", results.Busy);
+        if (results.CanGoOn) github.SetOutput("go-on", "true");
         if (!report.Succeeded) github.SetOutput("failure", report.Failure);
         github.SetOutput("cluster", report.ClusterName);
         github.SetOutput("result", report.Succeeded ? "succeeded" : "failed");

@@ -118,7 +118,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     {
         null or StackLockedException => false,
         OperationCanceledException or RollCancelledException or TransientPortException or StackException => true,
-        HttpRequestException or ElasticsearchException { IsTemporary: true } => true,
+        HttpRequestException or OutOfTimeException or ElasticsearchException { IsTemporary: true } => true,
         _ => IsCutOff(failure.InnerException),
     };
 

@@ -6,7 +6,7 @@ namespace Build.Tests.Workflows;
 /// <summary>What holds for the workflows as a whole.</summary>
 public sealed partial class WorkflowTests
 {
-    private const int LeastCooldownDays = 3, LeastRollMinutes = 300;
+    private const int LeastCooldownDays = 3;
 
     private static readonly string[] Rolling = ["Deploy", "RefreshInstances", "RollService", "Rollback", "RotateSecrets"];
 
@@ -42,6 +42,9 @@ public sealed partial class WorkflowTests
         ["refresh-pins.yml: ami"] = Role,
         ["refresh-pins.yml: pull-request"] = ["contents: write", "pull-requests: write"],
         ["refresh.yml: renew"] = ["actions: write", .. Role],
+        ["deploy.yml: go-on"] = ["actions: write", .. Read],
+        ["deploy-again.yml: start"] = ["actions: write", .. Read],
+        ["deploy-environment.yml: left-out"] = [],
         ["deploy-if-due.yml: look"] = Role,
         ["deploy-if-due.yml: start"] = ["actions: write", .. Read],
         ["release.yml: test"] = Read,
@@ -211,7 +214,12 @@ public sealed partial class WorkflowTests
         Assert.All(rolling, job =>
         {
             Assert.Equal("false", job.Body["concurrency"]["cancel-in-progress"].Text);
-            Assert.True(int.Parse(job.Body["timeout-minutes"].Text!, null) >= LeastRollMinutes, job.At);
+
+            // The build stops before the end that the first step tells it, and the credentials last at least as long.
+            var minutes = int.Parse(job.Body["timeout-minutes"].Text!, null);
+            Assert.Contains($"QUORUM_JOB_ENDS=$(($(date +%s) + {minutes} * 60))", job.Steps.First()["run"].Text);
+            var seconds = job.Steps.Select(step => step["with"]["seconds"].Text).OfType<string>().Single();
+            Assert.True(int.Parse(seconds, null) >= 60 * minutes, job.At);
         });
         // By default whatever joins a group cancels what waits in it, and that may be a deployment.
         var groups = Jobs.Select(job => job.Body["with"]["environment"].Text)

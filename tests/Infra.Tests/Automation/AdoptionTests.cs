@@ -176,7 +176,11 @@ public sealed class AdoptionTests
     {
         var left = new Queue<string>(answers);
         var lookup = new Lookup(
-            _ => new(new InTurn(left)) { BaseAddress = new("http://127.0.0.1") }, "000000000000", "eu-west-1", default);
+            _ => new(new InTurn(left)) { BaseAddress = new("http://127.0.0.1") },
+            () => SdkOver.Kms(new InTurn(left)),
+            "000000000000",
+            "eu-west-1",
+            default);
         var adopted = await new Adoption(lookup.FindAsync, []).DecideAsync(state);
         return [.. adopted.Values];
     }

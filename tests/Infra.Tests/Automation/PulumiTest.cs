@@ -56,6 +56,8 @@ public abstract class PulumiTest : IDisposable
         _ => new(new Handler(this)) { BaseAddress = new("http://127.0.0.1") })
     {
         HoldsClusterLock = HoldsClusterLock,
+        S3 = () => SdkOver.S3(new Handler(this)),
+        Kms = () => SdkOver.Kms(new Handler(this)),
     };
 
     private protected Task<StageOutcome> DestroyAsync(params string[] named) =>

@@ -169,7 +169,8 @@ public sealed class RecordedAnswerTests : PulumiTest
     [Fact]
     public async Task Ids_ThatFollowFromTheInputs_AreThoseOfTheProvider()
     {
-        var lookup = new Lookup(_ => throw new NotSupportedException(), Recorded.Account, Recorded.Region, default);
+        var lookup = new Lookup(
+            _ => throw new NotSupportedException(), () => throw new NotSupportedException(), Recorded.Account, Recorded.Region, default);
         var differing = new SortedSet<string>();
         foreach (var resource in StateOf(9).Graph.Resources.Concat(StateOf(20).Graph.Resources).Where(each => each.Custom))
         {

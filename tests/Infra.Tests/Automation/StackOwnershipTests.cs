@@ -132,7 +132,11 @@ public sealed class StackOwnershipTests
             Scripted.Client<IAmazonECS>(Answer),
             Scripted.Client<IAmazonEC2>(Answer),
             Scripted.Client<IAmazonSimpleSystemsManagement>(Answer),
-            _ => throw new NotSupportedException());
+            _ => throw new NotSupportedException())
+        {
+            S3 = () => throw new NotSupportedException(),
+            Kms = () => throw new NotSupportedException(),
+        };
         return await Record.ExceptionAsync(() => new StackGuard(Configs.Local("unused"), clients).RequireAsync(state, default));
 
         object Answer(object request) => request switch

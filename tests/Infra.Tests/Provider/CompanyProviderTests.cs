@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Amazon.EC2;
 using Amazon.ECS;
+using Amazon.KeyManagementService;
 using Amazon.Runtime;
 using Quorum.Clients.Aws;
 using Quorum.Features.Stacks.Company;
@@ -70,7 +71,8 @@ public sealed class CompanyProviderTests : IAsyncLifetime
         await _account.CallAsync("ec2", "associate_dhcp_options", association);
         var config = Plain with { VpcId = vpc, KmsKey = await AddKeyAsync(), AmiId = "ami-0c0ffee0c0ffee000" };
         using var ec2 = new AmazonEC2Client(At(new AmazonEC2Config()));
-        var fit = new AccountFit(Configs.Local("") with { Infra = config }, ec2, Signed);
+        using var kms = new AmazonKeyManagementServiceClient(At(new AmazonKeyManagementServiceConfig()));
+        var fit = new AccountFit(Configs.Local("") with { Infra = config }, ec2, () => kms);
 
         var refusal = await Assert.ThrowsAsync<StageException>(
             () => fit.RequireAsync(StackState.Missing.Graph, new Progress<StageProgress>(), default));

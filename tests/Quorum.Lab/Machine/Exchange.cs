@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Quorum.Foundation;
 
 namespace Quorum.Testing.Machine;
 
@@ -19,6 +20,7 @@ internal sealed class Exchange : IHttpRequestLifetimeFeature
     {
         // The server is no part of the runner, and goes on when that dies.
         Runner.Current = null;
+        Invocation.Current = null;
 
         using var written = new MemoryStream();
         var exchange = new Exchange { RequestAborted = cancellation };

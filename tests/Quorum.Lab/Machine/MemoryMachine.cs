@@ -31,6 +31,8 @@ internal sealed class MemoryMachine : LocalMachine
 
     public VirtualClock Clock { get; } = new();
 
+    public Conditions Conditions => _network.Conditions;
+
     public int Port => ((IPEndPoint)_port.LocalEndPoint!).Port;
 
     public static async Task<MemoryMachine> EnterAsync()

@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
+using Quorum.Foundation;
 using Quorum.LocalCloud.Foundation;
 using Quorum.Smoke;
 
@@ -29,15 +30,20 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
 
     public TimeProvider Time => clock;
 
+    public Conditions Conditions { get; private set; } = new(clock);
+
     public void TakeOver()
     {
         Wire.Rehearsed = cas => Client(cas, resolve: null);
+        Wire.Clock = clock;
+        Conditions = new(clock);
         AWSConfigs.HttpClientFactory = new SdkClients(new(Client(cas: null, resolve: null)));
     }
 
     public void GiveBack()
     {
         Wire.Rehearsed = null;
+        Wire.Clock = SystemClock.Instance;
         AWSConfigs.HttpClientFactory = null;
     }
 
@@ -77,6 +83,8 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
 
         cancellation.ThrowIfCancellationRequested();
         var serve = Connect(request.RequestUri!, host, cas);
+        if (Conditions.Throttle(request, body) is { } throttled) return throttled;
+
         var write = Write.Of(request, body);
         if (write is { IsAChange: true, IsRepeated: false }) clock.LastChange = clock.Now;
         if (write is not null && runner?.Sends(write) == false) await Forever();
@@ -84,7 +92,9 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
 
         try
         {
-            return await Exchange.RunAsync(request, body, serve, cancellation);
+            var answer = await Exchange.RunAsync(request, body, serve, cancellation);
+            await Conditions.CarryAsync(request, body, answer, cancellation);
+            return answer;
         }
         finally
         {

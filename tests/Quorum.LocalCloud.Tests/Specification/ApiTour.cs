@@ -59,7 +59,8 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.CountAsync("books", default));
         await Call(() => Client.CountInAsync("books", [0], default));
         await Call(() => Client.AllDocumentsAsync("books", 1, default).ToListAsync().AsTask());
-        var pages = await Call(() => Client.PagesInAsync("books", [0], false, default).ToListAsync().AsTask());
+        var query = new DocumentQuery("books", DocumentPart.VersionAndSource, [0]);
+        var pages = await Call(() => Client.ReadDocumentsAsync(query, all => all.ToListAsync().AsTask(), default));
         await Call(() => Client.DeleteDocumentAsync("books", "2", refresh: true, default));
         await Call(() => Client.CopyDocumentsAsync("books", pages[0], default));
         await Call(() => Client.FlushAsync(default));

@@ -308,7 +308,10 @@ public sealed class AllocationTests
         var replica = Scene.Replica(index);
         Assert.Equal((CopyState.Initializing, old), (replica.State, replica.RecoverySource));
 
-        scene.Run(75);
+        // The move and the recovery share the old node's rate, so the last 60 MB of the move take two minutes.
+        scene.Run(115);
+        Assert.Equal(old, group.Primary.Node);
+        scene.Run(20);
         Assert.NotEqual(old, group.Primary.Node);
         Assert.Equal(CopyState.Initializing, replica.State);
         scene.Model.StopNode(old);

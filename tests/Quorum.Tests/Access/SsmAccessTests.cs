@@ -266,7 +266,7 @@ public sealed class SsmAccessTests : IDisposable
             {"_source":{"n":[ 12345678901234567890123 ]},"_id":"😀"},{"_id":"no source"}]}}
             """;
         using var node = new ScriptedNode(
-            request => new(200, request.Path.Contains("scroll=") ? page : """{"count":3,"hits":{"hits":[]}}"""));
+            request => new(200, request.Path.Contains("/i/_search") ? page : """{"count":3,"hits":{"hits":[]}}"""));
         using var direct = new HttpMessageInvoker(DirectAccess.Create(null, null, new()));
         var digest = await IndexDigest.ReadAsync(new(direct, [node.Address], Slow), "i", default);
         Assert.Equal((3, digest), (digest.Count, await IndexDigest.ReadAsync(Client(node), "i", default)));

@@ -28,7 +28,24 @@ public sealed class SlotLogsTests
     {
         Assert.Empty(await Logs(new FilterLogEventsResponse()).LastAsync("es-a1", 2, default));
         // es-a1 and not es-a10.
-        Assert.Equal("es-a1/", Assert.Single(_asked).Prefix);
+        Assert.Equal(["es-a1/"], _asked.Select(each => each.Prefix).Distinct());
+    }
+
+    [Fact]
+    public async Task Last_OfAnHourWithHundredsOfPages_AreTheNewestLines()
+    {
+        var client = Scripted.Client<IAmazonCloudWatchLogs>(asked =>
+        {
+            var request = (FilterLogEventsRequest)asked;
+            var first = (int)(DateTimeOffset.FromUnixTimeMilliseconds(request.StartTime!.Value) - _clock.Now).TotalSeconds;
+            var second = request.NextToken is null ? first : int.Parse(request.NextToken, null);
+            var next = second < 0 ? $"{second + 5}" : null;
+            return new FilterLogEventsResponse { Events = [Line(second, "es-a1/", $"{second}")], NextToken = next };
+        });
+
+        var lines = await new SlotLogs(client, "/quorum/q/elasticsearch", _clock).LastAsync(null, 20, default);
+
+        Assert.Equal((20, "0"), (lines.Count, lines[^1].Text));
     }
 
     [Fact]
@@ -50,7 +67,7 @@ public sealed class SlotLogsTests
             var request = (FilterLogEventsRequest)asked;
             _asked.Add((request.NextToken, request.LogStreamNamePrefix));
             return pages.Length == 0 ? throw new ResourceNotFoundException(
-                "The specified log group does not exist.") : pages[_asked.Count - 1];
+                "The specified log group does not exist.") : pages[(_asked.Count - 1) % pages.Length];
         });
         return new SlotLogs(client, "/quorum/q/elasticsearch", _clock);
     }

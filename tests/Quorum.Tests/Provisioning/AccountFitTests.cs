@@ -112,8 +112,7 @@ public sealed class AccountFitTests
 
     private async Task<string> RefusalAsync(string options, ResourceGraph? stack = null)
     {
-        var fit = new AccountFit(
-            With(options), Scripted.Client<IAmazonEC2>(Ec2), _ => new(new Kms(this)) { BaseAddress = new("http://127.0.0.1") });
+        var fit = new AccountFit(With(options), Scripted.Client<IAmazonEC2>(Ec2), () => SdkOver.Kms(new Kms(this)));
         var unread = new SynchronousProgress<StageProgress>(told => Assert.Fail(told.Detail));
         try
         {

@@ -71,8 +71,8 @@ public sealed class WaitTests
     {
         string[] known =
         [
-            "BastionProof", "DrillExercise", "ElasticsearchAdapter", "ElasticsearchTransport", "IClock", "MemberFinder", "ProofClients",
-            "PulumiUpdates", "RequestQueue", "ReshapeDriver", "RollActions.Reading", "RollDriver", "RollLock", "RunCommand",
+            "AwsPace", "BastionProof", "DrillExercise", "ElasticsearchAdapter", "ElasticsearchTransport", "IClock", "MemberFinder",
+            "ProofClients", "PulumiUpdates", "RequestQueue", "ReshapeDriver", "RollActions.Reading", "RollDriver", "RollLock", "RunCommand",
             "SessionTunnels", "SsmAccess", "StatusView", "Wait", "WipeSlotCommand",
         ];
 

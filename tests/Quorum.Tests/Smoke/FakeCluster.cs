@@ -104,12 +104,12 @@ internal sealed class FakeCluster : HttpMessageHandler
                                 }))),
                 }.ToJsonString()),
             ("GET", ["_cluster", "state", "master_node,nodes,routing_table"]) => (200, View),
-            ("GET", ["_cat", "shards"]) => (200, Shards()),
+            ("GET", ["_cat", "shards", ..]) => (200, Shards()),
             ("GET", ["_cluster", "state", "metadata", ".*"]) => (200, "{}"),
-            ("GET", [_, "_settings"]) => (
+            ("GET", [var pattern, "_settings"]) => (
                 200,
                 new JsonObject(
-                    _indices.Keys.Select(name =>
+                    _indices.Keys.Where(name => name.StartsWith(pattern.Split('*')[0], StringComparison.Ordinal)).Select(name =>
                         KeyValuePair.Create<string, JsonNode?>(
                             name,
                             new JsonObject

@@ -50,7 +50,8 @@ public sealed class CatchUpTests : HttpMessageHandler
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        _steps.Add(request.RequestUri!.Segments[^1]);
+        var path = request.RequestUri!.AbsolutePath.Split('/');
+        _steps.Add(path is [_, "_cat", var table, ..] ? table : path[^1]);
         var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
         if (body.Contains("static") && !_steps.Contains("_close")) return Refusal("Can't update non dynamic settings");
         if (body.Contains("wrong")) return Refusal("it is wrong");

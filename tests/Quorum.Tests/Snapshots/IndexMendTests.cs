@@ -195,12 +195,14 @@ public sealed class IndexMendTests : HttpMessageHandler
         var answer = (request.Method.Method, path) switch
         {
             ("GET", ["_resolve", ..]) => new { indices = Names().Select(name => new { name }) },
-            ("GET", ["_cat", "shards"]) => Names().SelectMany(index => new[] { Primary(index, 0), Primary(index, 1) }),
+            ("GET", ["_cat", "shards", var index]) when !request.RequestUri!.Query.Contains("refresh") =>
+                Names().Intersect([index]).SelectMany(name => new[] { Primary(name, 0), Primary(name, 1) }),
             ("GET", ["_cat", ..]) => Array.Empty<object>(),
-            ("GET", ["_snapshot", ..]) => new { snapshots = _snapshots },
+            ("GET", ["_snapshot", _, var names]) => new { snapshots = _snapshots.Where(each => IsAmong(each, names)) },
             ("GET", [not ['_', ..] and var index]) => new Dictionary<string, object> { [index] = Definition(index) },
             (_, [.., "explain"]) => Explanation(),
             (_, [_, "_count"]) => new { count = documents.Count },
+            (_, [_, "_search"]) when body.Contains("\"_source\":false") => new { hits = new { hits = documents.Select(Version) } },
             (_, [_, "_search"]) => new { hits = new { hits = documents.Select(Hit) } },
             (_, [_, "_bulk"]) => Store(body.Split('\n', StringSplitOptions.RemoveEmptyEntries)),
             ("PUT", ["_snapshot", _, var name]) => Take(name),
@@ -216,6 +218,13 @@ public sealed class IndexMendTests : HttpMessageHandler
 
     private static OpenMend Begun(string was) =>
         new("books", "nightly", [1]) { Before = new("first", null, was.Contains("closed"), was.Contains("blocked")) };
+
+    private static bool IsAmong(object snapshot, string names) =>
+        Uri.UnescapeDataString(names).Split(',').Contains($"{JsonSerializer.SerializeToNode(snapshot)!["snapshot"]}");
+
+    /// <summary>Only a write changes a document, and that gives it another version.</summary>
+    private static object Version(KeyValuePair<string, string> document) =>
+        new { _id = document.Key, _version = document.Value.Sum(letter => letter) };
 
     private static object Hit(KeyValuePair<string, string> document) =>
         new { _id = document.Key, _source = JsonNode.Parse(document.Value) };

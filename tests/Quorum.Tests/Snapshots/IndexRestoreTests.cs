@@ -43,7 +43,7 @@ public sealed class IndexRestoreTests : HttpMessageHandler
         var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
         var answer = path switch
         {
-            "/_cat/shards" => JsonSerializer.Serialize(_shards.Select(row => row.Split(' ')).Select(row => new Dictionary<string, string>
+            "/_cat/shards" or "/_cat/shards/books" => JsonSerializer.Serialize(Rows().Select(row => new Dictionary<string, string>
             {
                 ["index"] = row[0],
                 ["shard"] = row[1],
@@ -79,4 +79,6 @@ public sealed class IndexRestoreTests : HttpMessageHandler
             return Task.CompletedTask;
         }
     }
+
+    private IEnumerable<string[]> Rows() => _shards.Select(row => row.Split(' '));
 }

@@ -272,7 +272,7 @@ public sealed class MendPlannerTests : HttpMessageHandler
         var path = request.RequestUri!.AbsolutePath;
         var answer = path switch
         {
-            "/_cat/shards" => JsonSerializer.Serialize(Enumerable.Range(0, 2).Select(Primary)),
+            "/_cat/shards/books" => JsonSerializer.Serialize(Enumerable.Range(0, 2).Select(Primary)),
             "/_cluster/allocation/explain" => _explanation,
             "/books" => $$"""{"books":{"mappings":{{_mappings}},"settings":{{_settings}} } }""",
             _ when path.StartsWith("/_snapshot") => Detailed(path.Split('/')[^1]),
@@ -311,6 +311,6 @@ public sealed class MendPlannerTests : HttpMessageHandler
         var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")]);
         var site = new MendSite(client, _seen, "prod", [_slot], SystemClock.Instance) { ByCommands = _byCommands };
         var indices = _record.Open.Select(mend => mend.Index).Prepend("books").Distinct();
-        return new MendPlanner(site, _record, _snapshots, named).PlanAsync(indices, default);
+        return new MendPlanner(site, _record, new(client, "quorum", [.. _snapshots]), named).PlanAsync(indices, default);
     }
 }

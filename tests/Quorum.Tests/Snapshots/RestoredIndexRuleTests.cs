@@ -93,7 +93,8 @@ public sealed class RestoredIndexRuleTests
             new("huge", null, IsAppendedTo: false, 9_000_000), new("large", null, IsAppendedTo: false, 300_000),
             new("empty", null, IsAppendedTo: false, 0),
         ];
-        Assert.Equal(["large", "rolled"], DrillChoice.Best(subjects).Select(subject => subject.Index));
+        var best = DrillChoice.InOrder(subjects).DistinctBy(subject => subject.Stream is null);
+        Assert.Equal(["large", "rolled"], best.Select(subject => subject.Index));
     }
 
     private static Dictionary<string, string[]> Draw(Random random, IEnumerable<string> indices) => Aliases

@@ -155,7 +155,7 @@ internal static class Situations
         foreach (var number in Enumerable.Range(1, 9))
             await lab.SendAsync("PUT", $"/{Notes}/_doc/later-{number}?refresh=true", """{"title":"Later"}""");
 
-        await lab.LoseVolumesAsync("es-a1");
+        await lab.LoseVolumesAsync(lab.Settings.SlotsPerZone == 1 ? "es-a1" : await lab.SlotOfAsync(Notes));
         await lab.Clock.Delay(TimeSpan.FromMinutes(2), lab.Cancellation);
     }
 }

@@ -17,20 +17,27 @@ public sealed class BusyClusterTests : Story
     private const string Rebalancing = "cluster.routing.rebalance.enable";
 
     [Fact]
-    public async Task RollAndRollback_WhileACopyMovesAndASnapshotRuns_EndAndLeaveEachSnapshotWhole()
+    public async Task RollAndRollback_WhileACopyMovesAndASnapshotRuns_EndAndLeaveAWholeSnapshot()
     {
         var before = await Lab.TasksAsync();
         await SetAsync(Rebalancing, "none");
         await SetAsync(RecoveryRate, $"{await FillAsync(Moved) / MoveSeconds}b");
-        Lab.ConfigureRecovery("62mb");
 
-        var rolled = await WhileBusyAsync("first", async () => RollTests.Proved(await Lab.MustDeployAsync()));
-        await WhileBusyAsync("second", () => Lab.MustAsync("Rollback"));
+        Lab.ConfigureRecovery("62mb");
+        var (rolled, first) = await WhileBusyAsync("first", async () => RollTests.Proved(await Lab.MustDeployAsync()));
+        var (rollback, second) = await WhileBusyAsync("second", () => Lab.MustAsync("Rollback"));
 
         Assert.True(rolled.Acknowledged > 0);
-        Assert.Contains("no-snapshot-running", Lab.Printed);
+        Assert.Equal("SUCCESS", first);
         Assert.Equal(Lab.Revisions(before), Lab.Revisions(await Lab.TasksAsync()));
         Assert.Equal(Documents, (int)(await Lab.GetAsync($"/{Moved}/_count"))["count"]!);
+
+        // The rollback does not wait. It says so, and no command takes the snapshot that it has cut for a whole one.
+        var said = rollback.Output.ReplaceLineEndings(" ");
+        Assert.Equal("PARTIAL", second);
+        Assert.Contains("although a running snapshot will then lack shards", said);
+        Assert.Contains("snapshot second lacks shards, so the whole snapshot quorum-after-roll-", said);
+        Assert.Matches("snapshot-age.*quorum-after-roll-", said);
     }
 
     [Fact]
@@ -79,7 +86,8 @@ public sealed class BusyClusterTests : Story
     }
 
     /// <summary>Begins a snapshot, and keeps a primary moving until the work is done.</summary>
-    private async Task<T> WhileBusyAsync<T>(string snapshot, Func<Task<T>> work)
+    /// <returns>Also the state in which the snapshot has ended.</returns>
+    private async Task<(T Result, string State)> WhileBusyAsync<T>(string snapshot, Func<Task<T>> work)
     {
         await LimitSnapshotsAsync($"{await FillAsync(Saved) / SnapshotSeconds}b");
         await Lab.SendAsync("PUT", $"/_snapshot/quorum/{snapshot}", $$"""{"indices":"{{Saved}}","include_global_state":false}""");
@@ -96,10 +104,10 @@ public sealed class BusyClusterTests : Story
 
         var result = await working;
         Assert.True(moves > 0, "no move began while the slots restarted");
-        Assert.Equal("SUCCESS", (await client.SnapshotsAsync("quorum", snapshot, Lab.Cancellation)).Single().State);
+        var state = (await client.SnapshotsAsync("quorum", snapshot, Lab.Cancellation)).Single().State;
         await Lab.SendAsync("DELETE", $"/_snapshot/quorum/{snapshot}");
         await Lab.SendAsync("DELETE", $"/{Saved}");
-        return result;
+        return (result, state);
     }
 
     /// <returns>True when it has begun a move of the primary to the slot without a copy.</returns>

@@ -35,7 +35,7 @@ public sealed class RescueTests : Story
         var slot = shards.Single(copy => copy.Index == Security).NodeName!;
         var lost = shards.Single(copy => copy.Index == "notes" && copy.NodeName == slot).Shard;
         await client.RefreshAsync("notes", default);
-        var written = await client.PagesInAsync("notes", [lost], false, default).SingleAsync();
+        var written = await client.ReadDocumentsAsync(new("notes", Shards: [lost]), pages => pages.SingleAsync().AsTask(), default);
         string[] command = ["--restore-indices", "notes", "--confirm", Lab.Settings.ClusterName];
 
         await RunAsync(slot, tasks: 0);

@@ -21,6 +21,8 @@ internal sealed record WayIn(string InstanceId, string Slot, string Zone, string
 /// </summary>
 internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManagement ssm, string clusterName, IClock clock)
 {
+    private const int MostFilterValues = 100;
+
     /// <summary>Systems Manager calls an agent online until minutes after its last sign.</summary>
     internal static readonly TimeSpan SilenceCounts = TimeSpan.FromMinutes(10);
 
@@ -124,18 +126,19 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
     {
         var running = await ec2.TaggedAsync(clusterName, tag, values, ["running"], cancellation);
         if (running.Count == 0) return [];
-        var request = new DescribeInstanceInformationRequest
-        {
-            Filters = [new InstanceInformationStringFilter { Key = "InstanceIds", Values = [.. running.Select(each => each.InstanceId)] }],
-        };
         var pings = new Dictionary<string, string>();
-        do
+        foreach (var ids in running.Select(each => each.InstanceId).Chunk(MostFilterValues))
         {
-            var answer = await ssm.DescribeInstanceInformationAsync(request, cancellation);
-            foreach (var agent in answer.InstanceInformationList ?? []) pings[agent.InstanceId] = agent.PingStatus.Value;
-            request.NextToken = answer.NextToken;
+            var request = new DescribeInstanceInformationRequest { Filters = [new() { Key = "InstanceIds", Values = [.. ids] }] };
+            do
+            {
+                var answer = await ssm.DescribeInstanceInformationAsync(request, cancellation);
+                foreach (var agent in answer.InstanceInformationList ?? []) pings[agent.InstanceId] = agent.PingStatus.Value;
+                request.NextToken = answer.NextToken;
+            }
+            while (request.NextToken is { Length: > 0 });
         }
-        while (request.NextToken is { Length: > 0 });
+
         return
         [
             .. from instance in running

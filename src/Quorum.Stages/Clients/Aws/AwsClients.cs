@@ -3,12 +3,15 @@ using Amazon.CloudWatchLogs;
 using Amazon.EC2;
 using Amazon.ECR;
 using Amazon.ECS;
+using Amazon.KeyManagementService;
 using Amazon.Runtime;
 using Amazon.Runtime.Internal;
+using Amazon.S3;
 using Amazon.SecurityToken;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Aws.Pacing;
 using Quorum.Clients.Changes;
 using Quorum.Clients.Internet;
 using Quorum.Clients.Tags;
@@ -20,16 +23,15 @@ namespace Quorum.Aws;
 /// Makes all AWS clients: on the local profile for the embedded AWS with its own key, otherwise with the default credential
 /// chain in the configured region. Clients are made on first use and live as long as this object.
 /// </summary>
-public sealed class AwsClients : IDisposable
+public sealed partial class AwsClients : IDisposable
 {
     /// <summary>Route 53 has one address for all regions.</summary>
     private const string Route53 = "route53", Route53Region = "us-east-1";
 
-    private static readonly TimeSpan SignedCallLimit = TimeSpan.FromSeconds(10);
-
     private readonly List<IDisposable> _made = [];
     private readonly Lock _lock = new();
     private readonly UserCredentials _user = new();
+    private readonly AwsPace _pace = new();
     private readonly QuorumSettings _settings;
     private IAmazonECS? _ecs;
     private IAmazonECR? _ecr;
@@ -37,6 +39,8 @@ public sealed class AwsClients : IDisposable
     private IAmazonSimpleSystemsManagement? _ssm;
     private IAmazonSecurityTokenService? _sts;
     private IAmazonCloudWatchLogs? _logs;
+    private IAmazonS3? _s3;
+    private IAmazonKeyManagementService? _kms;
 
     public AwsClients(QuorumSettings settings) => _settings = settings;
 
@@ -49,25 +53,32 @@ public sealed class AwsClients : IDisposable
     /// <summary>Is set while a run holds the cluster's lock.</summary>
     internal CallPermit? Permit { get; set; }
 
-    public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(Fenced(new AmazonECSConfig()), Changes, NewTags(), PermitAsync));
+    public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(Fenced(new AmazonECSConfig()), _pace, Changes, NewTags(), PermitAsync));
 
-    public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(At(new AmazonECRConfig()), Changes, NewTags()));
+    public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(At(new AmazonECRConfig()), _pace, Changes, NewTags()));
 
-    public IAmazonEC2 Ec2 => Once(ref _ec2, () => new Ec2Client(Fenced(new AmazonEC2Config()), Changes, PermitAsync));
+    public IAmazonEC2 Ec2 => Once(ref _ec2, () => new Ec2Client(Fenced(new AmazonEC2Config()), _pace, Changes, PermitAsync));
 
     public IAmazonSimpleSystemsManagement Ssm =>
-        Once(ref _ssm, () => new SsmClient(At(new AmazonSimpleSystemsManagementConfig()), Changes, NewTags()));
+        Once(ref _ssm, () => new SsmClient(At(new AmazonSimpleSystemsManagementConfig()), _pace, Changes, NewTags()));
 
     public IAmazonSecurityTokenService Sts =>
-        Once(ref _sts, () => new AmazonSecurityTokenServiceClient(At(new AmazonSecurityTokenServiceConfig())));
+        Once(ref _sts, () => new StsClient(At(new AmazonSecurityTokenServiceConfig()), _pace));
 
-    public IAmazonCloudWatchLogs Logs => Once(ref _logs, () => new LogsClient(At(new AmazonCloudWatchLogsConfig())));
+    public IAmazonCloudWatchLogs Logs => Once(ref _logs, () => new LogsClient(At(new AmazonCloudWatchLogsConfig()), _pace));
+
+    internal IAmazonS3 S3() => Once(ref _s3, () => new S3Client(At(new AmazonS3Config { ForcePathStyle = IsPlayed }), _pace));
+
+    internal IAmazonKeyManagementService Kms() => Once(ref _kms, () => new KmsClient(At(new AmazonKeyManagementServiceConfig()), _pace));
+
+    /// <summary>Something else than AWS answers, and it has no host name for each bucket.</summary>
+    private bool IsPlayed => _settings.Cloud == CloudKind.Local || _settings.AwsEndpoint is not null;
 
     /// <summary>Clients with the rights of an assumed role. The caller disposes of them.</summary>
     public RoleClients As(AWSCredentials role) => new(
-        new EcrClient(At(new AmazonECRConfig(), role), Changes, NewTags()),
-        new SsmClient(At(new AmazonSimpleSystemsManagementConfig(), role), Changes, NewTags()),
-        new LogsClient(At(new AmazonCloudWatchLogsConfig(), role)));
+        new EcrClient(At(new AmazonECRConfig(), role), _pace, Changes, NewTags()),
+        new SsmClient(At(new AmazonSimpleSystemsManagementConfig(), role), _pace, Changes, NewTags()),
+        new LogsClient(At(new AmazonCloudWatchLogsConfig(), role), _pace));
 
     /// <summary>For a service whose SDK package a feed may lack. It has the service's address, and the caller disposes of it.</summary>
     /// <param name="service">The first part of its host's name, which is also its name in a signature.</param>
@@ -77,7 +88,11 @@ public sealed class AwsClients : IDisposable
         var key = Role ?? (isLocal ? LocalCredentials : _user);
         var wire = Wire.Through(CaBundle.Handler(new() { UseProxy = !isLocal }));
         var signing = new SigningHandler(key, service == Route53 ? Route53Region : _settings.Region, service) { InnerHandler = wire };
-        return new(signing) { BaseAddress = new(isLocal ? _settings.LocalEndpoint : EndpointOnAws(service)), Timeout = SignedCallLimit };
+        return new(new PacedHandler(_pace, service) { InnerHandler = signing })
+        {
+            BaseAddress = new(isLocal ? _settings.LocalEndpoint : EndpointOnAws(service)),
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
     }
 
     private string EndpointOnAws(string service)
@@ -129,66 +144,6 @@ public sealed class AwsClients : IDisposable
             field = make();
             _made.Add(field);
             return field;
-        }
-    }
-
-    // All calls that we make to EC2 and STS may be repeated.
-    private sealed class Ec2Client(AmazonEC2Config config, ChangeWatch changes, CallPermit permit)
-        : AmazonEC2Client(config)
-    {
-        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
-        {
-            base.CustomizeRuntimePipeline(pipeline);
-            LockFence.AddTo(pipeline, permit);
-            pipeline.AddHandler(new AwsChanges(changes));
-        }
-    }
-
-    private sealed class EcsClient(AmazonECSConfig config, ChangeWatch changes, TeamTags tags, CallPermit permit)
-        : AmazonECSClient(config)
-    {
-        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
-        {
-            base.CustomizeRuntimePipeline(pipeline);
-            LockFence.AddTo(pipeline, permit);
-            SafeRetries.AddTo(pipeline);
-            pipeline.AddHandler(tags);
-            pipeline.AddHandler(new AwsChanges(changes));
-        }
-    }
-
-    private sealed class EcrClient(AmazonECRConfig config, ChangeWatch changes, TeamTags tags) : AmazonECRClient(config)
-    {
-        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
-        {
-            base.CustomizeRuntimePipeline(pipeline);
-            SafeRetries.AddTo(pipeline);
-            pipeline.AddHandler(tags);
-            pipeline.AddHandler(new AwsChanges(changes));
-        }
-    }
-
-    private sealed class SsmClient(AmazonSimpleSystemsManagementConfig config, ChangeWatch changes, TeamTags tags)
-        : AmazonSimpleSystemsManagementClient(config)
-    {
-        public override Task<PutParameterResponse> PutParameterAsync(
-            PutParameterRequest request, CancellationToken cancellationToken = default) =>
-            tags.PutAsync(request, () => base.PutParameterAsync(request, cancellationToken));
-
-        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
-        {
-            base.CustomizeRuntimePipeline(pipeline);
-            SafeRetries.AddTo(pipeline);
-            pipeline.AddHandler(new AwsChanges(changes));
-        }
-    }
-
-    private sealed class LogsClient(AmazonCloudWatchLogsConfig config) : AmazonCloudWatchLogsClient(config)
-    {
-        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
-        {
-            base.CustomizeRuntimePipeline(pipeline);
-            SafeRetries.AddTo(pipeline);
         }
     }
 }

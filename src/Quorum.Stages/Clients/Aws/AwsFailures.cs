@@ -8,14 +8,13 @@ namespace Quorum.Clients.Aws;
 /// <summary>Classifies failures of AWS clients: those that may pass when the call is repeated, and those that will not.</summary>
 internal static class AwsFailures
 {
-    /// <summary>Somebody else writes the same parameter at this moment.</summary>
-    public const string WriteConflict = "TooManyUpdates";
-
+    /// <summary>With the last one, somebody else writes the same parameter at this moment.</summary>
     private static readonly string[] Throttling =
     [
-        "Throttl", "TooManyRequests", "RequestLimitExceeded", "LimitExceeded.Rate", "SlowDown", "ServerException", "ServiceUnavailable",
-        "InternalFailure", "InternalServerError", WriteConflict,
+        "Throttl", "TooManyRequests", "RequestLimitExceeded", "LimitExceeded.Rate", "SlowDown", "PriorRequestNotComplete", "TooManyUpdates",
     ];
+
+    private static readonly string[] OutOfOrder = ["ServerException", "ServiceUnavailable", "InternalFailure", "InternalServerError"];
 
     /// <summary>
     /// Runs a call and turns its failures into <see cref="TransientPortException"/> or <see cref="RefusedPortException"/>.
@@ -74,17 +73,32 @@ internal static class AwsFailures
 
     /// <summary>What to do about a classified failure. Mentions rights only when the service refused the call.</summary>
     /// <param name="rights">The calls that were needed, as a policy names them.</param>
-    public static string WayOut(Exception classified, string rights) => classified is RefusedPortException
-        ? $"check the role's rights ({rights}) and run again: it continues where it stopped"
-        : "there was no answer in time: check the network (for the embedded AWS its log, .nuke/temp/local/PROFILE/log.txt) and run "
-            + "again: it continues where it stopped";
+    public static string WayOut(Exception classified, string rights) => classified switch
+    {
+        RefusedPortException => $"check the role's rights ({rights}) and run again: it continues where it stopped",
+        { InnerException: AmazonServiceException failure } when IsThrottling(failure) =>
+            "AWS limits these calls for the whole account: run again when other tools make fewer; it continues where it stopped",
+        _ => "there was no answer in time: check the network (for the embedded AWS its log, .nuke/temp/local/PROFILE/log.txt) and run "
+            + "again: it continues where it stopped",
+    };
+
+    /// <summary>AWS has not carried the call out, because too many like it came.</summary>
+    public static bool IsThrottling(AmazonServiceException e) => IsThrottling(e.StatusCode, e.ErrorCode);
+
+    /// <param name="error">The error's code, or an answer that has it.</param>
+    public static bool IsThrottling(HttpStatusCode status, string? error) =>
+        status == HttpStatusCode.TooManyRequests || HasAny(error, Throttling);
 
     /// <summary>Whether asking again may help: the service throttles, is out of order, or is not consistent yet.</summary>
     public static bool IsTransient(AmazonServiceException e) =>
         e.StatusCode == 0
         || (int)e.StatusCode >= (int)HttpStatusCode.InternalServerError
-        || e.StatusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.RequestTimeout
-        || (e.ErrorCode is { } code && Array.Exists(Throttling, mark => code.Contains(mark, StringComparison.OrdinalIgnoreCase)))
+        || e.StatusCode is HttpStatusCode.RequestTimeout
+        || IsThrottling(e)
+        || HasAny(e.ErrorCode, OutOfOrder)
         // A service that was just created or deleted may not be visible everywhere yet.
         || e.ErrorCode is "ServiceNotFoundException" or "ServiceNotActiveException";
+
+    private static bool HasAny(string? text, string[] marks) =>
+        text is not null && Array.Exists(marks, mark => text.Contains(mark, StringComparison.OrdinalIgnoreCase));
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using Amazon.Runtime;
 using Amazon.Runtime.Internal;
+using Quorum.Clients.Aws.Pacing;
 using Quorum.Clients.Internet;
 
 namespace Quorum.Clients.Aws;

@@ -8,14 +8,17 @@ namespace Quorum.Clients.Aws;
 /// <summary>Signs what no SDK client sends, with AWS's version 4.</summary>
 internal sealed class SigningHandler(AWSCredentials key, string region, string service) : DelegatingHandler
 {
-    private const string Date = "X-Amz-Date", AmazonsOwn = "x-amz-";
+    private const string Date = "X-Amz-Date", Token = "X-Amz-Security-Token", AmazonsOwn = "x-amz-";
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken);
         var (now, uri, credentials) = (DateTime.UtcNow, request.RequestUri!, await key.GetCredentialsAsync());
+
+        // A call that is repeated is signed anew.
+        foreach (var header in (string[])[Date, Token, "Authorization"]) request.Headers.Remove(header);
         request.Headers.Add(Date, now.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture));
-        if (credentials.UseToken) request.Headers.Add("X-Amz-Security-Token", credentials.Token);
+        if (credentials.UseToken) request.Headers.Add(Token, credentials.Token);
         // AWS wants all of its own headers signed.
         var headers = request.Headers.Select(header => (Name: header.Key.ToLowerInvariant(), Value: string.Join(',', header.Value)))
             .Where(header => header.Name.StartsWith(AmazonsOwn, StringComparison.Ordinal))

@@ -41,7 +41,7 @@ public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, d
         : Math.Max(UsedShare, 1 - ((Headroom ?? total) / total));
 
     /// <summary>Null for <c>-1</c>, which means no limit.</summary>
-    private static double? Bytes(string text) =>
+    internal static double? Bytes(string text) =>
         Units.Select(unit => (Number(text, unit.Prefix + "b") ?? Number(text, unit.Prefix)) * unit.Bytes).FirstOrDefault(size => size >= 0);
 
     private static double? Number(string text, string unit) =>

@@ -110,7 +110,7 @@ internal sealed class ElasticsearchTransport(
                 ? await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token)
                 : await http.SendAsync(request, limit.Token);
             Way.IsUsed = response.Headers.Contains(CommandWay.Header);
-            await response.Content.LoadIntoBufferAsync(options.MaxAnswerBytes, limit.Token);
+            await response.Content.LoadIntoBufferAsync(Math.Min(call.MostBytes, options.MaxAnswerBytes), limit.Token);
             var bytes = await response.Content.ReadAsByteArrayAsync(limit.Token);
             var answer = new ElasticsearchAnswer(call.Name, node, response.StatusCode, bytes)
             {
@@ -140,7 +140,7 @@ internal sealed class ElasticsearchTransport(
             };
             throw new ElasticsearchException(call.Name, node, null, type, Innermost(e), e);
         }
-        catch (IOException e)
+        catch (Exception e) when (e is IOException or InvalidDataException)
         {
             throw new ElasticsearchException(call.Name, node, null, ElasticsearchException.TypeNoAnswer, Innermost(e), e);
         }
@@ -175,6 +175,9 @@ internal sealed record ElasticsearchCall(HttpMethod Method, string Path, bool Ma
 
     /// <summary>How long Elasticsearch itself was asked to wait before it answers.</summary>
     internal TimeSpan Waits { get; init; }
+
+    /// <summary>A larger answer is not read, and fails the call.</summary>
+    internal int MostBytes { get; init; } = int.MaxValue;
 
     internal string Name => $"{Method} {Path.Split('?', 2)[0]}";
 }

@@ -119,7 +119,7 @@ public sealed record ShardCopy(
     /// <summary>A relocating copy keeps serving until its target has started.</summary>
     public bool Serves => State is ShardState.Started or ShardState.Relocating;
 
-    /// <summary>The node that it relocates to. Only the cluster's layout has it.</summary>
+    /// <summary>The node that it relocates to, or null.</summary>
     internal string? TargetName { get; init; }
 
     /// <summary>E.g. <c>logs[2]</c>.</summary>
@@ -165,6 +165,10 @@ public sealed record SnapshotInfo(string Repository, string Snapshot, string Sta
     internal IReadOnlyList<string> Incomplete { get; init; } = [];
 
     internal bool LacksGlobalState { get; init; }
+
+    internal DateTimeOffset? Started { get; init; }
+
+    internal bool IsRunning => State is "IN_PROGRESS" or "STARTED";
 
     /// <summary>The snapshot lifecycle policy that took it, or null.</summary>
     internal string? Policy { get; init; }

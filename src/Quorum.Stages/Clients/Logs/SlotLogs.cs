@@ -14,8 +14,9 @@ public sealed record LogLine(DateTimeOffset At, string Stream, string Text)
 /// <summary>Reads the slots' latest log lines from CloudWatch Logs.</summary>
 public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock clock)
 {
-    private const int MaxPages = 50, TailLines = 200;
-    private static readonly TimeSpan Since = TimeSpan.FromHours(1);
+    private const int MaxPages = 50, TailLines = 200, MostSearchedPages = 500;
+    /// <summary>CloudWatch searches only forward. So the last lines are looked for in a short time first.</summary>
+    private static readonly TimeSpan[] Windows = [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10), TimeSpan.FromHours(1)];
 
     /// <summary>The last lines of one task, the oldest first.</summary>
     internal async Task<IReadOnlyList<string>> TailAsync(string stream, CancellationToken cancellation)
@@ -38,17 +39,29 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
     /// <exception cref="StageException">The log group cannot be read.</exception>
     public async Task<IReadOnlyList<LogLine>> LastAsync(string? slot, int lines, CancellationToken cancellation)
     {
+        IReadOnlyList<LogLine> found = [];
+        foreach (var window in Windows)
+        {
+            found = await LastOfAsync(window, slot, lines, cancellation);
+            if (found.Count >= lines) break;
+        }
+
+        return found;
+    }
+
+    private async Task<IReadOnlyList<LogLine>> LastOfAsync(TimeSpan window, string? slot, int lines, CancellationToken cancellation)
+    {
         var found = new Queue<LogLine>();
         var request = new FilterLogEventsRequest
         {
             LogGroupName = group,
             LogStreamNamePrefix = slot is null ? null : $"{slot}/",
-            StartTime = (clock.Now - Since).ToUnixTimeMilliseconds(),
+            StartTime = (clock.Now - window).ToUnixTimeMilliseconds(),
         };
         try
         {
             // An empty page with a token is not the end: CloudWatch searches the group piece by piece.
-            for (var page = 0; page < MaxPages; page++)
+            for (var page = 0; page < MostSearchedPages; page++)
             {
                 var answer = await logs.FilterLogEventsAsync(request, cancellation);
                 foreach (var each in answer.Events ?? [])
@@ -60,7 +73,7 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
                             (each.Message ?? "").TrimEnd()));
                     if (found.Count > lines) found.Dequeue();
                 }
-                if (string.IsNullOrEmpty(answer.NextToken)) break;
+                if (string.IsNullOrEmpty(answer.NextToken)) return [.. found];
                 request.NextToken = answer.NextToken;
             }
         }
@@ -71,6 +84,8 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
                 $"check the rights (logs:FilterLogEvents); if the group does not exist: {Advice.ProvisionInfra}",
                 refused);
         }
-        return [.. found];
+        throw new StageException(
+            $"The last {Words.Span(window)} of the log group {group} have over {MostSearchedPages} pages, too many to reach their end.",
+            slot is null ? $"choose a slot: {Advice.Logs.With("--logs-of", "SLOT")}" : "read them in the console of CloudWatch Logs");
     }
 }

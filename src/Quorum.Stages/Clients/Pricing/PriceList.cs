@@ -6,6 +6,7 @@ using System.Text.RegularExpressions;
 using Amazon;
 using Amazon.Runtime;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Aws.Pacing;
 using Quorum.Clients.Internet;
 using Quorum.Settings;
 
@@ -34,7 +35,10 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
         var home = Home(settings.Region);
         if (home is null) return null;
 
-        wire ??= new SigningHandler(new UserCredentials(), home, Service) { InnerHandler = Wire.Through(CaBundle.Handler()) };
+        wire ??= new PacedHandler(new(), Service)
+        {
+            InnerHandler = new SigningHandler(new UserCredentials(), home, Service) { InnerHandler = Wire.Through(CaBundle.Handler()) },
+        };
         var endpoint = settings.AwsEndpoint ?? new($"https://api.pricing.{home}.amazonaws.com");
         return new(new HttpClient(wire) { BaseAddress = endpoint }, settings.Region);
     }

@@ -22,9 +22,11 @@ internal sealed class OtherRun(StageContext context)
 
     /// <summary>Waits until the lock is free, or <see cref="Patience"/> is over.</summary>
     /// <returns>False when somebody still holds it.</returns>
-    public ValueTask<bool> AwaitEndAsync(string holder, CancellationToken cancellation)
+    public ValueTask<bool> AwaitEndAsync(string holder, CancellationToken cancellation) => AwaitEndAsync(holder, Patience, cancellation);
+
+    public ValueTask<bool> AwaitEndAsync(string holder, TimeSpan limit, CancellationToken cancellation)
     {
-        var wait = new Wait($"{holder} to finish changing the cluster", Patience, Pause, context.Clock);
+        var wait = new Wait($"{holder} to finish changing the cluster", limit, Pause, context.Clock);
         return wait.UntilAsync(async () => await HolderAsync(cancellation) is null, cancellation);
     }
 }

@@ -1,5 +1,7 @@
 using Amazon.ECR.Model;
 using Quorum.Cluster;
+using Quorum.Features.Provisioning;
+using Quorum.Features.Roll;
 using Quorum.Features.Stacks;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -65,7 +67,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         [
             .. certificate,
             .. LargerVolumes(context, cluster.Infra),
-            .. steps.Select(step => Describe(context, step)),
+            .. steps.Select(step => Describe(context, cluster.Infra, step)),
             .. types.Select(NewInstanceTypes.Describe),
         ];
 
@@ -175,6 +177,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
                 Leaving = false,
                 Roles = next.Roles,
                 InstanceType = next.InstanceType,
+                VolumeThroughput = next.VolumeThroughput,
                 HeapMiB = next.HeapMiB,
                 Attributes = next.Attributes,
             };
@@ -188,8 +191,15 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         group now.Name by next.VolumeSize into slots
         select $"grow the volumes of {string.Join(", ", slots)} to {slots.Key} GiB, without a restart";
 
-    private static string Describe(StageContext context, ReshapeStep step)
+    private static string Describe(StageContext context, InfraOutputs present, ReshapeStep step)
     {
+        if (step.Estimate is var (seconds, rate))
+        {
+            var slots = present.Slots.Where(slot => step.Slots.Contains(slot.Name));
+            var slowest = slots.Select(slot => new SlotBandwidth(slot.InstanceType, slot.VolumeThroughput)).MinBy(slot => slot.MiB)!;
+            return $"{step.Text}; {slowest.Advise(seconds, rate)}";
+        }
+
         if (step.Kind != ReshapeKind.Remove) return step.Text;
 
         var deleted = step.Slots.Select(DriftGuard.VolumeOf).Intersect(context.Settings.Provision.Allow).ToList();

@@ -18,6 +18,9 @@ internal sealed class SmokeLook(CommandRun run, Func<ProvisionedCluster, string,
 {
     private readonly OtherRun _other = new(run.Context);
 
+    /// <summary>One patience covers all other runs, because a queue of deployments could hold the test up for ever.</summary>
+    private DateTimeOffset? _waitsSince;
+
     public async Task<StageOutcome> RunAsync(ProvisionedCluster cluster)
     {
         // A roll may end while the checks run, so the lock is read before and after them.
@@ -79,7 +82,9 @@ internal sealed class SmokeLook(CommandRun run, Func<ProvisionedCluster, string,
     private async Task RequireEndAsync(string holder)
     {
         run.Output.Say($"{holder} is changing the cluster, so these checks count for nothing. They run again afterwards.");
-        if (await _other.AwaitEndAsync(holder, run.Cancellation)) return;
+        _waitsSince ??= run.Context.Clock.Now;
+        var left = OtherRun.Patience - (run.Context.Clock.Now - _waitsSince.Value);
+        if (left > TimeSpan.Zero && await _other.AwaitEndAsync(holder, left, run.Cancellation)) return;
 
         run.Results.Busy = $"Nothing was judged, because {holder} is changing the cluster.";
         throw new StageException(run.Results.Busy, $"{Advice.Status} shows how far it is; afterwards, {Advice.Again}");

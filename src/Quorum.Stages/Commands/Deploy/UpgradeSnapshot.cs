@@ -31,7 +31,7 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
 
         var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
         var why = $"before-{wanted}";
-        var newest = await snapshots.NewestAsync(cancellation);
+        var newest = await snapshots.NewestHeadAsync(cancellation);
 
         // Once a slot has the new version, the old one cannot restore a later snapshot. So the first one stands at any age.
         var hasBegun = running.Contains(wanted);
@@ -75,7 +75,7 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
         {
             var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
             var repository = await snapshots.EnsureAsync(progress, cancellation);
-            var newest = await snapshots.NewestAsync(cancellation);
+            var newest = await snapshots.NewestHeadAsync(cancellation);
             if (newest is null) newest = await snapshots.TakeOrAdoptAsync("first", progress, cancellation);
             else if (MissedItsNight(newest)) newest = await snapshots.TakeAsync("local", null, progress, cancellation);
 

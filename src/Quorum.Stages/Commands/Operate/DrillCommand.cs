@@ -13,6 +13,8 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
 {
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override bool StopsNodes => true;
+
     public override string Example => "--drill-kind node";
 
     public override void Check() => ReadKind();

@@ -18,6 +18,8 @@ internal sealed record RenewCertificatesCommand : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override bool StopsNodes => true;
+
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();

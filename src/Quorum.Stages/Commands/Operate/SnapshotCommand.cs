@@ -1,7 +1,9 @@
+using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Settings;
+using Quorum.Snapshots;
 
 namespace Quorum.Commands.Operate;
 
@@ -25,8 +27,7 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums) : Command
         var canNote = reader is not null && (await reader.HealthAsync(run.Cancellation)).Status != HealthStatus.Red;
         var (taken, noted) = canNote
             ? await Quorum.Snapshots.SnapshotChecksums.TakeAsync(snapshots, reader!, run.Progress, run.Cancellation)
-            : (await snapshots.TakeAsync("manual", null, run.Progress, run.Cancellation),
-                "no index, because the cluster was red");
+            : (await TakeOrAdoptAsync(snapshots, run), "no index, because the cluster was red");
 
         var indices = Words.Count(taken.Indices.Count, "index", "indices");
         var counts = $"{Words.Count(taken.Shards, "shard")}, {taken.FailedShards} failed, {indices}";
@@ -46,4 +47,9 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums) : Command
         Name,
         "would register the snapshot repository unless it is there, take a snapshot of everything and verify it, "
             + $"on {settings.ClusterName}");
+
+    /// <summary>Only the snapshot of an interrupted run is adopted. Any other may be older than what the person wants saved.</summary>
+    private static Task<SnapshotInfo> TakeOrAdoptAsync(ClusterSnapshots snapshots, CommandRun run) => run.Work.Resumed is null
+        ? snapshots.TakeAsync("manual", null, run.Progress, run.Cancellation)
+        : snapshots.TakeOrAdoptAsync("manual", run.Progress, run.Cancellation);
 }

@@ -33,14 +33,16 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
         {
             Progress = run.Progress,
             ByCommands = session.Cluster.Connections.ByCommands,
+            ByTunnel = session.Cluster.ThroughSsm,
         };
         var store = new MendStore(run.Context.Aws.Ssm, infra.ParameterPath, session.ClusterUuid);
         var record = await store.ReadAsync(seen.Names.Contains, run.Cancellation);
         if (!AskedIndices.MayMend(request)) return new(session, site, store, new()) { Others = request };
 
-        var snapshots = await session.Client.SnapshotContentsAsync(MendSite.Repository, null, run.Cancellation);
+        var catalogue = await session.CatalogueAsync();
+        var snapshots = await catalogue.ForAsync(request, seen.Oldest, until: null, run.Cancellation);
         var asked = AskedIndices.Split(request, seen, record, snapshots, session.Record, session.Resumes);
-        var planner = new MendPlanner(site, record, snapshots, request.Snapshot);
+        var planner = new MendPlanner(site, record, catalogue, request.Snapshot);
         var plan = await planner.PlanAsync(asked.ToMend, run.Cancellation);
         plan.Whole.AddRange(asked.Whole);
         return new(session, site, store, plan) { Others = asked.Rest };
@@ -88,6 +90,9 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
 
     private async Task MendAsync(DamagedIndex index)
     {
+        // A mend that is cut off must begin again, and would have refused writes for nothing.
+        RunEnd.Current?.Require(site.Clock.Now, index.Time?.Mend ?? TimeSpan.Zero, $"the mend of {index}");
+
         var mend = MendOf(index.Name);
         try
         {

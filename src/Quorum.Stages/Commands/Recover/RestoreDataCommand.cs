@@ -191,7 +191,12 @@ internal sealed record RestoreDataCommand(
             proofs.AddRange(await RestoreProof.ReadAsync(session.Client, plan, run.Progress, run.Cancellation));
         }
 
-        foreach (var proof in proofs) run.Output.Say($"{proof.Index}: {proof}");
+        // The summary counts all of them.
+        var worstFirst = proofs.OrderByDescending(proof => (proof.Fails, proof is { Against: not null, Same: false }));
+        var shown = proofs.Count <= RestoreSelection.MostLines ? proofs : [.. worstFirst.Take(RestoreSelection.MostLines)];
+        foreach (var proof in shown) run.Output.Say($"{proof.Index}: {proof}");
+        if (shown.Count < proofs.Count) run.Output.Say($"and {proofs.Count - shown.Count} more indices");
+
 
         await WarnOfAMoveAsync(session, proofs);
         await session.FinishAsync(plans);
@@ -201,7 +206,7 @@ internal sealed record RestoreDataCommand(
         var mended = inPlace.Results;
         string[] results = proofs.Count == 0 ? [.. mended] : [.. mended, RestoreProof.Summary(proofs)];
         var summary = results.Length == 0 ? $"restored {plans}" : $"restored {plans}: {string.Join("; ", results)}";
-        var proofFacts = proofs.Select(proof => KeyValuePair.Create($"Index {proof.Index}", $"{proof}"));
+        var proofFacts = shown.Select(proof => KeyValuePair.Create($"Index {proof.Index}", $"{proof}"));
         return StageOutcome.Changed(Name, summary, ("Snapshot", record.Snapshot))
             .With([.. proofFacts, .. session.Warnings]);
     }

@@ -41,6 +41,12 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
             ("Documents", $"{first.Digest.Count}"),
             ("Checksum", first.Digest.Sha256 == "" ? "none" : $"sha256 {first.Digest.Sha256}"));
 
+        foreach (var busy in results.Where(result => !result.IsCompared))
+        {
+            var other = Advice.To("RestoreDrill").With("--drill-index", "NAME");
+            outcome = outcome.With(StageOutcome.Warning, $"{busy.Index} could not be compared; name an index at rest: {other}");
+        }
+
         var changed = results.Find(result => result.DiffersFrom is not null);
         if (changed is null) return outcome;
         return outcome.With(

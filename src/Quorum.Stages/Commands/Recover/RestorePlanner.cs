@@ -19,12 +19,9 @@ internal sealed class RestorePlanner(RestoreSession session)
     /// <exception cref="StageException">The restore is refused, and nothing was changed.</exception>
     public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite site)
     {
-        var all = await session.Client.SnapshotContentsAsync(session.Repository, null, Cancellation);
-        if (Record is not null && !await RecordHoldsAsync(request, site, all)) session.DropRecord();
+        if (Record is not null && !await RecordHoldsAsync(request, site)) session.DropRecord();
 
-        // An interrupted run chooses among the same snapshots as before.
-        var snapshots = all.Where(each => each.EndTimeInMillis <= (Record?.SnapshotsUntil ?? long.MaxValue)).ToList();
-        var choice = Choose(request, site, snapshots);
+        var (choice, snapshots) = await ChooseAsync(request, site);
         var plans = await PlansOfAsync(choice, site);
 
         if (Record is not { HasState: true }) await RequireSafeStateAsync(plans[0]);
@@ -36,23 +33,29 @@ internal sealed class RestorePlanner(RestoreSession session)
     /// Elasticsearch finishes a restore whose runner has ended, so a record can outlive its work by months. What is
     /// missing or lost after that is a new loss, and must come from the newest snapshot.
     /// </summary>
-    private async Task<bool> RecordHoldsAsync(
-        RestoreRequest request, RestoreSite site, IReadOnlyList<SnapshotContent> all)
+    private async Task<bool> RecordHoldsAsync(RestoreRequest request, RestoreSite site)
     {
-        var recorded = all.FirstOrDefault(each => each.Snapshot == Record!.Snapshot);
+        var catalogue = await session.CatalogueAsync();
+        var recorded = await catalogue.FirstAsync(catalogue.All.Where(each => each.Snapshot == Record!.Snapshot), _ => true, Cancellation);
         if (recorded is null) return false;
         if (request.IsWholeCluster) return true;
-        if (request.Features.Length > 0) return !Record!.IsLostAgain(request.Features, site, recorded, all);
+        if (request.Features.Length > 0)
+        {
+            var all = await catalogue.ForAsync(request with { Snapshot = null }, site.Oldest, until: null, Cancellation);
+            return !Record!.IsLostAgain(request.Features, site, recorded, all);
+        }
 
-        var earlier = all.Where(each => each.EndTimeInMillis <= (Record!.SnapshotsUntil ?? long.MaxValue)).ToList();
-        var plans = await PlansOfAsync(Choose(request, site, earlier), site);
-        return plans.TrueForAll(plan => plan.Pending.Count == 0);
+        var (choice, _) = await ChooseAsync(request, site);
+        return (await PlansOfAsync(choice, site)).TrueForAll(plan => plan.Pending.Count == 0);
     }
 
-    private SnapshotChoice Choose(RestoreRequest request, RestoreSite site, List<SnapshotContent> snapshots)
+    /// <summary>An interrupted run chooses among the same snapshots as before.</summary>
+    private async Task<(SnapshotChoice Choice, List<SnapshotContent> Among)> ChooseAsync(RestoreRequest request, RestoreSite site)
     {
         var asked = Record is { SnapshotsUntil: null } ? request with { Snapshot = Record.Snapshot } : request;
-        return SnapshotChoice.For(snapshots, asked, site.Oldest);
+        var catalogue = await session.CatalogueAsync();
+        var snapshots = await catalogue.ForAsync(asked, site.Oldest, Record?.SnapshotsUntil, Cancellation);
+        return (SnapshotChoice.For(snapshots, asked, site.Oldest), snapshots);
     }
 
     private async Task<List<RestorePlan>> PlansOfAsync(SnapshotChoice choice, RestoreSite site)

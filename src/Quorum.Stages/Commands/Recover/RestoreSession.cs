@@ -1,5 +1,6 @@
 using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Mending;
 using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
@@ -18,6 +19,7 @@ internal sealed class RestoreSession
     private readonly RestoreRequest _request;
 
     private bool _mustCloseSource;
+    private SnapshotCatalogue? _catalogue;
 
     /// <summary>The records of all unfinished restores, as SSM has them.</summary>
     private RestoreRecord? _stored;
@@ -130,6 +132,10 @@ internal sealed class RestoreSession
         var hasRegistered = await Source.OpenAsync(Client, Cancellation);
         _mustCloseSource = hasRegistered || changes;
     }
+
+    /// <summary>The snapshots of <see cref="Repository"/>. They are listed once.</summary>
+    public async Task<SnapshotCatalogue> CatalogueAsync() =>
+        _catalogue ??= await SnapshotCatalogue.ListAsync(Client, Repository, Cancellation);
 
     public async Task CloseSourceAsync()
     {

@@ -21,6 +21,8 @@ internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
 
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override bool StopsNodes => true;
+
     public override string Example => "--slot-to-wipe es-a1";
 
     // The name itself is checked later. Only the stack knows all names, because it also has the slots that are leaving.

@@ -13,4 +13,7 @@ internal enum RunStop
     Locked,
 
     Interrupted,
+
+    /// <summary>The run has stopped by itself, because its job or its credentials were about to end.</summary>
+    OutOfTime,
 }

@@ -31,6 +31,7 @@ internal sealed record RunSubject
     public string? Refusal => Stop switch
     {
         RunStop.BeforeAnyChange => "stopped before it changed the cluster",
+        RunStop.OutOfTime => "ran out of time, and is not finished",
         RunStop.Locked => "was blocked by another run",
         _ => null,
     };

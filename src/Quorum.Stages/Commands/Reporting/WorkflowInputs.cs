@@ -12,6 +12,9 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
     /// <summary>Only a job that takes these inputs sets it, to the name of its GitHub environment.</summary>
     public const string EnvironmentVariable = "QUORUM_WORKFLOW_ENVIRONMENT";
 
+    /// <summary>The workflow's input <c>only</c>. It is empty where the workflow is older than that input.</summary>
+    public const string OnlyVariable = "QUORUM_WORKFLOW_ONLY";
+
     private const string Refresh = $"{Invocation.Script} RefreshInstances", Deploy = $"{Invocation.Script} Deploy";
 
     /// <summary>GitHub names the workflow that was started, as <c>owner/name/.github/workflows/file@ref</c>.</summary>
@@ -30,11 +33,21 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
             .Select(part => Start(part.Text, environment, report.Succeeded))
             .Distinct()
             .ToList();
+        if (report.Subject.Stop == RunStop.OutOfTime) starts = [Start("", environment, hasSucceeded: false) + OnlyUnfinished(environment)];
+
         if (starts is []) return "";
 
         var lines = string.Concat(starts.Select(start => $"- `{start}`\n"));
         return $"\n### The same advice for this workflow\n\n{lines}";
     }
+
+    /// <summary>Production follows staging as usual, unless this run was not to reach it.</summary>
+    private string OnlyUnfinished(string environment) => variable(OnlyVariable) switch
+    {
+        null or "" => "",
+        "both" when environment == "staging" => "",
+        _ => $" -f only={environment}",
+    };
 
     private static bool IsOfTheWorkflow(string command) =>
         IsRefresh(command) || (command.StartsWith(Deploy, StringComparison.Ordinal) && Option.IsMatch(command));

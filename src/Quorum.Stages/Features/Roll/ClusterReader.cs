@@ -48,7 +48,7 @@ internal sealed class ClusterReader(
         };
         if (answers.Disagreement is { } why) return ClusterSnapshot.Unreachable(at, why, goal.Slots.Length);
 
-        var views = Views(nodes, stats, DiskWatermark.Low(settings));
+        var views = Views(nodes, stats, settings);
         var (voters, foreign, absent) = Voters(voting.LastCommitted, views);
         return new ClusterSnapshot
         {
@@ -105,8 +105,9 @@ internal sealed class ClusterReader(
     private static HashSet<(string, int)>? Unsaved(IReadOnlyList<RunningSnapshot> snapshots) =>
         snapshots.Any(snapshot => snapshot.Unsaved is null) ? null : [.. snapshots.SelectMany(snapshot => snapshot.Unsaved!)];
 
-    private NodeView?[] Views(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<NodeStats>? stats, DiskWatermark low)
+    private NodeView?[] Views(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<NodeStats>? stats, ClusterSettings settings)
     {
+        var low = DiskWatermark.Low(settings);
         var views = new NodeView?[goal.Slots.Length];
         foreach (var node in nodes)
         {
@@ -118,6 +119,7 @@ internal sealed class ClusterReader(
                 (disk?.DiskUsedPercent ?? double.NaN) / 100, node.Started, low.ShareOn(disk))
             {
                 Attributes = node.Attributes,
+                CopyRate = CopyRate.Of(node, settings),
             };
         }
         return views;

@@ -2,6 +2,7 @@ using Quorum.Elasticsearch;
 using Quorum.Features.Roll;
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Roll;
 
@@ -91,17 +92,18 @@ public sealed class ElasticsearchAdapter(
     public ValueTask RetryFailedCopiesAsync(CancellationToken cancellation) =>
         Sorted(client => client.RetryFailedCopiesAsync(cancellation));
 
-    async ValueTask<IReadOnlyDictionary<string, long>> IElasticsearchPort.WorkDoneAsync(CancellationToken cancellation)
+    async ValueTask<IReadOnlyDictionary<string, WorkDone>> IElasticsearchPort.WorkDoneAsync(CancellationToken cancellation)
     {
-        List<(string Name, long Done)> work = [];
+        List<(string Name, WorkDone Done)> work = [];
         await Sorted(async client =>
         {
             var (recoveries, snapshots) = (client.RecoveriesAsync(cancellation), client.RunningSnapshotsAsync(cancellation));
             await Task.WhenAll(recoveries, snapshots);
-            foreach (var each in await recoveries) work.Add((each.ShardName, each.BytesRecovered + each.TranslogOpsRecovered));
-            foreach (var each in await snapshots) work.Add((each.Name, each.Copied));
+            foreach (var each in await recoveries)
+                work.Add((each.ShardName, new(each.BytesRecovered, each.Bytes, each.TranslogOpsRecovered)));
+            foreach (var each in await snapshots) work.Add((each.Name, new(each.Copied, each.Bytes)));
         });
-        return work.AggregateBy(each => each.Name, 0L, (sum, each) => sum + each.Done).ToDictionary();
+        return work.AggregateBy(each => each.Name, default(WorkDone), (sum, each) => sum.Plus(each.Done)).ToDictionary();
     }
 
     /// <summary>Makes a call on the nodes that were read last, with the exceptions of a port.</summary>

@@ -1,3 +1,4 @@
+using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Rollout;
 using Quorum.Settings;
@@ -42,9 +43,12 @@ public static class RollPolicies
     /// </summary>
     private static readonly TimeSpan BalancerDrain = TimeSpan.FromSeconds(65);
 
-    /// <summary>A roll of a cluster with a load balancer takes each slot out of it first.</summary>
-    public static Policy Behind(InfraOutputs infra, Policy policy) =>
-        policy with { BalancerDrain = infra.LoadBalancerDnsName is null ? TimeSpan.Zero : BalancerDrain };
+    /// <summary>A roll of a cluster with a load balancer takes each slot out of it first. Every roll halts before its run ends.</summary>
+    public static Policy Behind(InfraOutputs infra, Policy policy) => policy with
+    {
+        BalancerDrain = infra.LoadBalancerDnsName is null ? TimeSpan.Zero : BalancerDrain,
+        StopsAt = RunEnd.Current?.StopsAt,
+    };
 
     public static Policy For(QuorumSettings settings)
     {

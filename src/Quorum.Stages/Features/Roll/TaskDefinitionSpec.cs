@@ -1,5 +1,6 @@
 using Amazon.ECS;
 using Amazon.ECS.Model;
+using Quorum.Features.Provisioning;
 using Quorum.Features.Roll;
 using Quorum.Foundation;
 using Quorum.Infra;
@@ -21,7 +22,7 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
     /// <summary>Oldest version known to accept <c>http.shutdown_grace_period</c>; 7.17.29 refuses it.</summary>
     private static readonly ElasticsearchVersion GracePeriodFrom = new(8, 16, 0);
 
-    private static readonly ElasticsearchVersion ReadinessFrom = new(8, 2, 0);
+    private static readonly ElasticsearchVersion ReadinessFrom = new(8, 2, 0), BandwidthFrom = new(8, 1, 0);
 
     public const string ContainerName = "elasticsearch";
 
@@ -214,6 +215,10 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
             if (ReadinessPort.NeedsFile(ElasticsearchVersion.Parse(settings.ElasticsearchVersion)))
                 environment[ReadinessPort.FileVariable] = "empty";
         }
+        var knowsBandwidth = ElasticsearchVersion.Parse(settings.ElasticsearchVersion) >= BandwidthFrom;
+        if (knowsBandwidth && new SlotBandwidth(slot.InstanceType, slot.VolumeThroughput).Setting is { } bandwidth)
+            environment[SlotBandwidth.Variable] = bandwidth;
+
         if (slot.Roles.Count > 0)
             environment["node.roles"] = slot.Roles is [SlotSpec.CoordinatingOnly] ? "[]" : string.Join(',', slot.Roles);
         if (settings.Cloud == CloudKind.Local) environment["path.repo"] = ContainerSnapshotPath;

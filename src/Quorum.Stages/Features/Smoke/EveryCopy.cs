@@ -29,7 +29,7 @@ internal static class EveryCopy
 
     internal static async Task<IReadOnlyList<ShardCopy>> CopiesAsync(
         ElasticsearchClient client, string index, CancellationToken cancellation) =>
-        [.. (await client.ShardsAsync(cancellation)).Where(copy => copy.Index == index && copy.Serves)];
+        [.. (await client.ShardsOfAsync([index], cancellation)).Where(copy => copy.Index == index && copy.Serves)];
 
     /// <summary>Reads what was refreshed. Reads that go at once share a command of the bastion.</summary>
     internal static async Task<IReadOnlyList<CopyContent>> ReadAsync(
@@ -50,24 +50,32 @@ internal static class EveryCopy
         }
     }
 
+    /// <summary>A replica that waits for its turn behind other recoveries is waited for as long as those copy bytes.</summary>
     /// <returns>False when the index is not green within the time.</returns>
     internal static async Task<bool> GreenAsync(
         ElasticsearchClient client, string index, TimeSpan within, IClock clock, CancellationToken cancellation)
     {
-        var deadline = clock.Now + within;
-        await foreach (var waited in new Wait($"the index {index} to be green", within, Pause, clock).LooksAsync(cancellation))
+        var wait = new Wait($"the index {index} to be green", within, Pause, clock);
+        ElasticsearchException? last = null;
+        await foreach (var _ in wait.LooksAsync(cancellation))
         {
             try
             {
-                var wait = TimeSpan.FromTicks(Math.Clamp((within - waited).Ticks, 0, Slice.Ticks));
-                var health = await client.WaitAsync(Green, wait, cancellation, index);
+                last = null;
+                var health = await client.WaitAsync(Green, within < Slice ? within : Slice, cancellation, index);
                 if (health is { Status: HealthStatus.Green, TimedOut: false }) return true;
+
+                var lacksItsReplica = health is { Status: HealthStatus.Yellow, UnassignedShards: > 0 };
+                if (lacksItsReplica && await client.IsReplicaThrottledAsync(index, cancellation))
+                    wait.NoteWork((await client.RecoveriesAsync(cancellation)).Sum(each => each.BytesRecovered));
             }
-            catch (ElasticsearchException) when (clock.Now < deadline)
+            catch (ElasticsearchException failure)
             {
-                // There may be no master or no node for a moment: ask again until the deadline.
+                // There may be no master or no node for a moment: ask again until the limit.
+                last = failure;
             }
         }
-        return false;
+
+        return last is null ? false : throw last;
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using ClusterAnswers = Quorum.Rollout.Observing.ClusterAnswers;
 
@@ -39,7 +40,7 @@ public sealed record SmokeObservation
 
     public required Reading<IReadOnlyList<SnapshotRepository>> Repositories { get; init; }
 
-    /// <summary>Of all repositories.</summary>
+    /// <summary>The recent ones of each repository that the cluster writes to. Most come without their indices.</summary>
     public required Reading<IReadOnlyList<SnapshotInfo>> Snapshots { get; init; }
 
     /// <summary>Certificates of all nodes that have a private key; empty with plain HTTP.</summary>
@@ -199,8 +200,11 @@ public sealed record SmokeObservation
     private static async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
         var all = new List<SnapshotInfo>();
-        foreach (var repository in await client.RepositoriesAsync(cancellation))
-            all.AddRange(await client.SnapshotsAsync(repository.Name, cancellation));
+        // A repository that is only read is another cluster's.
+        var repositories = await client.RepositoriesAsync(cancellation);
+        foreach (var repository in repositories.Where(each => each.Settings.GetValueOrDefault("readonly") != "true"))
+            all.AddRange(await WholeSnapshots.ReadRecentAsync(client, repository.Name, cancellation));
+
         return all;
     }
 

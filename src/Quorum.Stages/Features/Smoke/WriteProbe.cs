@@ -82,9 +82,8 @@ public sealed class WriteProbe(ElasticsearchClient client, IClock clock)
 
     private async Task RemoveAbandonedAsync(CancellationToken cancellation)
     {
-        foreach (var index in await client.IndexSettingsAsync(cancellation))
-            if (index.Name.StartsWith(IndexPrefix, StringComparison.Ordinal)
-                && long.TryParse(index["index.creation_date"], CultureInfo.InvariantCulture, out var made)
+        foreach (var index in await client.IndexSettingsAsync(IndexPrefix, cancellation))
+            if (long.TryParse(index["index.creation_date"], CultureInfo.InvariantCulture, out var made)
                 && clock.Now - DateTimeOffset.FromUnixTimeMilliseconds(made) > Abandoned)
                 await client.DeleteIndexAsync(index.Name, cancellation);
     }

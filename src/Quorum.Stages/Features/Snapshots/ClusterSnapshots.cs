@@ -81,25 +81,37 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
     }
 
     /// <summary>Newest complete snapshot of the whole cluster; null when there is none, or no repository.</summary>
-    public async Task<SnapshotInfo?> NewestAsync(CancellationToken cancellation)
+    public async Task<SnapshotInfo?> NewestAsync(CancellationToken cancellation) => await NewestHeadAsync(cancellation) is { } newest
+        ? (await client.SnapshotsAsync(goal.Name, newest.Snapshot, cancellation)).SingleOrDefault()
+        : null;
+
+    /// <summary>Works like <see cref="NewestAsync"/>, but may leave the snapshot's indices out.</summary>
+    internal async Task<SnapshotInfo?> NewestHeadAsync(CancellationToken cancellation)
     {
-        var listing = client.SnapshotsAsync(goal.Name, cancellation);
+        var listing = WholeSnapshots.ReadRecentAsync(client, goal.Name, cancellation);
         if ((await client.RepositoriesAsync(cancellation)).All(each => each.Name != goal.Name)) return null;
 
-        var all = await listing;
-        var newest = all.Where(WholeSnapshots.MayBeWhole).MaxBy(each => each.Ended);
+        var recent = await listing;
+        var newest = recent.Where(WholeSnapshots.MayBeWhole).MaxBy(each => each.Ended);
         if (newest is null || WholeSnapshots.IsOwn(newest)) return newest;
 
         var shards = await client.ShardsAsync(cancellation);
-        return WholeSnapshots.Newest(all, shards.Select(copy => copy.Index));
+        return WholeSnapshots.Newest(recent, shards.Select(copy => copy.Index));
     }
 
     /// <summary>Returns the newest complete snapshot that was taken for this reason, or null.</summary>
-    internal async Task<SnapshotInfo?> NewestForAsync(string why, CancellationToken cancellation)
+    internal ValueTask<SnapshotInfo?> NewestForAsync(string why, CancellationToken cancellation) =>
+        client.SnapshotHeadsAsync(goal.Name, $"quorum-{why}-*", cancellation).FirstOrDefaultAsync(WholeSnapshots.MayBeWhole, cancellation);
+
+    /// <summary>Returns the name of the newest snapshot if it lacks shards, or is going to.</summary>
+    internal async Task<string?> NewestIfPartialAsync(CancellationToken cancellation)
     {
-        var all = await client.SnapshotsAsync(goal.Name, cancellation);
-        var taken = all.Where(each => IsFor(why, each.Snapshot));
-        return taken.Where(WholeSnapshots.MayBeWhole).MaxBy(each => each.Ended);
+        var heads = client.SnapshotHeadsAsync(goal.Name, ElasticsearchClient.AllSnapshots, cancellation);
+        var newest = await heads.FirstOrDefaultAsync(each => !WholeSnapshots.IsScratch(each.Snapshot), cancellation);
+        if (newest is not { IsRunning: true }) return newest is { State: "PARTIAL" } ? newest.Snapshot : null;
+
+        var running = await client.RunningSnapshotsAsync(cancellation);
+        return running.Any(each => each.Name == newest.Snapshot && each.HasFailures) ? newest.Snapshot : null;
     }
 
     /// <summary>Takes a snapshot and waits for its success: state SUCCESS and no failed shard.</summary>
@@ -131,7 +143,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
     internal async Task<SnapshotInfo> TakeOrAdoptAsync(string why, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var running = await client.RunningSnapshotsAsync(cancellation);
-        var begun = running.FirstOrDefault(each => each.Repository == goal.Name && IsFor(why, each.Name));
+        var begun = running.FirstOrDefault(each => each.Repository == goal.Name && IsFor(why, each.Name) && !each.HasFailures);
         return begun is null ? await TakeAsync(why, null, progress, cancellation) : await FollowAsync(begun.Name, progress, cancellation);
     }
 

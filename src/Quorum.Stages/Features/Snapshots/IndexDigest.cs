@@ -13,7 +13,7 @@ public sealed record IndexDigest(long Count, string Sha256)
     /// <summary>Comparing a larger index would take too long.</summary>
     public const long MostDocuments = 200_000;
 
-    private const int PageSize = 500, ShortLength = 16;
+    private const int ShortLength = 16;
 
     private static readonly TimeSpan BastionLimit = TimeSpan.FromMinutes(20);
 
@@ -29,10 +29,12 @@ public sealed record IndexDigest(long Count, string Sha256)
         if (client.ByCommands) return await OnTheBastionAsync(client, index, most, cancellation);
         var count = await client.CountAsync(index, cancellation);
         if (count > most) return new(count, "");
-        var documents = new List<(string Id, byte[] Source)>();
-        await foreach (var document in client.AllDocumentsAsync(index, PageSize, cancellation))
-            documents.Add((document.Id, SHA256.HashData(Encoding.UTF8.GetBytes(document.Text))));
-        return Of(documents);
+        return await client.ReadDocumentsAsync(new(index), SumAsync, cancellation);
+
+        async Task<IndexDigest> SumAsync(IAsyncEnumerable<FoundDocument[]> pages) => Of(await pages
+            .SelectMany(page => page)
+            .Select(document => (document.Id, SHA256.HashData(Encoding.UTF8.GetBytes(document.Text))))
+            .ToListAsync(cancellation));
     }
 
     /// <summary>All that was written so far.</summary>

@@ -75,7 +75,8 @@ internal sealed class ClusterStack : IDisposable
 
     public Task<Dictionary<string, string>> DecideAdoptionAsync(CancellationToken cancellation)
     {
-        var lookup = new Lookup(service => Clients.Signed(service), Settings.AccountId, Settings.Region, cancellation);
+        var lookup = new Lookup(
+            service => Clients.Signed(service), () => Clients.Kms(), Settings.AccountId, Settings.Region, cancellation);
         return new Adoption(lookup.FindAsync, Settings.Provision.Allow).DecideAsync(State);
     }
 

@@ -1,5 +1,7 @@
 using Amazon.EC2;
 using Amazon.ECS;
+using Amazon.KeyManagementService;
+using Amazon.S3;
 using Amazon.SimpleSystemsManagement;
 using Quorum.Aws;
 using Quorum.Features.Stacks.Engines;
@@ -15,7 +17,13 @@ internal sealed record StackClients(IAmazonECS Ecs, IAmazonEC2 Ec2, IAmazonSimpl
     /// <summary>No other command of Quorum can be changing the cluster.</summary>
     public bool HoldsClusterLock { get; init; }
 
-    public static StackClients Of(AwsClients aws) => new(aws.Ecs, aws.Ec2, aws.Ssm, aws.Signed);
+    /// <summary>Few runs need S3 or KMS, so their clients are made on first use.</summary>
+    public required Func<IAmazonS3> S3 { get; init; }
+
+    /// <inheritdoc cref="S3"/>
+    public required Func<IAmazonKeyManagementService> Kms { get; init; }
+
+    public static StackClients Of(AwsClients aws) => new(aws.Ecs, aws.Ec2, aws.Ssm, aws.Signed) { S3 = aws.S3, Kms = aws.Kms };
 }
 
 /// <summary>How a stage reaches a stack.</summary>

@@ -113,7 +113,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
     private Task<T> OnBucketAsync<T>(GraphResource bucket, string done, string right, Func<S3Bucket, Task<T>> call) => AwsFailures.Explain(
         $"The bucket {bucket.Name} could not be {done}",
         right,
-        () => call(new(stack.Clients.Signed, bucket.Text("bucket") ?? bucket.Id!, Settings.AccountId)));
+        () => call(new(stack.Clients.S3(), bucket.Text("bucket") ?? bucket.Id!, Settings.AccountId)));
 
     /// <summary>The command that has deleted some data can be run again. Any other unknown name is a slip, and is refused.</summary>
     private bool IsDeletedAlready(string name)

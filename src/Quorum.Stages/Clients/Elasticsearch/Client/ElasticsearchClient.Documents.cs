@@ -11,15 +11,43 @@ namespace Quorum.Elasticsearch;
 public sealed partial class ElasticsearchClient
 {
     /// <summary>Every copy of every shard, in the order index, shard, primary first, node.</summary>
-    public async Task<IReadOnlyList<ShardCopy>> ShardsAsync(CancellationToken cancellation)
+    public Task<IReadOnlyList<ShardCopy>> ShardsAsync(CancellationToken cancellation) => CopiesAtAsync("/_cat/shards", cancellation);
+
+    /// <summary>The copies of these indices. An index that is not there has none.</summary>
+    internal async Task<IReadOnlyList<ShardCopy>> ShardsOfAsync(IReadOnlyCollection<string> indices, CancellationToken cancellation)
     {
-        var wire = await GetAsync<List<WireShard>>(
-            "/_cat/shards?format=json&h=index,shard,prirep,state,node,id,unassigned.reason", cancellation);
+        try
+        {
+            if (InBatches(indices).ToList() is [var names]) return await CopiesAtAsync($"/_cat/shards/{Escape(names)}", cancellation);
+        }
+        catch (ElasticsearchException one) when (one.Status is HttpStatusCode.NotFound or HttpStatusCode.BadRequest)
+        {
+            // One that is missing or closed fails the question for all of them.
+        }
+
+        return [.. (await ShardsAsync(cancellation)).Where(copy => indices.Contains(copy.Index))];
+    }
+
+    /// <summary>Counts all indices in one request, but roughly: nested documents count, and those that await a refresh do not.</summary>
+    internal async Task<Dictionary<string, long>> RoughCountsAsync(CancellationToken cancellation)
+    {
+        var copies = await GetAsync<List<WireDocuments>>("/_cat/shards?format=json&h=index,prirep,docs", cancellation);
+        var primaries = copies.Where(copy => copy.Prirep == "p");
+        return primaries.AggregateBy(copy => copy.Index, 0L, (sum, copy) => sum + (copy.Docs ?? 0)).ToDictionary();
+    }
+
+    private async Task<IReadOnlyList<ShardCopy>> CopiesAtAsync(string path, CancellationToken cancellation)
+    {
+        const string columns = "index,shard,prirep,state,node,id,unassigned.reason";
+        var wire = await GetAsync<List<WireShard>>($"{path}?format=json&h={columns}", cancellation);
         return
         [
             // While a copy relocates, the node reads "es-a1 -> 10.0.1.5 <id> es-b1".
             .. wire.Select(copy => new ShardCopy(
-                    copy.Index, copy.Shard, copy.Prirep == "p", copy.State, copy.Node?.Split(" -> ", 2)[0], copy.Id, copy.Reason))
+                    copy.Index, copy.Shard, copy.Prirep == "p", copy.State, copy.Node?.Split(" -> ", 2)[0], copy.Id, copy.Reason)
+                {
+                    TargetName = copy.Node?.Split(' ') is [_, "->", .., var target] ? target : null,
+                })
                 .OrderBy(copy => copy.Index, StringComparer.Ordinal)
                 .ThenBy(copy => copy.Shard)
                 .ThenByDescending(copy => copy.Primary)
@@ -129,44 +157,6 @@ public sealed partial class ElasticsearchClient
     public async Task<long> CountAsync(string index, CancellationToken cancellation) =>
         (await PageAsync(new(HttpMethod.Get, $"/{Escape(index)}/_count"), cancellation)).Count;
 
-    /// <summary>Reads every document of an index, page by page, from one consistent view.</summary>
-    public IAsyncEnumerable<FoundDocument> AllDocumentsAsync(string index, int pageSize, CancellationToken cancellation) =>
-        ScrollAsync(index, "", pageSize, cancellation);
-
-    private async IAsyncEnumerable<FoundDocument> ScrollAsync(
-        string index,
-        string query,
-        int pageSize,
-        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation,
-        JsonObject? search = null)
-    {
-        const string keep = "1m";
-        var all = search ?? [];
-        all["size"] = pageSize;
-        all["sort"] = new JsonArray("_doc");
-        var path = $"/{Escape(index)}/_search?scroll={keep}{query}";
-        var page = await PageAsync(new(HttpMethod.Post, path) { Body = Json(all) }, cancellation);
-        try
-        {
-            while (page.Hits is { Hits: { Count: > 0 } hits })
-            {
-                foreach (var hit in hits) yield return hit;
-                // Not repeated: the next call would skip a page whose answer was lost.
-                page = await PageAsync(
-                    new(HttpMethod.Post, "/_search/scroll", MayRepeat: false)
-                    {
-                        Body = Json(new JsonObject { ["scroll"] = keep, ["scroll_id"] = page.ScrollId }),
-                    },
-                    cancellation);
-            }
-        }
-        finally
-        {
-            if (page.ScrollId is { } open)
-                await DeleteAsync("/_search/scroll", default, body: new JsonObject { ["scroll_id"] = new JsonArray(open) });
-        }
-    }
-
     private static string Refresh(bool refresh) => refresh ? "?refresh=true" : "";
 
     private static string OnNode(string nodeId) => $"preference={Escape($"_only_nodes:{nodeId}")}";
@@ -176,6 +166,8 @@ public sealed partial class ElasticsearchClient
     private sealed record WireShard(
         string Index, int Shard, string Prirep, ShardState State, string? Node = null, string? Id = null,
         [property: JsonPropertyName("unassigned.reason")] string? Reason = null);
+
+    private sealed record WireDocuments(string Index, string Prirep, long? Docs = null);
 
     private sealed record WirePage(
         WireHits? Hits = null, long Count = 0, [property: JsonPropertyName("_scroll_id")] string? ScrollId = null);

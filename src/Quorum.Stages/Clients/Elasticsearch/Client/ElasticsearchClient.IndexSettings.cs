@@ -29,6 +29,13 @@ public sealed partial class ElasticsearchClient
         ];
     }
 
+    /// <param name="start">The beginning of their names, which has no dot first.</param>
+    internal async Task<IReadOnlyList<IndexSettings>> IndexSettingsAsync(string start, CancellationToken cancellation)
+    {
+        var found = await GetAsync<Dictionary<string, WireSettings>>($"/{Escape(start)}*/_settings?{AllFlat}", cancellation);
+        return [.. found.Select(index => new IndexSettings(index.Key, Flat(index.Value.Settings)))];
+    }
+
     private sealed record WireSettings(Dictionary<string, JsonElement> Settings);
 
     private sealed record WireDottedState(WireDottedIndices? Metadata = null);

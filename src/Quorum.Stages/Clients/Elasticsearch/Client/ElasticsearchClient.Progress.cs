@@ -9,7 +9,7 @@ public sealed partial class ElasticsearchClient
         + ",snapshots.stats.incremental,snapshots.stats.processed,snapshots.indices.*.shards.*.stage";
 
     private const string RecoveriesPath =
-        "/_cat/recovery?format=json&active_only=true&bytes=b&h=index,shard,bytes_recovered,translog_ops_recovered";
+        "/_cat/recovery?format=json&active_only=true&bytes=b&h=index,shard,bytes,bytes_recovered,translog_ops_recovered";
 
     /// <returns>Number of snapshots being taken now.</returns>
     public async Task<int> SnapshotsUnderWayAsync(CancellationToken cancellation) => (await RunningSnapshotsAsync(cancellation)).Count;
@@ -36,7 +36,8 @@ public sealed partial class ElasticsearchClient
         var unsaved = status.Indices?.SelectMany(index => index.Value.Shards
             .Where(shard => shard.Value.Stage is not ("DONE" or "FAILURE"))
             .Select(shard => (index.Key, ParseNumber(shard.Key))));
-        return new(status.Repository, status.Snapshot, bytes, copied, unsaved?.ToList());
+        var stages = (status.Indices ?? []).Values.SelectMany(index => index.Shards.Values).Select(shard => shard.Stage);
+        return new(status.Repository, status.Snapshot, bytes, copied, unsaved?.ToList()) { HasFailures = stages.Contains("FAILURE") };
     }
 
     private sealed record WireStatuses(List<WireStatus>? Snapshots = null);

@@ -68,16 +68,6 @@ public sealed partial class ElasticsearchClient
     /// <summary>The master changes this many indices well within a request's time.</summary>
     private const int NamesPerPath = 100;
 
-    /// <param name="snapshot">A snapshot's name. Null lists all snapshots, without the sizes of their indices.</param>
-    public async Task<IReadOnlyList<SnapshotContent>> SnapshotContentsAsync(
-        string repository, string? snapshot, CancellationToken cancellation)
-    {
-        var which = snapshot is null ? "_all?ignore_unavailable=true" : $"{Escape(snapshot)}?index_details=true";
-        var path = $"/_snapshot/{Escape(repository)}/{which}";
-        var contents = await GetAsync<WireContents>(path, cancellation, RepositoryTime);
-        return contents.Snapshots;
-    }
-
     /// <summary>Starts a restore. Elasticsearch accepts all of it or nothing.</summary>
     public Task RestoreAsync(string repository, string snapshot, RestoreOrder order, CancellationToken cancellation)
     {
@@ -147,7 +137,6 @@ public sealed partial class ElasticsearchClient
         return SendAsync<JsonObject>(call, cancellation);
     }
 
-    private sealed record WireContents(List<SnapshotContent> Snapshots);
 
     private sealed record WireName(string Name);
 }

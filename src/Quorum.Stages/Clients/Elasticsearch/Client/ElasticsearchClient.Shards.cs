@@ -10,7 +10,6 @@ namespace Quorum.Elasticsearch;
 // This part mends an index that has lost shards.
 public sealed partial class ElasticsearchClient
 {
-    private const int CopiedAtOnce = 500;
 
     private static readonly TimeSpan BulkTime = TimeSpan.FromSeconds(60);
 
@@ -25,6 +24,10 @@ public sealed partial class ElasticsearchClient
             OutdatedOn: HolderOfACopy(said),
             Why: $"{said["allocate_explanation"] ?? "it has a primary again"}");
     }
+
+    /// <summary>Returns true when the first shard's replica only waits for other recoveries to end.</summary>
+    internal async Task<bool> IsReplicaThrottledAsync(string index, CancellationToken cancellation) =>
+        $"{(await ExplainAsync(index, 0, primary: false, cancellation))["can_allocate"]}" == "throttled";
 
     /// <returns>The name of a node that has readable files of the shard; null when none has.</returns>
     private static string? HolderOfACopy(JsonObject explanation)
@@ -107,19 +110,8 @@ public sealed partial class ElasticsearchClient
 
     internal async Task<long> CountInAsync(string index, IEnumerable<int> shards, CancellationToken cancellation)
     {
-        var page = await PageAsync(new(HttpMethod.Get, $"/{Escape(index)}/_count?{InShards(shards)}"), cancellation);
+        var page = await PageAsync(new(HttpMethod.Get, $"/{Escape(index)}/_count?{DocumentQuery.Preference(shards)}"), cancellation);
         return page.Count;
-    }
-
-    /// <summary>Reads the documents of some shards, each with its routing and version.</summary>
-    /// <param name="asksForVectors">From 9.2 on, a search leaves vectors out unless it asks for them.</param>
-    internal IAsyncEnumerable<FoundDocument[]> PagesInAsync(
-        string index, IEnumerable<int> shards, bool asksForVectors, CancellationToken cancellation)
-    {
-        var search = new JsonObject { ["version"] = true };
-        if (asksForVectors) search["_source"] = new JsonObject { ["exclude_vectors"] = false };
-
-        return ScrollAsync(index, $"&{InShards(shards)}", CopiedAtOnce, cancellation, search).Chunk(CopiedAtOnce);
     }
 
     /// <summary>Writes the documents as they were read, with their routing and version.</summary>
@@ -166,12 +158,6 @@ public sealed partial class ElasticsearchClient
         }
 
         return Encoding.UTF8.GetBytes(lines.ToString());
-    }
-
-    private static string InShards(IEnumerable<int> shards)
-    {
-        var preference = $"_shards:{string.Join(',', shards)}";
-        return $"preference={Escape(preference)}";
     }
 
     private sealed record WireRefreshes(

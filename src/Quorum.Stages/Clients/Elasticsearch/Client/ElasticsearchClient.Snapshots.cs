@@ -19,29 +19,6 @@ public sealed partial class ElasticsearchClient
         return [.. wire.Select(pair => new SnapshotRepository(pair.Key, pair.Value.Type, Flat(pair.Value.Settings)))];
     }
 
-    public Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(string repository, CancellationToken cancellation) =>
-        SnapshotsAsync(repository, "_all", cancellation);
-
-    /// <param name="name">A name that no snapshot has gives an empty list.</param>
-    internal async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(string repository, string name, CancellationToken cancellation)
-    {
-        var wire = await GetAsync<WireSnapshots>(
-            $"/_snapshot/{Escape(repository)}/{Escape(name)}?ignore_unavailable=true", cancellation, RepositoryTime);
-        return
-        [
-            .. (wire.Snapshots ?? []).Select(each => new SnapshotInfo(repository, each.Snapshot, each.State, Time(each.EndTimeInMillis))
-            {
-                Indices = each.Indices ?? [],
-                Version = each.Version ?? "",
-                Shards = each.Shards?.Total ?? 0,
-                FailedShards = each.Shards?.Failed ?? 0,
-                Incomplete = [.. (each.Failures ?? []).Select(failure => failure.Index).Distinct()],
-                LacksGlobalState = each.IncludeGlobalState == false,
-                Policy = each.Metadata?["policy"]?.ToString(),
-            }),
-        ];
-    }
-
     /// <summary>Registers the repository without checking the nodes; <see cref="VerifyRepositoryAsync"/> does that.</summary>
     public Task PutRepositoryAsync(
         string name, string type, IReadOnlyDictionary<string, string?> settings, CancellationToken cancellation) =>
@@ -121,11 +98,4 @@ public sealed partial class ElasticsearchClient
         cancellation);
 
     private sealed record WireRepository(string Type, Dictionary<string, JsonElement>? Settings = null);
-
-    private sealed record WireSnapshots(List<WireSnapshot>? Snapshots = null);
-
-    private sealed record WireSnapshot(
-        string Snapshot, string State, long? EndTimeInMillis = null, List<string>? Indices = null, string? Version = null,
-        WireSearched? Shards = null, List<SnapshotFailure>? Failures = null, bool? IncludeGlobalState = null,
-        JsonObject? Metadata = null);
 }

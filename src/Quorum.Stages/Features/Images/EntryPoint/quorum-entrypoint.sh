@@ -14,6 +14,7 @@
 #   QUORUM_HTTPS_CERT, QUORUM_HTTPS_KEY               the team's own certificate for port 9200, both or none
 #   QUORUM_RESCUE_USER, QUORUM_NEXT_RESCUE_USER       NAME:HASH of superusers for the file realm; the second only during a rotation
 #   QUORUM_FILE_SETTINGS            when given, config/operator/settings.json is made unless the image has one
+#   QUORUM_BANDWIDTH                what the slot's volume and instance carry in a second, such as 500mb
 #   ELASTIC_PASSWORD                the bootstrap password, and
 #   QUORUM_KEYSTORE_<setting>       any other secure setting; both go into Elasticsearch's keystore, and no further
 #
@@ -350,6 +351,27 @@ add_file_settings() {
   printf '%s\n' '{"metadata":{"version":"1","compatibility":"8.4.0"},"state":{}}' >"$file"
 }
 
+# True when the name of one of the team's settings has this word, in the file or in a variable. The file may nest a name's parts.
+team_sets() {
+  local pair name
+  while IFS= read -r -d '' pair; do
+    name="${pair%%=*}"
+    if [[ "$name" == ES_SETTING_* ]]; then name="${name//__/-}" && name="${name//_/.}"; fi
+    [[ "${name,,}." != *".$1."* ]] || return 0
+  done < <(env -0)
+  grep -qsE "^[^#]*\\b$1\\b" "$home/config/elasticsearch.yml"
+}
+
+# Elasticsearch takes 40 % of the bandwidth for recoveries, restores and snapshots, unless indices.recovery.max_bytes_per_sec is set.
+# With TLS it compresses no answer by default, and Quorum often reads through a slow tunnel.
+add_defaults() {
+  local kind
+  if [[ -n "${QUORUM_BANDWIDTH:-}" ]] && ! team_sets bandwidth; then
+    for kind in disk.read disk.write network; do settings+=("node.bandwidth.recovery.$kind=$QUORUM_BANDWIDTH"); done
+  fi
+  if [[ -e "$secrets/node.crt" ]] && ! team_sets compression; then settings+=("http.compression=true"); fi
+}
+
 main() {
   local official="${QUORUM_OFFICIAL_ENTRYPOINT:-/usr/local/bin/docker-entrypoint.sh}" tini="${QUORUM_TINI:-/bin/tini}"
   # Anything but the server (a shell, elasticsearch-node) is a person's business: no checks.
@@ -371,6 +393,7 @@ main() {
   fill_keystore
   add_rescue_users
   add_file_settings
+  add_defaults
   say "starting $(setting node.name)"
   exec env "${dropped[@]}" "${settings[@]}" "$tini" -- "$official" eswrapper
 }

@@ -47,6 +47,9 @@ internal static class DataChecks
     private static Finding Green(ClusterHealth health, IReadOnlyList<ShardCopy> copies)
     {
         if (health.Status == HealthStatus.Green) return Pass($"green, {health.ActiveShards} copies active");
+        if (health.Status == HealthStatus.Yellow && OnlyNewShards(copies) is [_, ..] shards)
+            return Pass($"yellow only while new shards get their copies: {Some(shards)}");
+
         var missing = copies.Where(copy => !copy.Serves)
             .Select(copy =>
                 $"{copy.ShardName} {(copy.Primary ? "primary" : "replica")} {copy.State.ToString().ToLowerInvariant()}{copy.Why}")
@@ -56,6 +59,18 @@ internal static class DataChecks
                 + $"initializing{(missing.Count > 0 ? $": {Some(missing)}" : "")}");
     }
 
+    /// <summary>Returns the shards that lack copies if all of them are being made, and otherwise none.</summary>
+    public static List<string> OnlyNewShards(IEnumerable<ShardCopy> copies)
+    {
+        var lacking = copies.GroupBy(copy => copy.ShardName).Where(shard => !shard.All(copy => copy.Serves)).ToList();
+        return lacking.TrueForAll(IsBeingMade) ? lacking.ConvertAll(shard => shard.Key) : [];
+    }
+
+    /// <summary>A rollover, a shrink or a restore makes shards whose copies take time. Such a shard has lost nothing.</summary>
+    private static bool IsBeingMade(IEnumerable<ShardCopy> shard) =>
+        shard.Any(copy => copy.State == ShardState.Initializing)
+        && shard.All(copy => copy.Serves || copy.UnassignedReason is "INDEX_CREATED" or "NEW_INDEX_RESTORED" or "REPLICA_ADDED");
+
     private static Finding TwoZones(IReadOnlyList<ShardCopy> copies, SmokeObservation seen, SmokeExpectation expected)
     {
         var shards = copies.GroupBy(copy => copy.ShardName).ToList();
@@ -63,22 +78,23 @@ internal static class DataChecks
         var inRepository = shards.RemoveAll(shard => shard.Count() == 1 && seen.Mounted.Contains(shard.First().Index));
         var accepted = shards.RemoveAll(shard => shard.Count() == 1 && expected.AcceptsZeroReplicas);
         var narrow = from shard in shards
-                     where Zones(shard, seen.Zones) < 2
+                     where Zones(shard, seen.Zones) < 2 && !IsBeingMade(shard)
                      let started = shard.Count(copy => copy.Serves)
                      select $"{shard.Key} has {started} started {(started == 1 ? "copy" : "copies in one zone")}";
         return narrow.ToList() is { Count: > 0 } found
             ? Fail($"{found.Count} of {shards.Count} shards would not survive the loss of a zone: {Some(found)}")
             : Pass($"{shards.Count} shards, each in two zones or more"
                 + (inRepository > 0 ? $"; {inRepository} more mounted from snapshots" : "")
-                + (accepted > 0 ? $"; {accepted} more without a replica, as accepted" : ""));
+                + (accepted > 0 ? $"; {accepted} more have no replica, which SkipRules allows" : ""));
     }
 
     private static string Some(List<string> all) =>
         string.Join(", ", all.Take(ShardsShown)) + (all.Count > ShardsShown ? $" and {all.Count - ShardsShown} more" : "");
 
+    /// <summary>Like Elasticsearch, this counts a moving copy at its target: another may have entered the zone that it leaves.</summary>
     private static int Zones(IEnumerable<ShardCopy> shard, IReadOnlyDictionary<string, string> zones) => shard
         .Where(copy => copy.Serves)
-        .Select(copy => zones.GetValueOrDefault(copy.NodeName ?? "", ""))
+        .Select(copy => zones.GetValueOrDefault(copy.TargetName ?? copy.NodeName ?? "", ""))
         .Where(zone => zone.Length > 0)
         .Distinct()
         .Count();

@@ -54,10 +54,10 @@ internal static class HostChecks
             "GET /_health_report/<indicator> gives impacts and a diagnosis for each indicator",
             (seen, _) => seen.HealthReport.Judge(report => Of(
                 [
-                    .. Bad(report).OrderBy(pair => pair.Key, StringComparer.Ordinal)
+                    .. Bad(report).Where(pair => !IsOnlyForNewShards(pair, seen)).OrderBy(pair => pair.Key, StringComparer.Ordinal)
                         .Select(pair => $"{pair.Key} {pair.Value.Status.ToString().ToLowerInvariant()}: {pair.Value.Symptom}"),
                 ],
-                $"{report.Indicators.Count} indicators, none yellow or red")))
+                $"{report.Indicators.Count} indicators, none yellow or red{(Bad(report).Any() ? " but for new shards" : "")}")))
         {
             // Only a person can fix a full disk or a failing policy.
             Settles = seen => seen.HealthReport.Value is not { } report
@@ -144,6 +144,10 @@ internal static class HostChecks
     // An indicator is unknown when it has nothing to check, e.g. without a repository.
     private static IEnumerable<KeyValuePair<string, HealthIndicator>> Bad(HealthReport report) =>
         report.Indicators.Where(pair => pair.Value.Status is HealthStatus.Yellow or HealthStatus.Red);
+
+    private static bool IsOnlyForNewShards(KeyValuePair<string, HealthIndicator> indicator, SmokeObservation seen) =>
+        indicator is { Key: "shards_availability", Value.Status: HealthStatus.Yellow }
+        && DataChecks.OnlyNewShards(seen.Shards.Value ?? []).Count > 0;
 
     // A node that cannot be reached fails one-cluster-uuid, and new certificates would not bring it back.
     private static Finding Expiry(SmokeObservation seen)

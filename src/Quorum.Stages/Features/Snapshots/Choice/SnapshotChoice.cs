@@ -42,6 +42,24 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         return new(parts, unsaved, [$"  skip    {RestoreSelection.Listed(unsaved)}, which {which} holds whole"]);
     }
 
+    /// <summary>The whole cluster and a pattern mean what the newest whole snapshot holds.</summary>
+    public static bool NeedsAWholeOne(RestoreRequest request) => RestoreSelection.Patterns(request).Any(pattern => pattern.Contains('*'));
+
+    /// <summary>Returns true when the best candidates hold all that is asked for, so that no other can change the choice.</summary>
+    public static bool IsSettled(List<SnapshotContent> best, IReadOnlyList<SnapshotContent> all, RestoreRequest request)
+    {
+        if (NeedsAWholeOne(request) && !best.Exists(snapshot => WholeSnapshots.IsWhole(snapshot, all))) return false;
+        if (request.IsWholeCluster) return true;
+
+        var names = RestoreSelection.Patterns(request).SelectMany(pattern => NamesFor(pattern, best, all));
+        return names.All(name => best.Exists(snapshot => HoldsWhole(snapshot, name)))
+            && (request.Features is [] || best.Exists(HasFeatures));
+
+        bool HasFeatures(SnapshotContent snapshot) => snapshot.State == "SUCCESS"
+            && !WholeSnapshots.IsScratch(snapshot.Snapshot)
+            && !request.Features.Except(RestoreSelection.Features(snapshot)).Any();
+    }
+
     /// <summary>Returns the newest snapshot that the nodes can read and that has all shards of it, or null.</summary>
     /// <param name="name">An index, a data stream, or one backing index.</param>
     public static SnapshotContent? Best(IReadOnlyList<SnapshotContent> all, string name, ElasticsearchVersion oldest) =>

@@ -10,6 +10,9 @@ namespace Quorum.Features.Snapshots.Choice;
 /// </summary>
 internal static partial class WholeSnapshots
 {
+    /// <summary>A script that takes snapshots without a policy may have left hundreds.</summary>
+    private const int MostOpened = 10;
+
     /// <summary>What another snapshot held this shortly before is expected in a whole one too.</summary>
     private static readonly TimeSpan Recently = TimeSpan.FromHours(26);
 
@@ -22,6 +25,25 @@ internal static partial class WholeSnapshots
 
     public static bool MayBeWhole(SnapshotInfo snapshot) =>
         snapshot is { Complete: true, Ended: not null, LacksGlobalState: false } && !IsScratch(snapshot.Snapshot);
+
+    /// <summary>
+    /// Reads what <see cref="Newest"/> needs of a repository: the snapshots back to the newest whole one of Quorum's. Of the others,
+    /// the newest of each policy comes with its indices, because an older one lacks even more of today's.
+    /// </summary>
+    public static async Task<List<SnapshotInfo>> ReadRecentAsync(
+        ElasticsearchClient client, string repository, CancellationToken cancellation)
+    {
+        var recent = new List<SnapshotInfo>();
+        var opened = new HashSet<string>();
+        await foreach (var head in client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, cancellation))
+        {
+            var needsIndices = MayBeWhole(head) && !IsOwn(head) && opened.Count < MostOpened && opened.Add(head.Policy ?? head.Snapshot);
+            recent.AddRange(needsIndices ? await client.SnapshotsAsync(repository, head.Snapshot, cancellation) : [head]);
+            if (IsOwn(head)) break;
+        }
+
+        return recent;
+    }
 
     /// <summary>Returns the newest whole snapshot of a running cluster, or null.</summary>
     /// <param name="indices">The indices that the cluster has now.</param>
@@ -41,10 +63,19 @@ internal static partial class WholeSnapshots
         if (!MayBeWhole(snapshot)) return false;
         if (IsOwn(snapshot)) return true;
 
-        var earlier = all.Where(other => other.StartTimeInMillis < snapshot.StartTimeInMillis).ToList();
-        var lastOwn = earlier.Where(other => IsOwn(other) && MayBeWhole(other)).MaxBy(other => other.Started);
-        var witnesses = earlier.FindAll(other => ReferenceEquals(other, lastOwn) || IsRecentAndOther(other));
+        var witnesses = Witnesses(snapshot, all, isUnread: _ => false);
         return UserNames(witnesses.SelectMany(other => other.Indices)).IsSubsetOf(UserNames(snapshot.Indices));
+    }
+
+    /// <summary>Returns the earlier snapshots that show what the cluster had when somebody else took this one.</summary>
+    /// <param name="isUnread">Says whether a snapshot's indices are not known yet, so that it may have any.</param>
+    public static List<SnapshotContent> Witnesses(
+        SnapshotContent snapshot, IReadOnlyList<SnapshotContent> all, Func<SnapshotContent, bool> isUnread)
+    {
+        var earlier = all.Where(other => other.StartTimeInMillis < snapshot.StartTimeInMillis).ToList();
+        var own = earlier.Where(IsOwn).OrderByDescending(other => other.Started);
+        var lastOwn = own.FirstOrDefault(other => isUnread(other) ? IsComplete(other) : MayBeWhole(other));
+        return earlier.FindAll(other => ReferenceEquals(other, lastOwn) || IsRecentAndOther(other));
 
         // An index that the same policy saved earlier was deleted, and not left out.
         bool IsRecentAndOther(SnapshotContent other) =>
@@ -62,10 +93,10 @@ internal static partial class WholeSnapshots
     public static HashSet<string> UserNames(IEnumerable<string> indices) =>
         [.. indices.Select(index => RestoreSelection.StreamOf(index) ?? index).Where(RestoreSelection.IsUserData)];
 
-    private static bool MayBeWhole(SnapshotContent snapshot) =>
-        snapshot is { State: "SUCCESS", IncludeGlobalState: true }
-        && !IsScratch(snapshot.Snapshot)
-        && UserNames(snapshot.Indices).Count > 0;
+    private static bool MayBeWhole(SnapshotContent snapshot) => IsComplete(snapshot) && UserNames(snapshot.Indices).Count > 0;
+
+    private static bool IsComplete(SnapshotContent snapshot) =>
+        snapshot is { State: "SUCCESS", IncludeGlobalState: true } && !IsScratch(snapshot.Snapshot);
 
     private static bool IsOwn(string snapshot, string? policy) =>
         policy is null ? TakenByCommand().IsMatch(snapshot) : policy == RepositoryGoal.Nightly.Id;

@@ -46,6 +46,14 @@ internal sealed class ContentSum(bool allowsRounding = false)
         }
     }
 
+    public void Add(ContentSum other)
+    {
+        _hashes = unchecked(_hashes + other._hashes);
+        _numbers += other._numbers;
+        _magnitude += other._magnitude;
+        Count += other.Count;
+    }
+
     public bool Matches(ContentSum other) =>
         Count == other.Count && _hashes == other._hashes
         && Math.Abs(_numbers - other._numbers) <= Rounding * _magnitude;

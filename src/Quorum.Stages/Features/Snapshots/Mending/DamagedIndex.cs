@@ -17,6 +17,9 @@ internal sealed record DamagedIndex(string Name, int Shards, int[] Missing, Snap
     /// <summary>The data stream whose writes can go past it. Without one, its writers meet its block.</summary>
     public string? Stream { get; init; }
 
+    /// <summary>Null until the mend is planned.</summary>
+    public MendTime? Time { get; init; }
+
     /// <summary>The shards that get the snapshot's documents.</summary>
     public int[] Lost => [.. Missing.Union(Emptied).Order()];
 

@@ -47,6 +47,7 @@ internal sealed class MendPlan
         yield return $"  keeps   {survivors}today's aliases, settings and mappings";
         yield return $"  loses   for good every write and delete in {index} after {taken}";
 
+        foreach (var line in index.Time?.Lines() ?? []) yield return line;
         if (index.OutdatedOn.Length > 0) yield return $"  deletes the outdated copy on {Words.List(index.OutdatedOn)}";
         if (index.Emptied.Length > 0) yield return "  keeps   what clients have written since an earlier refill began";
         if (index.Stream is not null)

@@ -1,4 +1,5 @@
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Snapshots.Mending;
@@ -8,8 +9,7 @@ namespace Quorum.Features.Snapshots.Mending;
 /// </summary>
 /// <param name="snapshots">All snapshots of the cluster's own repository.</param>
 /// <param name="named">The name of the snapshot that was asked for, or its beginning. Null means the newest.</param>
-internal sealed class MendPlanner(
-    MendSite site, MendRecord record, IReadOnlyList<SnapshotContent> snapshots, string? named)
+internal sealed class MendPlanner(MendSite site, MendRecord record, SnapshotCatalogue snapshots, string? named)
 {
     /// <summary>With one of these, an index cannot be read or cannot be closed.</summary>
     private static readonly string[] Blocks = ["index.blocks.read_only", "index.blocks.read", "index.blocks.metadata"];
@@ -82,7 +82,7 @@ internal sealed class MendPlanner(
             OutdatedOn = [.. lost.Outdated.Select(copy => copy.OutdatedOn!).Distinct()],
         };
         var obstacle = await ObstacleAsync(index, settings, cancellation);
-        if (obstacle is null) _plan.Damaged.Add(index);
+        if (obstacle is null) _plan.Damaged.Add(index with { Time = MendTime.Of(index, site) });
         return obstacle;
     }
 
@@ -91,12 +91,11 @@ internal sealed class MendPlanner(
         IndexSettings index, string? wanted, CancellationToken cancellation)
     {
         _ = long.TryParse(index["index.creation_date"], out var created);
-        var newest = snapshots
-            .Where(snapshot => HoldsWhole(snapshot, index.Name) && snapshot.EndTimeInMillis >= created)
-            .Where(snapshot => IsMeant(snapshot.Snapshot, wanted))
+        var meant = snapshots.All
+            .Where(snapshot => snapshot.EndTimeInMillis >= created && IsMeant(snapshot.Snapshot, wanted))
             .OrderByDescending(snapshot => snapshot.Snapshot == wanted)
-            .ThenByDescending(snapshot => snapshot.StartTimeInMillis)
-            .FirstOrDefault();
+            .ThenByDescending(snapshot => snapshot.StartTimeInMillis);
+        var newest = await snapshots.FirstAsync(meant, snapshot => HoldsWhole(snapshot, index.Name), cancellation);
         if (newest is null) return null;
 
         var detailed = await site.Client.SnapshotContentsAsync(MendSite.Repository, newest.Snapshot, cancellation);

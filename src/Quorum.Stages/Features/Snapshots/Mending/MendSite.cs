@@ -21,6 +21,8 @@ internal sealed record MendSite(
     /// <summary>Requests go by RunCommand, whose history no document may enter.</summary>
     public bool ByCommands { get; init; }
 
+    public bool ByTunnel { get; init; }
+
     /// <summary>Such nodes keep a vector apart from its document, and a search has to ask for it.</summary>
     public bool HidesVectors => Seen.Oldest >= FirstToHideVectors;
 
@@ -43,7 +45,7 @@ internal sealed record MendSite(
 
     public async Task<List<ShardCopy>> PrimariesAsync(string index, CancellationToken cancellation)
     {
-        var copies = await Client.ShardsAsync(cancellation);
+        var copies = await Client.ShardsOfAsync([index], cancellation);
         return [.. copies.Where(copy => copy.Index == index && copy.Primary)];
     }
 }

@@ -78,31 +78,36 @@ internal sealed class ProvedCopy(MendSite site, DamagedIndex index, IndexDefinit
     {
         var whole = _scratch.WholeCopy;
         var allowsRounding = site.HidesVectors && Faithfulness.HasDenseVectors(today);
-        var expected = new ContentSum(allowsRounding);
 
         // A shard that an earlier release has emptied has documents. Those may be newer than the snapshot's, and stay.
         var present = new HashSet<string>();
-        await foreach (var page in _content.PagesAsync(whole, [shard], "reading", cancellation))
-        {
-            present.UnionWith(page.Select(document => document.Id));
-            foreach (var document in page) expected.Add(document);
-        }
-
-        await foreach (var page in _content.PagesAsync(_scratch.SavedCopy, [shard], "refilling", cancellation))
-        {
-            var lacking = page.Where(document => !present.Contains(document.Id)).ToList();
-            lacking.ForEach(expected.Add);
-            if (lacking.Count > 0) await CopyAsync(lacking, cancellation);
-        }
+        var expected = await SumAsync(whole, "reading", NotePresent);
+        expected.Add(await SumAsync(_scratch.SavedCopy, "refilling", CopyLackingAsync));
 
         await site.Client.RefreshAsync(whole, cancellation);
-        var found = await _content.SumAsync(whole, [shard], allowsRounding, cancellation);
+        var found = await SumAsync(whole, "comparing", Task.FromResult);
         if (!found.Matches(expected))
             throw new UnfaithfulCopyException(
                 $"the {expected.Count} documents of shard {shard} were read back as {found.Count}, and not the same");
+
+        Task<ContentSum> SumAsync(string of, string activity, Func<FoundDocument[], Task<FoundDocument[]>> take) =>
+            _content.SumAsync(of, [shard], activity, allowsRounding, take, cancellation);
+
+        Task<FoundDocument[]> NotePresent(FoundDocument[] page)
+        {
+            present.UnionWith(page.Select(document => document.Id));
+            return Task.FromResult(page);
+        }
+
+        async Task<FoundDocument[]> CopyLackingAsync(FoundDocument[] page)
+        {
+            var lacking = Array.FindAll(page, document => !present.Contains(document.Id));
+            if (lacking.Length > 0) await CopyAsync(lacking, cancellation);
+            return lacking;
+        }
     }
 
-    private async Task CopyAsync(List<FoundDocument> documents, CancellationToken cancellation)
+    private async Task CopyAsync(FoundDocument[] documents, CancellationToken cancellation)
     {
         try
         {

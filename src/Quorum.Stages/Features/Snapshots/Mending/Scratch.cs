@@ -14,8 +14,6 @@ internal sealed class Scratch(MendSite site, string index)
 {
     public const string Prefix = "quorum-refill-";
 
-    private static readonly TimeSpan ListedWithin = TimeSpan.FromMinutes(1);
-
     /// <summary>The index as the snapshot has it.</summary>
     public string SavedCopy => SavedCopyOf(index);
 
@@ -45,15 +43,7 @@ internal sealed class Scratch(MendSite site, string index)
     {
         await site.Client.CreateSnapshotAsync(MendSite.Repository, snapshot, of, cancellation);
 
-        SnapshotInfo? taken = null;
-        await foreach (var waited in site.WaitFor($"the snapshot of {of}", Wait.NoLimit).LooksAsync(cancellation))
-        {
-            var all = await site.Client.SnapshotsAsync(MendSite.Repository, cancellation);
-            taken = all.FirstOrDefault(each => each.Snapshot == snapshot);
-            var hasEnded = taken is null ? waited > ListedWithin : taken.State is not ("IN_PROGRESS" or "STARTED");
-            if (hasEnded) break;
-        }
-
+        var taken = await new SnapshotWatch(site.Client, site.Clock, site.Progress).EndOfAsync(MendSite.Repository, snapshot, cancellation);
         if (taken is { State: "SUCCESS" or "PARTIAL" } && taken.FailedShards == missing) return;
 
         throw new StageException(
@@ -66,9 +56,9 @@ internal sealed class Scratch(MendSite site, string index)
         // Deleting a snapshot also ends it, but none can be deleted while an index is restored from it.
         string[] snapshots = [ProvedSnapshot, SurvivorsSnapshot];
         string[] copies = [WholeCopy, SavedCopy];
-        var all = await site.Client.SnapshotsAsync(MendSite.Repository, cancellation);
-        var present = all.Where(each => snapshots.Contains(each.Snapshot)).ToList();
-        var running = present.FindAll(each => each.State is "IN_PROGRESS" or "STARTED");
+        var listed = site.Client.SnapshotHeadsAsync(MendSite.Repository, string.Join(',', snapshots), cancellation);
+        var present = await listed.ToListAsync(cancellation);
+        var running = present.FindAll(each => each.IsRunning);
         foreach (var snapshot in running) await DeleteSnapshotAsync(snapshot, cancellation);
 
         var names = await site.Client.NamesInUseAsync(cancellation);

@@ -1,4 +1,6 @@
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
+using Quorum.Foundation;
 using Quorum.Snapshots;
 
 namespace Quorum.Features.Snapshots.Mending;
@@ -12,37 +14,24 @@ internal sealed class ShardContent(MendSite site)
     /// </summary>
     private const long MostCompared = 1_000_000;
 
-    public async IAsyncEnumerable<FoundDocument[]> PagesAsync(
+    /// <summary>Hands each page to <paramref name="take"/>, which may get a document twice.</summary>
+    /// <param name="take">Returns the documents that count for the sum.</param>
+    public Task<ContentSum> SumAsync(
         string index,
         int[] shards,
         string activity,
-        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation)
+        bool allowsRounding,
+        Func<FoundDocument[], Task<FoundDocument[]>> take,
+        CancellationToken cancellation)
     {
-        var total = await site.Client.CountInAsync(index, shards, cancellation);
-        var label = DamagedIndex.Label(index, shards);
-        var read = 0L;
-        await foreach (var page in site.Client.PagesInAsync(index, shards, site.HidesVectors, cancellation))
-        {
-            var share = (double)read / Math.Max(1, total);
-            site.Progress.Report(new(label, activity, share, $"{read} of {total} documents"));
-            yield return page;
-            read += page.Length;
-        }
+        var part = site.HidesVectors ? DocumentPart.VersionAndSourceWithVectors : DocumentPart.VersionAndSource;
+        return SumAsync(new(index, part, shards), activity, allowsRounding, take, cancellation);
     }
 
-    public async Task<ContentSum> SumAsync(
-        string index, int[] shards, bool allowsRounding, CancellationToken cancellation)
-    {
-        var sum = new ContentSum(allowsRounding);
-        await foreach (var page in PagesAsync(index, shards, "comparing", cancellation))
-        {
-            foreach (var document in page) sum.Add(document);
-        }
-
-        return sum;
-    }
-
-    /// <summary>Compares shards of which Elasticsearch has made one from the other's files.</summary>
+    /// <summary>
+    /// Compares shards of which Elasticsearch has made one from the other's files. It has checked those, so only a write can have made
+    /// a difference, and each write shows in an id or a version.
+    /// </summary>
     public async Task<bool> AreSameAsync(string index, string other, int[] shards, CancellationToken cancellation)
     {
         if (shards.Length == 0) return true;
@@ -54,8 +43,41 @@ internal sealed class ShardContent(MendSite site)
         if (count > MostCompared) return true;
         if (site.ByCommands) return await AreSameOnTheBastionAsync(index, other, cancellation);
 
-        var sum = await SumAsync(index, shards, allowsRounding: false, cancellation);
-        return sum.Matches(await SumAsync(other, shards, allowsRounding: false, cancellation));
+        return (await VersionsAsync(index)).Matches(await VersionsAsync(other));
+
+        Task<ContentSum> VersionsAsync(string of) =>
+            SumAsync(new(of, DocumentPart.Version, shards), "comparing", allowsRounding: false, Task.FromResult, cancellation);
+    }
+
+    private async Task<ContentSum> SumAsync(
+        DocumentQuery query,
+        string activity,
+        bool allowsRounding,
+        Func<FoundDocument[], Task<FoundDocument[]>> take,
+        CancellationToken cancellation)
+    {
+        var total = await site.Client.CountInAsync(query.Index, query.Shards!, cancellation);
+        var label = DamagedIndex.Label(query.Index, query.Shards!);
+        return await site.Client.ReadDocumentsAsync(query, SumOfAsync, cancellation);
+
+        async Task<ContentSum> SumOfAsync(IAsyncEnumerable<FoundDocument[]> pages)
+        {
+            var sum = new ContentSum(allowsRounding);
+            var (began, read) = (site.Clock.Now, 0L);
+            await foreach (var page in pages)
+            {
+                RunEnd.Current?.Require(site.Clock.Now, TimeSpan.Zero, $"{activity} {label}");
+                var left = read == 0 ? 0 : (site.Clock.Now - began).TotalSeconds * (total - read) / read;
+                site.Progress.Report(new(label, activity, (double)read / Math.Max(1, total), $"{read} of {total} documents")
+                {
+                    Left = left >= 1 ? $"about {Words.Seconds(left)} left" : null,
+                });
+                foreach (var document in await take(page)) sum.Add(document);
+                read += page.Length;
+            }
+
+            return sum;
+        }
     }
 
     /// <summary>Without a tunnel only whole indices are replaced, so all shards are meant.</summary>

@@ -49,13 +49,17 @@ internal sealed class RestoreComparison(
             var newest = await snapshots.NewestAsync(cancellation)
                 ?? await snapshots.TakeAsync("first", null, progress, cancellation);
             var results = new List<Result>();
-            foreach (var subject in await choice.ChooseAsync(newest, wanted, cancellation))
+            foreach (var kind in (await choice.ChooseAsync(newest, wanted, cancellation)).GroupBy(each => each.Stream is null))
             {
-                var result = await ProveAsync(newest, subject, progress, cancellation);
-                results.Add(result with { Stream = subject.Stream });
+                if (await ProveOneOfAsync(newest, kind, choice, progress, cancellation) is { } result) results.Add(result);
             }
 
-            return results;
+            if (results is []) throw new StageException("Each index that the drill chose was deleted meanwhile.", Advice.Again);
+            if (wanted is null || results.Find(result => !result.IsCompared) is not { } busy) return results;
+
+            throw new StageException(
+                $"Index {busy.Index} was written to during each of {Tries} snapshots, so that it cannot be compared with the restored one.",
+                $"choose an index that nobody writes to: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
         }
         catch (ElasticsearchException e)
         {
@@ -67,23 +71,52 @@ internal sealed class RestoreComparison(
     private async Task RemoveLeftoversAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         const string why = "left by an interrupted drill";
-        var indices = client.IndexSettingsAsync(cancellation);
-        var taken = client.SnapshotsAsync(goal.Name, cancellation);
+        var indices = client.IndexSettingsAsync(Prefix, cancellation);
+        var taken = client.SnapshotHeadsAsync(goal.Name, "quorum-drill-*", cancellation).ToListAsync(cancellation).AsTask();
         await Task.WhenAll(indices, taken);
 
-        foreach (var left in (await indices).Where(each => each.Name.StartsWith(Prefix, StringComparison.Ordinal)))
+        foreach (var left in await indices)
         {
             progress.Report(new(left.Name, "removing", Detail: why));
             await client.DeleteIndexAsync(left.Name, cancellation);
         }
 
         // A drill's snapshot with the global state may be the only one of the whole cluster, so it stays.
-        var ofDrills = (await taken).Where(each => each.Snapshot.StartsWith("quorum-drill-", StringComparison.Ordinal));
-        foreach (var left in ofDrills.Where(each => each.LacksGlobalState))
+        foreach (var left in (await taken).Where(each => each.LacksGlobalState))
         {
             progress.Report(new(left.Snapshot, "removing", Detail: why));
             await client.DeleteSnapshotAsync(goal.Name, left.Snapshot, cancellation);
         }
+    }
+
+    /// <summary>The next index stands in for one that goes away during the drill, or that is written to all the time.</summary>
+    /// <returns>Null when all have gone.</returns>
+    private async Task<Result?> ProveOneOfAsync(
+        SnapshotInfo newest,
+        IEnumerable<DrillSubject> subjects,
+        DrillChoice choice,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation)
+    {
+        Result? uncompared = null;
+        foreach (var subject in subjects)
+        {
+            try
+            {
+                var result = await ProveAsync(newest, subject, progress, cancellation) with { Stream = subject.Stream };
+                if (result.IsCompared) return result;
+
+                uncompared ??= result;
+            }
+            catch (Exception failure) when (failure is StageException or ElasticsearchException)
+            {
+                if (await choice.IsUnchangedAsync(subject.Index, cancellation)) throw;
+
+                progress.Report(new(subject.Index, "left out", Detail: "it was deleted, closed or replaced during the drill"));
+            }
+        }
+
+        return uncompared;
     }
 
     private async Task<Result> ProveAsync(
@@ -103,10 +136,7 @@ internal sealed class RestoreComparison(
             if (exact is not null) return exact with { DiffersFrom = newest.Snapshot };
         }
 
-        throw new StageException(
-            $"Index {index} was written to during each of {Tries} snapshots, "
-                + "so that it cannot be compared with the restored one.",
-            $"choose an index that nobody writes to: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
+        return new(newest.Snapshot, index, restored.Digest, restored.Took) { IsCompared = false };
     }
 
     private async Task RequireRoomAsync(SnapshotInfo snapshot, DrillSubject subject, CancellationToken cancellation)
@@ -196,8 +226,12 @@ internal sealed class RestoreComparison(
         /// <summary>The original's counts before and after the snapshot, if nothing else could be compared.</summary>
         public string? Between { get; init; }
 
+        /// <summary>False when the original was never at rest. Elasticsearch has still checked each restored file.</summary>
+        public bool IsCompared { get; init; } = true;
+
         public string Proof => this switch
         {
+            { IsCompared: false } => "not compared, because the original is written to all the time",
             { Between: not null } => $"between the original's {Between}, which was written to meanwhile",
             { Digest.Sha256: "" } => "as many as the original, and too many for a checksum",
             _ => "the same checksum as the original",

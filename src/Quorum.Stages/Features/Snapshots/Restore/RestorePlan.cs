@@ -71,13 +71,17 @@ public sealed class RestorePlan
         var day = Durations.Day(Snapshot.Started);
         yield return $"Snapshot {Snapshot.Snapshot}, taken {day} by Elasticsearch {Snapshot.Version}";
 
-        foreach (var indices in Indices.GroupBy(NameOf))
+        var byName = Indices.GroupBy(NameOf).ToList();
+        foreach (var indices in byName.Take(MostLines))
         {
             yield return RestoreLine(indices);
 
             var dead = DeadFilters(indices);
             if (dead.Length > 0) yield return $"          without {Listed(dead)}, which no node matches";
         }
+
+        var rest = byName.Skip(MostLines).ToList();
+        if (rest.Count > 0) yield return $"  and     {rest.Count} more: {SizeOf(rest.SelectMany(indices => indices))}";
 
         foreach (var feature in Features) yield return $"  replace {ContentOf(feature)}";
 

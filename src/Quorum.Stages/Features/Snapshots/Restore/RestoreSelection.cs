@@ -18,6 +18,9 @@ public static partial class RestoreSelection
     /// <summary>This word is in the name of the snapshot that keeps what a restore replaces.</summary>
     public const string Undo = "before-restore";
 
+    /// <summary>A plan and its result have a line for this many indices, so that both fit on a screen.</summary>
+    internal const int MostLines = 12;
+
     private const int MostListed = 8;
 
     /// <param name="oldest">Version of the cluster's oldest node.</param>
@@ -72,7 +75,9 @@ public static partial class RestoreSelection
     /// <summary>Returns a sentence for each thing that the request asks for and the snapshot lacks.</summary>
     public static IEnumerable<string> Absent(SnapshotContent snapshot, RestoreRequest request)
     {
-        foreach (var pattern in Patterns(request).Where(pattern => !Select(snapshot, [pattern], "").Any()))
+        // A request may have thousands of names, so those that are there are found in one pass.
+        var found = Select(snapshot, Patterns(request), "").Select(NameOf);
+        foreach (var pattern in Patterns(request).Except(found).Where(pattern => !Select(snapshot, [pattern], "").Any()))
         {
             var present = Select(snapshot, ["*"], "").Select(NameOf);
             yield return $"it has no index or data stream {pattern}; it has: {Listed(present)}";
@@ -143,6 +148,8 @@ public static partial class RestoreSelection
     private static IEnumerable<RestoredIndex> Select(SnapshotContent snapshot, string[] patterns, string prefix)
     {
         var systemIndices = snapshot.FeatureStates.SelectMany(feature => feature.Indices);
+        var names = patterns.ToHashSet();
+        var wildcards = Array.FindAll(patterns, pattern => pattern.AsSpan().ContainsAny('*', '?'));
         foreach (var index in snapshot.Indices.Except(systemIndices).Order(StringComparer.Ordinal))
         {
             var backing = Backing().Match(index);
@@ -156,14 +163,14 @@ public static partial class RestoreSelection
                 // Elasticsearch keeps ".ds-" in front when it renames a data stream.
                 yield return new(index, index.Insert(backing.Groups["kept"].Length, prefix), stream);
             }
-            else if (patterns.Contains(index))
+            else if (names.Contains(index))
             {
                 yield return new(index, prefix + index);
             }
         }
 
-        bool IsAsked(string name) => patterns.Any(pattern =>
-            pattern == name || (Matches(pattern, name) && (IsUserData(name) || pattern[0] == '.')));
+        bool IsAsked(string name) =>
+            names.Contains(name) || wildcards.Any(pattern => Matches(pattern, name) && (IsUserData(name) || pattern[0] == '.'));
     }
 
     private static bool Matches(string pattern, string name) =>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.IO.Enumeration;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Rollout;
 
@@ -27,9 +28,13 @@ public sealed record RestoreSite(
     /// <summary>Empty hidden indices that are deleted for the snapshot's. The other properties leave them out.</summary>
     internal IReadOnlyList<string> Placeholders { get; init; } = [];
 
+    /// <summary>The bytes that each data node restores in a second.</summary>
+    internal IReadOnlyList<long> CopyRates { get; init; } = [];
+
     public static async Task<RestoreSite> ReadAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        var low = DiskWatermark.Low(await client.SettingsAsync(cancellation));
+        var settings = await client.SettingsAsync(cancellation);
+        var low = DiskWatermark.Low(settings);
         var nodes = await client.NodesAsync(cancellation);
         var indices = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
         var names = await client.NamesInUseAsync(cancellation);
@@ -50,7 +55,8 @@ public sealed record RestoreSite(
             .ToDictionary(index => index.Key, index => index.ToArray());
 
         var aliases = await client.AliasesAsync(cancellation);
-        return new(nodes, indices, names, room) { Lost = lost, Aliases = aliases };
+        var rates = nodes.Where(node => node.HoldsData).Select(node => CopyRate.Of(node, settings) ?? long.MaxValue);
+        return new(nodes, indices, names, room) { Lost = lost, Aliases = aliases, CopyRates = [.. rates] };
     }
 
     /// <summary>

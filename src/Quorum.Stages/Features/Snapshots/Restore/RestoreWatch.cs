@@ -1,3 +1,4 @@
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 
@@ -33,49 +34,46 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
     {
         var kind = primary ? "primaries" : "replicas";
         var activity = primary ? "restoring" : "copying";
-        var wait = new Wait($"the restored {kind}", Wait.NoLimit, Wait.Growing(ShortestLook, LongestLook), clock);
-
-        var idleLooks = 0;
-        var last = (Started: -1, Bytes: 0L);
-        var movedAt = clock.Now;
+        var wait = new Wait($"the restored {kind}", StallLimit, Wait.Growing(ShortestLook, LongestLook), clock);
+        var meter = new CopyMeter(clock);
+        var (idleLooks, where) = (0, "");
         await foreach (var _ in wait.LooksAsync(cancellation))
         {
-            var all = await client.ShardsAsync(cancellation);
-            var copies = all.Where(copy => copy.Primary == primary && indices.Contains(copy.Index)).ToList();
+            var all = await client.ShardsOfAsync(indices, cancellation);
+            var copies = all.Where(copy => copy.Primary == primary).ToList();
             var waiting = copies.Find(copy => !copy.Serves);
-            if (waiting is null) break;
+            if (waiting is null) return null;
 
-            var recovered = await client.RecoveredBytesAsync(cancellation);
-            var now = (Started: copies.Count(copy => copy.Serves), Bytes: recovered.Sum(index => index.Sum()));
-            var started = $"{now.Started} of {copies.Count} started";
-            var copied = RestoreSite.Size(indices.Sum(index => recovered[index].Sum()));
-            var share = (double)now.Started / copies.Count;
-            progress.Report(new(kind, activity, share, $"{started}, {copied} of the next ones copied"));
+            // Other indices count too, because their recoveries may be what these wait for.
+            var recoveries = await client.RecoveriesAsync(cancellation);
+            var served = copies.Count(copy => copy.Serves);
+            var hasMoved = wait.NoteWork((served, recoveries.Sum(each => each.BytesRecovered + each.TranslogOpsRecovered)));
 
-            var hasMoved = now != last;
-            var isBusy = all.Any(copy => copy.State is ShardState.Initializing or ShardState.Relocating);
+            var started = $"{served} of {copies.Count} started";
+            var step = new StageProgress(kind, activity, (double)served / copies.Count, started);
+            progress.Report(WithBytes(step, meter, copies.Count, served, [.. recoveries.Where(each => indices.Contains(each.Index))]));
+            where = $"{started}, and {waiting.ShardName} has not";
+
+            var isBusy = recoveries.Count > 0 || all.Any(copy => copy.State is ShardState.Initializing or ShardState.Relocating);
             idleLooks = hasMoved || isBusy ? 0 : idleLooks + 1;
-            if (hasMoved)
-            {
-                last = now;
-                movedAt = clock.Now;
-            }
-
             if (idleLooks >= IdleLooks && (!primary || await IsRedAsync(waiting, cancellation)))
             {
                 var subject = primary ? "Shard" : "A replica of";
                 var why = await client.WhyUnassignedAsync(waiting, cancellation);
                 return $"{subject} {waiting.ShardName} starts on no node: {why}";
             }
-
-            if (clock.Now - movedAt >= StallLimit)
-                throw new StageException(
-                    $"The restore has not moved for {StallLimit.TotalMinutes:0} min: "
-                        + $"{started}, and {waiting.ShardName} has not.",
-                    $"{Advice.Status} shows disks and shards; then {Advice.Again}");
         }
 
-        return null;
+        throw new StageException(
+            $"The restore has not moved for {StallLimit.TotalMinutes:0} min: {where}.",
+            $"{Advice.Status} shows disks and shards; then {Advice.Again}");
+    }
+
+    /// <summary>Elasticsearch tells only the sizes of the copies that are on their way, so the others are taken to be like them.</summary>
+    private static StageProgress WithBytes(StageProgress step, CopyMeter meter, int copies, int served, List<RunningRecovery> running)
+    {
+        var usual = running.Count == 0 ? 0 : running.Sum(each => each.Bytes) / running.Count;
+        return usual == 0 ? step : meter.Describe(step, (served * usual) + running.Sum(each => each.BytesRecovered), copies * usual);
     }
 
     private async Task<bool> IsRedAsync(ShardCopy copy, CancellationToken cancellation)

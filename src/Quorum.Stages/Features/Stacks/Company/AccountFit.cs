@@ -1,4 +1,5 @@
 using Amazon.EC2;
+using Amazon.KeyManagementService;
 using Quorum.Clients.Aws;
 using Quorum.Features.Provisioning;
 using Quorum.Foundation;
@@ -13,8 +14,7 @@ namespace Quorum.Features.Stacks.Company;
 internal sealed record Misfit(string Problem, string Ask, string? Name = null);
 
 /// <summary>Looks at the network, the key and the AMIs that others own, before a cluster first uses them.</summary>
-/// <param name="signed">Makes a client that signs for a service, and has its address.</param>
-internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<string, HttpClient> signed)
+internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<IAmazonKeyManagementService> kms)
 {
     /// <exception cref="StageException">The cluster cannot work there. The message has every reason.</exception>
     public async Task RequireAsync(ResourceGraph stack, IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -47,7 +47,7 @@ internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<s
     {
         var config = settings.Infra;
         var templates = stack.OfType(AwsTypes.Template).ToList();
-        var keys = new KeyFit(config, signed, cancellation);
+        var keys = new KeyFit(config, kms, cancellation);
 
         var isInTheVpc = stack.OfType(AwsTypes.Zone).Any(zone => zone.TextsIn("vpcs", "vpcId").Contains(config.VpcId));
         if (config.VpcId.Length > 0 && !isInTheVpc) yield return (config.VpcId, () => NetworkFit.OfAsync(ec2, config, cancellation));

@@ -1,8 +1,8 @@
 using System.IO.Enumeration;
 using System.Text.Json.Nodes;
 using Amazon.EC2;
+using Amazon.KeyManagementService;
 using Amazon.Runtime;
-using Quorum.Clients.Aws;
 using Quorum.Infra;
 
 namespace Quorum.Features.Stacks.Company;
@@ -11,7 +11,7 @@ namespace Quorum.Features.Stacks.Company;
 /// Checks that Auto Scaling may use the key of the root volumes. Otherwise EC2 ends each new instance at its launch.
 /// It looks for a statement or a grant that admits the role, and does not decide as IAM would.
 /// </summary>
-internal sealed class KeyFit(InfraConfig config, Func<string, HttpClient> signed, CancellationToken cancellation)
+internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementService> kms, CancellationToken cancellation)
 {
     private const string Name = "key-policy", OfAws = "alias/aws/ebs";
 
@@ -52,8 +52,8 @@ internal sealed class KeyFit(InfraConfig config, Func<string, HttpClient> signed
         if (id.EndsWith(OfAws, StringComparison.Ordinal)) return null;
         if (IsOfAnotherAccount(id)) return id;
 
-        var key = (await AskAsync("DescribeKey", new() { ["KeyId"] = id }))["KeyMetadata"]!;
-        return $"{key["KeyManager"]}" == "AWS" ? null : $"{key["Arn"]}";
+        var key = (await kms().DescribeKeyAsync(id, cancellation)).KeyMetadata;
+        return key.KeyManager == KeyManagerType.AWS ? null : key.Arn;
     }
 
     private bool IsOfAnotherAccount(string key) => key.Split(':') is ["arn", _, _, _, var account, ..] && account != config.AccountId;
@@ -63,14 +63,24 @@ internal sealed class KeyFit(InfraConfig config, Func<string, HttpClient> signed
         // KMS shows no policy to another account.
         if (IsOfAnotherAccount(key)) return false;
 
-        var answer = await AskAsync("GetKeyPolicy", new() { ["KeyId"] = key, ["PolicyName"] = "default" });
-        return Items(JsonNode.Parse($"{answer["Policy"]}")!["Statement"]).Any(statement => Admits(statement, role));
+        var answer = await kms().GetKeyPolicyAsync(key, "default", cancellation);
+        return Items(JsonNode.Parse(answer.Policy)!["Statement"]).Any(statement => Admits(statement, role));
     }
 
     private async Task<bool> HasGrantAsync(string key, string role)
     {
-        var answer = await AskAsync("ListGrants", new() { ["KeyId"] = key, ["GranteePrincipal"] = role });
-        return Items(answer["Grants"]).Any(grant => Covers(grant["GranteePrincipal"], role) && Covers(grant["Operations"], "CreateGrant"));
+        string? marker = null;
+        do
+        {
+            var page = await kms().ListGrantsAsync(new() { KeyId = key, GranteePrincipal = role, Marker = marker }, cancellation);
+            if ((page.Grants ?? []).Exists(grant => grant.GranteePrincipal == role && grant.Operations?.Contains("CreateGrant") == true))
+                return true;
+
+            marker = page.NextMarker;
+        }
+        while (marker is not null);
+
+        return false;
     }
 
     private static bool Admits(JsonNode statement, string role)
@@ -94,10 +104,4 @@ internal sealed class KeyFit(InfraConfig config, Func<string, HttpClient> signed
     /// <summary>A policy may have a single value in the place of a list.</summary>
     private static IEnumerable<JsonNode> Items(JsonNode? value) =>
         (value is JsonArray list ? [.. list] : new[] { value }).OfType<JsonNode>();
-
-    private async Task<JsonNode> AskAsync(string call, JsonObject asked)
-    {
-        using var http = signed("kms");
-        return await JsonCall.PostAsync(http, new("KMS", "TrentService", "1.1"), call, asked, cancellation);
-    }
 }

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Xml.Linq;
+using Amazon.KeyManagementService;
 using Amazon.Runtime;
 using Quorum.Clients.Aws;
 using Quorum.Provisioning;
@@ -8,9 +8,10 @@ using static Quorum.Clients.Aws.QueryCall;
 
 namespace Quorum.Features.Stacks.Finding;
 
-/// <summary>Asks AWS for one resource. It uses no SDK, because a NuGet feed may lack the packages of these services.</summary>
+/// <summary>Asks AWS for one resource. Most calls use no SDK, because a NuGet feed may lack the packages of their services.</summary>
 /// <param name="clientOf">Makes a client that signs for a service, and has its address.</param>
-internal sealed class Lookup(Func<string, HttpClient> clientOf, string account, string region, CancellationToken cancellation)
+internal sealed class Lookup(
+    Func<string, HttpClient> clientOf, Func<IAmazonKeyManagementService> kms, string account, string region, CancellationToken cancellation)
 {
     private const string AnyProtocol = "-1";
 
@@ -120,36 +121,36 @@ internal sealed class Lookup(Func<string, HttpClient> clientOf, string account, 
         var description = key.Text("description") ?? "";
         if (key.Text("tags", TaggedInstances.ClusterTag) != description.Split(' ')[^1]) return Found.Unknown;
 
-        using var http = clientOf("kms");
         var ids = new List<string>();
-        for (var asked = new JsonObject(); asked is not null;)
+        string? marker = null;
+        do
         {
-            var page = await KmsAsync(http, "ListKeys", asked);
-            foreach (var id in page["Keys"]!.AsArray().Select(each => $"{each!["KeyId"]}"))
+            var page = await kms().ListKeysAsync(new() { Marker = marker }, cancellation);
+            foreach (var id in (page.Keys ?? []).Select(each => each.KeyId))
             {
-                if (await DescriptionAsync(http, id) == description) ids.Add(id);
+                if (await DescriptionAsync(id) == description) ids.Add(id);
             }
-            asked = page["NextMarker"] is { } marker ? new() { ["Marker"] = $"{marker}" } : null;
+
+            marker = page.NextMarker;
         }
+        while (marker is not null);
+
         return new(ids);
     }
 
     /// <returns>Null for a key that is being deleted, and for one whose policy shuts the caller out. Ours does not.</returns>
-    private async Task<string?> DescriptionAsync(HttpClient http, string id)
+    private async Task<string?> DescriptionAsync(string id)
     {
         try
         {
-            var key = (await KmsAsync(http, "DescribeKey", new() { ["KeyId"] = id }))["KeyMetadata"]!;
-            return $"{key["KeyState"]}" == "PendingDeletion" ? null : $"{key["Description"]}";
+            var key = (await kms().DescribeKeyAsync(id, cancellation)).KeyMetadata;
+            return key.KeyState == KeyState.PendingDeletion ? null : key.Description;
         }
         catch (AmazonServiceException refused) when (refused.ErrorCode == "AccessDeniedException")
         {
             return null;
         }
     }
-
-    private Task<JsonNode> KmsAsync(HttpClient http, string call, JsonObject asked) =>
-        JsonCall.PostAsync(http, new("KMS", "TrentService", "1.1"), call, asked, cancellation);
 
     private async Task<List<XElement>> Ec2Async(string call, params (string Name, string Value)[] filters)
     {

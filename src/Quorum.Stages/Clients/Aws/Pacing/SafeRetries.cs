@@ -5,7 +5,7 @@ using Amazon.Runtime;
 using Amazon.Runtime.Internal;
 using Amazon.SimpleSystemsManagement.Model;
 
-namespace Quorum.Clients.Aws;
+namespace Quorum.Clients.Aws.Pacing;
 
 /// <summary>
 /// Keeps the SDK from repeating a call that must not run twice. The SDK's own settings hold for a whole client, and
@@ -15,12 +15,7 @@ internal sealed class SafeRetries : PipelineHandler
 {
     private static readonly string[] Reading = ["Describe", "Get", "BatchGet", "List", "Filter"];
 
-    public static void AddTo(RuntimePipeline pipeline)
-    {
-        var retries = pipeline.Handlers.OfType<RetryHandler>().Single();
-        retries.RetryPolicy.ThrottlingErrorCodes.Add(AwsFailures.WriteConflict);
-        pipeline.AddHandlerAfter<RetryHandler>(new SafeRetries());
-    }
+    public static void AddTo(RuntimePipeline pipeline) => pipeline.AddHandlerAfter<RetryHandler>(new SafeRetries());
 
     public static bool OnlyReads(AmazonWebServiceRequest request) =>
         Reading.Any(verb => request.GetType().Name.StartsWith(verb, StringComparison.Ordinal));

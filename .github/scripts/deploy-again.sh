@@ -1,0 +1,46 @@
+#!/usr/bin/env bash
+# Starts the running workflow again, for the same commit and with the same options. That run passes the usual gates.
+# ENVIRONMENT that is not finished; INPUTS of this run as JSON, null after a push; CALLER: the running workflow's file and ref;
+# PRODUCTION_BY_HAND may be empty; GH_REPO; GH_TOKEN with actions: write.
+set -euo pipefail
+# shellcheck source-path=SCRIPTDIR
+source "$(dirname "$0")/refuse.sh"
+: "${ENVIRONMENT:?}" "${CALLER:?}" "${GITHUB_SHA:?}" "${GITHUB_REF_NAME:?}" "${GITHUB_RUN_ID:?}"
+
+input() { jq --raw-output --arg name "$1" '(. // {})[$name] // "" | tostring | gsub("\\s"; "")' <<<"${INPUTS:-null}"; }
+
+workflow=$(basename "${CALLER%%@*}")
+title="The deployment of $ENVIRONMENT is not finished"
+by_hand=${PRODUCTION_BY_HAND:-}
+
+# Production follows staging as it would have in this run.
+only=$ENVIRONMENT
+if [ "$ENVIRONMENT" = staging ] && [ "$(input only)" != staging ]; then
+  if [ "${by_hand,,}" != true ] || [ "${GITHUB_EVENT_NAME:-}" = workflow_dispatch ]; then only=both; fi
+fi
+
+commit=$(input commit)
+start=(workflow run "$workflow" --ref "$GITHUB_REF_NAME" -f "commit=${commit:-$GITHUB_SHA}" -f "only=$only")
+[ "$(input refresh-instances)" != true ] || start+=(-f refresh-instances=true)
+
+# A run that was started again has not got its options, so the next one does not get them either.
+if [ "${GITHUB_RUN_ATTEMPT:-1}" = 1 ]; then
+  for name in options-for confirm allow allow-versions skip-rules clients-restarted; do
+    value=$(input "$name")
+    case "$value" in '' | neither | false) ;; *) start+=(-f "$name=$value") ;; esac
+  done
+fi
+
+# The gate lets every workflow_dispatch through, and this token can start a workflow in no other way.
+[ "${by_hand,,}" != true ] || refuse "$title" "PRODUCTION_BY_HAND is set, so a person must go on: gh ${start[*]}"
+
+# A new run would take the place of a newer one that waits, or deploy this commit over a newer one.
+runs=$(gh run list --workflow "$workflow" --branch "$GITHUB_REF_NAME" --limit 1 --json databaseId) ||
+  refuse "$title" "The runs of $workflow could not be read. To go on: gh ${start[*]}"
+newest=$(jq '.[0].databaseId // 0' <<<"${runs:-[]}")
+if [ "${newest:-0}" -gt "$GITHUB_RUN_ID" ]; then
+  refuse "$title" "The newer run $newest finishes it if it reaches $ENVIRONMENT. If it does not: gh ${start[*]}"
+fi
+
+gh "${start[@]}" || refuse "$title" "$workflow could not be started. To go on: gh ${start[*]}"
+echo "::notice title=$title::It has run out of time with every node up. A new run of $workflow goes on, behind the usual reviewers."

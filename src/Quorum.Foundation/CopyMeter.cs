@@ -1,0 +1,22 @@
+namespace Quorum.Foundation;
+
+/// <summary>Says how far a long copy is, and how long the rest takes at the rate that was seen so far.</summary>
+internal sealed class CopyMeter(IClock clock)
+{
+    private (DateTimeOffset At, long Copied)? _first;
+
+    public StageProgress Describe(StageProgress step, long copied, long total)
+    {
+        // The count falls when a copy begins again.
+        if (_first is not { } first || copied < first.Copied) _first = first = (clock.Now, copied);
+
+        var since = copied - first.Copied;
+        var left = since > 0 ? (clock.Now - first.At).TotalSeconds * (total - copied) / since : 0;
+        return step with
+        {
+            Fraction = total > 0 ? Math.Min(1, (double)copied / total) : step.Fraction,
+            Detail = Words.List(new[] { step.Detail, $"{Words.Size(copied)} of {Words.Size(total)}" }.OfType<string>()),
+            Left = left >= 1 ? $"about {Words.Seconds(left)} left" : null,
+        };
+    }
+}

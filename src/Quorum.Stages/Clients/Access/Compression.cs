@@ -1,0 +1,36 @@
+using System.IO.Compression;
+using Quorum.Clients.Elasticsearch;
+
+namespace Quorum.Clients.Access;
+
+/// <summary>Compresses Quorum's own large requests, and asks for compressed answers. A tunnel carries about a megabyte a second.</summary>
+internal sealed class Compression : DelegatingHandler
+{
+    private const string Gzip = "gzip";
+    private const int LeastCompressed = 16 * 1024;
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        // What a person sends with Curl goes as it was typed.
+        if (!request.Options.TryGetValue(CommandWay.Call, out var call)) return await base.SendAsync(request, cancellationToken);
+
+        if (request.Headers.AcceptEncoding.Count == 0) request.Headers.AcceptEncoding.Add(new(Gzip));
+        if (call is { Body: { Length: > LeastCompressed } body, Secret: null }) request.Content = Compressed(body, call.ContentType);
+
+        var response = await base.SendAsync(request, cancellationToken);
+        if (!response.Content.Headers.ContentEncoding.Contains(Gzip)) return response;
+
+        var packed = await response.Content.ReadAsStreamAsync(cancellationToken);
+        var type = response.Content.Headers.ContentType;
+        response.Content = new StreamContent(new GZipStream(packed, CompressionMode.Decompress)) { Headers = { ContentType = type } };
+        return response;
+    }
+
+    private static ByteArrayContent Compressed(byte[] body, string type)
+    {
+        using var packed = new MemoryStream();
+        using (var gzip = new GZipStream(packed, CompressionLevel.Optimal)) gzip.Write(body);
+
+        return new(packed.ToArray()) { Headers = { ContentType = new(type), ContentEncoding = { Gzip } } };
+    }
+}

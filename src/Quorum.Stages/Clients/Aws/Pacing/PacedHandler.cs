@@ -1,0 +1,47 @@
+using System.Net;
+using Quorum.Foundation;
+
+namespace Quorum.Clients.Aws.Pacing;
+
+/// <summary>Makes calls without an SDK client follow <see cref="AwsPace"/>. Each of them may be sent twice without harm.</summary>
+internal sealed class PacedHandler(AwsPace pace, string service) : DelegatingHandler
+{
+    private static readonly TimeSpan AttemptLimit = TimeSpan.FromSeconds(10);
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        for (var repeats = 0; ; repeats++)
+        {
+            if (repeats > 0) await AwsPace.PauseAsync(repeats, cancellationToken);
+
+            var note = await pace.TurnAsync(service, cancellationToken);
+            try
+            {
+                var response = await AttemptAsync(request, cancellationToken);
+                var wasThrottled = !response.IsSuccessStatusCode
+                    && AwsFailures.IsThrottling(response.StatusCode, await response.Content.ReadAsStringAsync(cancellationToken));
+                note(wasThrottled);
+
+                var mayPass = wasThrottled || response.StatusCode >= HttpStatusCode.InternalServerError;
+                if (!mayPass || !AwsPace.MayRepeat(repeats, wasThrottled)) return response;
+
+                response.Dispose();
+            }
+            catch (HttpRequestException lost) when (MayPass(lost) && AwsPace.MayRepeat(repeats, wasThrottled: false))
+            {
+                // The next round sends it again.
+            }
+        }
+    }
+
+    private static bool MayPass(HttpRequestException failure) => failure.HttpRequestError != HttpRequestError.SecureConnectionError;
+
+    private async Task<HttpResponseMessage> AttemptAsync(HttpRequestMessage request, CancellationToken cancellation)
+    {
+        using var timeout = new CancellationTokenSource(AttemptLimit, Wire.Clock.Timers());
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        var response = await base.SendAsync(request, limit.Token);
+        await response.Content.LoadIntoBufferAsync(limit.Token);
+        return response;
+    }
+}

@@ -1,0 +1,53 @@
+using Amazon.Runtime;
+using Amazon.Runtime.Internal;
+
+namespace Quorum.Clients.Aws.Pacing;
+
+/// <summary>Makes a client of the SDK follow <see cref="AwsPace"/>. The SDK still says which failures are worth a repeat.</summary>
+internal sealed class PacedRetries(AwsPace pace) : PipelineHandler
+{
+    public static void AddTo(RuntimePipeline pipeline, IClientConfig config, AwsPace pace)
+    {
+        pipeline.ReplaceHandler<RetryHandler>(new RetryHandler(new Repeats(config)));
+        pipeline.AddHandlerAfter<RetryHandler>(new PacedRetries(pace));
+    }
+
+    public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
+    {
+        var call = executionContext.RequestContext;
+        var note = await pace.TurnAsync(call.OriginalRequest.GetType().FullName!, call.CancellationToken);
+        var wasThrottled = false;
+        try
+        {
+            return await base.InvokeAsync<T>(executionContext);
+        }
+        catch (AmazonServiceException failure) when (AwsFailures.IsThrottling(failure))
+        {
+            wasThrottled = true;
+            throw;
+        }
+        finally
+        {
+            call.ContextAttributes[nameof(PacedRetries)] = wasThrottled;
+            note(wasThrottled);
+        }
+    }
+
+    private sealed class Repeats(IClientConfig config) : StandardRetryPolicy(config)
+    {
+        public override bool IsThrottlingError(Exception exception) =>
+            exception is AmazonServiceException failure && AwsFailures.IsThrottling(failure);
+
+        public override bool RetryLimitReached(IExecutionContext executionContext)
+        {
+            var call = executionContext.RequestContext;
+            return !AwsPace.MayRepeat(call.Retries, call.ContextAttributes.TryGetValue(nameof(PacedRetries), out var was) && was is true);
+        }
+
+        /// <summary>The SDK's quota of repeats is for the whole process, and a long roll would use it up.</summary>
+        public override bool OnRetry(IExecutionContext executionContext, bool bypassAcquireCapacity, bool isThrottlingError) => true;
+
+        public override Task WaitBeforeRetryAsync(IExecutionContext executionContext) =>
+            AwsPace.PauseAsync(executionContext.RequestContext.Retries, executionContext.RequestContext.CancellationToken);
+    }
+}

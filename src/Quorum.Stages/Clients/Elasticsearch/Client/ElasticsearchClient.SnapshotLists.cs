@@ -1,0 +1,108 @@
+using System.Net;
+using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+
+namespace Quorum.Elasticsearch;
+
+// This part lists snapshots. Each one names all its indices, so a repository's whole list can have hundreds of megabytes.
+public sealed partial class ElasticsearchClient
+{
+    internal const string AllSnapshots = "_all";
+
+    private const int HeadsAtFirst = 50, ContentsAtFirst = 8, MostSnapshotsPerPage = 500;
+    private const string NoIndexNames = "index_names";
+
+    private const string HeadFields = "next,snapshots.snapshot,snapshots.state,snapshots.version,snapshots.start_time_in_millis"
+        + ",snapshots.end_time_in_millis,snapshots.include_global_state,snapshots.shards,snapshots.metadata.policy";
+
+    /// <summary>Before 8.3, only the filter keeps the names out of the answer.</summary>
+    private bool _alwaysListsIndices;
+
+    public Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(string repository, CancellationToken cancellation) =>
+        SnapshotsAsync(repository, AllSnapshots, cancellation);
+
+    /// <param name="name">A name that no snapshot has gives an empty list.</param>
+    internal async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(string repository, string name, CancellationToken cancellation) =>
+        await NewestFirstAsync<WireSnapshot>(repository, name, withIndices: true, cancellation)
+            .Select(each => InfoOf(repository, each))
+            .Reverse()
+            .ToListAsync(cancellation);
+
+    /// <summary>Lists snapshots without their indices, the newest first. It reads only the pages that the caller takes.</summary>
+    /// <param name="names">Names and patterns, joined by commas.</param>
+    internal IAsyncEnumerable<SnapshotInfo> SnapshotHeadsAsync(string repository, string names, CancellationToken cancellation) =>
+        NewestFirstAsync<WireSnapshot>(repository, names, withIndices: false, cancellation).Select(each => InfoOf(repository, each));
+
+    /// <param name="snapshot">A snapshot's name. Null lists all snapshots, without the sizes of their indices.</param>
+    public async Task<IReadOnlyList<SnapshotContent>> SnapshotContentsAsync(
+        string repository, string? snapshot, CancellationToken cancellation)
+    {
+        if (snapshot is null) return await ContentsOfAsync(repository, AllSnapshots, cancellation).Reverse().ToListAsync(cancellation);
+
+        var path = $"/_snapshot/{Escape(repository)}/{Escape(snapshot)}?index_details=true";
+        return (await GetAsync<WireListed<SnapshotContent>>(path, cancellation, RepositoryTime)).Snapshots ?? [];
+    }
+
+    /// <summary>Lists snapshots with their indices but without sizes, the newest first.</summary>
+    internal IAsyncEnumerable<SnapshotContent> ContentsOfAsync(string repository, string names, CancellationToken cancellation) =>
+        NewestFirstAsync<SnapshotContent>(repository, names, withIndices: true, cancellation)
+            // Most snapshots have the same indices, so each name is kept once.
+            .Select(each => each with { Indices = [.. each.Indices.Select(string.Intern)] });
+
+    private static SnapshotInfo InfoOf(string repository, WireSnapshot each) =>
+        new(repository, each.Snapshot, each.State, Time(each.EndTimeInMillis))
+        {
+            Indices = each.Indices ?? [],
+            Version = each.Version ?? "",
+            Started = Time(each.StartTimeInMillis),
+            Shards = each.Shards?.Total ?? 0,
+            FailedShards = each.Shards?.Failed ?? 0,
+            Incomplete = [.. (each.Failures ?? []).Select(failure => failure.Index).Distinct()],
+            LacksGlobalState = each.IncludeGlobalState == false,
+            Policy = each.Metadata?["policy"]?.ToString(),
+        };
+
+    private async IAsyncEnumerable<T> NewestFirstAsync<T>(
+        string repository, string names, bool withIndices, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var list = $"/_snapshot/{Escape(repository)}/{Escape(names)}?ignore_unavailable=true&sort=start_time&order=desc";
+        var (size, after) = (withIndices ? ContentsAtFirst : HeadsAtFirst, "");
+        while (true)
+        {
+            var path = $"{list}&size={size}{after}";
+            var answer = withIndices ? await ListAsync(path, cancellation) : await ListHeadsAsync(path, cancellation);
+            var page = Parse<WireListed<T>>(answer);
+            foreach (var snapshot in page.Snapshots ?? []) yield return snapshot;
+            if (page is not { Next: { } next, Snapshots.Count: > 0 and var count }) yield break;
+
+            size = PageSize.Fitting(count, answer.Bytes.Length, MostSnapshotsPerPage);
+            after = $"&after={Escape(next)}";
+        }
+    }
+
+    private async Task<ElasticsearchAnswer> ListHeadsAsync(string path, CancellationToken cancellation)
+    {
+        var filtered = $"{path}&filter_path={HeadFields}";
+        try
+        {
+            if (!_alwaysListsIndices) return await ListAsync($"{filtered}&{NoIndexNames}=false", cancellation);
+        }
+        catch (ElasticsearchException old) when (old.Status == HttpStatusCode.BadRequest && old.Reason.Contains(NoIndexNames))
+        {
+            _alwaysListsIndices = true;
+        }
+
+        return await ListAsync(filtered, cancellation);
+    }
+
+    private Task<ElasticsearchAnswer> ListAsync(string path, CancellationToken cancellation) =>
+        _transport.SendAsync(new(HttpMethod.Get, path) { Waits = RepositoryTime }, cancellation);
+
+    private sealed record WireListed<T>(List<T>? Snapshots = null, string? Next = null);
+
+    private sealed record WireSnapshot(
+        string Snapshot, string State, long? StartTimeInMillis = null, long? EndTimeInMillis = null, List<string>? Indices = null,
+        string? Version = null, WireSearched? Shards = null, List<SnapshotFailure>? Failures = null, bool? IncludeGlobalState = null,
+        JsonObject? Metadata = null);
+}

@@ -1,0 +1,27 @@
+using Quorum.Elasticsearch;
+
+namespace Quorum.Clients.Elasticsearch;
+
+/// <summary>The bytes that a node copies in a second for all its recoveries and restores together, as Elasticsearch decides it.</summary>
+internal static class CopyRate
+{
+    public const string Setting = "indices.recovery.max_bytes_per_sec";
+    public const long Default = 40L << 20;
+
+    /// <summary>Elasticsearch leaves the rest of a node's bandwidth to clients.</summary>
+    private const double Share = 0.4;
+
+    private static readonly string[] Bandwidths =
+        ["node.bandwidth.recovery.disk.read", "node.bandwidth.recovery.disk.write", "node.bandwidth.recovery.network"];
+
+    public static long For(long bandwidth) => Math.Max(Default, (long)(Share * bandwidth));
+
+    /// <returns>Null when there is no limit.</returns>
+    public static long? Of(NodeInfo node, ClusterSettings cluster)
+    {
+        var given = cluster.Given(Setting) ?? node.Settings.GetValueOrDefault(Setting);
+        if (given is not null) return DiskWatermark.Bytes(given) is >= 1 and var bytes ? (long)bytes : null;
+
+        return For((long)(Bandwidths.Min(name => DiskWatermark.Bytes(node.Settings.GetValueOrDefault(name) ?? "")) ?? 0));
+    }
+}

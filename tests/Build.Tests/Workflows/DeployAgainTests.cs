@@ -1,0 +1,54 @@
+namespace Build.Tests.Workflows;
+
+/// <summary>A deployment that has run out of its job's time goes on in a new run, unless that would pass a gate or another run.</summary>
+public sealed class DeployAgainTests
+{
+    private const string Commit = "0123456789abcdef0123456789abcdef01234567", Start = "gh workflow run ops-deploy.yml --ref main";
+    private const string Options = """
+        {"commit":"89abcdef","only":"both","options-for":"production","confirm":"","skip-rules":"zero-replicas ","refresh-instances":"true"}
+        """;
+
+    private const string FakeGh = """
+        #!/usr/bin/env bash
+        if [ "$1" = run ]; then echo "[{\"databaseId\": ${NEWEST:-7}}]"; exit; fi
+        [ -z "${REFUSES:-}" ] || exit 1
+        echo "gh $*" >>"$(dirname "$0")/calls"
+        """;
+
+    [Theory]
+    [InlineData("staging", "null", "", true, $"-f commit={Commit} -f only=both")]
+    [InlineData("production", "null", "", true, $"-f commit={Commit} -f only=production")]
+    [InlineData("staging", """{"only":"staging"}""", "", true, $"-f commit={Commit} -f only=staging")]
+    [InlineData("production", Options, "", true,
+        "-f commit=89abcdef -f only=production -f refresh-instances=true -f options-for=production -f skip-rules=zero-replicas")]
+    [InlineData("production", Options, "GITHUB_RUN_ATTEMPT=2", true, "-f commit=89abcdef -f only=production -f refresh-instances=true")]
+    [InlineData("staging", "null", "PRODUCTION_BY_HAND=True", false, $"-f commit={Commit} -f only=staging")]
+    [InlineData("production", "null", "NEWEST=8", false, $"-f commit={Commit} -f only=production")]
+    [InlineData("production", "null", "REFUSES=1", false, $"-f commit={Commit} -f only=production")]
+    public async Task Script_ForAnUnfinishedEnvironment_StartsTheSameCommitOrEndsRedWithTheCommand(
+        string environment, string inputs, string variable, bool starts, string command)
+    {
+        Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
+        using var folder = ScriptTests.Folder();
+        await File.WriteAllTextAsync(folder.At("bin/gh"), FakeGh.ReplaceLineEndings("\n"));
+        var calls = folder.Write("bin/calls", "");
+        var variables = new Dictionary<string, string?>
+        {
+            ["ENVIRONMENT"] = environment,
+            ["INPUTS"] = inputs,
+            ["CALLER"] = "octo/search/.github/workflows/ops-deploy.yml@refs/heads/main",
+            ["GITHUB_SHA"] = Commit,
+            ["GITHUB_REF_NAME"] = "main",
+            ["GITHUB_EVENT_NAME"] = inputs == "null" ? "push" : "workflow_dispatch",
+            ["GITHUB_RUN_ID"] = "7",
+            ["GITHUB_RUN_ATTEMPT"] = "1",
+        };
+        if (variable.Split('=') is [var name, var value]) variables[name] = value;
+
+        var run = await ScriptTests.RunAsync(folder, "deploy-again.sh", folder.Path, variables);
+
+        Assert.Equal(starts ? 0 : 1, run.ExitCode);
+        Assert.Equal(starts ? $"{Start} {command}" : "", (await File.ReadAllTextAsync(calls)).Trim());
+        if (!starts) Assert.Contains($": {Start} {command}\n", run.Output);
+    }
+}

@@ -1,0 +1,176 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.Models.Elasticsearch;
+using Quorum.Models.Kernel;
+using CopyState = Quorum.Models.Elasticsearch.CopyState;
+
+namespace Quorum.Testing;
+
+/// <summary>
+/// What a healthy production cluster and its account do all day, by seed. Any story in memory can begin it, and it lasts until it is
+/// disposed of. It excuses nothing.
+/// </summary>
+internal sealed class Weather : IAsyncDisposable
+{
+    public const string Prefix = "weather-";
+
+    private const int LargeIndices = 3, KeptRolled = 2, Moves = 2;
+    private const long ShardBytes = 256L << 20, SlowestVolume = 4L << 20, TunnelRate = 1 << 20;
+    private const string Excluded = "index.routing.allocation.exclude._name";
+
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(2);
+
+    private readonly Lab _lab;
+    private readonly SeededRandom _random;
+    private readonly CancellationTokenSource _end = new();
+    private readonly Queue<string> _rolled = [];
+    private Task _blowing = Task.CompletedTask;
+
+    private Weather(Lab lab, ulong seed) => (_lab, _random) = (lab, new(seed));
+
+    /// <summary>How often each thing has happened.</summary>
+    public Dictionary<string, int> Events { get; } = [];
+
+    private ClusterModel Model => _lab.World.Get<SimulatedNodes>().Model;
+
+    /// <summary>Brings only AWS's rate limits and the tunnel's speed, for a story whose cluster must stay empty or is not there.</summary>
+    public static Weather AroundTheCluster(Lab lab)
+    {
+        (lab.Conditions.LimitsRates, lab.Conditions.TunnelRate) = (true, TunnelRate);
+        return new(lab, 0);
+    }
+
+    /// <summary>It returns when the cluster has its large indices, and their copies move.</summary>
+    public static async Task<Weather> BeginAsync(Lab lab, ulong seed)
+    {
+        _ = AroundTheCluster(lab);
+        var weather = new Weather(lab, seed);
+        await weather.FillAsync();
+        weather.OnCluster(weather.Move);
+        weather._blowing = weather.BlowAsync();
+        return weather;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        (_lab.Conditions.LimitsRates, _lab.Conditions.TunnelRate) = (false, null);
+        await _end.CancelAsync();
+        await _blowing;
+        _end.Dispose();
+    }
+
+    private async Task FillAsync()
+    {
+        OnCluster(state =>
+        {
+            for (var number = 0; number < LargeIndices; number++)
+                Model.CreateIndex(state.Master!, $"{Prefix}large-{number}", shards: 2, replicas: 1, bytesPerShard: ShardBytes);
+        });
+        await _lab.UntilAsync(() => Task.FromResult(_lab.World.Do(AreGreen)));
+
+        bool AreGreen() => Model.Cluster is not { Master: not null } state
+            || Own(state).SelectMany(index => index.Shards).All(shard => shard.ActiveCopies == shard.Copies.Count);
+    }
+
+    private async Task BlowAsync()
+    {
+        for (var tick = 0; !_end.IsCancellationRequested; tick++)
+        {
+            OnCluster(Write);
+            OnCluster(Move);
+            if (tick % 20 == 3) OnCluster(RollOver);
+            if (tick % 45 == 1) OnCluster(ChangeTier);
+            if (tick % 60 == 0) await TryAsync(() => BeginSnapshotAsync(tick));
+
+            await _lab.Clock.Delay(Tick * (0.5 + _random.NextDouble()), _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private void OnCluster(Action<ClusterState> happen) => _lab.World.Do(() =>
+    {
+        if (Model.Cluster is { Master: { } master } state && Model.HasMaster(master)) happen(state);
+    });
+
+    private void Write(ClusterState state)
+    {
+        if (OneOf(Own(state)) is { } index && Model.Write(state.Master!, OneOf(index.Shards)!) == WriteOutcome.Acknowledged) Count("write");
+    }
+
+    /// <summary>Each volume copies at a rate of its own, also one that has just come.</summary>
+    private void Move(ClusterState state)
+    {
+        foreach (var node in state.Nodes.Where(each => each.Volume.BytesPerSecond == long.MaxValue))
+            node.Volume.BytesPerSecond = (long)(SlowestVolume * Math.Pow(16, _random.NextDouble()));
+
+        var resting = Own(state).SelectMany(index => index.Shards).Where(shard => shard.Bytes >= ShardBytes && IsAtRest(shard)).ToList();
+        for (var tries = 0; tries < 20 && resting.Count > 0 && Model.Health(state).Relocating < Moves; tries++)
+        {
+            var shard = OneOf(resting)!;
+            if (!IsAtRest(shard)) continue;
+            if (Model.Move(state.Master!, OneOf(shard.Copies)!, OneOf(state.Nodes)!) == UpdateOutcome.Done) Count("move");
+        }
+
+        static bool IsAtRest(ShardGroup shard) => shard.Copies.TrueForAll(copy => copy.State == CopyState.Started);
+    }
+
+    /// <summary>Each new index is merged for as long as it lives, and the oldest one is deleted.</summary>
+    private void RollOver(ClusterState state)
+    {
+        var name = $"{Prefix}rolled-{Events.GetValueOrDefault("rollover")}";
+        var managed = new Dictionary<string, string> { ["index.lifecycle.name"] = "weather" };
+        if (Model.CreateIndex(state.Master!, name, settings: managed) is not { } index) return;
+
+        Count("rollover");
+        const string merging = """{"phase":"warm","action":"forcemerge","name":"segment-count"}""";
+        if (Model.PutDefinition(state.Master!, $"/_ilm/move/{index.Uuid}", merging) == UpdateOutcome.Done) Count("merge");
+
+        _rolled.Enqueue(name);
+        if (_rolled.Count > KeptRolled && Model.DeleteIndex(state.Master!, _rolled.Dequeue()) == UpdateOutcome.Done) Count("deletion");
+    }
+
+    /// <summary>As for another tier, a copy must leave its node and may not return to it.</summary>
+    private void ChangeTier(ClusterState state)
+    {
+        if (state.Indices.Find(each => each.Name == $"{Prefix}large-0") is not { } index) return;
+        if (OneOf(index.Shards[0].Copies)!.Node is not { } holder) return;
+
+        var filter = new Dictionary<string, string?> { [Excluded] = holder.Name };
+        if (Model.PutIndexSettings(state.Master!, index, filter) == UpdateOutcome.Done) Count("tier");
+    }
+
+    private async Task BeginSnapshotAsync(int tick)
+    {
+        const string repository = "/_snapshot/quorum";
+        var settings = (await _lab.GetAsync(repository))["quorum"]!["settings"]!.DeepClone();
+        if (settings["max_snapshot_bytes_per_sec"] is null)
+        {
+            settings["max_snapshot_bytes_per_sec"] = "40mb";
+            await _lab.SendAsync("PUT", repository, new JsonObject { ["type"] = "fs", ["settings"] = settings }.ToJsonString());
+        }
+
+        const string body = $$"""{"indices":"{{Prefix}}*","include_global_state":false,"partial":true}""";
+        await _lab.SendAsync("PUT", $"{repository}/{Prefix}{_lab.Clock.Now.ToUnixTimeSeconds()}-{tick}", body);
+        Count("snapshot");
+    }
+
+    private static async Task TryAsync(Func<Task> call)
+    {
+        try
+        {
+            await call();
+        }
+        catch (Exception away) when (away is ElasticsearchException or StageException)
+        {
+            // A node that was asked has just stopped, or the command has taken the cluster down.
+        }
+    }
+
+    private static List<IndexState> Own(ClusterState state) =>
+        state.Indices.FindAll(index => index.Name.StartsWith(Prefix, StringComparison.Ordinal));
+
+    private T? OneOf<T>(IReadOnlyList<T> all) => all.Count == 0 ? default : all[_random.Next(all.Count)];
+
+    private void Count(string what) => Events[what] = Events.GetValueOrDefault(what) + 1;
+}

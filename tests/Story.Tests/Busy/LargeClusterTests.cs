@@ -1,0 +1,135 @@
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.Testing.Machine;
+
+namespace Quorum.Stories.Busy;
+
+/// <summary>No request or answer grows with what a command does not touch.</summary>
+public sealed class LargeClusterTests
+{
+    private const int TwoScreens = 100, HourlyFor16Days = 384;
+    private const long Megabyte = 1_000_000;
+
+    [Fact]
+    public async Task Commands_WithManyIndicesAndSnapshots_ReadOnlyTheSnapshotsThatTheyNeed()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await FillAsync(lab, indices: 60, snapshots: 60);
+        var one = (await lab.SendAsync("GET", "/_snapshot/quorum/hourly-0")).Length;
+
+        string[] commands =
+        [
+            "Deploy",
+            "Smoke",
+            "RestoreDrill",
+            $"RestoreData --restore-snapshot hourly-7 --restore-indices {Name(3)} --restore-prefix named-",
+            $"RestoreData --restore-indices {Name(4)} --restore-prefix newest-",
+        ];
+        foreach (var command in commands)
+        {
+            var exchanges = await MeterAsync(lab, command);
+            var ofSnapshots = exchanges.Where(each => each.Call.StartsWith("GET /_snapshot/quorum/", StringComparison.Ordinal));
+            Assert.InRange(ofSnapshots.Sum(each => each.Read), 1, 6 * one);
+            Assert.InRange(exchanges.Count(each => each.Call.EndsWith("/_count", StringComparison.Ordinal)), 0, 12);
+        }
+    }
+
+    [Fact]
+    public async Task Restore_OfAnIndexThatWasDeletedLongAgo_FindsTheLastSnapshotWithIt()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await FillAsync(lab, indices: 1, snapshots: 2);
+        await lab.SendAsync("DELETE", $"/{Lab.Books}");
+        await SnapshotAsync(lab, first: 2, count: 60);
+
+        var restored = await lab.MustAsync($"RestoreData --restore-indices {Lab.Books}");
+
+        Assert.Contains($"restored {Lab.Books} from hourly-1: {Lab.BookCount} documents", restored.Output.ReplaceLineEndings(" "));
+    }
+
+    [Fact]
+    public async Task Restore_OfManyIndices_FitsOnTwoScreens()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await FillAsync(lab, indices: 80, snapshots: 1);
+
+        await RequireShortRestoreAsync(lab, indices: 80);
+    }
+
+    [Theory]
+    [InlineData(20)]
+    [InlineData(40)]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "24")]
+    public async Task Cluster_OfUpToTheLargestSizeUnderAwsLimits_IsRolledDrilledAndRestored(int slotsPerZone)
+    {
+        const int indices = 3000;
+        await using var lab = await Lab.OpenAsync(Shape.Settled.With(("SlotsPerZone", $"{slotsPerZone}")));
+        lab.Begin(TimeSpan.FromHours(12));
+        await FillAsync(lab, indices, HourlyFor16Days);
+        await using var weather = Weather.AroundTheCluster(lab);
+
+        await MeterAsync(lab, "Deploy");
+        lab.ConfigureRecovery("62mb");
+        var roll = await MeterAsync(lab, "Deploy");
+        Assert.InRange(roll.Sum(each => each.Read), 1, 145 * Megabyte / 5 * slotsPerZone / 20);
+        Assert.InRange((await MeterAsync(lab, "RestoreDrill")).Count, 1, 200);
+        await RequireShortRestoreAsync(lab, indices);
+        Assert.True(lab.Conditions.Throttled > 0, "AWS's limits were never reached");
+    }
+
+    private static async Task RequireShortRestoreAsync(Lab lab, int indices)
+    {
+        lab.World.Do(() =>
+        {
+            var model = lab.World.Get<SimulatedNodes>().Model;
+            for (var number = 0; number < indices; number++) model.DeleteIndex(model.Cluster!.Master!, Name(number));
+        });
+        lab.ForgetPrinted();
+        await MeterAsync(lab, "RestoreData --restore-indices logs-*");
+
+        // The lab prints each step of the progress, where a terminal replaces it.
+        var lines = lab.Printed.Split('\n').Where(line => !line.Contains("proof: ") && !line.Contains(" started")).ToList();
+        Assert.True(lines.Count <= TwoScreens, string.Join('\n', lines.Take(2 * TwoScreens)));
+        Assert.Contains($"{indices} with no original", lab.Printed.ReplaceLineEndings(" "));
+    }
+
+    private static async Task<List<Exchanged>> MeterAsync(Lab lab, string command)
+    {
+        var all = lab.Conditions.Exchanges = [];
+        await lab.MustAsync(command);
+        lab.Conditions.Exchanges = null;
+
+        var most = all.GroupBy(each => each.Call).OrderByDescending(call => call.Sum(each => each.Read)).Take(6)
+            .Select(call => $"{call.Key} {call.Count()}× {call.Sum(each => each.Read) / 1e6:0.0}");
+        TestContext.Current.TestOutputHelper!.WriteLine(
+            $"{command}: {all.Count} requests, {all.Sum(each => each.Read) / 1e6:0.0} MB; {string.Join(", ", most)}");
+        return all;
+    }
+
+    private static string Name(int number) => $"logs-checkout-service-production-2026.12.01-{number:000000}";
+
+    private static async Task FillAsync(Lab lab, int indices, int snapshots)
+    {
+        await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.node_concurrent_recoveries":20}}""");
+        lab.World.Do(() =>
+        {
+            var model = lab.World.Get<SimulatedNodes>().Model;
+            for (var number = 0; number < indices; number++) model.CreateIndex(model.Cluster!.Master!, Name(number));
+        });
+        await lab.UntilCalmAsync();
+        await lab.SendAsync("PUT", $"/{Name(0)}/_doc/1?refresh=true", """{"line":"one"}""");
+        await SnapshotAsync(lab, first: 0, snapshots);
+    }
+
+    /// <summary>They are a team's own, as a policy of theirs would take them.</summary>
+    private static async Task SnapshotAsync(Lab lab, int first, int count)
+    {
+        using var http = await lab.HttpAsync();
+        foreach (var number in Enumerable.Range(first, count))
+        {
+            using var body = new StringContent("""{"metadata":{"policy":"hourly"}}""", null, "application/json");
+            using var answer = await http.PutAsync($"/_snapshot/quorum/hourly-{number}?wait_for_completion=true", body, lab.Cancellation);
+            answer.EnsureSuccessStatusCode();
+        }
+    }
+}

@@ -1,0 +1,43 @@
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.Models.Kernel;
+
+namespace Quorum.Stories.Busy;
+
+/// <summary>Runs a command in jobs that end too early, each a little longer than the last, until one finishes the work.</summary>
+internal sealed class ShortJobs(Lab lab, ulong seed)
+{
+    private const int MostJobs = 12;
+    private const string OutOfTime = "Stopped, because the job ends at";
+
+    /// <summary>A run keeps the first back for its end. On the embedded AWS it needs the second to begin a restart.</summary>
+    private static readonly TimeSpan Margin = TimeSpan.FromMinutes(5), Restart = TimeSpan.FromMinutes(8);
+
+    private readonly SeededRandom _chance = new(seed);
+
+    public int Jobs { get; private set; }
+
+    public async Task<LabRun> FinishAsync(string command)
+    {
+        var needed = Margin;
+        var spare = TimeSpan.FromSeconds(10 + (20 * _chance.NextDouble()));
+        for (Jobs = 1; Jobs <= MostJobs; Jobs++, spare *= 2)
+        {
+            var before = RunningSlots();
+            var end = lab.Clock.Now + needed + spare;
+            var watch = new RunWatch { Variables = { ["QUORUM_JOB_ENDS"] = $"{end.ToUnixTimeSeconds()}" } };
+            var run = await lab.RunAsync(PrintedAdvice.Words(command), watch);
+            Assert.True(lab.Clock.Now < end, $"job {Jobs} went on for {lab.Clock.Now - end} after its end:\n{run.Output}");
+            if (run.Succeeded) return run;
+
+            Assert.True(run.Output.Contains(OutOfTime, StringComparison.Ordinal), $"job {Jobs} gave up:\n{run.Output}");
+            var down = before.Except(RunningSlots()).Intersect(lab.Settings.Infra.Slots.Select(slot => slot.Name)).ToList();
+            Assert.True(down is [], $"job {Jobs} left {string.Join(", ", down)} down:\n{run.Output}");
+            needed = Margin + Restart;
+        }
+
+        throw new PromiseBrokenException($"{MostJobs} jobs did not finish {command}:\n{lab.Printed}");
+    }
+
+    private List<string> RunningSlots() =>
+        lab.IsUp ? lab.World.Do(() => lab.World.Get<SimulatedNodes>().Model.Cluster?.Nodes.ConvertAll(node => node.Name)) ?? [] : [];
+}

@@ -1,0 +1,94 @@
+using Quorum.Clients.Elasticsearch;
+using Quorum.Features.Provisioning;
+using Quorum.Foundation;
+using Quorum.Rehearsal.Running;
+using Quorum.Rehearsal.Scenarios;
+using Quorum.Rollout;
+using Weather = Quorum.Rehearsal.Scenarios.Weather;
+
+namespace Quorum.Bench;
+
+/// <summary>A roll and a drain of a large cluster, by the real drivers against the models, in virtual time.</summary>
+internal static class BusyCluster
+{
+    private const int Seeds = 12, SlotsPerZone = 10, Indices = 10, ShardsPerIndex = 30, VolumeMiB = 500;
+    private const long ShardBytes = 50_000_000_000, VolumeBytes = 4L << 40;
+    private const string Type = "m6i.4xlarge";
+
+    /// <summary>Elasticsearch rebalances two copies at a time. The snapshot of each hour takes ten minutes.</summary>
+    private static readonly Weather Busy =
+        new(Moves: 2, SnapshotEverySeconds: 3600, SnapshotSeconds: 600, SlowestBytesPerSecond: 40L << 20);
+
+    public static Task RunAsync(Measurements bench)
+    {
+        const string point = "30 nodes with 20 copies of 50 GB each, in virtual time";
+        var resting = RollMinutes(weather: null, setSize: SlotsPerZone);
+        var busy = RollMinutes(Busy, setSize: SlotsPerZone);
+        bench.Add(new(point, "a roll at rest", "min", resting));
+        bench.Add(new(point, "a roll under weather", "min", busy, "one node at a time", RollMinutes(Busy, setSize: 1)));
+        bench.Add(new(point, "under weather, to at rest: the means", "×", [busy.Average() / resting.Average()]) { Aim = 1.5 });
+
+        var drain = $"2 TB off 3 slots of {Type} with {VolumeMiB} MiB/s, in virtual time";
+        var fitted = DrainHours(new SlotBandwidth(Type, VolumeMiB).Rate);
+        var usual = DrainHours(CopyRate.Default);
+        bench.Add(new(drain, "the drain", "h", [fitted], "Elasticsearch's default rate", [usual]));
+        bench.Add(new(drain, "its share of the time at that rate", "", [fitted / usual]) { Aim = 0.25 });
+        return Task.CompletedTask;
+    }
+
+    private static List<double> RollMinutes(Weather? weather, int setSize) =>
+    [
+        .. Enumerable.Range(1, Seeds).AsParallel().AsOrdered().Select(seed =>
+        {
+            var scenario = Cluster((ulong)seed, SlotsPerZone, Indices, ShardsPerIndex) with { Weather = weather, HasBalancer = true };
+            var times = new DecisionTimes();
+            Play(scenario, new() { Policy = policy => policy with { MaxSetSize = setSize }, Events = times });
+            return (times.Last - times.First!.Value).TotalMinutes;
+        }),
+    ];
+
+    /// <summary>One slot of four leaves in each zone. Each slot has 13 or 14 copies.</summary>
+    private static double DrainHours(long rate)
+    {
+        var cluster = Cluster(seed: 1, slotsPerZone: 4, indices: 4, shards: 20) with { RecoveryBytesPerSecond = rate };
+        var staying = cluster.Slots.Where(slot => !slot.Name.EndsWith('4')).ToDictionary(slot => slot.Name, slot => slot.Roles);
+        return Play(cluster with { Reshaping = new([], staying) }, Hooks.None).Virtual.TotalHours;
+    }
+
+    /// <summary>A node takes a minute to start, and a copy that returns takes ten seconds.</summary>
+    private static Scenario Cluster(ulong seed, int slotsPerZone, int indices, int shards) => new()
+    {
+        Seed = seed,
+        Slots = ScenarioGenerator.Slots(slotsPerZone),
+        Indices = [.. Enumerable.Range(0, indices).Select(index => new IndexPlan($"logs-{index}", shards, 1, ShardBytes, "data_content"))],
+        VolumeBytes = VolumeBytes,
+        StartupSeconds = 60,
+        RecoverySeconds = 10,
+        AtRest = true,
+    };
+
+    /// <summary>The driver's continuations run inside one another, and need a deep stack.</summary>
+    private static RehearsalResult Play(Scenario scenario, Hooks hooks)
+    {
+        RehearsalResult result = null!;
+        var thread = new Thread(() => result = Rehearse.Run(scenario, trace: false, runner => runner.Hooks = hooks), 64 << 20);
+        thread.Start();
+        thread.Join();
+        return result is { Failed: false, Runs: 1 }
+            ? result
+            : throw new StageException($"Seed {scenario.Seed} did not get done in one run: {result.Failure} {result.Problem}", "");
+    }
+
+    private sealed class DecisionTimes : IRollEvents
+    {
+        public DateTimeOffset? First { get; private set; }
+
+        public DateTimeOffset Last { get; private set; }
+
+        public void Decided(Observation observation, Goal goal, Policy policy, Decision decision)
+        {
+            First ??= observation.At;
+            Last = observation.At;
+        }
+    }
+}
