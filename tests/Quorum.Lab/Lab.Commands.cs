@@ -26,6 +26,9 @@ internal sealed record RunWatch
     /// <summary>Is told each text as soon as it is printed.</summary>
     public Action<string>? Printed { get; init; }
 
+    /// <summary>Is told what the run has found.</summary>
+    public Action<RunResults>? Ended { get; init; }
+
     /// <summary>Gets the run's clients before <c>RollService</c> begins.</summary>
     public Action<StageContext>? BeforeRoll { get; init; }
 
@@ -156,6 +159,7 @@ internal sealed partial class Lab
         {
             RunSummary.WriteEnd(console, runner.Subject, [.. display.Outcomes, .. display.FailedViews], hasReport: false);
             var reporter = new RunReporter(runner.Context.Settings, runner.Results, runner.Subject);
+            watch.Ended?.Invoke(runner.Results);
             _report = () => reporter.Report(display.Outcomes, display.Failure, Clock.Now);
         }
     }

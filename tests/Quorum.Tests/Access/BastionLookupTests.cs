@@ -55,6 +55,24 @@ public sealed class BastionLookupTests
     }
 
     [Fact]
+    public async Task Find_AmongMoreSlotsThanOneFilterTakes_AsksInParts()
+    {
+        var slots = Enumerable.Range(1, 120).Select(number => Machine($"i-{number}", "a", $"es-a{number}")).ToList();
+        var ec2 = Scripted.Client<IAmazonEC2>(request => ((DescribeInstancesRequest)request).Filters[1].Name == "tag:quorum:role"
+            ? new DescribeInstancesResponse()
+            : new DescribeInstancesResponse { Reservations = [new() { Instances = slots }] });
+        var ssm = Scripted.Client<IAmazonSimpleSystemsManagement>(request =>
+        {
+            var asked = ((DescribeInstanceInformationRequest)request).Filters[0].Values;
+            Assert.InRange(asked.Count, 1, 100);
+            var online = asked.Where(id => id == "i-120").Select(id => new InstanceInformation { InstanceId = id, PingStatus = "Online" });
+            return new DescribeInstanceInformationResponse { InstanceInformationList = [.. online] };
+        });
+
+        Assert.Equal("i-120", await new BastionLookup(ec2, ssm, "quorum-test", _clock).FindAsync(default));
+    }
+
+    [Fact]
     public async Task FindBastion_ASlotStandsIn_SendsNothingToTheLoadBalancer()
     {
         Assert.Equal("i-bastion", await _lookup.FindBastionAsync(default));

@@ -94,6 +94,39 @@ public sealed class EntrypointTests : IDisposable
         return Refuses(code, says);
     }
 
+    [Theory]
+    [InlineData("", "", "500mb")]
+    [InlineData("# node.bandwidth.recovery.network: 9mb", "", "500mb")]
+    [InlineData("node.bandwidth.recovery.network: 9mb", "", null)]
+    [InlineData("node:\n  bandwidth:\n    recovery.network: 9mb", "", null)]
+    [InlineData("", "node.bandwidth.recovery.network", null)]
+    [InlineData("", "ES_SETTING_NODE_BANDWIDTH_RECOVERY_NETWORK", null)]
+    public async Task Bandwidth_OfTheSlot_IsSetUnlessTheTeamSetsOne(string line, string variable, string? expected)
+    {
+        environment["QUORUM_BANDWIDTH"] = "500mb";
+        if (variable is not "") environment[variable] = "9mb";
+        folder.Write("home/config/elasticsearch.yml", $"xpack.security.enabled: false\n{line}\n");
+
+        var answer = await Run("eswrapper");
+
+        Assert.Equal(0, answer.Code);
+        Assert.Equal(expected, answer["node.bandwidth.recovery.disk.write"]);
+    }
+
+    [Theory]
+    [InlineData("", "true")]
+    [InlineData("http.compression: false", null)]
+    public async Task Compression_WithTls_IsOnUnlessTheTeamDecides(string line, string? expected)
+    {
+        environment["QUORUM_TLS_CA"] = environment["QUORUM_TLS_CERT"] = environment["QUORUM_TLS_KEY"] = Pem;
+        folder.Write("home/config/elasticsearch.yml", $"{line}\n");
+
+        var answer = await Run("eswrapper");
+
+        Assert.Equal(0, answer.Code);
+        Assert.Equal(expected, answer["http.compression"]);
+    }
+
     /// <summary>The message proves that the script has a handler. Without one, a container's first process never gets SIGTERM.</summary>
     [Fact]
     public Task Stop_WhileTheKeystoreIsFilled_StartsNoNode()

@@ -144,18 +144,22 @@ public sealed class AccountFitTests
 
     private sealed class Kms(AccountFitTests test) : HttpMessageHandler
     {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        private const string SecondPage = "second-page";
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
+            var isFirstPage = !(await request.Content!.ReadAsStringAsync(cancellationToken)).Contains(SecondPage, StringComparison.Ordinal);
             object? answer = request.Headers.GetValues("X-Amz-Target").Single().Split('.')[1] switch
             {
                 "DescribeKey" => new { KeyMetadata = new { Arn = Key, KeyManager = "CUSTOMER" } },
+                "ListGrants" when isFirstPage => new { Grants = Array.Empty<object>(), NextMarker = SecondPage, Truncated = true },
                 "ListGrants" => new { Grants = new[] { new { GranteePrincipal = test._grantee, Operations = new[] { "CreateGrant" } } } },
                 _ => test._policy is null ? null : new { Policy = test._policy },
             };
-            return Task.FromResult(new HttpResponseMessage(answer is null ? HttpStatusCode.BadRequest : HttpStatusCode.OK)
+            return new HttpResponseMessage(answer is null ? HttpStatusCode.BadRequest : HttpStatusCode.OK)
             {
                 Content = new StringContent(JsonSerializer.Serialize(answer ?? new { __type = "AccessDeniedException" })),
-            });
+            };
         }
     }
 }

@@ -36,6 +36,21 @@ public sealed class WorkflowInputsTests
     public void Advice_OfAnotherCommandOrWithoutOptions_GivesTheWorkflowNothing(string advice) =>
         Assert.Empty(Render("Deploy", StageResult.Failed, advice));
 
+    [Theory]
+    [InlineData("production", "both", " -f only=production")]
+    [InlineData("staging", "both", "")]
+    [InlineData("staging", "staging", " -f only=staging")]
+    [InlineData("production", "", "")]
+    public void Advice_AfterTheTimeRanOut_GoesOnWithTheSameCommit(string environment, string only, string input)
+    {
+        _variables[WorkflowInputs.EnvironmentVariable] = environment;
+        _variables[WorkflowInputs.OnlyVariable] = only;
+
+        var summary = Render("Deploy", StageResult.Failed, "./build.sh Deploy goes on from here", RunStop.OutOfTime);
+
+        Assert.EndsWith($"\n- `{Start} -f commit=abc1234{input}`\n", summary);
+    }
+
     [Fact]
     public void Job_WithoutTheInputs_IsToldNone()
     {
@@ -44,7 +59,7 @@ public sealed class WorkflowInputsTests
         Assert.Empty(Render("Deploy", StageResult.Failed, "./build.sh Deploy --confirm search"));
     }
 
-    private string Render(string typed, StageResult result, string advice)
+    private string Render(string typed, StageResult result, string advice, RunStop? stop = null)
     {
         Invocation.Current = Setting.Run("prod", typed.Split(' '));
         var report = new RunReport
@@ -54,6 +69,8 @@ public sealed class WorkflowInputsTests
             At = default,
             Stages = [new("RollService", result, "", [], default, default, [advice])],
         };
+        if (stop is { } why) report = report with { Subject = report.Subject with { Stop = why } };
+
         return new WorkflowInputs(_variables.GetValueOrDefault, () => "abc1234").Render(report);
     }
 }

@@ -88,7 +88,7 @@ public sealed class IndexMendTests : HttpMessageHandler
     [InlineData("volume-back", "other copies of its shards than were planned")]
     [InlineData("lost snapshot-failed", "lacks other shards than were planned")]
     [InlineData("lost snapshot-short", "lacks other shards than were planned")]
-    [InlineData("lost snapshot-unlisted", "lacks other shards than were planned")]
+    [InlineData("lost snapshot-unlisted", "-survivors is not listed")]
     [InlineData("lost bulk-refused", "today's index refuses documents")]
     [InlineData("lost rounds vectors", "and not the same")]
     [InlineData("lost rounds 9.2", "and not the same")]

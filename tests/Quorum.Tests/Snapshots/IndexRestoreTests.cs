@@ -43,7 +43,7 @@ public sealed class IndexRestoreTests : HttpMessageHandler
         var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
         var answer = path switch
         {
-            "/_cat/shards" or "/_cat/shards/books" => JsonSerializer.Serialize(Rows().Select(row => new Dictionary<string, string>
+            "/_cat/shards" or "/_cat/shards/books" => JsonSerializer.Serialize(Rows(path).Select(row => new Dictionary<string, string>
             {
                 ["index"] = row[0],
                 ["shard"] = row[1],
@@ -80,5 +80,6 @@ public sealed class IndexRestoreTests : HttpMessageHandler
         }
     }
 
-    private IEnumerable<string[]> Rows() => _shards.Select(row => row.Split(' '));
+    private IEnumerable<string[]> Rows(string path) =>
+        _shards.Select(row => row.Split(' ')).Where(row => path == "/_cat/shards" || path == $"/_cat/shards/{row[0]}");
 }

@@ -9,23 +9,37 @@ namespace Quorum.Pipeline.Tests;
 /// <summary>Commands on a cluster that never rests: copies move, and snapshots take long.</summary>
 public sealed class BusyClusterTests : Story
 {
+    internal static readonly RealTrial Trial = RealTrial.Of<BusyClusterTests>(
+        "busy-roll",
+        "a roll and a Rollback end while a copy moves and a snapshot runs: never red, nothing lost, and a whole snapshot is left",
+        story => story.RollAndRollback_WhileACopyMovesAndASnapshotRuns_EndAndLeaveAWholeSnapshot());
+
     private const string Moved = "moved", Saved = "saved", NextVersion = "8.19.26";
     private const string RecoveryRate = "indices.recovery.max_bytes_per_sec";
-    private const int Documents = 20, DocumentBytes = 50_000, MoveSeconds = 3600, SnapshotSeconds = 20;
+    private const int Documents = 20;
 
     /// <summary>It is switched off, so that the story's own moves are the only ones at its low rate.</summary>
     private const string Rebalancing = "cluster.routing.rebalance.enable";
 
+    /// <summary>A real node shares its limit among all recoveries, so a lower one would hold up the roll's own.</summary>
+    private int DocumentBytes => Lab.IsReal ? 500_000 : 50_000;
+
+    private int MoveSeconds => Lab.IsReal ? 60 : 3600;
+
+    /// <summary>The roll waits for its snapshot. The rollback's must still run when the node of its shard stops.</summary>
+    private (int Roll, int Rollback) SnapshotSeconds => Lab.IsReal ? (90, 900) : (20, 20);
+
     [Fact]
     public async Task RollAndRollback_WhileACopyMovesAndASnapshotRuns_EndAndLeaveAWholeSnapshot()
     {
-        var before = await Lab.TasksAsync();
+        var (before, good) = (await Lab.TasksAsync(), await File.ReadAllTextAsync(Lab.ConfigPath));
         await SetAsync(Rebalancing, "none");
         await SetAsync(RecoveryRate, $"{await FillAsync(Moved) / MoveSeconds}b");
 
         Lab.ConfigureRecovery("62mb");
-        var (rolled, first) = await WhileBusyAsync("first", async () => RollTests.Proved(await Lab.MustDeployAsync()));
-        var (rollback, second) = await WhileBusyAsync("second", () => Lab.MustAsync("Rollback"));
+        var (rolled, first) = await WhileBusyAsync(
+            "first", SnapshotSeconds.Roll, async () => RollTests.Proved(await Lab.MustDeployAsync()));
+        var (rollback, second) = await WhileBusyAsync("second", SnapshotSeconds.Rollback, () => Lab.MustAsync("Rollback"));
 
         Assert.True(rolled.Acknowledged > 0);
         Assert.Equal("SUCCESS", first);
@@ -38,6 +52,12 @@ public sealed class BusyClusterTests : Story
         Assert.Contains("although a running snapshot will then lack shards", said);
         Assert.Contains("snapshot second lacks shards, so the whole snapshot quorum-after-roll-", said);
         Assert.Matches("snapshot-age.*quorum-after-roll-", said);
+
+        await File.WriteAllTextAsync(Lab.ConfigPath, good);
+        await Lab.SendAsync("DELETE", $"/{Moved}");
+        await SetAsync(RecoveryRate, null);
+        await SetAsync(Rebalancing, null);
+        await LimitSnapshotsAsync(null);
     }
 
     [Fact]
@@ -68,6 +88,24 @@ public sealed class BusyClusterTests : Story
         Assert.Equal([first], await UpgradeSnapshotsAsync());
     }
 
+    /// <summary>A workflow that went on without progress would start itself for ever.</summary>
+    [Theory]
+    [InlineData(6, false)]
+    [InlineData(14, true)]
+    public async Task Deploy_WhoseJobEnds_AsksForAnotherRunOnlyAfterARestart(int minutes, bool restarts)
+    {
+        var before = await Lab.TasksAsync();
+        Lab.ConfigureRecovery("62mb");
+        var (end, canGoOn) = (Lab.Clock.Now.AddMinutes(minutes), default(bool?));
+        var job = new RunWatch { Variables = { [RunEnd.JobVariable] = $"{end:O}" }, Ended = results => canGoOn = results.CanGoOn };
+
+        var run = await Lab.RunAsync(["Deploy"], job);
+
+        Assert.Contains("Stopped, because the job ends", run.Output);
+        Assert.Equal(restarts, before.Except(await Lab.TasksAsync()).Any());
+        Assert.Equal(restarts, canGoOn);
+    }
+
     [Fact]
     public async Task Deploy_IndexWithoutAReplica_IsRefusedBeforeAnyStopAndPassesWithConsent()
     {
@@ -87,9 +125,9 @@ public sealed class BusyClusterTests : Story
 
     /// <summary>Begins a snapshot, and keeps a primary moving until the work is done.</summary>
     /// <returns>Also the state in which the snapshot has ended.</returns>
-    private async Task<(T Result, string State)> WhileBusyAsync<T>(string snapshot, Func<Task<T>> work)
+    private async Task<(T Result, string State)> WhileBusyAsync<T>(string snapshot, int seconds, Func<Task<T>> work)
     {
-        await LimitSnapshotsAsync($"{await FillAsync(Saved) / SnapshotSeconds}b");
+        await LimitSnapshotsAsync($"{await FillAsync(Saved) / seconds}b");
         await Lab.SendAsync("PUT", $"/_snapshot/quorum/{snapshot}", $$"""{"indices":"{{Saved}}","include_global_state":false}""");
         var client = await Lab.ClientAsync();
         await MoveAsync(client);
@@ -155,13 +193,15 @@ public sealed class BusyClusterTests : Story
         return (long)Documents * DocumentBytes * 4 / 3;
     }
 
-    private Task<string> SetAsync(string setting, string value) =>
+    private Task<string> SetAsync(string setting, string? value) =>
         Lab.SendAsync("PUT", "/_cluster/settings", new JsonObject { ["persistent"] = new JsonObject { [setting] = value } }.ToJsonString());
 
-    private async Task LimitSnapshotsAsync(string rate)
+    private async Task LimitSnapshotsAsync(string? rate)
     {
         var repository = (await Lab.GetAsync("/_snapshot/quorum"))["quorum"]!;
-        var settings = new JsonObject { ["location"] = $"{repository["settings"]!["location"]}", ["max_snapshot_bytes_per_sec"] = rate };
+        var settings = new JsonObject { ["location"] = $"{repository["settings"]!["location"]}" };
+        if (rate is not null) settings["max_snapshot_bytes_per_sec"] = rate;
+
         await Lab.SendAsync("PUT", "/_snapshot/quorum", new JsonObject { ["type"] = "fs", ["settings"] = settings }.ToJsonString());
     }
 

@@ -44,6 +44,7 @@ internal static class AllTrials
                 story => story.Password_ThatAPersonChanged_OutlivesDeploysAndARestore(isDeclared: true)),
             .. ShipperTrials.All,
         ]),
+        .. On(Nodes(3).With(RecoveryRateTrial.Hardware), [RecoveryRateTrial.Trial]),
         .. On(Nodes(6), [SlipTests.Slips]),
         .. On(Nodes(6), [ReshapeTests.Shrink]),
         .. On(Nodes(3), [ReshapeTests.ChangeMasters]),
@@ -51,6 +52,7 @@ internal static class AllTrials
         [
             new("first-deployment-small", "three nodes form one cluster; a second Deploy changes nothing", RollTests.FirstAsync),
             RollTests.Small,
+            BusyClusterTests.Trial,
             RollTests.CarelessWithoutLogins,
             ShellConnectionTests.Trial,
             TunnelTests.Roll,
