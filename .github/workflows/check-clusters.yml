@@ -82,7 +82,6 @@ jobs:
       failure: ${{ steps.drill.outputs.failure }}
       busy: ${{ steps.drill.outputs.busy }}
     steps:
-      - run: echo "QUORUM_JOB_ENDS=$(($(date +%s) + 60 * 60))" >>"$GITHUB_ENV"
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
@@ -93,6 +92,7 @@ jobs:
           repository: ${{ job.workflow_repository }}
           ref: ${{ job.workflow_sha }}
           path: .quorum
+      - run: .quorum/.github/scripts/job-ends.sh 60
       - uses: ./.quorum/.github/actions/aws-role
         with:
           folder: ${{ inputs.folder }}

@@ -93,11 +93,23 @@ jobs:
   # Without a job that succeeds, GitHub would also skip the caller's next environment.
   left-out:
     if: inputs.only != '' && inputs.only != 'both' && inputs.only != inputs.environment
-    runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
+    runs-on: ${{ inputs.runner == 'ubuntu-24.04-arm' && (vars.QUORUM_RUNNER_ARM || vars.QUORUM_RUNNER)
+      || inputs.runner == 'ubuntu-24.04' && vars.QUORUM_RUNNER
+      || inputs.runner }}
     timeout-minutes: 5
-    permissions: {}
+    permissions:
+      contents: read # to check the script out
     steps:
-      - run: echo "This run is for another environment."
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          repository: ${{ job.workflow_repository }}
+          ref: ${{ job.workflow_sha }}
+          path: .quorum
+      - run: .quorum/.github/scripts/left-out.sh
+        env:
+          ENVIRONMENT: ${{ inputs.environment }}
+          ONLY: ${{ inputs.only }}
 
   deploy:
     if: inputs.only == '' || inputs.only == 'both' || inputs.only == inputs.environment
@@ -105,7 +117,7 @@ jobs:
     runs-on: ${{ inputs.runner == 'ubuntu-24.04-arm' && (vars.QUORUM_RUNNER_ARM || vars.QUORUM_RUNNER)
       || inputs.runner == 'ubuntu-24.04' && vars.QUORUM_RUNNER
       || inputs.runner }}
-    timeout-minutes: 350 # the first step tells the build, which stops before that with every node up
+    timeout-minutes: 350 # job-ends.sh tells the build, which stops before that with every node up
     environment: ${{ inputs.environment }}
     concurrency:
       group: deploy-${{ inputs.environment }}
@@ -119,7 +131,6 @@ jobs:
       revision: ${{ steps.deploy.outputs.revision }}
       go-on: ${{ steps.deploy.outputs.go-on || steps.refresh.outputs.go-on }}
     steps:
-      - run: echo "QUORUM_JOB_ENDS=$(($(date +%s) + 350 * 60))" >>"$GITHUB_ENV"
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
@@ -130,6 +141,7 @@ jobs:
           repository: ${{ job.workflow_repository }}
           ref: ${{ job.workflow_sha }}
           path: .quorum
+      - run: .quorum/.github/scripts/job-ends.sh 350
       - id: options
         run: .quorum/.github/scripts/read-options.sh
         env:

@@ -46,6 +46,9 @@ public enum DecisionKind
 
     /// <summary>Have Elasticsearch try again the copies that it has given up.</summary>
     Retry,
+
+    /// <summary>Cancel the long moves that keep the set's copies from returning. The slots are their targets.</summary>
+    CancelMoves,
 }
 
 public enum WaitFor
@@ -62,6 +65,7 @@ public enum WaitFor
     Voters,
     Instance,
     Balancer,
+    WholeZone,
 }
 
 /// <summary>What must be read again before the next decision.</summary>

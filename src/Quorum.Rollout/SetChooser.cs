@@ -4,7 +4,11 @@ namespace Quorum.Rollout;
 
 /// <summary>A set to take down next, or why none may be.</summary>
 /// <param name="Slots">The set; when blocked, the slots that were asked about.</param>
-public readonly record struct SetChoice(SlotSet Slots, Finding? Why = null);
+public readonly record struct SetChoice(SlotSet Slots, Finding? Why = null)
+{
+    /// <summary>The snapshot or move that keeps other slots of the zone out of the set.</summary>
+    internal Finding? CutBy { get; init; }
+}
 
 /// <summary>
 /// Chooses the largest set that every rule allows: one slot as the canary, then zone by zone. A new version goes to one kind of slots after
@@ -55,17 +59,22 @@ internal static class SetChooser
     private static SetChoice OneZone(RollView view, SlotSet candidates)
     {
         Finding? firstBlock = null;
+        SetChoice? firstCut = null;
         // The elected master's zone is the last one: each restart of a master is an election.
         var (zones, last) = (view.Goal.Zones.Length, view.Cluster.ElectedMaster is >= 0 and var elected ? view.Goal.ZoneOf(elected) : -1);
         for (var after = 1; after <= zones; after++)
         {
             var here = candidates & view.Goal.InZone((last + after) % zones);
             if (here.IsEmpty) continue;
+            // A part of an earlier zone still comes before the master's.
+            if (after == zones && last >= 0 && firstCut is not null) break;
+
             var choice = Largest(view, here);
-            if (choice.Why is null) return choice;
+            if (choice is { Why: null, CutBy: null }) return choice;
+            if (choice.Why is null) firstCut ??= choice;
             firstBlock ??= choice.Why;
         }
-        return new SetChoice(candidates, firstBlock);
+        return firstCut ?? new SetChoice(candidates, firstBlock);
     }
 
     /// <summary>
@@ -74,7 +83,9 @@ internal static class SetChooser
     private static SetChoice Largest(RollView view, SlotSet candidates)
     {
         var limit = Math.Max(1, view.Policy.MaxSetSize);
-        if (candidates.Count <= limit && AllRules.Check(view, candidates) is null) return new SetChoice(candidates);
+        var fits = candidates.Count <= limit;
+        var againstAll = fits ? AllRules.Check(view, candidates) : null;
+        if (fits && againstAll is null) return new SetChoice(candidates);
         var (best, firstBlock) = (SlotSet.Empty, (Finding?)null);
         foreach (var lead in candidates)
         {
@@ -88,7 +99,7 @@ internal static class SetChooser
             // No later lead can do better, and each try reads the whole shard table.
             if (best.Count == Math.Min(limit, candidates.Count - 1)) break;
         }
-        return best.IsEmpty ? new SetChoice(candidates, firstBlock) : new SetChoice(best);
+        return best.IsEmpty ? new(candidates, firstBlock) : new(best) { CutBy = againstAll is { AwaitsWork: true } ? againstAll : null };
     }
 
     private static SlotSet Extend(RollView view, SlotSet set, SlotSet candidates, int limit)

@@ -95,6 +95,29 @@ public sealed class WeatherTests
         Assert.Equal((RollEnd.Halted, "green"), (result.End, result.Decision.Why?.Name));
     }
 
+    /// <summary>A roll that knows no node's rate takes no move for a long one, and so cancels none.</summary>
+    [Fact]
+    public void Roll_WhoseCopiesReturnBehindLongMoves_CancelsThemAndEndsSooner()
+    {
+        var knowsNoRate = Sees(seen => seen with { Nodes = [.. seen.Nodes.Select(WithoutRate)] });
+
+        var cancelling = MinutesOfRolls(Hooks.None);
+        var waiting = MinutesOfRolls(knowsNoRate);
+
+        Assert.InRange(cancelling, 0, waiting / 2);
+
+        static NodeView? WithoutRate(NodeView? node) => node is null ? null : node with { CopyRate = null };
+
+        static double MinutesOfRolls(Hooks hooks) => Enumerable.Range(1, 4).Sum(seed =>
+        {
+            var slowMoves = new Weather(Moves: 2, 0, 0, SlowestBytesPerSecond: 1 << 17);
+            var roll = new ModelRoll(Busy((ulong)seed, perZone: 2) with { Weather = slowMoves, AtRest = true });
+            Assert.Equal(RollEnd.Completed, roll.Run(roll.World.Goal(2), hooks: hooks).End);
+            roll.AssertEachStoppedOnce();
+            return (roll.World.Queue.Now - roll.World.Begun).TotalMinutes;
+        });
+    }
+
     [Fact]
     public void Drain_OfOneCopyLongerThanEveryBudget_Ends()
     {

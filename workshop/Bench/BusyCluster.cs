@@ -11,13 +11,15 @@ namespace Quorum.Bench;
 /// <summary>A roll and a drain of a large cluster, by the real drivers against the models, in virtual time.</summary>
 internal static class BusyCluster
 {
-    private const int Seeds = 12, SlotsPerZone = 10, Indices = 10, ShardsPerIndex = 30, VolumeMiB = 500;
+    private const int Seeds = 48, SlotsPerZone = 10, Indices = 10, ShardsPerIndex = 30, VolumeMiB = 500;
     private const long ShardBytes = 50_000_000_000, VolumeBytes = 4L << 40;
     private const string Type = "m6i.4xlarge";
 
-    /// <summary>Elasticsearch rebalances two copies at a time. The snapshot of each hour takes ten minutes.</summary>
-    private static readonly Weather Busy =
-        new(Moves: 2, SnapshotEverySeconds: 3600, SnapshotSeconds: 600, SlowestBytesPerSecond: 40L << 20);
+    /// <summary>Elasticsearch rebalances two copies at a time. Each hour's snapshot takes ten minutes. A roll begins at any time.</summary>
+    private static readonly Weather Busy = new(Moves: 2, SnapshotEverySeconds: 3600, SnapshotSeconds: 600, SlowestBytesPerSecond: 40L << 20)
+    {
+        FirstSnapshotWithinSeconds = 3600,
+    };
 
     public static Task RunAsync(Measurements bench)
     {

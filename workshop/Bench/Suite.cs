@@ -6,7 +6,7 @@ namespace Quorum.Bench;
 internal static class Suite
 {
     private const string TimesFile = "artifacts/ci-times.json";
-    private const int TestAimMinutes = 6, CiAimMinutes = 20, ShortCommit = 7;
+    private const int TestAimMinutes = 6, CiAimMinutes = 30, ShortCommit = 7;
 
     private static readonly JsonSerializerOptions Format =
         new(JsonSerializerDefaults.Web) { RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true };

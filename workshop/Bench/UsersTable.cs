@@ -6,7 +6,7 @@ internal static class UsersTable
     private const string Header = "| what | Quorum | peer |\n|---|---:|---:|";
     private const int What = 0, Ours = 1, Peer = 3;
 
-    private static readonly string[] Shown = ["first-cluster", "deploy", "roll", "move", "access", "push", "warm-start"];
+    private static readonly string[] Shown = ["first-cluster", "deploy", "roll", "busy-cluster", "move", "access", "push", "warm-start"];
 
     /// <summary>Rows that begin like this explain a time, or need a clone of Quorum.</summary>
     private static readonly string[] Details = ["mean: ", "as fast as", "commands, ", "writes beside", "`New`"];

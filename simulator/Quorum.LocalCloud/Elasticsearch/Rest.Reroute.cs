@@ -30,7 +30,7 @@ public sealed partial class Rest
         var index = state.Index($"{command["index"]}") ?? throw RestError.IndexNotFound($"{command["index"]}");
         var shard = index.Shards.FirstOrDefault(each => $"{each.Number}" == $"{command["shard"]}")
             ?? throw new RestError(404, "shard_not_found_exception", "no such shard");
-        if (kind == CancelCopy) return CancelStep(call, shard, node);
+        if (kind == CancelCopy) return CancelStep(call, shard, node, allowsPrimary: $"{command["allow_primary"]}" == "true");
         if (kind == MoveCopy) return MoveStep(call, state, shard, node, DataNode(state, $"{command["to_node"]}"));
 
         if (shard.Primary.State != CopyState.Unassigned)
@@ -62,12 +62,16 @@ public sealed partial class Rest
         };
     }
 
-    private Func<UpdateOutcome> CancelStep(RestCall call, ShardGroup shard, ElasticsearchNode node)
+    private Func<UpdateOutcome> CancelStep(RestCall call, ShardGroup shard, ElasticsearchNode node, bool allowsPrimary)
     {
+        if (shard.Copies.Find(each => each.Target == node) is { } moving) return () => model.CancelMove(call.Node, moving);
+
         var copy = shard.Copies.Find(each => each.Node == node) ?? throw RestError.Argument(
             $"[cancel_allocation] can't cancel {shard.Number}, failed to find it on node {{{node.Name}}}");
-        return copy.Primary
-            ? throw RestError.NotModelled(call, "cancelling a primary")
-            : () => model.Cancel(call.Node, copy);
+        if (!copy.Primary) return () => model.Cancel(call.Node, copy);
+
+        throw allowsPrimary
+            ? RestError.NotModelled(call, "cancelling a primary")
+            : RestError.Argument($"[cancel_allocation] can't cancel {shard.Number} on node {{{node.Name}}}, shard is primary and started");
     }
 }

@@ -24,4 +24,8 @@ public sealed partial class ClusterModel
     /// <summary>Takes a replica from its node. Its files stay there.</summary>
     public UpdateOutcome Cancel(ElasticsearchNode via, ShardCopy replica) =>
         Update(via, reroute: true, change: _ => Unassign(replica, UnassignedReason.RerouteCancelled, null));
+
+    /// <summary>Leaves a moving copy at its source.</summary>
+    public UpdateOutcome CancelMove(ElasticsearchNode via, ShardCopy moving) =>
+        Update(via, reroute: true, change: _ => CancelRelocation(moving));
 }

@@ -26,7 +26,7 @@ public sealed partial class ClusterModel
         copy.RecoverySource is { } source ? [source, copy.Target ?? copy.Node!] : [copy.Node!];
 
     /// <summary>The cluster's setting wins over the node's, and that over what the node derives from its bandwidth.</summary>
-    private double RateOf(ElasticsearchNode node)
+    public double RateOf(ElasticsearchNode node)
     {
         var own = node.Start.Settings;
         var bandwidth = Bandwidths.Min(name => ByteRate.Parse(own.GetValueOrDefault(name))) ?? 0;

@@ -25,7 +25,7 @@ internal sealed class WeatherMaker(SimWorld world, Weather weather)
         if (weather.SnapshotEverySeconds == 0) return;
 
         var every = TimeSpan.FromSeconds(weather.SnapshotEverySeconds);
-        var first = TimeSpan.FromMinutes(5) * _random.NextDouble();
+        var first = TimeSpan.FromSeconds(weather.FirstSnapshotWithinSeconds) * _random.NextDouble();
         Repeat(first, every, () => world.StartSnapshot(TimeSpan.FromSeconds(weather.SnapshotSeconds)));
     }
 

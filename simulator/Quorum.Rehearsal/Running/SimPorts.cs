@@ -144,6 +144,18 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
 
     public ValueTask RetryFailedCopiesAsync(CancellationToken cancellation) => Write("POST reroute retry_failed", _search.RetryFailed);
 
+    public ValueTask CancelArrivalAsync(string index, int shard, string nodeId, CancellationToken cancellation) =>
+        Write($"POST reroute cancel [{index}][{shard}]", via =>
+        {
+            var copies = via.Cluster!.Index(index)?.Shards[shard].Copies;
+            if (copies?.FirstOrDefault(copy => copy.Target?.Id == nodeId) is { } moving) return _search.CancelMove(via, moving);
+
+            var replica = copies?.FirstOrDefault(copy => copy.Node?.Id == nodeId && !copy.Primary);
+            if (replica is { Active: true }) watched.Checks.Fail("cancel-only-moves", $"the started replica {replica} is cancelled");
+
+            return replica is null ? UpdateOutcome.Refused : _search.Cancel(via, replica);
+        });
+
     public async ValueTask<IReadOnlyDictionary<string, WorkDone>> WorkDoneAsync(CancellationToken cancellation)
     {
         var done = await runner.CallAsync(CallKind.Search, "", () => Via()?.Cluster is { } state ? _reader.WorkDone(state) : []);

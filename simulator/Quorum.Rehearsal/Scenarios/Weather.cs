@@ -11,6 +11,9 @@ public sealed record Weather(int Moves, double SnapshotEverySeconds, double Snap
 {
     private const double Share = 0.3;
 
+    /// <summary>A rehearsal's roll is short, and is to meet a snapshot.</summary>
+    public double FirstSnapshotWithinSeconds { get; init; } = 300;
+
     /// <returns>Null for most seeds.</returns>
     internal static Weather? Draw(SeededRandom random) => random.Chance(Share) ? Any(random) : null;
 

@@ -83,9 +83,11 @@ public sealed partial class SimWorld
 
     private void Await(Func<bool> condition)
     {
+        var replicaBytes = Scenario.Indices.Sum(index => (double)index.BytesPerShard * index.Shards * index.Replicas);
+        var limit = FormationLimit + TimeSpan.FromSeconds(replicaBytes / Scenario.RecoveryBytesPerSecond);
         while (!condition())
         {
-            if (Queue.Now > FormationLimit || !Queue.Step())
+            if (Queue.Now > limit || !Queue.Step())
                 throw new InvalidOperationException($"seed {Scenario.Seed}: the undisturbed cluster did not get green: {Search.Health()}");
         }
     }

@@ -18,7 +18,7 @@ public sealed partial class SimWorld
 
     public const string OldVersion = "8.17.2", NewVersion = "8.18.1";
 
-    /// <summary>Longest time in which an undisturbed cluster must form and get green.</summary>
+    /// <summary>Longest time in which an undisturbed cluster must form and get green, beside the time for its bytes.</summary>
     private static readonly TimeSpan FormationLimit = TimeSpan.FromHours(2);
 
     private static readonly TimeSpan AtRestFor = TimeSpan.FromMinutes(1);

@@ -52,6 +52,7 @@ internal sealed class SnapshotReader(SimWorld world)
                 world.At(node.StartedAt))
             {
                 Attributes = node.Attributes,
+                CopyRate = (long)world.Search.RateOf(node),
             };
             joined |= SlotSet.Of(slot);
         }

@@ -48,6 +48,9 @@ public interface IElasticsearchPort
     /// <summary><c>POST /_cluster/reroute?retry_failed=true</c>.</summary>
     ValueTask RetryFailedCopiesAsync(CancellationToken cancellation) => default;
 
+    /// <summary>Cancels the recovery of a shard on this node. It never takes a started primary away.</summary>
+    ValueTask CancelArrivalAsync(string index, int shard, string nodeId, CancellationToken cancellation) => default;
+
     /// <returns>
     /// How much each running recovery and snapshot has copied. A recovery is named by its shard, as <c>[index][0]</c>.
     /// </returns>

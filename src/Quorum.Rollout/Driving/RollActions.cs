@@ -1,3 +1,5 @@
+using Quorum.Rollout.Cases;
+
 namespace Quorum.Rollout.Driving;
 
 /// <summary>Carries decisions out, and keeps what this run knows: record, memory, last reads.</summary>
@@ -89,7 +91,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
                 break;
             case DecisionKind.OpenSet:
                 await SaveAsync(_record!.Open(slots).Expect(slots, _nodes).Holding(slots, observation.Cluster));
-                Memory = Memory with { OpenedAt = observation.At };
+                Memory = Memory with { OpenedAt = observation.At, Outlasting = [] };
                 break;
             case DecisionKind.Prepare:
                 // Neither waits for the other: the stop waits for both.
@@ -107,6 +109,8 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
                 // A copy may have arrived since the set was opened.
                 var holding = _record!.Holding(slots, observation.Cluster);
                 if (slots.AsEnumerable().Any(slot => holding.HeldBy(slot).Length > _record.HeldBy(slot).Length)) await SaveAsync(holding);
+                var outlasting = MovesInTheWay.OutlastingAStopOf(new(observation, Goal, policy), slots);
+                Memory = Memory with { Outlasting = Memory.Outlasting.Union(outlasting) };
                 foreach (var slot in slots)
                 {
                     RequireFresh(observation);
@@ -128,6 +132,9 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
                 break;
             case DecisionKind.Retry:
                 await RetryAsync();
+                break;
+            case DecisionKind.CancelMoves:
+                await CancelMovesAsync(observation);
                 break;
             case DecisionKind.ReleaseSet:
                 await UnsuppressAsync(observation.Cluster);
@@ -174,6 +181,32 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
             world.Events.Troubled(world.Clock.Now, refusal.Message);
         }
         Memory = Memory with { RetriedAt = world.Clock.Now, StuckSince = null };
+    }
+
+    /// <summary>It only saves time, so a refusal ends nothing.</summary>
+    private async ValueTask CancelMovesAsync(Observation observation)
+    {
+        var view = new RollView(observation, Goal, policy);
+        try
+        {
+            // A cancel that came after its move's end would take a started replica away. So a move that is nearly done is left.
+            var work = await world.Elasticsearch.WorkDoneAsync(CancellationToken.None);
+            foreach (var move in MovesInTheWay.Of(view))
+            {
+                var done = work.GetValueOrDefault($"[{move.Index}][{move.Shard}]");
+                if (!MovesInTheWay.IsLong(view, move.Slot, done.Total - done.Copied)) continue;
+
+                RequireFresh(observation);
+                var target = observation.Cluster.Nodes[move.Slot]!.Id;
+                await world.Elasticsearch.CancelArrivalAsync(move.Index, move.Shard, target, CancellationToken.None);
+            }
+        }
+        catch (RefusedPortException refusal)
+        {
+            world.Events.Troubled(world.Clock.Now, refusal.Message);
+        }
+
+        Memory = Memory with { CancelledAt = world.Clock.Now };
     }
 
     private async ValueTask CreateAsync(SlotSet slots)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Quorum.Rollout.Cases;
 
 namespace Quorum.Rollout;
 
@@ -57,6 +58,12 @@ public sealed record RollMemory
 
     /// <summary>When this run had failed copies tried again; null when it has not since it last started a slot.</summary>
     internal DateTimeOffset? RetriedAt { get; init; }
+
+    /// <summary>The moves of replicas whose source this run has stopped with the open set.</summary>
+    internal ImmutableHashSet<Arrival> Outlasting { get; init; } = [];
+
+    /// <summary>When this run last cancelled moves.</summary>
+    internal DateTimeOffset CancelledAt { get; init; }
 
     /// <summary>Since when the cluster is yellow and nothing moves, although every node is there; null when that is not so.</summary>
     internal DateTimeOffset? StuckSince { get; init; }

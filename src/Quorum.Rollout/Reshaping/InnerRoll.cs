@@ -134,6 +134,9 @@ internal static class InnerRoll
         public ValueTask RetryFailedCopiesAsync(CancellationToken cancellation) =>
             port.RetryFailedCopiesAsync(cancellation);
 
+        public ValueTask CancelArrivalAsync(string index, int shard, string nodeId, CancellationToken cancellation) =>
+            port.CancelArrivalAsync(index, shard, nodeId, cancellation);
+
         public ValueTask<IReadOnlyDictionary<string, WorkDone>> WorkDoneAsync(CancellationToken cancellation) =>
             port.WorkDoneAsync(cancellation);
     }

@@ -37,6 +37,9 @@ internal static class PlacementRules
         };
     }
 
+    /// <summary>Returns true when the index's tier and filters admit the slot.</summary>
+    public static bool MayHold(RollView view, ShardView shard, int slot) => InTier(view, shard).Contains(slot) && Admits(view, shard, slot);
+
     public static string HowToFree(CrampedIndex cramped) =>
         $"when no shrink needs the setting any more, change it or take it back: {cramped.Cure}";
 
@@ -59,8 +62,7 @@ internal static class PlacementRules
             List<ShardView> shards = [.. index];
             var first = shards[0];
             var tier = InTier(view, first);
-            var admitted = tier.Where(
-                slot => first.Filter?.Admits(view.Goal.Slots[slot], view.Cluster.Nodes[slot]) != false);
+            var admitted = tier.Where(slot => Admits(view, first, slot));
             var crowded = admitted.Where(slot => CopiesOn(shards, slot) > first.MostPerNode);
             if (!matters(shards, (view.Goal.All - admitted) | crowded)) continue;
 
@@ -70,6 +72,9 @@ internal static class PlacementRules
 
         return null;
     }
+
+    private static bool Admits(RollView view, ShardView shard, int slot) =>
+        shard.Filter?.Admits(view.Goal.Slots[slot], view.Cluster.Nodes[slot]) != false;
 
     // A sole primary returns to its data whatever the settings say.
     private static bool HasPlacement(ShardView shard) =>

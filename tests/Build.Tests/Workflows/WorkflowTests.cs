@@ -44,7 +44,7 @@ public sealed partial class WorkflowTests
         ["refresh.yml: renew"] = ["actions: write", .. Role],
         ["deploy.yml: go-on"] = ["actions: write", .. Read],
         ["deploy-again.yml: start"] = ["actions: write", .. Read],
-        ["deploy-environment.yml: left-out"] = [],
+        ["deploy-environment.yml: left-out"] = Read,
         ["deploy-if-due.yml: look"] = Role,
         ["deploy-if-due.yml: start"] = ["actions: write", .. Read],
         ["release.yml: test"] = Read,
@@ -217,7 +217,7 @@ public sealed partial class WorkflowTests
 
             // The build stops before the end that the first step tells it, and the credentials last at least as long.
             var minutes = int.Parse(job.Body["timeout-minutes"].Text!, null);
-            Assert.Contains($"QUORUM_JOB_ENDS=$(($(date +%s) + {minutes} * 60))", job.Steps.First()["run"].Text);
+            Assert.EndsWith($"/job-ends.sh {minutes}", job.Runs.First());
             var seconds = job.Steps.Select(step => step["with"]["seconds"].Text).OfType<string>().Single();
             Assert.True(int.Parse(seconds, null) >= 60 * minutes, job.At);
         });

@@ -252,6 +252,8 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.WhyUnassignedAsync(homeless, default));
         await Call(() => Client.SearchForShardAsync("crowded", 0, default));
         await Call(() => Client.RetryFailedCopiesAsync(default));
+        var replica = settled.Copies.First(copy => copy is { Index: "crowded", State: ShardState.Started, Primary: false });
+        await Call(() => Client.CancelArrivalAsync("crowded", 0, replica.NodeName!, default));
         var settings = new Dictionary<string, string?> { ["cluster.routing.allocation.enable"] = "all" };
         await Call(() => Client.PutSettingsAsync(settings, default));
         await Call(() => Client.ChangeExcludedNamesAsync(_ => ["gone"], default));

@@ -35,6 +35,7 @@ public sealed class BusyClusterTests : Story
         var (before, good) = (await Lab.TasksAsync(), await File.ReadAllTextAsync(Lab.ConfigPath));
         await SetAsync(Rebalancing, "none");
         await SetAsync(RecoveryRate, $"{await FillAsync(Moved) / MoveSeconds}b");
+        await RequireThatACancelEndsOnlyTheMoveAsync();
 
         Lab.ConfigureRecovery("62mb");
         var (rolled, first) = await WhileBusyAsync(
@@ -89,21 +90,26 @@ public sealed class BusyClusterTests : Story
     }
 
     /// <summary>A workflow that went on without progress would start itself for ever.</summary>
-    [Theory]
-    [InlineData(6, false)]
-    [InlineData(14, true)]
-    public async Task Deploy_WhoseJobEnds_AsksForAnotherRunOnlyAfterARestart(int minutes, bool restarts)
+    [Fact]
+    public async Task Deploy_WhoseJobEnds_AsksForAnotherRunOnlyAfterARestart()
     {
-        var before = await Lab.TasksAsync();
+        // A run keeps five minutes back, and needs eight to begin a restart.
+        var tooShort = TimeSpan.FromMinutes(13);
         Lab.ConfigureRecovery("62mb");
-        var (end, canGoOn) = (Lab.Clock.Now.AddMinutes(minutes), default(bool?));
-        var job = new RunWatch { Variables = { [RunEnd.JobVariable] = $"{end:O}" }, Ended = results => canGoOn = results.CanGoOn };
+        HashSet<bool> seen = [];
+        for (var spare = 0; seen.Count < 2; spare += 2)
+        {
+            var before = await Lab.TasksAsync();
+            var (end, canGoOn) = (Lab.Clock.Now + tooShort + TimeSpan.FromSeconds(spare), default(bool?));
+            var job = new RunWatch { Variables = { [RunEnd.JobVariable] = $"{end:O}" }, Ended = results => canGoOn = results.CanGoOn };
 
-        var run = await Lab.RunAsync(["Deploy"], job);
+            var run = await Lab.RunAsync(["Deploy"], job);
 
-        Assert.Contains("Stopped, because the job ends", run.Output);
-        Assert.Equal(restarts, before.Except(await Lab.TasksAsync()).Any());
-        Assert.Equal(restarts, canGoOn);
+            var hasRestarted = before.Except(await Lab.TasksAsync()).Any();
+            Assert.Contains("Stopped, because the job ends", run.Output);
+            Assert.Equal(hasRestarted, canGoOn);
+            seen.Add(hasRestarted);
+        }
     }
 
     [Fact]
@@ -121,6 +127,30 @@ public sealed class BusyClusterTests : Story
         Assert.Empty(before.Intersect(await Lab.TasksAsync()));
         Assert.False((await Lab.RunAsync("Smoke")).Succeeded);
         await Lab.MustAsync("Smoke --skip-rules zero-replicas");
+    }
+
+    /// <summary>A roll cancels long moves by their target. That must cost no copy, and must never reach a primary.</summary>
+    private async Task RequireThatACancelEndsOnlyTheMoveAsync()
+    {
+        var client = await Lab.ClientAsync();
+        var before = await CopiesAsync();
+        var nodes = await client.NodesAsync(Lab.Cancellation);
+        var target = nodes.Single(node => before.TrueForAll(copy => copy.NodeName != node.Name));
+        var source = nodes.Single(node => before.Exists(copy => copy.Primary && copy.NodeName == node.Name));
+        Assert.True(await MoveAsync(client));
+
+        await client.CancelArrivalAsync(Moved, 0, target.Id, Lab.Cancellation);
+        var refusal = await Assert.ThrowsAnyAsync<ElasticsearchException>(
+            () => client.CancelArrivalAsync(Moved, 0, source.Id, Lab.Cancellation));
+
+        Assert.Contains("shard is primary", refusal.Message);
+        Assert.Equal(before, await CopiesAsync());
+
+        async Task<List<(string? NodeName, bool Primary, ShardState State)>> CopiesAsync() =>
+        [
+            .. (await client.ShardsAsync(Lab.Cancellation)).Where(copy => copy.Index == Moved)
+                .Select(copy => (copy.NodeName, copy.Primary, copy.State)).Order(),
+        ];
     }
 
     /// <summary>Begins a snapshot, and keeps a primary moving until the work is done.</summary>

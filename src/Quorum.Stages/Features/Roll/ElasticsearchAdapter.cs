@@ -92,6 +92,9 @@ public sealed class ElasticsearchAdapter(
     public ValueTask RetryFailedCopiesAsync(CancellationToken cancellation) =>
         Sorted(client => client.RetryFailedCopiesAsync(cancellation));
 
+    ValueTask IElasticsearchPort.CancelArrivalAsync(string index, int shard, string nodeId, CancellationToken cancellation) =>
+        Sorted(client => client.CancelArrivalAsync(index, shard, nodeId, cancellation));
+
     async ValueTask<IReadOnlyDictionary<string, WorkDone>> IElasticsearchPort.WorkDoneAsync(CancellationToken cancellation)
     {
         List<(string Name, WorkDone Done)> work = [];

@@ -215,6 +215,14 @@ public sealed partial class ElasticsearchClient
         await ChangeAsync(HttpMethod.Post, $"{path}&retry_failed=true", null, cancellation);
     }
 
+    /// <summary>Without <c>allow_primary</c>, Elasticsearch refuses to cancel a primary that has started.</summary>
+    internal async Task CancelArrivalAsync(string index, int shard, string nodeId, CancellationToken cancellation)
+    {
+        var cancel = new JsonObject { ["cancel"] = new JsonObject { ["index"] = index, ["shard"] = shard, ["node"] = nodeId } };
+        var commands = new JsonObject { ["commands"] = new JsonArray(cancel) };
+        await ChangeAsync(HttpMethod.Post, await ReroutePathAsync(cancellation), commands, cancellation);
+    }
+
     private sealed record WireNodes<T>(Dictionary<string, T> Nodes, [property: JsonPropertyName("_nodes")] WireCount? Header = null);
 
     private sealed record WireCount(int Total);
