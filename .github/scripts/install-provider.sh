@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Installs OpenTofu, Terraform's AWS provider and moto for tests/Infra.Tests/Provider. It needs Python, and micromamba or conda.
+# Installs OpenTofu, Terraform's AWS provider and moto for tests/Infra.Tests/Provider, and the AWS CLI for tests/machine.
+# It needs Python, and micromamba or conda.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 tools=$PWD/.nuke/temp/tools/provider
@@ -9,5 +10,5 @@ conda=$(command -v micromamba || command -v conda) || { echo "not installed: the
 "$conda" create -y -q -p "$tools/tofu" --override-channels -c conda-forge opentofu terraform-provider-aws=6.46.0
 # A machine that has this moto already needs no package index.
 python3 -m venv --system-site-packages "$tools/python"
-"$tools/python/bin/pip" install --quiet --disable-pip-version-check 'moto[ssm]==5.2.1' flask flask-cors
+"$tools/python/bin/pip" install --quiet --disable-pip-version-check 'moto[ssm]==5.2.1' flask flask-cors awscli==1.45.11
 touch "$tools/installed"

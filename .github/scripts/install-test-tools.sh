@@ -3,7 +3,8 @@
 set -euo pipefail
 
 sudo apt-get update -qq
-sudo apt-get install -y -qq --no-install-recommends docker-registry fish zsh
+sudo apt-get install -y -qq --no-install-recommends docker-registry fish zsh \
+  debootstrap debian-archive-keyring qemu-system-x86 qemu-utils socat xfsprogs
 .ci/unpack-tools "$RUNNER_TEMP/tools" prometheus prometheus-elasticsearch-exporter
 echo "$RUNNER_TEMP/tools" >>"$GITHUB_PATH"
 

@@ -68,6 +68,11 @@ public abstract class QuorumBuild
         .Description("Starts stopped slots with what is deployed; applies nothing of this checkout")
         .Executes(() => Session.RunAsync(Session.Commands.StartSlots));
 
+    /// <summary>Restarts nodes, from any checkout.</summary>
+    public Target Restart => _ => _
+        .Description("Restarts all nodes, or those of --slot-to-restart, in a rolling restart; applies nothing of this checkout")
+        .Executes(() => Session.RunAsync(Session.Commands.Restart));
+
     /// <summary>Leads out when a certificate has expired.</summary>
     public Target RenewCertificates => _ => _
         .Description("After a certificate has expired: makes valid ones, and restarts the slots at once")

@@ -34,6 +34,9 @@ public class StageException(string message, string wayOut, Exception? inner = nu
     /// <summary>What the stage had found out when it failed, for the report; null when there is nothing.</summary>
     public object? Evidence { get; set; }
 
+    /// <summary>A slot's machine or volume holds the work up, and nothing speaks against what was being deployed.</summary>
+    internal bool IsHeldBySlot { get; init; }
+
     public override string ToString() => WayOut.Length == 0
         ? Message
         : Message + string.Concat(WayOut.Split('\n').Select(line => $"{Environment.NewLine}  → {line.TrimEnd()}"));

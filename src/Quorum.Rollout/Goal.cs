@@ -21,8 +21,8 @@ public sealed record RollSlot(
     string? Abandoned = null)
 {
     /// <summary>
-    /// What the slot's instance shall have been started from; null: whatever runs may stay. A roll that replaces instances leaves revisions
-    /// alone.
+    /// What the slot's instance shall have been started from; null: whatever runs may stay. With a <see cref="Target"/> beside it,
+    /// one restart brings both.
     /// </summary>
     public LaunchVersion? Launch { get; init; }
 
@@ -57,9 +57,6 @@ public sealed class Goal
         Slots = [.. slots.OrderBy(slot => slot.Name, StringComparer.Ordinal)];
         if (Slots.Length > SlotSet.MaxSlots)
             throw new ArgumentException($"{Slots.Length} slots are more than the {SlotSet.MaxSlots} a cluster may have", nameof(slots));
-        // One thing at a time: if a slot does not come back, it must be known whether the revision or the instance is the cause.
-        if (Slots.FirstOrDefault(slot => slot.Launch is not null && slot.Target is not null) is { } both)
-            throw new ArgumentException($"{both.Name} would get a revision and an instance in one roll", nameof(slots));
         All = SlotSet.All(Slots.Length);
         Data = With(SlotRoles.AnyData);
         Refreshes = Slots.Any(slot => slot.Launch is not null);

@@ -8,6 +8,9 @@ public static class HaltReason
     /// <summary>Names that others than people look at.</summary>
     public const string LockLostName = "lock-lost", OldAmongNewName = "old-among-new";
 
+    /// <summary>With these, a slot's machine holds the roll up, and nothing speaks against what is being deployed.</summary>
+    internal static readonly string[] OfAMachine = ["slot-not-up", "instance-lost", "instance-late", "capacity", "stop-stuck"];
+
     // No revision brings an AMI back: the launch template does.
     private static readonly string FormerAmi =
         "If the new AMI, instance type or user data is the cause: pin the former one in the profile (an AMI: amiId in InfraOptions), "
@@ -109,9 +112,12 @@ public static class HaltReason
     public static Finding BackFailed(RollView view, int slot) => new(
         "rollback-failed",
         $"{view.NameOf(slot)} did not start with the earlier revision either{SlotFailure.Why(view, slot)}",
-        $"the cause is not the new revision but the slot's instance or volume: {LogsOf(view, slot)}"
-            + $"\nif its data is too new or damaged: {Advice.To("WipeSlot").With("--slot-to-wipe", view.NameOf(slot))}"
+        $"the cause is not the new revision but the slot's instance or volume: {LogsOf(view, slot)}\n{BeyondTheRevision(view, slot)}"
             + $"\nsee {Advice.Docs("slot-will-not-start")}");
+
+    private static string BeyondTheRevision(RollView view, int slot) => SlotFailure.IsOutOfMemory(view.Ecs.Slots[slot])
+        ? $"choose an instance type with more memory, then {Advice.Deploy}"
+        : $"if its data is too new or damaged: {Advice.To("WipeSlot").With("--slot-to-wipe", view.NameOf(slot))}";
 
     /// <summary>The newer version has opened the data path.</summary>
     public static Finding VersionCannotGoBack(RollView view, int slot) => new(
@@ -134,7 +140,7 @@ public static class HaltReason
     public static Finding InstanceLost(RollView view, int slot) => new(
         "instance-lost",
         $"{view.NameOf(slot)} cannot start: no ACTIVE container instance carries its attribute",
-        "its Auto Scaling group replaces the instance and the volume is attached again; run again when it is registered");
+        $"{Advice.Status} says why; run again when the slot has an instance");
 
     /// <summary>Only a person can find out why none comes: quota, capacity of the zone, the AMI, user data.</summary>
     public static Finding InstanceLate(RollView view, int slot)

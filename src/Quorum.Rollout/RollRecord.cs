@@ -131,6 +131,9 @@ public sealed record RollRecord
         return this with { Nodes = [.. nodes] };
     }
 
+    /// <summary>Expects any node of a slot whose data is gone on purpose.</summary>
+    internal RollRecord WithoutNodeOf(int slot) => this with { Nodes = [.. Nodes.Select((node, index) => index == slot ? null : node)] };
+
     /// <summary>Notes the filters under which the set's slots hold their shards.</summary>
     internal RollRecord Holding(SlotSet set, ClusterSnapshot cluster) => this with
     {

@@ -22,15 +22,27 @@ public sealed partial class RollView
         }
         if (IsSetByOthers(slot, service)) SetByOthers = slot;
         var behind = InstanceToReplace(slot);
-        if (service.Desired == 0) SortStopped(slot, service, behind);
+        if (IsWithoutAgent(slot) && (service.Desired > 0 || service.LiveTasks > 0)) SortWithoutAgent(slot, service);
+        else if (service.Desired == 0) SortStopped(slot, service, behind);
         else SortWanted(slot, service, behind);
+    }
+
+    /// <summary>Its node may run whatever ECS was told. So it stays outdated, and under the rules, until its instance is ended.</summary>
+    private void SortWithoutAgent(int slot, SlotService service)
+    {
+        var only = SlotSet.Of(slot);
+        Outdated |= only;
+        WithoutAgent |= only;
+        if (service.Desired == 0) Leaving |= only;
+        if (!Cluster.Joined.Contains(slot) && IsOut(service)) OutOfCluster |= only;
     }
 
     private void SortStopped(int slot, SlotService service, InstanceView? behind)
     {
         var only = SlotSet.Of(slot);
+        var needsItsInstance = Goal.Slots[slot].Target is { } target && target != service.TaskDefinition;
         if (service.LiveTasks > 0) Stopping |= only;
-        else if (behind is not null && (IsOurs(slot) || (_oursAreBack && !service.InstanceReady))) ToReplace |= only;
+        else if (behind is not null && (IsOurs(slot) || needsItsInstance || (_oursAreBack && !service.InstanceReady))) ToReplace |= only;
         else if (HasWhereToStart(slot, service, behind)) Stopped |= only;
         else AwaitingInstance |= only;
     }
@@ -81,6 +93,10 @@ public sealed partial class RollView
         CameBehind = slot;
         return null;
     }
+
+    /// <summary>Somebody wants this very instance to go, and ECS can neither stop nor start a task on it.</summary>
+    private bool IsWithoutAgent(int slot) =>
+        !Ecs.Slots[slot].InstanceReady && InstanceToReplace(slot) is { } behind && behind.Id == Goal.Slots[slot].Unwanted?.Id;
 
     /// <summary>
     /// This roll stopped it. A slot that somebody else stopped is started as it is first: an instance is replaced in its turn, not because

@@ -69,6 +69,9 @@ public sealed partial class RollView
     /// <summary>Those of <see cref="Outdated"/> whose node is certainly not in the cluster: a restart takes nothing away.</summary>
     public SlotSet OutOfCluster { get; private set; }
 
+    /// <summary>Those of <see cref="Outdated"/> whose node only the end of its instance can stop.</summary>
+    internal SlotSet WithoutAgent { get; private set; }
+
     /// <summary>Slots whose running task somebody else is stopping: perhaps still in the cluster, but about to leave it.</summary>
     public SlotSet Leaving { get; private set; }
 

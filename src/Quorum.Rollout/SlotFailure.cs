@@ -27,6 +27,10 @@ internal static partial class SlotFailure
         return $": {(Cause(failure.Reason) is { Length: > 0 } cause ? cause : ExitCode(failure.ExitCode))}";
     }
 
+    /// <summary>ECS has this word for a container that the kernel has killed, and Java for a full heap.</summary>
+    internal static bool IsOutOfMemory(SlotService service) =>
+        service.LastFailure?.Reason.Contains("OutOfMemory", StringComparison.Ordinal) == true;
+
     /// <summary>What Elasticsearch or ECS said, without what only programs need: times, class names, ECS's general remark.</summary>
     internal static string Cause(string reason) => Noise().Replace(reason, "").Trim(' ', ';', ':', ',', '.');
 

@@ -31,6 +31,14 @@ internal sealed partial class Lab
         File.WriteAllText(At(file), parameters.ToJsonString());
     }
 
+    /// <summary>Sets one of the infrastructure's options, and keeps the others.</summary>
+    public void PutOption(string key, string value)
+    {
+        var present = $"{JsonNode.Parse(File.ReadAllText(At(ParameterFile)))!["InfraOptions"]}";
+        var others = present.Split(';', StringSplitOptions.RemoveEmptyEntries).Where(pair => pair.Split('=')[0] != key);
+        Set("InfraOptions", string.Join(';', others.Append($"{key}={value}")));
+    }
+
     /// <summary>Sets one line of <c>elasticsearch.yml</c>, in the place of an earlier one for the same setting.</summary>
     public void Configure(string line)
     {

@@ -24,12 +24,13 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     /// <summary>As a shell splits them.</summary>
     public static string[] Words(string command) => [.. Word.Matches(command).Select(match => match.Value.Trim('\''))];
 
-    /// <summary>Does what "git switch", "copy A to B" and "set NAME to VALUE in FILE" say.</summary>
+    /// <summary>Does what "git switch", "copy A to B", "set NAME to VALUE in FILE" and "put KEY=VALUE into InfraOptions" say.</summary>
     public void Edit(Lab lab)
     {
         if (Switch.Match(Line) is { Success: true } switched) lab.Git("switch", "--detach", switched.Groups["commit"].Value);
         foreach (Match copy in Copy.Matches(Line)) File.Copy(lab.At(copy.Groups["from"].Value), lab.At(copy.Groups["to"].Value));
         foreach (Match set in Set.Matches(Line)) lab.Set(set.Groups["name"].Value, set.Groups["value"].Value, set.Groups["file"].Value);
+        foreach (Match put in Put.Matches(Line)) lab.PutOption(put.Groups["key"].Value, put.Groups["value"].Value);
     }
 
     private static string Typed(Match command) => command.Groups["words"].Value.Trim().TrimEnd('.', ':');
@@ -50,4 +51,7 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
 
     [GeneratedRegex(@"set (?<name>[A-Z]\w+) to (?<value>\S+) in (?<file>\.nuke/\S+\.json)")]
     private static partial Regex Set { get; }
+
+    [GeneratedRegex(@"put (?<key>\w+)=(?<value>\S+) into InfraOptions in \.nuke/")]
+    private static partial Regex Put { get; }
 }

@@ -1,4 +1,6 @@
+using System.Net;
 using System.Text.RegularExpressions;
+using Quorum.LocalCloud.Ec2;
 using Quorum.LocalCloud.Ecs;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Resources;
@@ -19,6 +21,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
         ResourceTypes.Group => OfHostName(resource.Slot).Concat(OfGroup(resource)),
         ResourceTypes.Template => graph.GroupsOf(resource).SelectMany(group => OfInstanceType(group, resource)),
         ResourceTypes.Volume => OfHostName(resource.Slot).Concat(OfVolume(resource)),
+        ResourceTypes.Subnet => OfSubnet(resource),
         ResourceTypes.Zone => OfHostName(resource.AwsName),
         ResourceTypes.Targets => WrongHealthCheck(resource),
         _ => [],
@@ -82,9 +85,23 @@ internal sealed partial class AccountRules(World world, Graph graph)
             yield return $"{Who(group)}: instance type {type} is not in the embedded AWS's table";
     }
 
+    private IEnumerable<string> OfSubnet(GraphResource subnet)
+    {
+        if (!IPNetwork.TryParse(subnet.Text("cidrBlock"), out var block)) yield break;
+
+        var others = graph.Around(subnet).OfType(ResourceTypes.Subnet).Where(other => other.Urn != subnet.Urn);
+        if (others.Any(other => IPNetwork.TryParse(other.Text("cidrBlock"), out var theirs) && Overlap(block, theirs)))
+            yield return $"InvalidSubnet.Conflict: The CIDR '{block}' conflicts with another subnet";
+
+        static bool Overlap(IPNetwork one, IPNetwork other) => one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
+    }
+
     private IEnumerable<string> OfVolume(GraphResource volume)
     {
-        var size = _inventory.Volumes.Find(known => known.Group == KeyOf(volume))?.SizeGiB;
+        var present = _inventory.Volumes.Find(known => known.Group == KeyOf(volume) && known.Tags.ContainsKey(GraphResource.SlotTag));
+        var size = present?.SizeGiB;
+        if (volume.Number("size") > size && world.Get<Troubles>().BeingModified.Contains(present!.Id))
+            yield return $"IncorrectModificationState: Volume {present.Id} cannot be modified in modification state OPTIMIZING";
         if (volume.Number("size") < size)
             yield return $"InvalidParameterValue: {volume.Name}: New size cannot be smaller than existing size ({size} GiB)";
     }

@@ -17,6 +17,8 @@ internal static class ApplyArea
         var inventory = new Inventory(world);
         world.Set(inventory);
         world.State.Add(inventory);
+        world.Set(new Troubles());
+        world.Set(new SlotBoot(world));
         GroupInstances.GoOn(world, inventory);
         var balancers = new NetworkBalancers(world, inventory);
         world.Set(balancers);
@@ -121,7 +123,7 @@ internal sealed class ApplyReport
         applied = Applied,
         unchanged = Unchanged,
         removed = Removed,
-        keptVolumes = inventory.Volumes.Select(volume => volume.Slot)
+        keptVolumes = inventory.Volumes.Select(volume => volume.Slot).Where(slot => slot.Length > 0)
             .Except(graph.OfType(ResourceTypes.Volume).Select(volume => volume.Slot))
             .ToList(),
         noLocalMeaning = graph.Resources.Where(resource => !ResourceTypes.WithEffect.Contains(resource.Type))

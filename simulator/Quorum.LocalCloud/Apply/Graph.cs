@@ -32,10 +32,10 @@ public sealed record Graph(JsonObject Config, IReadOnlyList<GraphResource> Resou
     }
 
     internal GraphResource? TemplateOf(GraphResource group) =>
-        Around(group).ById(ResourceTypes.Template, group.Inputs["launchTemplate"]?["id"]);
+        Around(group).ById(ResourceTypes.Template, group.TemplateId);
 
     internal IEnumerable<GraphResource> GroupsOf(GraphResource template) =>
-        Around(template).OfType(ResourceTypes.Group).Where(group => $"{group.Inputs["launchTemplate"]?["id"]}" == template.Id);
+        Around(template).OfType(ResourceTypes.Group).Where(group => $"{group.TemplateId}" == template.Id);
 
     internal IEnumerable<GraphResource?> SubnetsOf(GraphResource group) =>
         (group.Inputs["vpcZoneIdentifiers"] as JsonArray ?? []).Select(id => Around(group).ById(ResourceTypes.Subnet, id));
@@ -69,6 +69,15 @@ public sealed record GraphResource(string Type, string Name, string Urn, JsonObj
 
     /// <summary>What its site calls an Auto Scaling group.</summary>
     internal string GroupName => Slot.Length > 0 ? Slot : NameTag;
+
+    /// <summary>The launch template of an Auto Scaling group.</summary>
+    internal JsonNode? TemplateId =>
+        Inputs["launchTemplate"]?["id"] ?? MixedTemplate?["launchTemplateSpecification"]?["launchTemplateId"];
+
+    /// <summary>The instance types that an Auto Scaling group tries in turn; null when it takes its template's.</summary>
+    internal string[]? Types => (MixedTemplate?["overrides"] as JsonArray)?.Select(each => $"{each!["instanceType"]}").ToArray();
+
+    private JsonNode? MixedTemplate => Inputs["mixedInstancesPolicy"]?["launchTemplate"];
 
     internal int? HealthCheck(string name) => int.TryParse($"{Inputs["healthCheck"]?[name]}", out var number) ? number : null;
 

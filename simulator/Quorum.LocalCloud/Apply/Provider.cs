@@ -23,7 +23,8 @@ internal sealed class Provider(World world, ResourceStore store)
 
         Require(resource, Rules.AgainstMaking(resource).Concat(Rules.AgainstSharing(resource)));
 
-        if (store.Find(resource.Urn) is null || ResourceTypes.Overwritten.Contains(resource.Type)) Put(resource);
+        var hasRoom = resource.Type == ResourceTypes.Volume && Effects.SetFormerAside(resource);
+        if (hasRoom || store.Find(resource.Urn) is null || ResourceTypes.Overwritten.Contains(resource.Type)) Put(resource);
         else if (ResourceTypes.Nameless.Contains(resource.Type)) store.PutAnother(resource);
         else throw new RefusedException($"AlreadyExists: {resource.AwsName} already exists");
     }

@@ -55,11 +55,32 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         ResourceTypes.Cluster => _ecs.FindCluster(resource.AwsName) is not null,
         ResourceTypes.Parameter => (world.Get<ParameterStore>().Value(resource.AwsName) ?? "") == ValueOf(resource),
         ResourceTypes.Group => inventory.InstanceOf(KeyOf(resource)) is { } instance
-            ? instance.Slot.Length == 0 || GroupInstances.Registered(world, instance) is not null
-            : OpenSubnetOf(resource) is null,
+            ? instance.Slot.Length == 0 || GroupInstances.Registered(world, instance) is not null || IsFailing(instance)
+            : OpenSubnetOf(resource) is null || StartsNothing(resource),
+        ResourceTypes.Volume => Untagged(resource) is null,
         GraphTopics.SubscriptionType => world.Get<TopicStore>().Keeps(GraphTopics.RecipientOf(resource)),
         _ => true,
     };
+
+    /// <summary>A volume that has lost its slot's tag makes room for a new one. Its data moves to a folder named after its id.</summary>
+    /// <returns>False when the slot has no such volume.</returns>
+    public bool SetFormerAside(GraphResource volume)
+    {
+        if (Untagged(volume) is not { } former) return false;
+
+        SlotVolume.Move(inventory.VolumeFolder(former.Group), inventory.VolumeFolder(former.Id));
+        inventory.Volumes[inventory.Volumes.IndexOf(former)] = former with { Slot = "" };
+        return true;
+    }
+
+    private InventoryVolume? Untagged(GraphResource volume) => volume.Slot.Length == 0
+        ? null
+        : inventory.Volumes.Find(known => known.Group == KeyOf(volume) && !known.Tags.ContainsKey(GraphResource.SlotTag));
+
+    private bool IsFailing(InventoryInstance instance) => world.Get<SlotBoot>().IsFailing(instance);
+
+    private bool StartsNothing(GraphResource group) =>
+        inventory.Groups.TryGetValue(KeyOf(group), out var known) && !GroupInstances.CanLaunch(world, inventory, known);
 
     private Site SiteOf(GraphResource resource) => inventory.SiteOf(resource.Stack);
 
@@ -178,16 +199,27 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             Name = group.AwsName,
             Subnets = new(graph.SubnetsOf(group).ToDictionary(
                 subnet => IdOf("subnet", subnet!), subnet => subnet!.Text("availabilityZone")!)),
+            Types = group.Types,
+            IsEmpty = group.Number("desiredCapacity") == 0,
         };
         var instance = inventory.InstanceOf(key);
+        if (inventory.Groups[key].IsEmpty)
+        {
+            if (instance is not null) GroupInstances.Terminate(world, inventory, instance);
+            return;
+        }
+
         if (instance is null)
         {
             var subnet = OpenSubnetOf(group);
             if (subnet is null) return;
+            var type = GroupInstances.TypeFor(world, inventory.Groups[key], template.Latest, subnet.Text("availabilityZone")!);
+            if (type is null) return;
             inventory.Instances.RemoveAll(i => i.Group == key);
             instance = slot.Length > 0
                 ? Instance(group, subnet, slot, clusterName, inventory.AddressOf(key), template)
                 : Instance(group, subnet, "", "", notReachable, template);
+            instance = instance with { Type = type };
             inventory.Instances.Add(instance);
         }
         // a changed template does not affect running instances: the group uses it for the next one

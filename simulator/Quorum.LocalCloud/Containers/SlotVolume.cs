@@ -57,6 +57,14 @@ internal static class SlotVolume
 
     public static void Free(string folder) => File.Delete(Path.Combine(folder, Filler));
 
+    /// <summary>Gives the data, and its disk, another folder.</summary>
+    public static void Move(string folder, string to)
+    {
+        if (IsMounted(folder)) Tool.RunAsync("umount", ["-l", folder], CancellationToken.None).GetAwaiter().GetResult();
+        if (File.Exists(ImageOf(folder))) File.Move(ImageOf(folder), ImageOf(to));
+        if (Directory.Exists(folder)) Directory.Move(folder, to);
+    }
+
     /// <summary>Deletes the data, and its disk.</summary>
     public static void Delete(string folder)
     {

@@ -29,7 +29,7 @@ internal static class AutoScalingArea
         var key = inventory.Groups.Keys.FirstOrDefault(each => inventory.Groups[each].Name == name)
             ?? throw new AwsException(Invalid, $"AutoScalingGroup name not found - {name}");
 
-        var last = Last(inventory, key, world.UtcNow);
+        var last = Last(world, inventory, key);
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{name} {last.Description}"));
         var activity = new
         {
@@ -52,13 +52,14 @@ internal static class AutoScalingArea
         if (records > 1) throw AwsException.NotModelled("Listing more than a group's last activity", Invalid);
     }
 
-    private static Activity Last(Inventory inventory, string key, DateTimeOffset now)
+    private static Activity Last(World world, Inventory inventory, string key)
     {
+        var now = world.UtcNow;
         var instance = inventory.Instances.FindLast(each => each.Group == key);
         if (instance is { Runs: true }) return new("Successful", $"Launching a new EC2 instance: {instance.Id}", instance.LaunchedAt);
 
         var group = inventory.Groups[key];
-        if (group.Subnets.Values.All(inventory.ClosedZones.Contains))
+        if (!group.IsEmpty && !GroupInstances.CanLaunch(world, inventory, group))
         {
             var type = inventory.Templates.Find(template => template.Id == group.TemplateId)?.Latest.Type;
             var reason = $"We currently do not have sufficient {type} capacity in the Availability Zone you requested "

@@ -17,10 +17,18 @@ internal static class Ec2Area
     public static void Map(World world, AwsOperations operations)
     {
         var inventory = world.Get<Inventory>();
-        // The calls that only read have no resource level.
-        operations.AddService(AwsXml.Ec2, "ec2", r => r.Operation != "TerminateInstances"
-            ? [new($"ec2:{r.Operation}", Right.Any)]
-            : [.. r.Texts("InstanceId").Select(id => inventory.RightOn(id, r.Region, $"ec2:{r.Operation}", "aws:ResourceTag/"))]);
+        var volumes = new VolumeCalls(world, inventory);
+        volumes.Map(operations);
+        // The calls that only describe have no resource level.
+        operations.AddService(AwsXml.Ec2, "ec2", r => r.Operation switch
+        {
+            "TerminateInstances" => [.. r.Texts("InstanceId").Select(id => RightOn(id, r))],
+            "GetConsoleOutput" => [RightOn(r.Text("InstanceId") ?? "", r)],
+            "CreateTags" or "DeleteTags" => [.. r.Texts("ResourceId").Select(id => volumes.RightOn(id, r))],
+            "DetachVolume" => [volumes.RightOn(r.Text("VolumeId") ?? "", r)],
+            _ => [new($"ec2:{r.Operation}", Right.Any)],
+        });
+        operations.Add(AwsXml.Ec2, "GetConsoleOutput", world.Get<SlotBoot>().GetConsoleOutput);
         operations.Add(AwsXml.Ec2, "DescribeInstances", r => new
         {
             reservationSet = Selected(r).Select(i => new
@@ -32,7 +40,7 @@ internal static class Ec2Area
         });
         operations.Add(AwsXml.Ec2, "DescribeVolumes", r => new
         {
-            volumeSet = Filtered(r, inventory.Volumes, v => v.Tags).Select(v => Volume(inventory, v)),
+            volumeSet = Filtered(r, inventory.Volumes, v => v.Tags).Select(v => Volume(v, volumes.HolderOf(v))),
         });
         operations.Add(AwsXml.Ec2, "DescribeLaunchTemplates", r => new
         {
@@ -63,6 +71,8 @@ internal static class Ec2Area
                 instancesSet = found.Select(i => new { instanceId = i.Id, currentState = ShuttingDown, previousState = RunningState }),
             };
         });
+
+        Right RightOn(string instance, AwsRequest r) => inventory.RightOn(instance, r.Region, $"ec2:{r.Operation}", "aws:ResourceTag/");
 
         IEnumerable<InventoryInstance> Selected(AwsRequest r)
         {
@@ -116,9 +126,8 @@ internal static class Ec2Area
         tagSet = Tags(i.AllTags()),
     };
 
-    private static object Volume(Inventory inventory, InventoryVolume v)
+    private static object Volume(InventoryVolume v, string? holder)
     {
-        var holder = v.Slot.Length > 0 ? inventory.InstanceOf(v.Group) : null;
         return new
         {
             volumeId = v.Id,
@@ -130,7 +139,7 @@ internal static class Ec2Area
             encrypted = v.Encrypted,
             attachmentSet = holder is null
                 ? []
-                : new[] { new { volumeId = v.Id, instanceId = holder.Id, device = "/dev/sdf", status = "attached" } },
+                : new[] { new { volumeId = v.Id, instanceId = holder, device = "/dev/sdf", status = "attached" } },
             tagSet = Tags(v.Tags),
         };
     }

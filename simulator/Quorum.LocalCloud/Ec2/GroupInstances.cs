@@ -58,11 +58,24 @@ internal static class GroupInstances
             SubnetId = subnet,
             Zone = zone,
         };
-        next = next.From(group.TemplateId, version);
+        if (TypeFor(world, group, version, zone) is not { } type) return;
+
+        next = next.From(group.TemplateId, version) with { Type = type };
         inventory.Instances.Add(next);
         inventory.Changed();
         if (next.Slot.Length > 0) Register(world, inventory, cluster!, next);
     });
+
+    public static bool CanLaunch(World world, Inventory inventory, GroupTemplate group) =>
+        inventory.Templates.Find(template => template.Id == group.TemplateId)?.Latest is { } version
+        && group.Subnets.Values.Except(inventory.ClosedZones).Any(zone => TypeFor(world, group, version, zone) is not null);
+
+    /// <returns>The first of the group's types for which the zone has capacity. It is null when the group starts nothing there.</returns>
+    public static string? TypeFor(World world, GroupTemplate group, TemplateVersion version, string zone)
+    {
+        IEnumerable<string> types = group.IsEmpty ? [] : group.Types ?? [version.Type];
+        return types.FirstOrDefault(type => !world.Get<Troubles>().WithoutCapacity.Contains((zone, type)));
+    }
 
     /// <summary>The machine under the container instance is gone.</summary>
     public static void End(World world, InventoryInstance instance)
@@ -77,6 +90,9 @@ internal static class GroupInstances
     public static void Register(World world, Inventory inventory, EcsCluster cluster, InventoryInstance instance)
     {
         Directory.CreateDirectory(inventory.VolumeFolder(instance.Group));
+        var hasBooted = Registered(world, instance) is not null;
+        if (!hasBooted && !world.Get<SlotBoot>().Succeeds(instance, () => Register(world, inventory, cluster, instance))) return;
+
         const string action = "ecs:RegisterContainerInstance";
         if (world.Get<RoleStore>().OfProfile(instance.Profile) is { } role
             && role.May(action, cluster.Arn, new Dictionary<string, string>()) != Ruling.Allowed)

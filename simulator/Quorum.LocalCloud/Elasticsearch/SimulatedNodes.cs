@@ -17,6 +17,8 @@ namespace Quorum.LocalCloud.Elasticsearch;
 public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
 {
     private readonly World _world;
+    private const int Killed = 137;
+
     private readonly Dictionary<string, Run> _runs = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Volume> _volumes = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _starts = new(StringComparer.Ordinal);
@@ -92,6 +94,8 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
                 RunProgram(launch, events);
                 return;
             }
+            if (FailsAtOnce(launch, events)) return;
+
             Volume volume;
             try
             {
@@ -191,6 +195,22 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         // As on ECS, the cause is in the log only.
         _world.Queue.After(TimeSpan.Zero, () =>
             run.Events.Exited(run.Launch.TaskArn, node.ExitCode ?? ClusterModel.ExitStartError, null));
+    }
+
+    /// <summary>Ends a task whose volume is impaired, or that has too little memory.</summary>
+    private bool FailsAtOnce(TaskLaunch launch, ITaskEvents events)
+    {
+        var troubles = _world.Find<Ec2.Troubles>();
+        var isImpaired = troubles?.Impaired.Contains(launch.VolumeId) == true;
+        if (!isImpaired && !(launch.MemoryMiB < troubles?.NeededMemory.GetValueOrDefault(launch.Slot))) return false;
+
+        _world.Queue.After(TimeSpan.Zero, () =>
+        {
+            events.Running(launch.TaskArn);
+            if (isImpaired) events.Exited(launch.TaskArn, ClusterModel.ExitStartError, null);
+            else events.Exited(launch.TaskArn, Killed, "OutOfMemoryError: Container killed due to memory usage");
+        });
+        return true;
     }
 
     // Instead of the image's own entry point. Only programs whose effect is known without running them.

@@ -1,4 +1,5 @@
 using Quorum.LocalCloud.CloudWatch;
+using Quorum.LocalCloud.Ec2;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Resources;
 using Quorum.Models.Elasticsearch;
@@ -6,7 +7,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 /// <summary>
-/// Plays the timer of the slots' instances (slot.sh), which has a period of five minutes there: alarms that look back an
+/// Plays the timer of the slots' instances (report.sh), which has a period of five minutes there: alarms that look back an
 /// hour look back 36 seconds here.
 /// </summary>
 internal sealed class SlotTimer(World world, SimulatedNodes nodes)
@@ -45,6 +46,7 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         }
         nodes.LogDiscovery(instance.Address);
         OfSlot("RootDiskUsedPercent", RootDiskPercent);
+        OfSlot("VolumeFaults", CannotReadItsVolume(instance) ? 1 : 0);
         OfSlot("TaskStarts", nodes.CountStarts(instance.Address));
         if (nodes.NodeAt(instance.Address) is not { HttpOpen: true, Paused: false } node) return;
         OfSlot("DiskUsedPercent", 100.0 * node.Volume.UsedBytes / node.Volume.TotalBytes);
@@ -76,6 +78,12 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         void OfCluster(string metric, double value) => Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster)]), value);
         void OfSlot(string metric, double value) =>
             Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster), ("Slot", instance.Slot)]), value);
+    }
+
+    private bool CannotReadItsVolume(InventoryInstance instance)
+    {
+        var volume = world.Get<Inventory>().Volumes.Find(each => each.Group == instance.Group);
+        return world.Get<SlotBoot>().IsFailing(instance) || world.Get<Troubles>().Impaired.Contains(volume?.Id ?? "");
     }
 
     /// <summary>The slot's script asks only for the snapshots that Quorum takes of the whole cluster.</summary>

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Protocol;
 
@@ -29,6 +30,14 @@ public sealed record GroupTemplate(string TemplateId, long Version)
 
     /// <summary>Subnet → zone: where it may start.</summary>
     public SortedDictionary<string, string> Subnets { get; init; } = [];
+
+    /// <summary>The instance types that it tries in turn; null when it takes the template's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Types { get; init; }
+
+    /// <summary>Its desired capacity is 0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsEmpty { get; init; }
 }
 
 /// <summary>One EC2 instance, of an Auto Scaling group. A slot's instance is also a container instance of its cluster.</summary>

@@ -14,7 +14,7 @@ public interface IDestroy : ILocalCloud
 
     [Parameter(
         "Destroy, Curl, Deploy, RestoreData, MoveIn: the cluster's name; it answers Destroy's question, "
-        + "lets Curl send a write, lets RestoreData and MoveIn give up data, "
+        + "lets Curl send a write, lets RestoreData, MoveIn and WipeSlot give up data, "
         + "and lets Deploy remove things from a checkout that is behind")]
     sealed string? Confirm => TryGetValue(() => Confirm);
 

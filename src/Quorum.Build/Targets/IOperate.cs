@@ -18,8 +18,11 @@ public interface IOperate : ISmokeTestCluster
         + "use it only if the cluster is down")]
     sealed bool EcsAlone => TryGetValue<bool?>(() => EcsAlone) ?? false;
 
-    [Parameter("RefreshInstances: replaces this slot's instance, outdated or not, and no other, e.g. es-a1")]
+    [Parameter("RefreshInstances: replaces these slots' instances, outdated or not, and no other, e.g. es-a1 or es-a1+es-a2")]
     sealed string? SlotToRefresh => TryGetValue(() => SlotToRefresh);
+
+    [Parameter("Restart: the slots to restart, e.g. es-a1 or es-a1+es-a2; all when not given")]
+    sealed string? SlotToRestart => TryGetValue(() => SlotToRestart);
 
     Target RotateSecrets => _ => _
         .Description("Replaces the passwords, the CA and the certificates, in three rolling restarts")

@@ -55,6 +55,9 @@ public interface IRecover : ILocalCloud
     [Parameter("WipeSlot: the slot whose volume is emptied, e.g. es-a1")]
     sealed string? SlotToWipe => TryGetValue(() => SlotToWipe);
 
+    [Parameter("WipeSlot: keeps the volume as it is, and lets ProvisionInfra give the slot a new one")]
+    sealed bool NewVolume => TryGetValue<bool?>(() => NewVolume) ?? false;
+
     // Not "Restore": most Nuke builds have a target of that name, for their packages.
     Target RestoreData => _ => _
         .Description(

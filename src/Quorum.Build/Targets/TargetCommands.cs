@@ -86,6 +86,8 @@ internal sealed class TargetCommands(BuildInput input)
 
     public StartSlotsCommand StartSlots => new();
 
+    public RestartCommand Restart => new(SlotToRestart: Text(nameof(IOperate.SlotToRestart)));
+
     public RollbackCommand Rollback => new(EcsAlone: input.IsOn(nameof(IOperate.EcsAlone)));
 
     public ApplicationCommand Application => new(
@@ -132,7 +134,10 @@ internal sealed class TargetCommands(BuildInput input)
         MoveGiveUp: Text(nameof(IRecover.MoveGiveUp)),
         Confirm: Text(nameof(IDestroy.Confirm)));
 
-    public WipeSlotCommand WipeSlot => new(SlotToWipe: Text(nameof(IRecover.SlotToWipe)));
+    public WipeSlotCommand WipeSlot => new(
+        SlotToWipe: Text(nameof(IRecover.SlotToWipe)),
+        NewVolume: input.IsOn(nameof(IRecover.NewVolume)),
+        Confirm: Text(nameof(IDestroy.Confirm)));
 
     public DrillCommand Drill => new(
         DrillKind: Text(nameof(IDrill.DrillKind)),
@@ -175,6 +180,7 @@ internal sealed class TargetCommands(BuildInput input)
         nameof(IOperate.RefreshInstances) => RefreshInstances,
         nameof(QuorumBuild.RenewCertificates) => RenewCertificates,
         nameof(QuorumBuild.StartSlots) => StartSlots,
+        nameof(QuorumBuild.Restart) => Restart,
         nameof(IOperate.Rollback) => Rollback,
         nameof(Monitoring) => Monitoring,
         nameof(IApplications.Application) => Application,

@@ -4,18 +4,21 @@ namespace Quorum.Infra.Components;
 
 /// <summary>
 /// Divides the VPC's address block. Each private subnet gets one of the first three quarters, and each public subnet
-/// gets a fourth of the last quarter. The result depends only on the VPC's block and the zone's position.
+/// gets a fourth of the last quarter. The two subnets of a fourth zone share what is left, so it can come before another has gone.
 /// </summary>
 public sealed class AddressPlan(string vpcCidr)
 {
+    internal const int Places = 4;
+
     private const int PrivateBits = 2, PublicBits = 4, FirstPublic = 12;
+    private const int Spare = 3, SpareBits = 5, SparePrivate = 30, SparePublic = 31;
     private const int AddressBits = 32;
 
     private readonly IPNetwork vpc = IPNetwork.Parse(vpcCidr);
 
-    public string Private(int zone) => Cut(PrivateBits, zone);
+    public string Private(int zone) => zone == Spare ? Cut(SpareBits, SparePrivate) : Cut(PrivateBits, zone);
 
-    public string Public(int zone) => Cut(PublicBits, FirstPublic + zone);
+    public string Public(int zone) => zone == Spare ? Cut(SpareBits, SparePublic) : Cut(PublicBits, FirstPublic + zone);
 
     private string Cut(int bits, int index)
     {

@@ -8,22 +8,25 @@ namespace Quorum.Infra.Components;
 /// <param name="Steps">What to do. CLUSTER, SLOT and LOGS are placeholders for the real names.</param>
 internal sealed record AlarmText(string Kind, string Headline, string FiresWhen, params string[] Steps)
 {
+    /// <summary>The headline of an alarm that also fires on missing data says so with these words.</summary>
+    public const string OrSilent = ", or reports nothing";
+
     private const string Silence =
-        "If the reason is that no datapoints were received, the value is unknown: "
-        + "a slot is silent, or there is no master. Follow a down or red alarm first.";
+        "If the reason is that no datapoints were received, the value is unknown, and the steps may not apply: "
+        + "a slot is silent, or there is no master. The target Status says which.";
 
     /// <summary>
-    /// These alarms also fire on missing data, although their value is then unknown. For <c>down</c> and <c>red</c>,
+    /// These alarms also fire on missing data, although their value is then unknown. For <c>down</c> and <c>kibana</c>,
     /// missing data means what the alarm says. The remaining alarms do not fire on it.
     /// </summary>
     private static readonly string[] MisledBySilence =
-        ["unassigned", "masters", "snapshot-age", "disk", "heap", "rejected", "restarts", "certificate"];
+        ["red", "unassigned", "masters", "snapshot-age", "disk", "heap", "rejected", "restarts", "certificate"];
 
     public static IReadOnlyList<AlarmText> All { get; } =
     [
         new("red", "is red, or has no elected master: ./build.sh Docs red",
-            "red, or no elected master, for 10 minutes",
-            "Act now: some data cannot be read or written.",
+            "red, or no report from an elected master, for 10 minutes",
+            "Act now: the target Status shows which data cannot be read or written.",
             "Restart nothing: each further stop can take the last copy.",
             "In the ECS console, find the service of CLUSTER that has no running task, and read why its task stopped.",
             "ECS starts it again once its instance is there. Do not delete its volume."),
@@ -74,6 +77,11 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
             "If it will not last until morning, pause the largest writers, delete indices that nobody needs, "
                 + "or raise VolumeSize.",
             "Never delete files on the volume."),
+        new("volume", "cannot read its data volume: ./build.sh Docs slot-lost",
+            "the data volume is not mounted, stalls or has failed, for 15 minutes",
+            "Unless CLUSTER/red fires too, all data is served. Stop no other slot.",
+            "The target Status names the cause, and the way to a new volume.",
+            "Never format the volume: xfs_repair may save its files."),
         new("root-disk", "has a root disk over 80 % full: ./build.sh Docs alarms",
             "the instance's own disk is over 80 % full for 15 minutes",
             "The data is on another disk, but a full root disk keeps tasks from starting.",
@@ -130,7 +138,9 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
             .Replace("CLUSTER", config.ClusterName, StringComparison.Ordinal)
             .Replace("SLOT", slot, StringComparison.Ordinal)
             .Replace("LOGS", config.LogGroup, StringComparison.Ordinal);
-        var caveat = MisledBySilence.Contains(kind) ? $"\n\n{Silence}" : "";
-        return $"{slot ?? config.ClusterName} {text.Headline}\n\n{steps}\n\nCondition: {text.FiresWhen}.{caveat}";
+        var firesOnSilence = MisledBySilence.Contains(kind);
+        var headline = firesOnSilence ? text.Headline.Insert(text.Headline.IndexOf(':'), OrSilent) : text.Headline;
+        var caveat = firesOnSilence ? $"\n\n{Silence}" : "";
+        return $"{slot ?? config.ClusterName} {headline}\n\n{steps}\n\nCondition: {text.FiresWhen}.{caveat}";
     }
 }

@@ -16,9 +16,10 @@ public sealed class Bastion : Part
 {
     internal const string TemplateName = "bastion-template";
 
-    // The ECS-optimised image is based on the minimal one, which has no AWS CLI. The agent is stopped during the
-    // installation, so that commands wait until the CLI is there.
-    private const string InstallsTheCli = """
+    // The image's ECS agent has no cluster here. An image may lack the AWS CLI: the agent of Systems Manager is stopped during its
+    // installation, so that commands wait until it is there.
+    private const string SetUp = """
+        systemctl mask --now --no-block ecs
         systemctl stop amazon-ssm-agent
         until command -v aws >/dev/null || dnf install -y -q awscli-2; do sleep 5; done
         systemctl start amazon-ssm-agent
@@ -46,7 +47,7 @@ public sealed class Bastion : Part
         var hasOwnAmi = Config.BastionAmiId.Length > 0;
         var ami = hasOwnAmi ? Config.BastionAmiId : context.AmiOf(type);
         var machine = Machine(GroupName(Config), type, ami, context.Access.BastionProfile!, hops: 1, context.Encryption.KeyArn);
-        var script = $"#!/bin/bash\n{BootCommands}{InstallsTheCli}".ReplaceLineEndings("\n");
+        var script = $"#!/bin/bash\n{BootCommands}{SetUp}".ReplaceLineEndings("\n");
         machine.UserData = Convert.ToBase64String(Encoding.UTF8.GetBytes(script));
         machine.VpcSecurityGroupIds = context.Firewall.Bastion!.Id;
         machine.Tags = Tags(TemplateName);

@@ -97,7 +97,8 @@ public sealed class Cluster : ComponentResource
     /// <exception cref="RunException">A zone is not available in the region, or the given network is unfit.</exception>
     public static async Task<Cluster> CreateAsync(InfraConfig config, ComponentResourceOptions? options = null)
     {
-        var zones = await GetAvailabilityZones.InvokeAsync(new() { State = "available" });
+        // A zone that AWS calls impaired counts too. Otherwise nothing could be changed on that day.
+        var zones = await GetAvailabilityZones.InvokeAsync(new());
         var zoneProblems = ZoneProblems(config, zones.Names);
         var given = await GivenNetwork.FindAsync(config);
         List<ConfigProblem> problems = [.. given?.Problems ?? [], .. zoneProblems];
@@ -120,7 +121,8 @@ public sealed class Cluster : ComponentResource
     /// <summary>Returns the pinned or else the recommended AMI of each architecture in use.</summary>
     private static async Task<Dictionary<bool, string>> FindAmisAsync(InfraConfig config)
     {
-        var types = config.Slots.Concat(config.Kept.Leaving).Select(slot => slot.InstanceType);
+        var kept = config.Kept;
+        var types = kept.With(config.Slots).Where(kept.HasGroup).Select(slot => slot.InstanceType);
         if (config.Bastion) types = types.Append(config.BastionInstanceType);
 
         var amis = new Dictionary<bool, string>();

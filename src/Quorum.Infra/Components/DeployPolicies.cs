@@ -105,12 +105,14 @@ internal static class DeployPolicies
     }
 
     public static string ProvisionState(InfraConfig config, StateRights state, MadeArns made) =>
-        Document([.. state.Read, .. state.Write, .. ProvisioningRights.Reading(config, made)]);
+        Document([.. state.Read, .. state.Write, .. ProvisioningRights.Reading(config, made), ReadsConsoles(config)]);
 
     public static string Nightly(InfraConfig config, StateRights state, MadeArns made) => Document(
     [
         .. Read(config),
         .. state.Read,
+        ReadsConsoles(config),
+        Allow("WhetherAVolumeIsImpaired", "ec2:DescribeVolumeStatus", ["*"]),
         // The role asks as the smoke user. It gets no node's key, nor the superuser's or the deploy user's password.
         Allow("WhatASmokeTestNeeds", "ssm:GetParameter GetParameters", SmokeTestParameters(config)),
         Allow("APlanLooksUpZonesAddressesAndTheGivenNetwork", LookupsOfAPlan(config), ["*"]),
@@ -126,6 +128,10 @@ internal static class DeployPolicies
             Allow("ParametersAreEncrypted", "kms:Decrypt", [made.Key],
                 ProvisioningRights.OnlyThroughItsServices(config))),
     ]);
+
+    private static Statement ReadsConsoles(InfraConfig config) => Allow(
+        "WhyABootFails", "ec2:GetConsoleOutput", [config.Arn("ec2", "instance/*")],
+        ("StringEquals", "aws:ResourceTag/quorum:cluster", [config.ClusterName]));
 
     private static string[] SmokeTestParameters(InfraConfig config)
     {

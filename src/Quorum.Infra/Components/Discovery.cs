@@ -125,7 +125,7 @@ public sealed class Discovery : Part
             Name = $"{Config.ClusterName}-es",
             Internal = true,
             LoadBalancerType = "network",
-            Subnets = network.PrivateSubnets.Select(subnet => subnet.Id).ToArray(),
+            Subnets = network.AllPrivateSubnets.Select(subnet => subnet.Id).ToArray(),
             SecurityGroups = firewall.Balancer!.Id,
             // Clients of the endpoint service come from addresses that no security group rule here knows.
             EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic = isShared ? (Input<string>)"off" : null,

@@ -33,7 +33,7 @@ public sealed class Endpoints : Part
                 ServiceName = NameOf(config, service),
                 VpcEndpointType = "Interface",
                 PrivateDnsEnabled = true,
-                SubnetIds = network.PrivateSubnets.Select(subnet => subnet.Id).ToArray(),
+                SubnetIds = network.AllPrivateSubnets.Select(subnet => subnet.Id).ToArray(),
                 SecurityGroupIds = firewall.Endpoints!.Id,
                 Tags = Tags(name),
             }, Child);

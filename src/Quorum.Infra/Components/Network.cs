@@ -33,7 +33,10 @@ public sealed class Network : Part
     public Place Vpc { get; }
 
     /// <summary>The private subnets, one in each zone.</summary>
-    public IReadOnlyList<Place> PrivateSubnets => privateSubnets;
+    public IReadOnlyList<Place> PrivateSubnets => [.. privateSubnets.Take(Config.ZoneLetters.Count)];
+
+    /// <summary>The same, and last the subnet of the former zone if there is one.</summary>
+    internal IReadOnlyList<Place> AllPrivateSubnets => privateSubnets;
 
     /// <summary>The facts about a given network, or null when the cluster has its own.</summary>
     internal GivenNetwork? Given { get; init; }
@@ -53,17 +56,21 @@ public sealed class Network : Part
 
         var plan = new AddressPlan(Config.VpcCidr);
         var privateTables = new List<RouteTable>();
+        var kept = Config.Kept;
+        var former = kept.FormerZone;
         NatGateway? nat = null;
-        foreach (var (index, letter) in Config.ZoneLetters.Index())
+        foreach (var (index, letter) in Config.ZoneLetters.Append(former?.Letter).OfType<string>().Index())
         {
-            var zone = Config.Zones[index];
-            var publicSubnet = AddSubnet($"public-{letter}", zone, plan.Public(index), publicTable);
-            if (nat is null || Config.NatGateways == "zone") nat = AddNat(letter, publicSubnet, gateway);
+            var zone = Config.Region + letter;
+            var place = kept.Places?[letter] ?? index;
+            var publicSubnet = AddSubnet($"public-{letter}", zone, plan.Public(place), publicTable);
+            var hasOwnNat = letter == former?.Letter ? former.HasNat : Config.NatGateways == "zone";
+            if (nat is null || hasOwnNat) nat = AddNat(letter, publicSubnet, gateway);
 
             var privateTable = AddPrivateRoutes(letter, nat);
             privateTables.Add(privateTable);
 
-            var privateSubnet = AddSubnet($"private-{letter}", zone, plan.Private(index), privateTable);
+            var privateSubnet = AddSubnet($"private-{letter}", zone, plan.Private(place), privateTable);
             privateSubnets.Add(new(privateSubnet.Id));
         }
 

@@ -7,7 +7,7 @@ namespace Quorum.Infra.Components;
 
 /// <summary>
 /// The log group, the dashboard, and the alarms that need a person. Every five minutes each slot reports what AWS
-/// cannot know (<c>userdata/slot.sh</c>), and the elected master's slot also reports for the cluster. Missing data
+/// cannot know (<c>userdata/report.sh</c>), and the elected master's slot also reports for the cluster. Missing data
 /// counts as a breach by default, because a slot that is down reports nothing.
 /// </summary>
 public sealed class Observability : Part
@@ -36,6 +36,7 @@ public sealed class Observability : Part
     private static readonly Watched[] SlotMetrics =
     [
         new("disk", DiskUsedPercent, Limit: 80, Report, Periods: 3),
+        new("volume", "VolumeFaults", Limit: 0, Report, Periods: 3, Silence: Unknown),
         new("root-disk", "RootDiskUsedPercent", Limit: 80, Report, Periods: 3, Silence: Unknown),
         new("heap", "HeapUsedPercent", Limit: 85, Report, Periods: 3),
         new("old-generation", "OldGenerationPercent", Limit: 80, Report, Periods: 3, Silence: Unknown),

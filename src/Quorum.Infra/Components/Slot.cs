@@ -1,5 +1,6 @@
 using Pulumi;
 using Pulumi.Aws.AutoScaling;
+using Pulumi.Aws.AutoScaling.Inputs;
 using Pulumi.Aws.Ebs;
 using Pulumi.Aws.Ec2;
 using Pulumi.Aws.Ec2.Inputs;
@@ -15,7 +16,7 @@ public sealed class Slot : Part
     {
         Spec = spec;
         Volume = AddVolume(context.Encryption);
-        if (spec.State != SlotState.Removed) AddGroup(context, AddTemplate(context));
+        if (config.Kept.HasGroup(spec)) AddGroup(context, AddTemplate(context));
         RegisterOutputs();
     }
 
@@ -73,12 +74,35 @@ public sealed class Slot : Part
 
     private void AddGroup(SlotContext context, LaunchTemplate template)
     {
-        var subnet = context.Network.PrivateSubnets[Spec.ZoneIndex].Id;
+        var subnet = context.Network.AllPrivateSubnets[Spec.ZoneIndex].Id;
         var args = OneInstance(GroupName, template, subnet, SlotTags(Spec.Name));
+        if (Spec.State == SlotState.Removed) (args.MinSize, args.DesiredCapacity) = (0, 0);
+
+        if (Config.FallbacksOf(Spec.InstanceType) is [_, ..] fallbacks)
+        {
+            args.LaunchTemplate = null;
+            args.MixedInstancesPolicy = InTurn(template, [Spec.InstanceType, .. fallbacks]);
+        }
+
         args.EnabledMetrics = Metric.GroupInServiceInstances;
         if (Spec.Balanced && context.Discovery.Targets is { } targets) args.TargetGroupArns = targets.Arn;
         _ = new Group($"{Spec.Name}-group", args, After([Volume, .. context.BeforeTheFirstBoot]));
     }
+
+    /// <summary>Auto Scaling starts the first of these types for which the zone has capacity.</summary>
+    private static GroupMixedInstancesPolicyArgs InTurn(LaunchTemplate template, string[] types) => new()
+    {
+        InstancesDistribution = new GroupMixedInstancesPolicyInstancesDistributionArgs { OnDemandAllocationStrategy = "prioritized" },
+        LaunchTemplate = new GroupMixedInstancesPolicyLaunchTemplateArgs
+        {
+            LaunchTemplateSpecification = new GroupMixedInstancesPolicyLaunchTemplateLaunchTemplateSpecificationArgs
+            {
+                LaunchTemplateId = template.Id,
+                Version = template.LatestVersion.Apply(InfraConfig.Text),
+            },
+            Overrides = [.. types.Select(type => new GroupMixedInstancesPolicyLaunchTemplateOverrideArgs { InstanceType = type })],
+        },
+    };
 }
 
 /// <summary>The shared components that every slot needs.</summary>

@@ -4,7 +4,7 @@ using Quorum.Infra.Config;
 
 namespace Quorum.Infra.Components;
 
-/// <summary>The start-up script of a slot's instance: <c>userdata/slot.sh</c> with this slot's values.</summary>
+/// <summary>The start-up script of a slot's instance: <c>userdata/slot.sh</c> and <c>report.sh</c> with this slot's values.</summary>
 public static class UserData
 {
     /// <summary>EC2 accepts this many bytes of user data, counted before Base64 encoding.</summary>
@@ -19,7 +19,8 @@ public static class UserData
     /// </exception>
     public static string Script(InfraConfig config, SlotSpec slot, string hostedZone)
     {
-        var script = Template();
+        var report = Template("report.sh").TrimEnd();
+        var script = Template("slot.sh").Replace("@REPORT@", report, StringComparison.Ordinal);
         foreach (var (name, value) in Placeholders(config, slot, hostedZone))
         {
             if (!value.All(IsSafeInShell))
@@ -59,10 +60,13 @@ public static class UserData
 
     private static bool IsSafeInShell(char ch) => char.IsAsciiLetterOrDigit(ch) || ch is '-' or '.' or '/' or '_';
 
-    private static string Template()
+    /// <summary>Leaves out comments, empty lines and indentation, for which EC2 has no room.</summary>
+    private static string Template(string name)
     {
-        var resource = typeof(UserData).Assembly.GetManifestResourceStream("slot.sh")!;
+        var resource = typeof(UserData).Assembly.GetManifestResourceStream(name)!;
         using var reader = new StreamReader(resource, Encoding.UTF8);
-        return reader.ReadToEnd().ReplaceLineEndings("\n");
+        var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var code = lines.Where(line => !line.StartsWith("# ", StringComparison.Ordinal));
+        return string.Concat(code.Select(line => $"{line}\n"));
     }
 }

@@ -36,6 +36,9 @@ public sealed partial record InfraConfig
         Needs = "dedicatedMasters")]
     public string MasterInstanceType { get; init; } = "m6i.large";
 
+    [Option("[types to try in turn](runbooks/zone-lost.md) when a zone has no capacity", Example = "m6a.large,m5.large", Quiet = true)]
+    internal IReadOnlyList<string> FallbackInstanceTypes { get; init; } = [];
+
     [Option("GiB of each data volume (gp3), 10 to 65536")]
     [Range(MinVolume, MaxVolume)]
     public int VolumeSize { get; init; } = 100;

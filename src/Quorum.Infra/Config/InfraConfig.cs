@@ -109,6 +109,10 @@ public sealed partial record InfraConfig
 
     internal int ThroughputFor(int iops) => Math.Min(VolumeThroughput, iops / IopsPerThroughput);
 
+    /// <summary>Returns the types that a slot of this type may get in its place.</summary>
+    internal IReadOnlyList<string> FallbacksOf(string instanceType) =>
+        [.. FallbackInstanceTypes.Distinct().Where(other => InstanceTypes.CanStandIn(other, instanceType))];
+
     internal bool PinsAmiOf(string instanceType) =>
         AmiId.Length > 0 && InstanceTypes.Find(instanceType)?.Arm == InstanceTypes.Find(AmiInstanceType)?.Arm;
 

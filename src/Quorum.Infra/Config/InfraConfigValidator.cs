@@ -250,6 +250,14 @@ internal static partial class InfraConfigValidator
                 $"a type with the processor architecture of {config.InstanceType}; only NodeGroups can mix them");
         }
 
+        foreach (var type in config.FallbackInstanceTypes)
+        {
+            yield return new(
+                config.Slots.Any(slot => slot.InstanceType == type || InstanceTypes.CanStandIn(type, slot.InstanceType)),
+                "fallbackInstanceTypes", type,
+                WhyNoNodeType(type) ?? "a type with a slot's processor architecture and at least its memory; a t type only for a t type");
+        }
+
         yield return new(
             !config.Bastion || InstanceTypes.Find(config.BastionInstanceType) is not null,
             "bastionInstanceType", config.BastionInstanceType,

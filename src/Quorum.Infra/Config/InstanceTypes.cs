@@ -97,6 +97,24 @@ public static class InstanceTypes
             : new(Burstable[size].Cpus, Burstable[size].GiB * 1024, arm, Burstable: true);
     }
 
+    /// <summary>Says whether the other type runs the AMI, the launch template and the task that were made for this one.</summary>
+    internal static bool CanStandIn(string other, string type) =>
+        other != type
+        && (Find(other), Find(type)) is ({ } theirs, { } ours)
+        && (theirs.Arm, theirs.Burstable) == (ours.Arm, ours.Burstable)
+        && theirs.MemoryMiB >= ours.MemoryMiB;
+
+    /// <summary>Returns the types that could stand in for this one and have the same size.</summary>
+    internal static IEnumerable<string> Like(string type) => Names.Where(other => other != type && Find(other) == Find(type));
+
+    /// <summary>Returns the family's next size with more memory, or null for its largest.</summary>
+    internal static string? Larger(string type)
+    {
+        var family = type.Split('.')[0];
+        var sizes = SizesOf(family).Select(size => $"{family}.{size}");
+        return sizes.FirstOrDefault(other => Find(other)!.MemoryMiB > Find(type)?.MemoryMiB);
+    }
+
     /// <summary>
     /// Returns the MiB that the type can always exchange with EBS in a second; its network carries more. AWS publishes a baseline for
     /// each size. This is the family's lowest one for each processor, so it is never too high.

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Quorum.Infra.Config;
 
@@ -18,6 +19,17 @@ internal sealed record KeptSlots(
         RespectRequiredConstructorParameters = true,
     };
 
+    /// <summary>Each zone's place in the address plan, by its letter. It is null while that is its place in the list of zones.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SortedDictionary<string, int>? Places { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FormerZone? FormerZone { get; init; }
+
+    /// <summary>The volumes that EBS refuses to change now, by their slots.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, HeldVolume>? Held { get; init; }
+
     /// <returns>Null when <see cref="ToText"/> did not write the text.</returns>
     public static KeptSlots? Read(string text)
     {
@@ -31,13 +43,21 @@ internal sealed record KeptSlots(
         }
     }
 
-    public string ToText() => this is ([], [], [], [], []) ? "" : JsonSerializer.Serialize(this, Format);
+    public string ToText() =>
+        this is ([], [], [], [], []) { Places: null, FormerZone: null, Held: null } ? "" : JsonSerializer.Serialize(this, Format);
+
+    /// <summary>A removed slot of the former zone keeps an empty group, because AWS may be unable to delete anything there.</summary>
+    public bool HasGroup(SlotSpec slot) => slot.State != SlotState.Removed || IsInTheFormerZone(slot);
+
+    /// <summary>A volume that no output describes has no instance type, and never had a group in this stack.</summary>
+    public bool IsInTheFormerZone(SlotSpec slot) =>
+        FormerZone is { } former && slot.Zone.EndsWith(former.Letter, StringComparison.Ordinal) && slot.InstanceType.Length > 0;
 
     /// <summary>
     /// Returns every slot that still has a resource in the stack. A slot that is declared again counts as declared.
     /// </summary>
     public IReadOnlyList<SlotSpec> With(IReadOnlyList<SlotSpec> declared) => SlotSpec.InOrder(
-        declared.Select(Carried)
+        declared.Select(Carried).Select(WithHeldVolume)
             .Concat(Leaving.Select(slot => slot with { State = SlotState.Leaving }))
             .Concat(Volumes.Select(slot => slot with { State = SlotState.Removed }))
             .DistinctBy(slot => slot.Name));
@@ -48,4 +68,13 @@ internal sealed record KeptSlots(
         Balanced = slot.Balanced || Targets.Contains(slot.Name),
         HasNewProcessor = NewProcessor.Contains(slot.Name),
     };
+
+    private SlotSpec WithHeldVolume(SlotSpec slot) => Held?.GetValueOrDefault(slot.Name) is { } volume
+        ? slot with { VolumeSize = volume.Size, VolumeIops = volume.Iops, VolumeThroughput = volume.Throughput }
+        : slot;
 }
+
+/// <summary>A zone that is no longer declared. Its part of the network stays for as long as a slot or a volume is there.</summary>
+internal sealed record FormerZone(string Letter, bool HasNat);
+
+internal sealed record HeldVolume(int Size, int Iops, int Throughput);

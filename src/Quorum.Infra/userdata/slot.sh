@@ -1,29 +1,44 @@
 #!/bin/bash
-# Prepares this instance for its one Elasticsearch slot. User data, at first boot, only makes quorum-slot.service, which does the rest at
-# every boot and begins again after a failure: the instance before may let go of the volume late.
-# The ECS agent starts only when all of this has succeeded: a task without its data volume would form an empty node on the root disk.
-# The volume's file system is made once, when there is none, and never again.
+# Prepares this instance for its one Elasticsearch slot. As user data, it only installs itself and report.sh.
+# quorum-slot.service does the rest at every boot, and begins again after a failure: the instance before may let go of the volume late.
+# The ECS agent starts only when that has succeeded, because a task without its data volume would form an empty node on the root disk.
+# EC2 takes 16 KiB, so it gets this file without the lines that are comments.
 set -euo pipefail
 
 readonly CLUSTER='@CLUSTER@' SLOT='@SLOT@' REGION='@REGION@' HOSTED_ZONE='@HOSTED_ZONE@' HOST_NAME='@HOST_NAME@'
-readonly DATA_PATH='@DATA_PATH@' METRIC_NAMESPACE='@METRIC_NAMESPACE@' SNAPSHOT_BUCKET='@SNAPSHOT_BUCKET@' SNAPSHOT_KEY='@SNAPSHOT_KEY@'
-readonly PARAMETER_PATH='@PARAMETER_PATH@'
-# Empty on an instance; tests set it to run below a folder of their own.
-readonly ROOT="${QUORUM_ROOT:-}"
-readonly MOUNT="$ROOT$DATA_PATH" SEEN="$ROOT/run/quorum" SELF="$ROOT/usr/local/sbin/quorum-slot"
-readonly TRIES="${QUORUM_TRIES:-120}" PAUSE="${QUORUM_PAUSE:-5}"
+# ROOT is empty on an instance. Tests set it to run below a folder of their own.
+readonly ROOT="${QUORUM_ROOT:-}" TRIES="${QUORUM_TRIES:-120}" PAUSE="${QUORUM_PAUSE:-5}"
+readonly MOUNT="$ROOT@DATA_PATH@" SELF="$ROOT/usr/local/sbin/quorum-slot" REPORT="$ROOT/usr/local/sbin/quorum-report"
+readonly UNITS="$ROOT/etc/systemd/system" STATE="$ROOT/var/lib/quorum-slot" READY="$ROOT/run/quorum-ready"
 readonly NOTHING_FOUND=2 ELASTICSEARCH_USER=1000
 
+# Status reads the last of these lines from the instance's console.
 log() { echo "quorum-slot: $*"; }
 die() {
   log "$SLOT: $*; the ECS agent stays down" >&2
   exit 1
 }
 
+# Name and text of a fact that must outlast a power cut.
+note() {
+  echo "$2" >"$STATE/$1"
+  sync -f "$STATE"
+}
+
+noted() { cat "$STATE/$1" 2>/dev/null || true; }
+
+# Commands that were ended by a reboot run once more. After a second reboot they count as done, or the instance would never come up.
 run_boot_commands() {
-  if [[ -e $SELF.booted ]]; then return; fi
-  : boot commands || die 'a boot command failed'
-  touch "$SELF.booted"
+  local begun
+  begun=$(noted commands)
+  if [[ $begun == 'done' || $begun == 2 ]]; then return; fi
+  note commands $((begun + 1))
+  if : boot commands; then
+    note commands 'done'
+    return
+  fi
+  if [[ $(systemctl is-system-running) != stopping ]]; then note commands "$begun"; fi
+  die 'a boot command failed'
 }
 
 use_proxy() {
@@ -46,35 +61,7 @@ await() {
   die "gave up waiting for $what"
 }
 
-# First of all, so that a failure anywhere below, at this boot or a later one, leaves the agent down.
-hold_agent() {
-  mkdir -p "$ROOT/etc/systemd/system/ecs.service.d" "$(dirname "$SELF")"
-  if [[ $0 != "$SELF" ]]; then install -m 0755 "$0" "$SELF"; fi
-  cat >"$ROOT/etc/systemd/system/quorum-slot.service" <<UNIT
-[Unit]
-Description=Elasticsearch slot $SLOT
-Wants=network-online.target
-After=network-online.target docker.service
-Before=ecs.service
-StartLimitIntervalSec=0
-[Service]
-Type=oneshot
-RemainAfterExit=yes
-TimeoutStartSec=1800
-Restart=on-failure
-RestartSec=30
-StandardOutput=journal+console
-ExecStart=$SELF prepare
-[Install]
-WantedBy=multi-user.target
-UNIT
-  printf '[Unit]\nRequires=quorum-slot.service\nAfter=quorum-slot.service\n' >"$ROOT/etc/systemd/system/ecs.service.d/quorum.conf"
-  systemctl daemon-reload
-}
-
 set_kernel() {
-  mkdir -p "$ROOT/etc/sysctl.d"
-  printf 'vm.max_map_count=1048576\nvm.swappiness=1\n' >"$ROOT/etc/sysctl.d/99-quorum.conf"
   sysctl -q -w vm.max_map_count=1048576 vm.swappiness=1
   swapoff -a
 }
@@ -118,35 +105,59 @@ device_of() {
   if [[ -e $name ]]; then readlink -f "$name"; fi
 }
 
-# blkid says 2 when it found nothing. Any other failure is an answer we do not understand, and not a reason to format.
-file_system() {
-  local device=$1 type code=0
-  type=$(blkid -p -o value -s TYPE "$device") || code=$?
-  if ((code == NOTHING_FOUND)); then
-    log "$device is empty: making its file system"
-    mkfs.xfs -L quorum "$device"
-  elif ((code != 0)); then
-    die "blkid $device ended with $code"
-  elif [[ $type != xfs ]]; then
-    die "$device holds ${type:-something that is no file system}, not xfs"
+# Prints four bytes from each place where XFS may have a header. The first allocation group has them at its start.
+# The second begins with a copy of the superblock, at a multiple of 64 MiB within the first quarter and the first TiB.
+headers_of() {
+  local last offset
+  last=$(($(blockdev --getsize64 "$1") / 4))
+  for offset in 0 512 4096 $(seq $((64 << 20)) $((64 << 20)) $((last < 1 << 40 ? last : 1 << 40))); do
+    dd if="$1" bs=4 skip=$((offset / 4)) count=1 status=none || return
+  done
+}
+
+# blkid also finds nothing on a volume whose first sector is damaged, and a new encrypted volume need not read as zeros.
+require_new() {
+  local volume=$1 device=$2 origin headers
+  origin=$(ec2 describe-volumes --volume-ids "$volume" --query 'Volumes[0].SnapshotId') || die "EC2 does not describe $volume"
+  if [[ $origin == snap-* ]]; then die "volume $volume does not mount: it comes from $origin, but has no file system"; fi
+  headers=$(headers_of "$device" | tr -c '[:upper:]' .) || die "volume $volume does not mount: it cannot be read"
+  if [[ $headers =~ XFSB|XAGF ]]; then die "volume $volume does not mount: its file system is damaged"; fi
+}
+
+# Makes a file system only on a volume that is proved new, or whose mkfs this instance has not finished.
+format_if_new() {
+  local volume=$1 device=$2 type code=0
+  if [[ $(noted formatting) != "$volume" ]]; then
+    type=$(blkid -p -o value -s TYPE "$device") || code=$?
+    if [[ $code == 0 && $type == xfs ]]; then return; fi
+    if ((code == 0)); then die "volume $volume does not mount: it holds ${type:-something that is no file system}, not xfs"; fi
+    if ((code != NOTHING_FOUND)); then die "volume $volume does not mount: blkid ended with $code"; fi
+    require_new "$volume" "$device"
+    note formatting "$volume"
   fi
+  log "$volume is new: making its file system"
+  mkfs.xfs -f -L quorum "$device"
+  note formatting ''
 }
 
 mount_data() {
-  local device=$1
+  local volume=$1 device=$2
   mkdir -p "$MOUNT"
-  if ! mountpoint -q "$MOUNT"; then mount -t xfs -o noatime,nodev,nosuid "$device" "$MOUNT"; fi
+  mountpoint -q "$MOUNT" || mount -t xfs -o noatime,nodev,nosuid "$device" "$MOUNT" ||
+    die "volume $volume does not mount: XFS refuses it"
   # The volume may have been enlarged while nobody had it.
-  xfs_growfs "$MOUNT" >/dev/null
+  xfs_growfs "$MOUNT" >/dev/null || log 'the file system could not grow'
   chown "$ELASTICSEARCH_USER:0" "$MOUNT"
   chmod 2770 "$MOUNT"
 }
 
 register_name() {
-  local address
+  local address record
   address=$(metadata local-ipv4)
+  record="{\"Name\":\"$HOST_NAME\",\"Type\":\"A\",\"TTL\":10,\"ResourceRecords\":[{\"Value\":\"$address\"}]}"
   aws route53 change-resource-record-sets --hosted-zone-id "$HOSTED_ZONE" --change-batch \
-    "{\"Changes\":[{\"Action\":\"UPSERT\",\"ResourceRecordSet\":{\"Name\":\"$HOST_NAME\",\"Type\":\"A\",\"TTL\":10,\"ResourceRecords\":[{\"Value\":\"$address\"}]}}]}" >/dev/null
+    "{\"Changes\":[{\"Action\":\"UPSERT\",\"ResourceRecordSet\":$record}]}" >/dev/null ||
+    die "Route 53 does not take the name $HOST_NAME"
 }
 
 # "once" uses an image that was pulled before a roll, and leaves the agent's clean-up of old images on.
@@ -171,142 +182,10 @@ CONFIG
   mv "$file.new" "$file"
 }
 
-add_timer() {
-  printf '[Service]\nType=oneshot\nExecStart=%s report\n' "$SELF" >"$ROOT/etc/systemd/system/quorum-report.service"
-  # By the clock: each of an alarm's periods gets its report.
-  printf '[Timer]\nOnCalendar=*:0/5\n[Install]\nWantedBy=timers.target\n' >"$ROOT/etc/systemd/system/quorum-report.timer"
-}
-
-# Metric, value, unit, and this slot's name if it is the slot's own.
-put() {
-  aws cloudwatch put-metric-data --region "$REGION" --namespace "$METRIC_NAMESPACE" --metric-name "$1" --value "$2" --unit "$3" \
-    --dimensions "Cluster=$CLUSTER${4:+,Slot=$4}"
-}
-
-parameter() {
-  aws ssm get-parameter --region "$REGION" --with-decryption --name "$PARAMETER_PATH/$1" --query Parameter.Value --output text
-}
-
-# The password comes by a file, so that no list of processes shows it.
-ask() {
-  curl -sSf --max-time 20 --cacert "$SEEN/ca.pem" --config "$SEEN/login" "https://$HOST_NAME:9200/$1"
-}
-
-# How far a counter has come since the last report; it begins anew with the process.
-growth() {
-  local before
-  before=$(cat "$SEEN/$1" 2>/dev/null || echo "$2")
-  echo "$2" >"$SEEN/$1"
-  echo $(($2 >= before ? $2 - before : $2))
-}
-
-# Elasticsearch's containers that were not there at the last report.
-count_starts() {
-  docker ps -aq --filter "label=com.amazonaws.ecs.container-name=elasticsearch" | sort >"$SEEN/tasks.now"
-  if [[ -e $SEEN/tasks ]]; then comm -13 "$SEEN/tasks" "$SEEN/tasks.now" | wc -l; else echo 0; fi
-  mv "$SEEN/tasks.now" "$SEEN/tasks"
-}
-
-report_node() {
-  local user heap rejected expiry
-  parameter ca-certificate >"$SEEN/ca.pem"
-  user=$(parameter users/metrics)
-  printf 'user = "%s:%s"\n' "$user" "$(parameter "users/$user")" >"$SEEN/login"
-  heap=$(ask '_cat/nodes?h=name,heap.percent' | awk -v slot="$SLOT" '$1 == slot { print $2 }')
-  put HeapUsedPercent "$heap" Percent "$SLOT"
-  rejected=$(ask '_cat/thread_pool/write,search?h=node_name,rejected' |
-    awk -v slot="$SLOT" '$1 == slot { sum += $2 } END { print sum + 0 }')
-  put RejectedRequests "$(growth rejected "$rejected")" Count "$SLOT"
-  expiry=$(ask _ssl/certificates | grep -o '"expiry" *: *"[^"]*"' | cut -d '"' -f 4 | sort -r | tail -n 1)
-  put CertificateDays "$((($(date -d "$expiry" +%s) - $(date +%s)) / 86400))" None "$SLOT"
-}
-
-# The elected master speaks for the cluster.
-report_cluster() {
-  local status unassigned active nodes blocks
-  if [[ $(ask '_cat/master?h=node' | tr -d ' ') != "$SLOT" ]]; then
-    rm -f "$SEEN/elected"
-    return
-  fi
-  read -r status unassigned active nodes <<<"$(ask '_cat/health?h=status,unassign,shards,node.data')"
-  case $status in green) status=0 ;; yellow) status=1 ;; *) status=2 ;; esac
-  put ClusterStatus "$status" None
-  put UnassignedShards "$unassigned" Count
-  if [[ -e $SEEN/elected ]]; then put MasterChanges 0 Count; else put MasterChanges 1 Count; fi
-  touch "$SEEN/elected"
-  if ((nodes > 0)); then put ShardsPerNode "$(((active + unassigned) / nodes))" Count; fi
-  # 12 is a full disk's block on an index; 6 and 13 make the whole cluster read-only. Lifecycle policies set others on purpose.
-  blocks=$(ask _cluster/state/blocks)
-  put WriteBlocks "$(grep -oE '"(6|12|13)":\{"description"' <<<"$blocks" | wc -l)" Count
-}
-
-# Only a whole snapshot counts: a complete one of the nightly policy or of the target Snapshot. Without one, the alarm fires on silence.
-report_snapshot() {
-  local listed ended written names='quorum-*,-quorum-drill-*,-quorum-refill-*,-quorum-before-restore-*'
-  local newest='slm_policy_filter=quorum-nightly,_none&order=desc&size=20'
-  local fields='snapshots.state,snapshots.include_global_state,snapshots.end_time_in_millis'
-  if listed=$(ask "_snapshot/quorum/$names?$newest&filter_path=$fields" 2>"$SEEN/refusal"); then
-    ended=$(tr '}' '\n' <<<"$listed" | grep '"SUCCESS"' | grep ':true' | grep -oE '[0-9]{4,}' | sort -n | tail -n 1) || return 0
-    ended=$((ended / 1000))
-  elif grep -q 'error: 403' "$SEEN/refusal"; then
-    # An earlier release's role may not list snapshots. The bucket tells when any snapshot last changed.
-    written=$(aws s3api head-object --region "$REGION" --bucket "$SNAPSHOT_BUCKET" --key "$SNAPSHOT_KEY" --query LastModified --output text)
-    ended=$(date -d "$written" +%s)
-  else
-    cat "$SEEN/refusal" >&2
-    return 1
-  fi
-  put SnapshotAgeHours "$((($(date +%s) - ended) / 3600))" None
-}
-
-# The sum of the numbers of one name in some JSON.
-sum_of() { grep -oE "\"$1\":[0-9]+" <<<"$2" | awk -F : '{ sum += $2 } END { printf "%.0f", sum }'; }
-
-# Metric, and the counters of operations and of their milliseconds. All slots add to one metric: its sample count gives the rate, and
-# its average the latency. After a restart the counters are lower than before, and only noted.
-put_work() {
-  local count=$2 time=$3
-  if [[ -s $SEEN/$1 ]]; then read -r count time <"$SEEN/$1"; fi
-  echo "$2 $3" >"$SEEN/$1"
-  count=$(($2 - count)) time=$(($3 - time))
-  if ((count <= 0 || time < 0)); then return; fi
-  aws cloudwatch put-metric-data --region "$REGION" --namespace "$METRIC_NAMESPACE" --metric-name "$1" \
-    --statistic-values "SampleCount=$count,Sum=$time,Minimum=$((time / count)),Maximum=$((time / count + 1))" --unit Milliseconds \
-    --dimensions "Cluster=$CLUSTER"
-}
-
-report_load() {
-  local stats wanted='**.pools.old,**.write.queue,**.search.queue,**.search.query_t*,**.indexing.index_t*'
-  stats=$(ask "_nodes/_local/stats/jvm,thread_pool,indices/search,indexing?filter_path=$wanted")
-  put QueuedRequests "$(sum_of queue "$stats")" Count "$SLOT"
-  put_work SearchTime "$(sum_of query_total "$stats")" "$(sum_of query_time_in_millis "$stats")"
-  put_work IndexingTime "$(sum_of index_total "$stats")" "$(sum_of index_time_in_millis "$stats")"
-  put OldGenerationPercent "$((100 * $(sum_of used_in_bytes "$stats") / $(sum_of max_in_bytes "$stats")))" Percent "$SLOT"
-}
-
-# What the alarms watch. What fails is not reported, and most alarms take silence for a breach.
-report() {
-  use_proxy
-  install -d -m 0700 "$SEEN"
-  if mountpoint -q "$MOUNT"; then
-    # Does nothing when the volume was not enlarged.
-    xfs_growfs "$MOUNT" >/dev/null || log 'the file system could not grow' >&2
-    put DiskUsedPercent "$(df --output=pcent "$MOUNT" | tr -dc 0-9)" Percent "$SLOT"
-    put DiskUsedBytes "$(df --output=used -B1 "$MOUNT" | tr -dc 0-9)" Bytes "$SLOT"
-  fi
-  put RootDiskUsedPercent "$(df --output=pcent "$ROOT/" | tr -dc 0-9)" Percent "$SLOT"
-  put TaskStarts "$(count_starts)" Count "$SLOT"
-  report_node
-  report_cluster
-  report_load
-  if [[ -e $SEEN/elected ]]; then report_snapshot; fi
-}
-
-prepare() {
+first_boot() {
   local volumes volume device instance
   run_boot_commands
   use_proxy
-  set_kernel
   command -v aws >/dev/null || dnf install -y -q awscli-2
   instance=$(await 'the instance id' metadata instance-id)
   volumes=$(await 'the data volume' find_volumes)
@@ -315,24 +194,78 @@ prepare() {
   volume=${volumes[0]}
   await "volume $volume to be attached" attached "$volume" "$instance" >/dev/null
   device=$(await "the device of $volume" device_of "$volume")
-  file_system "$device"
-  mount_data "$device"
+  format_if_new "$volume" "$device"
+  mount_data "$volume" "$device"
   register_name
   configure_agent
-  log "$SLOT is ready on $device"
+  note volume "$volume"
 }
 
-if [[ ${1:-} == report ]]; then
-  report
-elif [[ ${1:-} == prepare ]]; then
-  prepare
-  # systemd gave up on the agent when an earlier try failed. Without waiting: the agent comes after this unit.
+# An instance keeps its address and its volume when it reboots. So it asks AWS nothing then, and writes nothing to its root disk.
+prepare() {
+  local volume device
+  set_kernel
+  udevadm settle || true
+  volume=$(noted volume)
+  device=$(device_of "${volume:-none}")
+  if [[ -n $device ]]; then mount_data "$volume" "$device"; else first_boot; fi
+  touch "$READY"
+  log "$SLOT is ready on $(noted volume)"
   systemctl start --no-block ecs.service
-else
-  hold_agent
-  add_timer
+}
+
+# The task's stop time-out holds only when the agent stops it. At a shutdown, Docker would kill the node after ten seconds.
+stop_node() {
+  docker ps -q --filter label=com.amazonaws.ecs.container-name=elasticsearch | xargs -r docker stop -t 300
+}
+
+# The agent is held by a condition. If it waited for quorum-slot.service, a boot command that restarts it would never return.
+write_units() {
+  printf '[Unit]\nConditionPathExists=%s\n' "$READY" >"$UNITS/ecs.service.d/quorum.conf"
+  cat >"$UNITS/quorum-slot.service" <<UNIT
+[Unit]
+Description=Elasticsearch slot $SLOT
+Wants=network-online.target
+After=network-online.target docker.service
+StartLimitIntervalSec=0
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+TimeoutStartSec=1800
+TimeoutStopSec=330
+Restart=on-failure
+RestartSec=30
+StandardOutput=journal+console
+ExecStart=$SELF prepare
+ExecStop=$SELF stop
+[Install]
+WantedBy=multi-user.target
+UNIT
+  printf '[Service]\nType=oneshot\nTimeoutStartSec=280\nTimeoutStopSec=5\nExecStart=%s\n' "$REPORT" >"$UNITS/quorum-report.service"
+  # The timer goes by the clock, so that each period of an alarm gets its report.
+  printf '[Timer]\nOnCalendar=*:0/5\n[Install]\nWantedBy=timers.target\n' >"$UNITS/quorum-report.timer"
+}
+
+install_all() {
+  # An AMI that was made from a slot has that slot's notes.
+  rm -rf "$STATE"
+  mkdir -p "$UNITS/ecs.service.d" "$STATE" "${SELF%/*}" "${READY%/*}" "$ROOT/etc/sysctl.d"
+  write_units
+  printf 'vm.max_map_count=1048576\nvm.swappiness=1\n' >"$ROOT/etc/sysctl.d/99-quorum.conf"
+  if [[ $0 != "$SELF" ]]; then install -m 0755 "$0" "$SELF"; fi
+  install -m 0755 /dev/stdin "$REPORT" <<'REPORT_SCRIPT'
+@REPORT@
+REPORT_SCRIPT
   systemctl daemon-reload
   systemctl enable quorum-slot.service quorum-report.timer ecs.service
-  # Without waiting: a unit may come after cloud-init, which waits for this script.
+  # User data runs only once, so a power cut must not lose what it has written.
+  sync -f "$STATE"
+  # A unit may come after cloud-init, which waits for this script.
   systemctl start --no-block quorum-slot.service quorum-report.timer
-fi
+}
+
+case ${1:-} in
+  prepare) prepare ;;
+  stop) stop_node ;;
+  *) install_all ;;
+esac

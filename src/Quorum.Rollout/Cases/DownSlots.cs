@@ -9,7 +9,8 @@ internal static class DownSlots
     public static Decision? StoppedByOthers(RollView view)
     {
         if (view.Bootstrapped is null || view.Record.Direction == RollDirection.Back) return null;
-        var unnoted = (view.Goal.Refreshes ? view.ToReplace : view.Stopped) - view.Record.TouchedSlots;
+        var revised = view.Stopped.Where(slot => !view.Goal.Refreshes || view.Goal.Slots[slot].Target is not null);
+        var unnoted = (view.ToReplace | revised) - view.Record.TouchedSlots;
         return unnoted.IsEmpty ? null : new Decision(DecisionKind.OpenSet, view.Record.OpenSet | unnoted, Next: Reads.None);
     }
 
@@ -32,9 +33,12 @@ internal static class DownSlots
             : Decider.Halt(HaltReason.StopStuck, view, stuck.First);
     }
 
-    /// <summary>A read that does not show the stop request yet counts from our own write.</summary>
-    private static DateTimeOffset StoppingSince(RollView view, int slot) =>
-        view.Ecs.Slots[slot].Task?.StoppingAt ?? view.Memory.WriteOf(slot)?.At ?? view.Memory.StartedAt;
+    /// <summary>A read that does not show the stop request yet counts from our own write. The end of its instance counts anew.</summary>
+    private static DateTimeOffset StoppingSince(RollView view, int slot)
+    {
+        var since = view.Ecs.Slots[slot].Task?.StoppingAt ?? view.Memory.WriteOf(slot)?.At ?? view.Memory.StartedAt;
+        return view.Record.ReplacedOf(slot) is not null && view.Memory.ReplacedAt > since ? view.Memory.ReplacedAt : since;
+    }
 
     /// <summary>In a version change new slots come last.</summary>
     public static Decision? WithoutService(RollView view) => view.Missing.IsEmpty || (view.IsVersionChange && view.ClusterRead)

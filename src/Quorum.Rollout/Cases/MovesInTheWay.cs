@@ -1,9 +1,7 @@
+using Quorum.Rollout.Observing;
 using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout.Cases;
-
-/// <summary>A copy of a shard that is on its way to a slot.</summary>
-internal readonly record struct Arrival(string Index, int Shard, int Slot);
 
 /// <summary>
 /// Finds the long moves that keep a set's copies from returning. A copy that returns takes seconds, and until then its shard has one

@@ -109,13 +109,16 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
                 // A copy may have arrived since the set was opened.
                 var holding = _record!.Holding(slots, observation.Cluster);
                 if (slots.AsEnumerable().Any(slot => holding.HeldBy(slot).Length > _record.HeldBy(slot).Length)) await SaveAsync(holding);
-                var outlasting = MovesInTheWay.OutlastingAStopOf(new(observation, Goal, policy), slots);
+                var before = new RollView(observation, Goal, policy);
+                var outlasting = MovesInTheWay.OutlastingAStopOf(before, slots);
                 Memory = Memory with { Outlasting = Memory.Outlasting.Union(outlasting) };
                 foreach (var slot in slots)
                 {
                     RequireFresh(observation);
                     NoteWrite(slot, await world.Ecs.StopAsync(slot, CancellationToken.None));
                 }
+                // No agent carries this stop out, and the rules have allowed it only for now.
+                if (slots.Overlaps(before.WithoutAgent)) await ReplaceAsync(observation, slots & before.WithoutAgent);
                 break;
             case DecisionKind.Replace:
                 await ReplaceAsync(observation, slots);

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Quorum.Rollout.Cases;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rollout;
 

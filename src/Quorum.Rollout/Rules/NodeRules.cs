@@ -122,12 +122,12 @@ internal static class NodeRules
     /// <summary>A slot without a registered instance would be stopped and have nowhere to start.</summary>
     public static Obstacle? Capacity(RollView view, SlotSet set)
     {
-        foreach (var slot in set)
+        foreach (var slot in set - view.WithoutAgent)
         {
             if (view.Ecs.Slots[slot].InstanceReady) continue;
             return new(
                 $"no ACTIVE container instance with a connected agent carries quorum.slot = {view.NameOf(slot)}",
-                $"look at the slot's Auto Scaling group and its agent log (/var/log/ecs/ecs-agent.log); {OrSkip("capacity")}");
+                $"{Advice.Status} says why, and what helps");
         }
         return null;
     }

@@ -30,7 +30,9 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         CancellationToken cancellation, bool holdsLock = false, RoomReader? room = null)
     {
         var alarms = AlarmsAsync(cancellation);
-        var (client, expected) = await ExpectationAsync(digest: null, cancellation);
+        var reading = TasksOrWhyNotAsync(cancellation);
+        var (client, expected) = await ExpectationAsync(digest: null, TasksOf(reading), cancellation);
+        var whyEcsIsUnread = (await reading).WhyNot;
         var seen = await ObserveAsync(client, expected, cancellation);
         var (lastRoll, isUnderWay) = await cluster.Site.LastRollAsync(cancellation);
 
@@ -42,13 +44,14 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
             IsBeingChanged = isUnderWay,
             Reshaping = reshaping,
             KeptVolumes = await KeptVolumesAsync(cancellation),
-            Kibana = cluster.Kibana is { } kibana ? await kibana.StatusAsync(cancellation) : null,
+            Kibana = cluster.Kibana is { } kibana && whyEcsIsUnread is null ? await kibana.StatusAsync(cancellation) : null,
         };
+        if (whyEcsIsUnread is not null) status = status with { Errors = [.. status.Errors, $"the tasks: {whyEcsIsUnread}"] };
 
         if (!holdsLock) status = await WithWorksAsync(status, cancellation);
 
         var isRollUnfinished = status.UnderWay.Any(ProblemList.IsRolling);
-        var reader = new SymptomReader(context, cluster, client) { IsWorkUnfinished = isRollUnfinished };
+        var reader = new SymptomReader(context, cluster, client) { IsWorkUnfinished = isRollUnfinished, WhyEcsIsUnread = whyEcsIsUnread };
         var symptoms = await reader.ReadAsync(seen, expected, cancellation);
         symptoms = symptoms with
         {
@@ -57,17 +60,15 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         };
 
         var problems = ProblemList.Of(symptoms, status.UnderWay);
-        var instances = new SlotsWithoutInstance(context, cluster.Infra);
-        status = status with
-        {
-            Problem = await instances.ExplainAsync(problems.ElementAtOrDefault(0), cancellation),
-            OtherProblems = [.. problems.Skip(1)],
-        };
+        status = status with { Problem = problems.ElementAtOrDefault(0), OtherProblems = [.. problems.Skip(1)] };
 
         // A problem has one remedy, and a forecast's advice would compete with it.
         if (room is null || status.Problem is not null) return status;
 
         return status with { Room = await room.ReadAsync(seen.Stats.Value ?? [], seen.Settings.Value, cancellation) };
+
+        static async Task<IReadOnlyList<RunningTask>?> TasksOf(Task<(IReadOnlyList<RunningTask>? Tasks, string? WhyNot)> read) =>
+            (await read).Tasks;
     }
 
     /// <summary>
@@ -100,7 +101,10 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
 
         var problem = await LastingProblemAsync(cancellation);
         if (problem is { Name: "other-cluster" or "earlier-cluster" or "quorum-lost" })
-            throw new StageException($"No slot was touched, because {problem}.", problem.Remedy);
+            throw new StageException($"No slot was touched, because {problem}.", problem.Remedy)
+            {
+                IsHeldBySlot = problem.Name == "other-cluster",
+            };
     }
 
     /// <summary>
@@ -161,14 +165,33 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
 
     /// <param name="digest">The digest of the image that must run, or null when any image may run.</param>
     /// <returns>A read-only client, and what the cluster should look like.</returns>
-    public async Task<(ElasticsearchClient Client, SmokeExpectation Expected)> ExpectationAsync(
-        string? digest,
-        CancellationToken cancellation)
+    public Task<(ElasticsearchClient Client, SmokeExpectation Expected)> ExpectationAsync(string? digest, CancellationToken cancellation) =>
+        ExpectationAsync(digest, TasksAsync(cancellation), cancellation);
+
+    private async Task<IReadOnlyList<RunningTask>?> TasksAsync(CancellationToken cancellation)
+    {
+        var slots = cluster.Infra.Slots.Select(slot => slot.Name);
+        return await RunningTasks.ReadAsync(context.Aws.Ecs, context.Settings.EcsClusterName, slots, cancellation);
+    }
+
+    /// <summary>The nodes go on while ECS is down, so their health can still be shown.</summary>
+    private async Task<(IReadOnlyList<RunningTask>? Tasks, string? WhyNot)> TasksOrWhyNotAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return (await TasksAsync(cancellation), null);
+        }
+        catch (TransientPortException down)
+        {
+            return (null, down.Message);
+        }
+    }
+
+    private async Task<(ElasticsearchClient Client, SmokeExpectation Expected)> ExpectationAsync(
+        string? digest, Task<IReadOnlyList<RunningTask>?> tasks, CancellationToken cancellation)
     {
         var login = await cluster.LoginAsync(ClusterUse.Smoke, cancellation);
         var nodes = cluster.NodesAsync(cancellation);
-        var slots = cluster.Infra.Slots.Select(slot => slot.Name);
-        var tasks = RunningTasks.ReadAsync(context.Aws.Ecs, context.Settings.EcsClusterName, slots, cancellation);
         var formedAt = await cluster.Site.Store.BootstrappedAtAsync(cancellation);
 
         var expected = new SmokeExpectation(
@@ -284,8 +307,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     /// </summary>
     private async Task<IReadOnlyList<string>> KeptVolumesAsync(CancellationToken cancellation)
     {
-        var found = await AwsFailures.OrElse(_ => [], () => AwsFailures.Classify(
-            "ec2:DescribeVolumes", () => context.Aws.Ec2.DataVolumesAsync(cluster.Infra.ClusterName, cancellation), cancellation));
+        var found = await AwsFailures.OrElse(_ => [], () => context.Aws.Ec2.SlotVolumesAsync(cluster.Infra.ClusterName, cancellation));
 
         var tagged = found
             .Select(volume => volume.Tags.Value(TaggedInstances.SlotTag))

@@ -1,6 +1,7 @@
 using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Features.Roll;
+using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Features.Snapshots;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -107,7 +108,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                 var pull = new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
                 await Task.WhenAll(pull.RunAsync(next, progress, cancelled), StartProofAsync(progress, cancelled));
             },
-            Instances = site.Instances,
+            Instances = new SilentInstances(context).After(site.Instances),
         };
     }
 
@@ -133,12 +134,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             if (report is null || history.Halt is not null) throw await instances.ExplainAsync(history.Halt!, cancellation);
 
             var end = history.Rolls[^1].End;
-            if (end == RollEnd.Halted)
-            {
-                report = await WithLastingProblemAsync(report, cancellation);
-                report = await instances.ExplainAsync(report, cancellation);
-            }
-
+            if (end == RollEnd.Halted) throw await HaltAsync(report, history, cancellation);
             if (end != RollEnd.Completed) throw new RollEndedException(report);
 
             if (_proof is not null)
@@ -165,7 +161,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                 progress.Report(new("write proof", $"seen until the roll ended: {proved.Seen}"));
             }
 
-            ended.Evidence = new RolledCluster(report, _before, proved);
+            ended.Evidence = new RolledCluster((ended as RollEndedException)?.Report ?? report, _before, proved);
             throw;
         }
         finally
@@ -183,12 +179,16 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         if (late is not null) throw end.Stop(late.Text).AsFailure();
     }
 
-    private async Task<RollReport> WithLastingProblemAsync(RollReport halted, CancellationToken cancellation)
+    /// <summary>A problem that no other run cures says better than the roll what to do.</summary>
+    private async Task<RollEndedException> HaltAsync(RollReport halted, RollHistory history, CancellationToken cancellation)
     {
         var problem = await cluster.Status.LastingProblemAsync(cancellation);
-        if (problem is null) return halted;
+        var report = problem is null
+            ? await new SlotsWithoutInstance(context, cluster.Infra).ExplainAsync(halted, cancellation)
+            : halted with { Reason = $"{halted.Reason}. The cause: {problem}", WayOut = $"{problem.Remedy}" };
 
-        return halted with { Reason = $"{halted.Reason}. The cause: {problem}", WayOut = $"{problem.Remedy}" };
+        // A slot fails on a damaged volume with any revision, so the roll has turned back for nothing.
+        return new(report) { IsHeldBySlot = history.IsHeldBySlot || problem?.Name == SlotLinks.VolumeDamaged };
     }
 
     private static void RequireHolds(ProofResult proved)

@@ -25,6 +25,11 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
     public Finding? OutOfTime =>
         (_reshaped?.Why ?? []).Append(Rolls.LastOrDefault()?.Decision.Why).FirstOrDefault(why => why?.Name == TimeLeft.Name);
 
+    /// <summary>The last roll has halted for a slot's machine or disk, and not for what it was to bring.</summary>
+    public bool IsHeldBySlot =>
+        Rolls is [.., { End: RollEnd.Halted, Last.Record.Direction: RollDirection.Forward, Decision.Why.Name: var why }]
+        && (HaltReason.OfAMachine.Contains(why) || why == "disk-low-watermark");
+
     /// <summary>A slot was restarted, started or stopped for good.</summary>
     public bool HasChangedSlots =>
         Journal.Entries.Concat(_steps).Any(entry => entry.Kind is nameof(DecisionKind.Stop) or nameof(DecisionKind.Create));

@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Features.Provisioning;
 using Quorum.Features.Roll;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -24,14 +25,15 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     private const long GiB = 1L << 30;
 
     /// <summary>
-    /// Returns the shape that leads to the declared slots. The slots of a zone that is given up are not drained:
+    /// Returns the shape that leads to the declared slots. Slots that have no subnet to stay in are not drained:
     /// <see cref="SlotGuard"/> decides about them.
     /// </summary>
     public Shape To(Goal declared)
     {
         var goal = DeclaredAttributes.Add(declared, context.Settings);
-        var leaving = cluster.PresentGoal.Slots
-            .Where(slot => declared.IndexOf(slot.Name) < 0 && declared.Zones.Contains(slot.Zone));
+        var zones = new ZoneExchange(context.Settings.Infra, cluster.Infra.Network).Zones
+            .Union(cluster.Infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Zone));
+        var leaving = cluster.PresentGoal.Slots.Where(slot => declared.IndexOf(slot.Name) < 0 && zones.Contains(slot.Zone));
 
         var declaredSizes = context.Settings.Infra.Slots.Select(slot => (slot.Name, Bytes: slot.VolumeSize * GiB));
         var presentSizes = cluster.Infra.Slots.Select(slot => (slot.Name, Bytes: slot.VolumeSize * GiB));

@@ -43,6 +43,9 @@ internal sealed class SilentInstances(StageContext context)
         foreach (var instance in await FindAsync(cancellation)) await DeregisterAsync(instance, cancellation);
     }
 
+    /// <summary>Returns a port that deregisters each silent instance that it ends. Only then does ECS give its task up at once.</summary>
+    public IInstancePort After(IInstancePort port) => new Deregistering(this, port);
+
     private async Task<List<ContainerInstance>> FindAsync(CancellationToken cancellation)
     {
         try
@@ -69,5 +72,19 @@ internal sealed class SilentInstances(StageContext context)
             $"ecs:DeregisterContainerInstance {instance.Ec2InstanceId}",
             () => context.Aws.Ecs.DeregisterContainerInstanceAsync(request, cancellation),
             cancellation);
+    }
+
+    private sealed class Deregistering(SilentInstances silent, IInstancePort port) : IInstancePort
+    {
+        public ValueTask<InstanceSnapshot> ReadAsync(Goal goal, CancellationToken cancellation) => port.ReadAsync(goal, cancellation);
+
+        public async ValueTask TerminateAsync(string instanceId, CancellationToken cancellation)
+        {
+            // ECS is asked first, because the end disconnects every agent.
+            var registered = await silent.FindAsync(cancellation);
+            await port.TerminateAsync(instanceId, cancellation);
+            foreach (var instance in registered.Where(each => each.Ec2InstanceId == instanceId))
+                await silent.DeregisterAsync(instance, cancellation);
+        }
     }
 }

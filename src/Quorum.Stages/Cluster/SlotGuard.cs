@@ -111,8 +111,7 @@ public sealed class SlotGuard(StageContext context)
 
     private async Task<Dictionary<string, int>> SizesAsync(CancellationToken cancellation)
     {
-        var found = await AwsFailures.Classify(
-            "ec2:DescribeVolumes", () => context.Aws.Ec2.DataVolumesAsync(context.Settings.ClusterName, cancellation), cancellation);
+        var found = await context.Aws.Ec2.SlotVolumesAsync(context.Settings.ClusterName, cancellation);
         return found
             .GroupBy(volume => volume.Tags.Value(TaggedInstances.SlotTag)!)
             .ToDictionary(slot => slot.Key, slot => slot.Max(volume => (int?)volume.Size) ?? 0);

@@ -1,5 +1,4 @@
 using Quorum.Clients.Aws;
-using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
@@ -44,20 +43,6 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
 
         var message = string.Join(Environment.NewLine, MissingInstance.Describe(missing).Prepend(halt.Message));
         return new(message, MissingInstance.WayOutOf(missing, halt.WayOut), halt);
-    }
-
-    /// <param name="problem">Only <c>no-instance</c> is explained. Any other problem is returned unchanged.</param>
-    public async Task<DiagnosedProblem?> ExplainAsync(DiagnosedProblem? problem, CancellationToken cancellation)
-    {
-        if (problem?.Name != "no-instance") return problem;
-
-        var missing = await FindAsync(cancellation);
-        if (missing.Count == 0) return problem;
-
-        var cure = missing.Select(slot => slot.WayOut).FirstOrDefault(way => way is not null);
-        var why = string.Join("; ", missing.Select(slot => slot.Why).Distinct());
-        Remedy remedy = cure is null ? problem.Next : $"{cure}; then {Advice.Deploy}";
-        return new(problem.Name, problem.What, why, remedy, problem.Runbook) { IsLasting = problem.IsLasting };
     }
 
     private async Task<IReadOnlyList<MissingInstance>> FindAsync(CancellationToken cancellation)

@@ -18,18 +18,32 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     public async Task<ProvisionResult> RunAsync(SlotGuard guard, StackKeeping keep, CancellationToken cancellation)
     {
         var settings = await context.StackSettingsAsync(cancellation);
-        var stage = context.Provisioning(CheckOf(guard), keep, BeforeUpdateAsync);
+        var held = new HeldVolumes(context);
+        var stage = context.Provisioning(CheckOf(guard), held.After(keep), BeforeUpdateAsync);
 
         context.IsUpdatingTheStack = true;
         try
         {
-            var result = await stage.RunAsync(settings, progress, cancellation);
+            var result = await UpdateAsync();
             if (result.Changes.Count > 0) await context.Aws.Changes.AnnounceAsync(Change.Lasts);
-            return result;
+            return result with { Outcome = held.Warn(result.Outcome) };
         }
         finally
         {
             context.IsUpdatingTheStack = false;
+        }
+
+        async Task<ProvisionResult> UpdateAsync()
+        {
+            try
+            {
+                return await stage.RunAsync(settings, progress, cancellation);
+            }
+            catch (StackException failure) when (held.TryAdd(failure))
+            {
+                progress.Report(new(settings.Profile, "going on without the volumes that EBS refuses to change"));
+                return await UpdateAsync();
+            }
         }
     }
 

@@ -107,7 +107,13 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
     }
 
     internal ProvisionStage Provisioning(PlanCheck? check = null, StackKeeping? keep = null, PlanCheck? beforeUpdate = null) =>
-        new(Clock, check: check, keep: keep) { Clients = StackClients, BeforeUpdate = beforeUpdate, Fit = Fit };
+        new(Clock, check: check, keep: keep)
+        {
+            Clients = StackClients,
+            BeforeUpdate = beforeUpdate,
+            Fit = Fit,
+            Replaced = new(() => Aws.Ec2, Settings),
+        };
 
     /// <summary>Null for a local profile, which has its account to itself.</summary>
     private AccountFit? Fit => Settings.Cloud == CloudKind.Aws ? new(Settings, Aws.Ec2, Aws.Kms) : null;

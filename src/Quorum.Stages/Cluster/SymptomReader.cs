@@ -7,6 +7,8 @@ using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Mending;
 using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Input.Settings;
 using Quorum.Logs;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
@@ -34,14 +36,18 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     /// <summary>The record of what is under way has a command that restarts slots.</summary>
     public bool IsWorkUnfinished { get; init; }
 
+    /// <summary>ECS has just failed to answer, so it is not asked again.</summary>
+    public string? WhyEcsIsUnread { get; init; }
+
     public async Task<Symptoms> ReadAsync(
         SmokeObservation seen, SmokeExpectation expected, CancellationToken cancellation)
     {
         var site = cluster.Site;
         var goal = cluster.PresentGoal;
-        var ecs = await site.Ecs.ReadAsync(goal, cancellation);
-        var slots = await Task.WhenAll(cluster.Infra.Slots.Select(
-            slot => SlotAsync(slot, ecs.Slots[goal.IndexOf(slot.Name)], seen, cancellation)));
+        var ecs = WhyEcsIsUnread is { } why
+            ? EcsSnapshot.Unreadable(why, goal.Slots.Length)
+            : await site.Ecs.ReadAsync(goal, cancellation);
+        var slots = await SlotsAsync(ecs, seen, cancellation);
         var record = await AwsFailures.OrElse(
             _ => null, async () => await site.Store.ReadRecordAsync(goal, cancellation));
 
@@ -56,6 +62,8 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         var whyPartial = seen.Nodes.IsPartial ? seen.Nodes.Error : null;
         return new(cluster.Infra.ClusterName, ParameterFile.For(context.Settings.Profile), slots)
         {
+            Infra = context.Settings.Infra,
+            WhyEcsIsUnread = WhyEcsIsUnread,
             FormedAs = await site.Store.ReadBootstrappedAsync(cancellation),
             Uuid = uuid,
             WhyAway = seen.Nodes.Error ?? seen.Coordination.Error ?? "",
@@ -63,12 +71,12 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             Members = seen.Health.Value?.NumberOfNodes,
             Partial = whyPartial,
             Unfinished = unfinished,
-            Cramped = await CrampedAsync(seen, record, cancellation),
+            Cramped = ecs.Unread is null ? await CrampedAsync(seen, record, cancellation) : null,
             Unassigned = await UnassignedAsync(seen.Shards.Value ?? [], cancellation),
             Mending = await MendingAsync(uuid, seen, cancellation),
             ReadOnly = slots.Any(slot => slot.IsFull) ? await ReadOnlyAsync(cancellation) : [],
             Expiring = expiring,
-            Expired = expected.Tls ? await ExpiredAsync(ecs, cancellation) : null,
+            Expired = expected.Tls && ecs.Unread is null ? await ExpiredAsync(ecs, cancellation) : null,
             Rotation = expected.Tls ? (await site.Store.ReadTlsAsync(cancellation))?.Step : null,
             WithFormerCa = await WithFormerCaAsync(seen, cancellation),
         };
@@ -113,17 +121,35 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     private static SlotSet ToLeaveAlone(RollRecord? record) =>
         record is { End: RollEnd.Running or RollEnd.Halted } ? record.TouchedSlots : SlotSet.Empty;
 
-    private async Task<SlotSymptoms> SlotAsync(
-        SlotOutputs slot, SlotService service, SmokeObservation seen, CancellationToken cancellation)
+    private async Task<SlotSymptoms[]> SlotsAsync(EcsSnapshot ecs, SmokeObservation seen, CancellationToken cancellation)
     {
+        var slots = cluster.Infra.Slots;
+        var withoutAgent = slots.Where(slot => ServiceOf(slot) is { InstanceReady: false } && !slot.Leaving);
+        var machines = await new MachineReader(context, cancellation).ReadAsync([.. withoutAgent]);
+        return await Task.WhenAll(slots.Select(async slot =>
+        {
+            var symptoms = await SlotAsync(slot, ServiceOf(slot), seen, cancellation);
+            return symptoms with { Machine = symptoms.Machine ?? machines.GetValueOrDefault(slot.Name) };
+        }));
+
+        SlotService? ServiceOf(SlotOutputs slot) => ecs.Unread is null ? ecs.Slots[cluster.PresentGoal.IndexOf(slot.Name)] : null;
+    }
+
+    /// <param name="service">Null when ECS could not be read.</param>
+    private async Task<SlotSymptoms> SlotAsync(
+        SlotOutputs slot, SlotService? service, SmokeObservation seen, CancellationToken cancellation)
+    {
+        var member = seen.Nodes.Value?.FirstOrDefault(node => node.Name == slot.Name);
         var known = new SlotSymptoms(slot.Name, SlotState.In)
         {
             IsMasterEligible = slot.MasterEligible,
+            Zone = slot.Zone,
+            InstanceType = slot.InstanceType,
+            IsMember = member is not null,
             VolumeSize = slot.VolumeSize,
         };
+        if (service is null) return member is null ? known with { State = SlotState.Unknown } : AsMember(known, slot, member, seen);
         if (service.Desired == 0) return known with { State = SlotState.Stopped, LacksService = !service.Exists };
-
-        var member = seen.Nodes.Value?.FirstOrDefault(node => node.Name == slot.Name);
         if (member is not null) return AsMember(known, slot, member, seen);
 
         if (!service.InstanceReady) return known with { State = SlotState.WithoutInstance };
@@ -141,7 +167,25 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             Cause = failure ?? trouble.Cause,
             DataOf = root is { Formed: true } ? root.ClusterUuid : trouble.DataOf,
             IsEmpty = trouble.IsEmpty,
+            Machine = await new MachineReader(context, cancellation).OnAnImpairedVolumeAsync(slot),
+            MoreMemory = failure is not null && SlotFailure.IsOutOfMemory(service) ? await MoreMemoryAsync(slot, cancellation) : null,
         };
+    }
+
+    /// <returns>Null where the instance type does not decide about the memory.</returns>
+    private async Task<Remedy?> MoreMemoryAsync(SlotOutputs slot, CancellationToken cancellation)
+    {
+        var infra = context.Settings.Infra;
+        var declared = infra.Slots.FirstOrDefault(each => each.Name == slot.Name)?.InstanceType;
+        if (declared is null || context.Settings is { Cloud: CloudKind.Local, LocalRuntime: "containers" }) return null;
+
+        var present = (await cluster.Site.TypesAsync(cancellation))[slot.Name].FirstOrDefault(declared);
+        if (TaskDefinitionSpec.MemoryMiB(declared) > TaskDefinitionSpec.MemoryMiB(present))
+            return $"{Advice.Deploy} moves it to {declared}";
+
+        var (setting, file) = (GroupDefault.TypeSettingOf(infra, slot.Group), ParameterFile.For(context.Settings.Profile));
+        var larger = InstanceTypes.Larger(present) ?? "a type with more memory";
+        return $"set {setting} to {larger} in {file}, then {Advice.Deploy}";
     }
 
     private SlotSymptoms AsMember(SlotSymptoms known, SlotOutputs slot, NodeInfo member, SmokeObservation seen)

@@ -12,8 +12,10 @@ namespace Infra.Tests.UserDataScript;
 public sealed class SlotScriptTests : IDisposable
 {
     private const string Self = "in-use i-0self", Free = "available None";
+    private const long VolumeBytes = 1L << 30;
     private readonly string root = Directory.CreateTempSubdirectory("quorum-slot-").FullName;
     private InfraConfig _config = Configs.Small;
+    private int _partSeconds = 45;
 
     public SlotScriptTests()
     {
@@ -21,7 +23,8 @@ public sealed class SlotScriptTests : IDisposable
         Directory.CreateDirectory(At("dev/disk/by-id"));
         File.WriteAllText(Device, "");
         string[] quiet = ["sysctl", "swapoff", "systemctl", "mkfs.xfs", "mount", "xfs_growfs", "chown", "chmod", "dnf", "sleep"];
-        foreach (var name in quiet) Stub(name, "exit 0");
+        foreach (var name in quiet.Concat(["sync", "udevadm", "findmnt"])) Stub(name, "exit 0");
+        Stub("blockdev", $"echo {VolumeBytes}");
         Stub("mountpoint", "exit 1");
         Stub("blkid", "echo xfs");
         Stub("curl", "case $* in *api/token*) echo token ;; *instance-id*) echo i-0self ;; *local-ipv4*) echo 10.0.0.7 ;; esac");
@@ -40,7 +43,7 @@ public sealed class SlotScriptTests : IDisposable
         [
             "systemctl daemon-reload", "systemctl enable quorum-slot.service", "systemctl start --no-block quorum-slot.service",
             "sysctl -q -w vm.max_map_count=1048576 vm.swappiness=1", "swapoff -a", "aws ec2 attach-volume",
-            "blkid -p", "mkfs.xfs -L quorum", "mount -t xfs -o noatime,nodev,nosuid", "chown 1000:0", "chmod 2770",
+            "blkid -p", "mkfs.xfs -f -L quorum", "mount -t xfs -o noatime,nodev,nosuid", "chown 1000:0", "chmod 2770",
             "aws route53 change-resource-record-sets", "systemctl start --no-block ecs.service",
         ];
         var positions = order.Select(call => calls.FindIndex(line => line.StartsWith(call))).ToArray();
@@ -55,6 +58,52 @@ public sealed class SlotScriptTests : IDisposable
                 "ECS_ENABLE_TASK_IAM_ROLE_NETWORK_HOST=true",
             },
             File.ReadAllLines(At("etc/ecs/ecs.config")).ToHashSet());
+    }
+
+    /// <summary>blkid finds nothing on these volumes. Each has one header left, or comes from a snapshot.</summary>
+    [Theory]
+    [InlineData(0, "XFSB", "its file system is damaged")]
+    [InlineData(512, "XAGF", "its file system is damaged")]
+    [InlineData(4096, "XAGF", "its file system is damaged")]
+    [InlineData(VolumeBytes / 16, "XFSB", "its file system is damaged")]
+    [InlineData(VolumeBytes / 4, "XFSB", "its file system is damaged")]
+    [InlineData(0, "", "it comes from snap-1, but has no file system")]
+    public void Run_VolumeThatIsNotProvedNew_IsNotFormattedAndStatusCanSayWhy(long offset, string header, string why)
+    {
+        using (var volume = File.OpenWrite(Device))
+        {
+            volume.SetLength(VolumeBytes);
+            volume.Position = offset;
+            volume.Write(System.Text.Encoding.ASCII.GetBytes(header));
+        }
+
+        Stub("blkid", "exit 2");
+        Hold(Self, origin: header == "" ? "snap-1" : "");
+
+        var (code, output) = Boot();
+
+        Assert.NotEqual(0, code);
+        Assert.False(Called("mkfs") || Called("mount "));
+        Assert.Equal($"volume vol-0abc does not mount: {why}", Quorum.Cluster.MachineReader.BootFailureIn(output));
+    }
+
+    [Fact]
+    public void Run_NewVolumeThatReadsAsNoise_IsFormattedAgainOnlyUntilMkfsHasEnded()
+    {
+        var noise = new byte[1 << 20];
+        new Random(1).NextBytes(noise);
+        File.WriteAllBytes(Device, noise);
+        Stub("blkid", "exit 2");
+        Stub("mkfs.xfs", "exit 1");
+        Assert.NotEqual(0, Boot().Code);
+
+        Stub("blkid", "echo xfs");
+        Stub("mkfs.xfs", "exit 0");
+        Stub("mount", "exit 32");
+        Assert.NotEqual(0, Start("bash", At("usr/local/sbin/quorum-slot"), "prepare").Code);
+        Assert.Contains("XFS refuses it", Start("bash", At("usr/local/sbin/quorum-slot"), "prepare").Output);
+
+        Assert.Equal(2, Calls.Count(call => call.StartsWith("mkfs", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -84,7 +133,9 @@ public sealed class SlotScriptTests : IDisposable
         Assert.Contains("the ECS agent stays down", output);
         Assert.False(Called("systemctl start --no-block ecs.service") || Called("mkfs") || File.Exists(At("attached")));
         Assert.Contains("Restart=on-failure", File.ReadAllText(At("etc/systemd/system/quorum-slot.service")));
-        Assert.Contains("Requires=quorum-slot.service", File.ReadAllText(At("etc/systemd/system/ecs.service.d/quorum.conf")));
+        var condition = File.ReadAllLines(At("etc/systemd/system/ecs.service.d/quorum.conf"))[^1];
+        Assert.Equal($"ConditionPathExists={At("run/quorum-ready")}", condition);
+        Assert.False(File.Exists(At("run/quorum-ready")));
     }
 
     [Fact]
@@ -98,16 +149,16 @@ public sealed class SlotScriptTests : IDisposable
     }
 
     [Fact]
-    public void Run_AtReboot_AttachesAndFormatsNothing()
+    public void Run_AtReboot_AsksAwsNothing()
     {
         Run();
         var config = File.ReadAllText(At("etc/ecs/ecs.config"));
         File.Delete(At("calls"));
         Hold(Self);
         Run(At("usr/local/sbin/quorum-slot"), "prepare");
-        Assert.False(Called("mkfs") || Called("aws ec2 attach-volume"));
+        Assert.False(Called("mkfs") || Called("aws") || Called("curl"));
+        Assert.True(Called("mount -t xfs") && Called("systemctl start --no-block ecs.service"));
         Assert.Equal(config, File.ReadAllText(At("etc/ecs/ecs.config")));
-        Assert.Contains("Before=ecs.service", File.ReadAllText(At("etc/systemd/system/quorum-slot.service")));
     }
 
     [Theory]
@@ -158,6 +209,20 @@ public sealed class SlotScriptTests : IDisposable
     }
 
     [Fact]
+    public void BootCommands_ThatAlwaysReboot_RunTwiceAndTheSlotComesUp()
+    {
+        _config = _config with { BootCommands = ["reboot"] };
+        Stub("reboot", "exit 143");
+        Stub("systemctl", "echo stopping");
+
+        Assert.NotEqual(0, Boot().Code);
+        Assert.NotEqual(0, Start("bash", At("usr/local/sbin/quorum-slot"), "prepare").Code);
+        Run(At("usr/local/sbin/quorum-slot"), "prepare");
+
+        Assert.Equal(2, Calls.Count(call => call.StartsWith("reboot", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public async Task BootCommands_OfTheBastion_RunFirst()
     {
         Stub("agent", "exit 0");
@@ -178,7 +243,7 @@ public sealed class SlotScriptTests : IDisposable
         Assert.False(Called("mount "));
     }
 
-    /// <summary>The image has no AWS CLI, and the network may come late.</summary>
+    /// <summary>An image may lack the AWS CLI, and the network may come late.</summary>
     [Fact]
     public async Task Bastion_WithoutTheAwsCli_TakesNoCommandBeforeItIsInstalled()
     {
@@ -190,8 +255,8 @@ public sealed class SlotScriptTests : IDisposable
         Run("-c", $"PATH={At("bin")}; . {script}");
         Assert.Equal(
             [
-                "systemctl stop amazon-ssm-agent", "dnf install -y -q awscli-2", "sleep 5", "dnf install -y -q awscli-2",
-                "systemctl start amazon-ssm-agent",
+                "systemctl mask --now --no-block ecs", "systemctl stop amazon-ssm-agent",
+                "dnf install -y -q awscli-2", "sleep 5", "dnf install -y -q awscli-2", "systemctl start amazon-ssm-agent",
             ],
             Calls);
     }
@@ -211,6 +276,7 @@ public sealed class SlotScriptTests : IDisposable
         Run();
         File.Delete(At("calls"));
         Stub("mountpoint", "exit 0");
+        Stub("dd", "exit 0");
         Stub("df", "echo Use%; case $* in *used*-B1*/data) echo 45097156608 ;; */data) echo ' 42%' ;; *) echo ' 17%' ;; esac");
         Stub("docker", "printf 'one\\ntwo\\n'");
         Stub("date", "case $* in *2026-01-01*) echo 3600 ;; *2026-04-10*) echo 8654400 ;; *) echo 14400 ;; esac");
@@ -220,21 +286,19 @@ public sealed class SlotScriptTests : IDisposable
             case $* in
               *_local/stats*) echo '{{Stats(10, 20)}}' ;;
               *state/blocks*) echo '{"indices":{"a":{"12":{"description":"disk"} },"12":{"8":{"description":"index write (api)"} } } }' ;;
-              *_cat/nodes*) printf 'es-a1  61\nes-b1  20\n' ;;
-              *_cat/thread_pool*) printf 'es-a1 3\nes-a1 4\nes-b1 9\n' ;;
               *_ssl*) echo '[{"expiry":"2031-01-01T00:00:00.000Z"},{"expiry" : "2026-04-10T00:00:00.000Z"}]' ;;
               *_cat/master*) echo '{{master}} ' ;;
               *_cat/health*) echo 'yellow 2 40 3' ;;
               *_snapshot*) echo '{"snapshots":[{"include_global_state":true,"state":"SUCCESS","end_time_in_millis":3600000}]}' ;;
             esac
             """);
-        Run(At("usr/local/sbin/quorum-slot"), "report");
+        Run(Report);
 
         string[] ofTheSlot =
         [
             "DiskUsedPercent 42 Percent", "TaskStarts 0 Count", "HeapUsedPercent 61 Percent", "RejectedRequests 0 Count",
             "CertificateDays 100 None", "RootDiskUsedPercent 17 Percent", "DiskUsedBytes 45097156608 Bytes", "QueuedRequests 7 Count",
-            "OldGenerationPercent 25 Percent",
+            "OldGenerationPercent 25 Percent", "VolumeFaults 0 Count",
         ];
         Assert.Contains($"xfs_growfs {At("var/lib/quorum/data")}", Calls);
         Assert.Equal(
@@ -249,13 +313,14 @@ public sealed class SlotScriptTests : IDisposable
         Stub("docker", "printf 'one\\ntwo\\nthree\\nfour\\n'");
         Stub("curl", $$"""
             case $* in
-              *_local/stats*) echo '{{Stats(10, 20)}}' ;;
-              *_cat/thread_pool*) echo 'es-a1 12' ;;
+              *_local/stats*) echo '{{Stats(10, 20, rejectedWrites: 9)}}' ;;
+              *_cat/health*) echo 'yellow 2 40 3' ;;
+              *state/blocks*) echo '{}' ;;
               *_ssl*) echo '[{"expiry":"2026-04-10"}]' ;;
               *_cat/master*) echo {{master}} ;;
             esac
             """);
-        Run(At("usr/local/sbin/quorum-slot"), "report");
+        Run(Report);
         Assert.Contains("TaskStarts 2 Count Cluster=quorum-test,Slot=es-a1", Reported());
         Assert.Contains("RejectedRequests 5 Count Cluster=quorum-test,Slot=es-a1", Reported());
         Assert.DoesNotContain("MasterChanges 1 Count Cluster=quorum-test", Reported());
@@ -287,7 +352,7 @@ public sealed class SlotScriptTests : IDisposable
             esac
             """);
 
-        var run = Start("bash", At("usr/local/sbin/quorum-slot"), "report");
+        var run = Start("bash", Report);
 
         var age = Reported().Find(metric => metric.StartsWith("SnapshotAgeHours", StringComparison.Ordinal));
         Assert.Equal(hours, age?.Split(' ')[1]);
@@ -323,7 +388,7 @@ public sealed class SlotScriptTests : IDisposable
         {
             File.Delete(At("calls"));
             Stub("curl", $"case $* in *_local/stats*) echo '{Stats(searches, milliseconds)}' ;; *) echo '\"expiry\":\"2026\"' ;; esac");
-            Run(At("usr/local/sbin/quorum-slot"), "report");
+            Run(Report);
             return Reported().FindAll(metric => metric.Contains("Milliseconds", StringComparison.Ordinal));
         }
     }
@@ -335,9 +400,31 @@ public sealed class SlotScriptTests : IDisposable
         Stub("mountpoint", "exit 0");
         Stub("docker", "exit 0");
         Stub("curl", "exit 7");
-        Assert.NotEqual(0, Start("bash", At("usr/local/sbin/quorum-slot"), "report").Code);
+        Assert.NotEqual(0, Start("bash", Report).Code);
         Assert.Contains("TaskStarts 0 Count Cluster=quorum-test,Slot=es-a1", Reported());
         Assert.DoesNotContain(Reported(), metric => metric.StartsWith("HeapUsedPercent", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public void Report_WhileSsmFailsAndTheNodeAndTheVolumeHang_EndsAndTellsOfTheCluster()
+    {
+        Run();
+        Stub("docker", "exit 0");
+        Stub("mountpoint", "exit 0");
+        Stub("dd", "exec /bin/sleep 5 >/dev/null 2>&1");
+        Stub("aws", "[[ $1 != ssm ]]");
+        Stub("curl", """
+            case $* in *_local/stats*) exec /bin/sleep 600 ;; *_cat/master*) echo es-a1 ;; *_cat/health*) echo 'green 0 40 3' ;; esac
+            """);
+        _partSeconds = 6;
+
+        var (code, output) = Start("bash", Report);
+
+        Assert.NotEqual(0, code);
+        Assert.Contains("these parts failed or took too long: login node", output);
+        Assert.Contains("ClusterStatus 0 None Cluster=quorum-test", Reported());
+        Assert.Contains("VolumeFaults 1 Count Cluster=quorum-test,Slot=es-a1", Reported());
     }
 
     [Fact]
@@ -345,6 +432,22 @@ public sealed class SlotScriptTests : IDisposable
     {
         var config = Configs.LongestNames with { NodeGroups = Configs.Tiered.NodeGroups, BootCommands = [new('x', BootScript.MostBytes)] };
         Assert.All(config.Slots, slot => UserData.Script(config, slot, "Z0123456789ABCDEFGHIJ"));
+    }
+
+    [Fact]
+    public void Script_AsEc2GetsIt_HasNoComment() =>
+        Assert.DoesNotMatch(@"(?m)^\s*# ", UserData.Script(_config, _config.Slots[0], "Z0123456789"));
+
+    [Fact]
+    public void Console_OfAnyText_GivesNoReasonOrAPrintableOne()
+    {
+        string[] words = ["quorum-slot: ", "es-a1", ": ", "; the ECS agent stays down", "\n", "\r", "\u001b[2J", ";", " "];
+        var chance = new Random(1);
+        for (var round = 0; round < 5000; round++)
+        {
+            var console = string.Concat(chance.GetItems(words, chance.Next(12)));
+            Assert.DoesNotMatch(@"\p{Cc}", Quorum.Cluster.MachineReader.BootFailureIn(console) ?? "");
+        }
     }
 
     [Fact]
@@ -356,19 +459,23 @@ public sealed class SlotScriptTests : IDisposable
     {
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
         Assert.SkipUnless(folders.Any(folder => File.Exists(Path.Combine(folder, "shellcheck"))), "shellcheck is not installed");
-        var (code, output) = Start("shellcheck", "--severity=style", WriteScript());
+        Run();
+        var (code, output) = Start("shellcheck", "--severity=style", WriteScript(), Report);
         Assert.True(code == 0, output);
     }
 
     /// <summary>A node's filtered statistics. It has indexed twice as often as it has searched, in three times the time.</summary>
-    private static string Stats(long searches, long milliseconds) => $$"""
+    private static string Stats(long searches, long milliseconds, int rejectedWrites = 4) => $$"""
         {"nodes":{"id":{"indices":{"indexing":{"index_total":{{searches * 2}},"index_time_in_millis":{{milliseconds * 3}} },
         "search":{"query_total":{{searches}},"query_time_in_millis":{{milliseconds}} } },
-        "jvm":{"mem":{"pools":{"old":{"used_in_bytes":2147483648,"max_in_bytes":8589934592,"peak_used_in_bytes":7,
-        "peak_max_in_bytes":8589934592} } } },"thread_pool":{"search":{"queue":3},"write":{"queue":4} } } } }
+        "jvm":{"mem":{"heap_used_percent":61,"pools":{"old":{"used_in_bytes":2147483648,"max_in_bytes":8589934592,"peak_used_in_bytes":7,
+        "peak_max_in_bytes":8589934592} } } },
+        "thread_pool":{"search":{"queue":3,"rejected":3},"write":{"queue":4,"rejected":{{rejectedWrites}} } } } } }
         """;
 
     private string Device => At("dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol0abc");
+
+    private string Report => At("usr/local/sbin/quorum-report");
 
     private List<string> Calls => [.. File.ReadAllLines(At("calls"))];
 
@@ -384,8 +491,15 @@ public sealed class SlotScriptTests : IDisposable
     private bool Called(string command) => Calls.Exists(call => call.StartsWith(command));
 
     /// <param name="holder">State of the slot's volume, and the instance that has it.</param>
-    private void Hold(string holder) =>
-        Stub("aws", $"case $* in *'Volumes[].'*) echo vol-0abc ;; *'Volumes[0].'*) echo \"{holder}\" ;; *) echo ok ;; esac");
+    /// <param name="origin">The snapshot that it was made from.</param>
+    private void Hold(string holder, string origin = "") => Stub("aws", $"""
+        case $* in
+          *SnapshotId*) echo {origin} ;;
+          *'Volumes[].'*) echo vol-0abc ;;
+          *'Volumes[0].'*) echo "{holder}" ;;
+          *) echo ok ;;
+        esac
+        """);
 
     private void Stub(string name, string body)
     {
@@ -420,6 +534,7 @@ public sealed class SlotScriptTests : IDisposable
         start.Environment["QUORUM_ROOT"] = root;
         start.Environment["QUORUM_TRIES"] = "3";
         start.Environment["QUORUM_PAUSE"] = "0";
+        start.Environment["QUORUM_PART_SECONDS"] = $"{_partSeconds}";
         using var process = Process.Start(start)!;
         var error = process.StandardError.ReadToEndAsync();
         var output = process.StandardOutput.ReadToEnd();

@@ -31,6 +31,9 @@ internal sealed class Conditions(VirtualClock clock)
 
     public bool LimitsRates { get; set; }
 
+    /// <summary>The services that answer each call of a command with 503, by their names in a signature, such as <c>ecs</c>.</summary>
+    public HashSet<string> Down { get; } = [];
+
     /// <summary>The bytes that the way to the nodes carries in a second. Null for no limit.</summary>
     public long? TunnelRate { get; set; }
 
@@ -43,9 +46,12 @@ internal sealed class Conditions(VirtualClock clock)
     /// <summary>A story's own calls, and those of its weather, meet nothing.</summary>
     private static bool IsOfACommand => Invocation.Current is not null;
 
-    /// <returns>AWS's refusal; null when the call is within its limit.</returns>
+    /// <returns>AWS's refusal; null when the service is up and the call is within its limit.</returns>
     public HttpResponseMessage? Throttle(HttpRequestMessage request, byte[] body)
     {
+        if (IsOfACommand && Down.Any(service => IsSignedFor(request, service)))
+            return new(HttpStatusCode.ServiceUnavailable) { Content = new StringContent(""), RequestMessage = request };
+
         if (!LimitsRates || !IsOfACommand || OperationOf(request, body) is not { } operation) return null;
 
         var (calls, burst, perSecond) = Array.Find(Limits, limit => limit.Calls.IsMatch(operation));
@@ -75,6 +81,10 @@ internal sealed class Conditions(VirtualClock clock)
         _tunnelFreeAt = (_tunnelFreeAt > clock.Now ? _tunnelFreeAt : clock.Now) + TimeSpan.FromSeconds((double)(body.Length + read) / rate);
         await Task.Delay(_tunnelFreeAt - clock.Now, clock, cancellation);
     }
+
+    private static bool IsSignedFor(HttpRequestMessage request, string service) =>
+        request.Headers.NonValidated.TryGetValues("Authorization", out var signature)
+        && $"{signature}".Contains($"/{service}/aws4_request", StringComparison.Ordinal);
 
     /// <returns>Null unless it is a call of AWS's JSON or query protocol.</returns>
     private static string? OperationOf(HttpRequestMessage request, byte[] body)

@@ -308,8 +308,8 @@ public sealed class AllocationTests
         var replica = Scene.Replica(index);
         Assert.Equal((CopyState.Initializing, old), (replica.State, replica.RecoverySource));
 
-        // The move and the recovery share the old node's rate, so the last 60 MB of the move take two minutes.
-        scene.Run(115);
+        // The move and the recovery share the old node's rate, so the last 70 MB of the move take 140 s.
+        scene.Run(130);
         Assert.Equal(old, group.Primary.Node);
         scene.Run(20);
         Assert.NotEqual(old, group.Primary.Node);

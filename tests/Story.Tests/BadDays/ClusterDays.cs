@@ -1,4 +1,5 @@
 using Quorum.Rollout;
+using Quorum.Stories.Outages;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;
@@ -95,8 +96,19 @@ internal static class ClusterDays
         })
         {
             Runbook = "zone-lost",
-            ByHand = [("wait", lab => lab.AskCloudAsync(HttpMethod.Put, $"zones/{lab.Settings.Region}c"))],
-            Prints = ["problem: no instance for es-c1"],
+            ByHand = [("expects the zone back", lab => lab.AskCloudAsync(HttpMethod.Put, $"zones/{lab.Settings.Region}c"))],
+            Prints = ["problem: no instance for es-c1", "put fallbackInstanceTypes="],
+        },
+        new("volume-damaged", "a slot's volume does not mount on its next instance", async lab =>
+        {
+            new StruckSlot(lab, "es-c1").Do(Outage.Named("damaged-volume").Begin);
+            await lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
+            await lab.UntilAlarmAsync("es-c1/volume", "ALARM");
+        })
+        {
+            Runbook = "slot-lost",
+            Prints = ["problem: es-c1 cannot use its volume", "which is kept with the tag quorum:former-slot"],
+            NeverPrints = ["no instance"],
         },
     ];
 

@@ -19,6 +19,9 @@ internal sealed class Follower(Lab lab, BadDay day)
     /// <summary>A line of advice that is not followed, because the work is done when it comes.</summary>
     public string? EndsAt { get; init; }
 
+    /// <summary>Runs a command in the place of the lab's administrator, for example with a role.</summary>
+    public Func<string, Task<LabRun>>? Run { get; init; }
+
     /// <returns>The commands that were run.</returns>
     public async Task<IReadOnlyList<string>> FollowAsync()
     {
@@ -33,6 +36,7 @@ internal sealed class Follower(Lab lab, BadDay day)
             }
             if (advice.Line == EndsAt) return _followed;
             advice.Edit(lab);
+            await PrintedEc2Call.MakeAsync(lab, advice.Line);
             foreach (var work in _byHand.FindAll(work => advice.Line.Contains(work.Words, StringComparison.Ordinal)))
             {
                 _byHand.Remove(work);
@@ -55,6 +59,6 @@ internal sealed class Follower(Lab lab, BadDay day)
         else _followed.Add(command);
         Require(IsStatus(command) || _followed.Count(each => each == command) <= MostTries, $"the advice goes round in circles: {command}");
         if (day.BeforeEach is not null) await day.BeforeEach(lab, command);
-        return await lab.RunAsync(command);
+        return await (Run?.Invoke(command) ?? lab.RunAsync(command));
     }
 }

@@ -21,6 +21,7 @@ internal static partial class RunbookTroubles
             ["quorum-lost"] = When(status => status is { Master: "", Problem.Name: "quorum-lost" }),
             ["red"] = When(status => status.Health == HealthStatus.Red),
             ["runner-died"] = When(status => status is { IsBeingChanged: true, UnderWay: [_, ..] }),
+            ["slot-lost"] = When(status => status.Problem is { Runbook: "slot-lost" }),
             ["slot-will-not-start"] = When(status => status.Problem is { Name: "not-starting" or "other-cluster" }),
             ["stuck-roll"] = When(status => status is { UnderWay: [_, ..], Problem.Name: "unassigned" or "cramped" }),
             ["wrong-deploy"] = RefusesNewIndicesAsync,

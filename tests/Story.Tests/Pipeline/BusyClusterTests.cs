@@ -163,10 +163,11 @@ public sealed class BusyClusterTests : Story
         await MoveAsync(client);
 
         var working = work();
-        var moves = 0;
+        var (moves, isLimited) = (0, true);
         while (!working.IsCompleted)
         {
             if (await MoveAsync(client)) moves++;
+            if (isLimited) isLimited = !await LiftLimitAfterAsync(snapshot, client);
             await Lab.PauseAsync();
         }
 
@@ -176,6 +177,24 @@ public sealed class BusyClusterTests : Story
         await Lab.SendAsync("DELETE", $"/_snapshot/quorum/{snapshot}");
         await Lab.SendAsync("DELETE", $"/{Saved}");
         return (result, state);
+    }
+
+    /// <summary>The whole snapshot that follows a cut one would take half an hour at that rate.</summary>
+    /// <returns>False while the snapshot runs.</returns>
+    private async Task<bool> LiftLimitAfterAsync(string snapshot, ElasticsearchClient client)
+    {
+        try
+        {
+            if (await client.SnapshotsAsync("quorum", snapshot, Lab.Cancellation) is not [{ State: not "IN_PROGRESS" }]) return false;
+
+            await LimitSnapshotsAsync(null);
+            return true;
+        }
+        catch (ElasticsearchException)
+        {
+            // The node that was asked has just stopped.
+            return false;
+        }
     }
 
     /// <returns>True when it has begun a move of the primary to the slot without a copy.</returns>

@@ -57,9 +57,9 @@ public sealed class VerifyTests : Story
     private async Task SilentClusterKeepsItsSlotsAsync()
     {
         using var context = new StageContext(
-            Lab.Settings.WithInfraOptions("zoneLetters=a,b,d;allow=es-c1-data"), Lab.Clock);
+            Lab.Settings.WithInfraOptions("zoneLetters=a,d,e;allow=es-b1-data+es-c1-data"), Lab.Clock);
         var refused = await Assert.ThrowsAsync<StageException>(() => new ProvisionInfraCommand().RunOnAsync(context));
-        Assert.Contains("volumes of es-c1, and the cluster cannot say whether that is safe", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("volumes of es-b1, es-c1, and the cluster cannot say whether that is safe", refused.Message);
     }
 
     private static IEnumerable<string> Failed(VerifyResult result) => result.Names(Verdict.Fail);

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Foundation;
+using Quorum.Infra.Components;
 using Quorum.Settings;
 
 namespace Quorum.Clients.Aws;
@@ -22,5 +23,5 @@ internal static class FiringAlarms
     private static string Say(JsonNode alarm) =>
         $"{alarm["StateReason"]}".Contains("no datapoints were received", StringComparison.Ordinal)
             ? $"{$"{alarm["AlarmName"]}".Split('/')[^2]} is silent: {Advice.Docs("alarms")}"
-            : $"{alarm["AlarmDescription"]}".Split('\n')[0];
+            : $"{alarm["AlarmDescription"]}".Split('\n')[0].Replace(AlarmText.OrSilent, "", StringComparison.Ordinal);
 }

@@ -11,6 +11,18 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
     /// <summary>Service Quotas has this code for "Running On-Demand Standard instances".</summary>
     private const string StandardInstances = "L-1216C47A";
 
+    /// <summary>EC2 says these when a zone has none of a type now, or never has.</summary>
+    private static readonly string[] NoCapacity = ["do not have sufficient", "is not supported in"];
+
+    /// <summary>Somebody has deleted the group.</summary>
+    public bool LacksGroup { get; init; }
+
+    public bool LacksCapacity =>
+        Activity is { HasFailed: true, Text: var text } && NoCapacity.Any(words => text.Contains(words, StringComparison.Ordinal));
+
+    /// <summary>No instance is on its way.</summary>
+    public bool IsRefused => LacksGroup || Activity is { HasFailed: true };
+
     /// <summary>
     /// Says what a person must do. It is null when the group may succeed by itself, or the reason is not a known one.
     /// </summary>
@@ -40,6 +52,8 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
         MissingInstance Unread(Exception failure)
         {
             var cause = (failure.InnerException as Amazon.Runtime.AmazonServiceException)?.ErrorCode ?? "no answer";
+            if (cause == "ValidationError") return new(name, null, $"the Auto Scaling group {group} does not exist") { LacksGroup = true };
+
             var command = $"aws autoscaling describe-scaling-activities --auto-scaling-group-name {group}";
             var why = $"the last scaling activity could not be read ({cause}); an administrator sees it with {command}";
             return new(name, null, why);

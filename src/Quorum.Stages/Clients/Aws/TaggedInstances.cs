@@ -49,6 +49,10 @@ internal static class TaggedInstances
         return (answer.Volumes ?? []).FindAll(volume => !CameWithItsInstance(volume));
     }
 
+    /// <summary>The same, and it fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    public static Task<List<Volume>> SlotVolumesAsync(this IAmazonEC2 ec2, string cluster, CancellationToken cancellation) =>
+        AwsFailures.Classify("ec2:DescribeVolumes", () => ec2.DataVolumesAsync(cluster, cancellation), cancellation);
+
     // A robot may copy an instance's tags to all its volumes.
     private static bool CameWithItsInstance(Volume volume) =>
         volume.Attachments is [{ Device: RootDevice } or { DeleteOnTermination: true, Device: not DataDevice }, ..];

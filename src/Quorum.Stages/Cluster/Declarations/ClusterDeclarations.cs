@@ -94,6 +94,19 @@ internal sealed class ClusterDeclarations(StageContext context)
         }
     }
 
+    /// <summary>Applies what the running nodes take, while the roll cannot go on. The caller holds the cluster's lock.</summary>
+    /// <returns>What was applied and what waits for the roll, in sentences.</returns>
+    /// <exception cref="StageException">A file is refused, and no roll would cure that. Nothing was applied.</exception>
+    public async Task<IReadOnlyList<string>> ApplyBeforeTheRollAsync(
+        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        await RequireAsync(cluster, cancellation);
+        var told = await Deployer.ApplyWhatNeedsNoRollAsync(cluster, progress, cancellation);
+
+        var keys = await Deployer.AlignKeysAsync(cluster, StageOutcome.Unchanged("", ""), cancellation);
+        return [.. told, .. keys.Facts.Select(fact => $"{fact.Key}: {fact.Value}")];
+    }
+
     /// <summary>
     /// Applies the folder, and then updates the rights of all API keys. The caller holds the cluster's lock.
     /// </summary>

@@ -21,9 +21,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         if (content is null) return;
 
         var set = await CheckedChangesAsync(cluster, content, cancellation);
-        var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
-        var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
-        var refusals = await new Trial(deploy, superuser).RefusalsAsync(set, content, cancellation);
+        var refusals = await TryOutAsync(cluster, set, content, cancellation);
         if (refusals.Count == 0) return;
 
         var outlook = await Outlook.OfAsync(context, keepsImage: false, changed: [], cancellation);
@@ -84,6 +82,41 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         var done = set.Changes.Where(change => change.Acts).ToList();
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
         return WithChanges(outcome, set, done, warnings);
+    }
+
+    /// <returns>What was applied and what waits for the roll, in sentences.</returns>
+    public async Task<IReadOnlyList<string>> ApplyWhatNeedsNoRollAsync(
+        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
+        if (content is null) return [];
+
+        await LoginProbe.TryAsync(cluster, content, declared, cancellation);
+        var set = await CheckedChangesAsync(cluster, content, cancellation);
+        var waiting = set.HeldUpBy(
+        [
+            .. await TryOutAsync(cluster, set, content, cancellation),
+            .. await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation),
+        ]);
+
+        var rest = set with { Changes = [.. set.Changes.Except(waiting)] };
+        var applier = await ApplierAsync(cluster, cancellation);
+        if (rest.Acts) await applier.ApplyAsync(rest, cancellation);
+
+        var done = rest.Changes.Where(change => change.Acts).Except(applier.NotRemoved).ToList();
+        foreach (var change in done) progress.Report(new(Title, $"{change}"));
+
+        (string What, IReadOnlyList<Change> Changes)[] parts = [("was applied without the roll", done), ("waits for the roll", waiting)];
+        var told = parts.Where(part => part.Changes.Count > 0);
+        return [.. told.Select(part => $"Of {Title}, this {part.What}: {string.Join("; ", part.Changes)}.")];
+    }
+
+    private static async Task<List<string>> TryOutAsync(
+        ProvisionedCluster cluster, ChangeSet set, ClusterContent content, CancellationToken cancellation)
+    {
+        var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
+        return await new Trial(deploy, superuser).RefusalsAsync(set, content, cancellation);
     }
 
     /// <summary>Gives each API key the rights that its login has.</summary>

@@ -1,48 +1,63 @@
 using Quorum.Clients.Aws;
+using Quorum.Cluster;
+using Quorum.Features.Roll;
 using Quorum.Infra;
 using Quorum.Pipeline;
+using Quorum.Registry;
 using Quorum.Rollout;
 
 namespace Quorum.Commands.Deploy;
 
-/// <summary>
-/// Finds node groups that do not run on their declared instance type. A profile without <c>NodeGroups</c> leaves that
-/// to RefreshInstances.
-/// </summary>
+/// <summary>Moves slots to their declared instance type. One restart brings the instance and a task that fits it.</summary>
 internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster cluster)
 {
-    /// <summary>Whether a deployment itself moves the slots to their declared types.</summary>
-    public static bool AreMovedTo(InfraConfig declared) => declared.NodeGroups.Length > 0;
+    private const string Unread = "The slots' instances could not be read", Rights = "ecs:Describe*, ecs:List*, ec2:Describe*";
 
-    /// <returns>The slots to move, by group, with the masters last.</returns>
-    public async Task<IReadOnlyList<IGrouping<string, SlotSpec>>> FindAsync(CancellationToken cancellation)
+    /// <summary>A slot that runs on one of its fallback types stays there.</summary>
+    public async Task<IReadOnlyList<SlotSpec>> FindAsync(CancellationToken cancellation)
     {
         var declared = context.Settings.Infra;
-        if (!AreMovedTo(declared)) return [];
+        var types = await TypesAsync(cancellation);
+        return [.. declared.Slots.Where(slot => types.Contains(slot.Name) && !types[slot.Name].Intersect(FitFor(slot)).Any())];
 
-        var types = await AwsFailures.Explain(
-            "The slots' instances could not be read", "ecs:Describe*, ecs:List*",
-            () => cluster.Site.TypesAsync(cancellation));
-        var groups = declared.Slots
-            .Where(slot => types.Contains(slot.Name) && !types[slot.Name].Contains(slot.InstanceType))
-            .OrderBy(slot => Roles.Parse(slot.Roles).Phase())
-            .GroupBy(slot => slot.Group);
-        return [.. groups];
+        IEnumerable<string> FitFor(SlotSpec slot) => declared.FallbacksOf(slot.InstanceType).Append(slot.InstanceType);
     }
 
-    public static string Describe(IGrouping<string, SlotSpec> group)
+    public static IEnumerable<string> Describe(IEnumerable<SlotSpec> slots) =>
+        from slot in slots
+        group slot.Name by slot.InstanceType into same
+        select $"move {string.Join(", ", same)} to {same.Key} instances, with their volumes";
+
+    /// <summary>
+    /// Says whether the move is the whole deployment. Otherwise it comes last, so that a new image that fails can still be rolled back.
+    /// A slot that is down cannot wait for that, because it may lack the memory of its next instance.
+    /// </summary>
+    public async Task<bool> AreAllAsync(IReadOnlyList<SlotSpec> slots, PushedImage image, CancellationToken cancellation)
     {
-        var names = string.Join(", ", group.Select(slot => slot.Name));
-        return $"move {names} to {group.First().InstanceType} instances, with their volumes";
+        if (slots.Count == 0 || LeavingSlots.AreIn(cluster.Infra) || !await cluster.HasFormedAsync(cancellation)) return false;
+
+        var types = await TypesAsync(cancellation);
+        var present = slots.ToDictionary(slot => slot.Name, slot => types[slot.Name].First());
+        var version = context.Settings.ElasticsearchVersion;
+        var unmoved = await cluster.Site.GoalAsync(image, version, register: false, cancellation, types: present);
+        var ecs = await AwsFailures.Explain(Unread, Rights, () => cluster.Site.Ecs.ReadAsync(unmoved, cancellation).AsTask());
+
+        var keepsShape = ecs.Slots.All(service => service.Exists) && RoleChanges.Pending(unmoved, ecs).IsEmpty;
+        var keepsVersion = ecs.Slots.All(service => service.Version == unmoved.Slots[0].Version);
+        var changesNoMore = unmoved.All.All(slot => unmoved.Slots[slot].Target == ecs.Slots[slot].TaskDefinition);
+        var anyIsDown = ecs.Slots.Any(service => service.Task is not { Health: TaskHealth.Healthy } || SlotFailure.IsOutOfMemory(service));
+        return keepsShape && keepsVersion && (changesNoMore || anyIsDown);
     }
 
-    public async Task<Goal> GoalAsync(IEnumerable<SlotSpec> slots, CancellationToken cancellation)
+    public async Task<Goal> GoalAsync(IReadOnlyList<SlotSpec> slots, PushedImage image, CancellationToken cancellation)
     {
-        var all = await cluster.Site.RefreshGoalAsync(cancellation);
-        return new(
-            all.ClusterName,
-            from slot in all.Slots
-            join declared in context.Settings.Infra.Slots on slot.Name equals declared.Name
-            select slots.Any(each => each.Name == slot.Name) ? slot : slot with { Launch = null });
+        var next = slots.ToDictionary(slot => slot.Name, slot => slot.InstanceType);
+        var goal = await cluster.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: true, cancellation, types: next);
+        var templates = await AwsFailures.Explain(Unread, Rights, () => cluster.Site.Instances.TemplatesAsync(cancellation));
+        var moved = goal.Slots.Select(slot => next.ContainsKey(slot.Name) ? slot with { Launch = templates[slot.Name] } : slot);
+        return DeclaredAttributes.Add(new(goal.ClusterName, moved), context.Settings);
     }
+
+    private Task<ILookup<string, string>> TypesAsync(CancellationToken cancellation) =>
+        AwsFailures.Explain(Unread, Rights, () => cluster.Site.TypesAsync(cancellation));
 }

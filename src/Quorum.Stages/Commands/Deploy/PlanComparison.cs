@@ -105,14 +105,11 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         var before = earlier.Revisions ?? (Present is null ? [] : new SlotRevisions(settings, _before, earlier.Tag).Hashes);
         foreach (var (now, next) in PresentSlots.Join(wanted.Slots, slot => slot.Name, slot => slot.Name, ValueTuple.Create))
         {
-            // Without NodeGroups, a slot keeps its instance until RefreshInstances, and its task must fit both types.
-            var fitted = next with { InstanceType = TaskDefinitionSpec.Smallest([now.InstanceType, next.InstanceType]) };
-
             if (tag != earlier.Tag)
                 yield return new(now.Name, SlotNote.NewImage);
-            else if (NewInstanceTypes.AreMovedTo(settings.Infra) && now.InstanceType != next.InstanceType)
+            else if (now.InstanceType != next.InstanceType)
                 yield return new(now.Name, SlotNote.NewInstance);
-            else if (wanted.HashOf(fitted) != before.GetValueOrDefault(now.Name))
+            else if (wanted.HashOf(next) != before.GetValueOrDefault(now.Name))
                 yield return new(now.Name, SlotNote.NewDefinition);
         }
     }

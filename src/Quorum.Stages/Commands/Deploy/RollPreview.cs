@@ -68,7 +68,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
             .. certificate,
             .. LargerVolumes(context, cluster.Infra),
             .. steps.Select(step => Describe(context, cluster.Infra, step)),
-            .. types.Select(NewInstanceTypes.Describe),
+            .. NewInstanceTypes.Describe(types),
         ];
 
         var text = Describe(roll, changes);
@@ -93,7 +93,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         List<SlotNote> restarts =
         [
             .. SlotNote.Each(withNewRoles, SlotNote.NewRoles),
-            .. SlotNote.Each(types.SelectMany(group => group).Select(slot => slot.Name), SlotNote.NewInstance),
+            .. SlotNote.Each(types.Select(slot => slot.Name), SlotNote.NewInstance),
             .. SlotNote.Each(rolled, why),
             .. SlotNote.Each(getsCertificate ? staying : [], SlotNote.NewCertificate),
         ];

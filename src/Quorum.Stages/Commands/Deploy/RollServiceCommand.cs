@@ -37,6 +37,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var snapshots = new UpgradeSnapshot(run.Context, cluster);
         var certificates = cluster.Renewal(run.Progress);
         var removals = new RemovalGuard(run.Context, Confirm);
+        var held = new HeldRoll(run, cluster, declarations, removals);
 
         // Refuse what can be known before a slot is touched.
         await run.Context.Upgrade.RequireAsync(run.Cancellation);
@@ -44,14 +45,14 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var wayBack = await removals.WayBackAsync(run.Cancellation);
         await certificates.RequireNoneExpiredAsync(run.Cancellation);
         var conditions = await RequireConditionsAsync(run, cluster, image);
-        await cluster.Status.RequireOwnDataAsync(run.Cancellation);
+        await held.WatchAsync(cluster.Status.RequireOwnDataAsync(run.Cancellation));
         await PrepareClusterAsync(run, cluster, users, declarations);
         var data = await run.Context.Upgrade.RequireDataAsync(cluster, ClusterUse.Deploy, run.Cancellation);
 
         // Save the data before an upgrade, and roll.
         var snapshot = await snapshots.TakeAsync(run.Progress, run.Cancellation);
         var renewed = await certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation);
-        var (outcome, rolled) = await RollAsync(run, cluster, image);
+        var (outcome, rolled) = await held.WatchAsync(RollAsync(run, cluster, image));
         outcome = renewed.AddTo(outcome);
 
         // A new cluster gets its users and its nightly snapshots only now.
@@ -145,29 +146,28 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
     private async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, ProvisionedCluster cluster, PushedImage image)
     {
-        var shape = new ShapeChange(run.Context, cluster).To(await GoalAsync(run, cluster, image));
-        var afterwards = NewInstancesAsync(run, cluster, image);
         var roll = new ProvedRoll(run.Context, cluster);
-        return await roll.ReshapeAsync(Name, shape, afterwards, run.Progress, run.Cancellation);
-    }
-
-    /// <summary>
-    /// Moves the groups to their instance types. A slot gets more memory only on its larger instance.
-    /// </summary>
-    private static async IAsyncEnumerable<Goal> NewInstancesAsync(
-        CommandRun run, ProvisionedCluster cluster, PushedImage image)
-    {
         var types = new NewInstanceTypes(run.Context, cluster);
-        foreach (var group in await types.FindAsync(run.Cancellation))
+        var moving = await types.FindAsync(run.Cancellation);
+        if (await types.AreAllAsync(moving, image, run.Cancellation))
+            return await roll.RunAsync(Name, await MoveAsync(), RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
+
+        var goal = await cluster.Site.GoalAsync(image, run.Settings.ElasticsearchVersion, register: true, run.Cancellation);
+        var shape = new ShapeChange(run.Context, cluster).To(goal);
+        return await roll.ReshapeAsync(Name, shape, AfterwardsAsync(), run.Progress, run.Cancellation);
+
+        async IAsyncEnumerable<Goal> AfterwardsAsync()
         {
-            run.Progress.Report(new("reshape", NewInstanceTypes.Describe(group)));
-            yield return await types.GoalAsync(group, run.Cancellation);
-            yield return await GoalAsync(run, cluster, image);
+            if (moving.Count > 0) yield return await MoveAsync();
+        }
+
+        Task<Goal> MoveAsync()
+        {
+            foreach (var move in NewInstanceTypes.Describe(moving)) run.Progress.Report(new("reshape", move));
+
+            return types.GoalAsync(moving, image, run.Cancellation);
         }
     }
-
-    private static async Task<Goal> GoalAsync(CommandRun run, ProvisionedCluster cluster, PushedImage image) =>
-        await cluster.Site.GoalAsync(image, run.Settings.ElasticsearchVersion, register: true, run.Cancellation);
 
     private static async Task<ProvisionedCluster> RemoveLeavingSlotsAsync(CommandRun run, ProvisionedCluster cluster)
     {

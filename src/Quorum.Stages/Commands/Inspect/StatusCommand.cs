@@ -1,3 +1,5 @@
+using System.Net;
+using Amazon.Runtime;
 using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Cluster.Endings;
@@ -31,6 +33,10 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         {
             await ShowClusterAsync(run);
         }
+        catch (Exception failure) when (OutageIn(failure) is { } outage && !Json)
+        {
+            throw await WithWhatIsKnownAsync(run, outage);
+        }
         catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {
             // A command that ended halfway may be why the cluster cannot be read, as after a part of Destroy.
@@ -44,6 +50,36 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             throw new StageException(
                 string.Join(Environment.NewLine, lines), remedy.Then((cause as StageException)?.Remedy ?? ""), failure);
         }
+    }
+
+    /// <returns>Null unless a service of AWS has answered that it is out of order.</returns>
+    private static Exception? OutageIn(Exception? failure) => failure switch
+    {
+        null => null,
+        { InnerException: AmazonServiceException { StatusCode: >= HttpStatusCode.InternalServerError } } => failure,
+        _ => OutageIn(failure.InnerException),
+    };
+
+    /// <summary>Without SSM there is no login for the cluster. Its tasks and its alarms still say how it is.</summary>
+    private static async Task<StageException> WithWhatIsKnownAsync(CommandRun run, Exception outage)
+    {
+        var slots = run.Settings.Infra.Slots.Select(slot => slot.Name).ToList();
+        var tasks = await AwsFailures.OrElse(_ => "ECS does not answer", async () =>
+        {
+            var all = await RunningTasks.ReadAsync(run.Context.Aws.Ecs, run.Settings.EcsClusterName, slots, run.Cancellation);
+            var without = slots.Except(all.Where(task => task.Status == "RUNNING").Select(task => task.Slot)).ToList();
+            return without is [] ? "each slot has one" : $"none runs in {Words.List(without)}";
+        });
+        var alarms = await AwsFailures.OrElse(_ => ["not known"], () => FiringAlarms.ReadAsync(run.Settings, run.Cancellation));
+
+        string[] lines =
+        [
+            $"The cluster cannot be asked, because a service of AWS is down: {outage.Message}",
+            $"tasks: {tasks}",
+            $"alarms: {(alarms is [] ? "none fires" : string.Join("; ", alarms))}",
+        ];
+        Remedy remedy = $"nodes that run do not need that service; see the AWS Health Dashboard, wait, then {Advice.Status}";
+        return new(string.Join(Environment.NewLine, lines), remedy, outage);
     }
 
     /// <summary>Returns the works that no run is busy with. The list is empty when they cannot be read.</summary>

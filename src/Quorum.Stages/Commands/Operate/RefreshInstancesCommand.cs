@@ -14,7 +14,7 @@ namespace Quorum.Commands.Operate;
 /// Replaces each instance that is older than its launch template, or for which EC2 has scheduled an event. It has the
 /// order, the rules and the write proof of a roll, and the revisions stay.
 /// </summary>
-/// <param name="SlotToRefresh">Replaces this slot's instance, even if nothing is wrong with it, and no other.</param>
+/// <param name="SlotToRefresh">Replaces these slots' instances, even if nothing is wrong with them, and no other.</param>
 internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
@@ -68,7 +68,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     {
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
         var all = await cluster.Site.RefreshGoalAsync(run.Cancellation);
-        if (SlotToRefresh is not null) return new(await OnlyTheSlotAsync(run, cluster, all));
+        if (SlotToRefresh is not null) return new(await OnlyTheSlotsAsync(run, cluster, all));
 
         // A role from before this call must still be able to bring a new AMI out.
         (IReadOnlyList<ScheduledEvent> Events, string? WhyUnread) read = await AwsFailures.OrElse(
@@ -85,32 +85,31 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
                 : null;
     }
 
-    /// <summary>The instance is noted in the record, so that a resumed run does not replace its successor too.</summary>
-    private async Task<Goal> OnlyTheSlotAsync(CommandRun run, ProvisionedCluster cluster, Goal all)
+    /// <summary>The instances are noted in the record, so that a resumed run does not replace their successors too.</summary>
+    private async Task<Goal> OnlyTheSlotsAsync(CommandRun run, ProvisionedCluster cluster, Goal all)
     {
-        var index = all.IndexOf(SlotToRefresh!);
-        if (index < 0)
-            throw new InputException([new(nameof(SlotToRefresh), SlotToRefresh!, $"expected one of {all.Names(all.All)}")]);
+        var named = NamedSlots.In(all, nameof(SlotToRefresh), SlotToRefresh!);
+        var instances = run.Work.Resumed?.Goal?.Split('+') ?? await InstancesOfAsync(run, cluster, all, named);
+        await run.Work.AimAsync(string.Join('+', instances));
 
-        var instance = run.Work.Resumed?.Goal ?? await InstanceOfAsync(run, cluster, all, index);
-        await run.Work.AimAsync(instance);
-
-        var slots = all.Slots.Select(slot => slot.Name == SlotToRefresh
+        var unwanted = named.AsEnumerable().Zip(instances).ToDictionary();
+        var slots = all.Slots.Select((slot, index) => unwanted.TryGetValue(index, out var instance)
             ? slot with { Unwanted = new(instance, "was asked for") }
             : slot with { Launch = null });
         return new(all.ClusterName, slots);
     }
 
-    private async Task<string> InstanceOfAsync(CommandRun run, ProvisionedCluster cluster, Goal all, int slot)
+    private static async Task<string[]> InstancesOfAsync(CommandRun run, ProvisionedCluster cluster, Goal all, SlotSet slots)
     {
         var seen = await AwsFailures.Explain(
             "The slots' instances could not be read",
             "ec2:DescribeInstances",
             () => cluster.Site.Instances.ReadAsync(all, run.Cancellation).AsTask());
-        if (seen.OnlyOf(slot) is { From: not null } only) return only.Id;
+        var unclear = slots.Where(slot => seen.OnlyOf(slot) is not { From: not null });
+        if (unclear.IsEmpty) return [.. slots.AsEnumerable().Select(slot => seen.OnlyOf(slot)!.Id)];
 
         throw new StageException(
-            $"Nothing was changed: {SlotToRefresh} does not have exactly one instance that its Auto Scaling group started.",
+            $"Nothing was changed: {all.Slots[unclear.First].Name} does not have exactly one instance that its Auto Scaling group started.",
             Advice.Status);
     }
 

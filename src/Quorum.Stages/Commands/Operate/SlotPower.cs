@@ -40,11 +40,13 @@ internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
         var goal = cluster.PresentGoal;
         await AwsFailures.Explain($"{goal.Names(slots)} could not be started", Rights, async () =>
         {
-            await AwaitFormerTasksAsync(slots);
-
-            run.Progress.Report(new(goal.Names(slots), "starting"));
-            foreach (var slot in slots)
+            var stuck = await AwaitFormerTasksAsync(slots);
+            var free = slots - stuck;
+            if (!free.IsEmpty) run.Progress.Report(new(goal.Names(free), "starting"));
+            foreach (var slot in free)
                 await cluster.Site.Ecs.StartAsync(slot, revisions?[goal.Slots[slot].Name], run.Cancellation);
+
+            if (!stuck.IsEmpty) throw NotStarted(stuck, free);
 
             await AwaitHealthAsync(slots);
             return slots;
@@ -52,23 +54,30 @@ internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
     }
 
     /// <summary>ECS would start a task beside one that is still closing the same data.</summary>
-    private async Task AwaitFormerTasksAsync(SlotSet slots)
+    /// <returns>The slots whose task has not ended in time.</returns>
+    private async Task<SlotSet> AwaitFormerTasksAsync(SlotSet slots)
     {
         var policy = RollPolicies.For(run.Settings);
-        var names = cluster.PresentGoal.Names(slots);
-        var limit = policy.StopTimeout + policy.StopGrace;
-        var wait = new Wait($"the former tasks of {names} to end", limit, policy.Poll.Longest, run.Context.Clock);
-        if (await wait.UntilAsync(HaveEndedAsync, run.Cancellation)) return;
+        var what = $"the former tasks of {cluster.PresentGoal.Names(slots)} to end";
+        var wait = new Wait(what, policy.StopTimeout + policy.StopGrace, policy.Poll.Longest, run.Context.Clock);
 
-        throw new StageException(
-            $"Nothing was started: a former task of {names} did not end within {Words.Span(limit)}.",
-            $"look at the ECS agent of its instance, then {Advice.Again}");
+        var stuck = slots;
+        await wait.UntilAsync(HaveEndedAsync, run.Cancellation);
+        return stuck;
 
         async Task<bool> HaveEndedAsync()
         {
             var ecs = await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, run.Cancellation);
-            return slots.All(slot => ecs.Slots[slot].LiveTasks == 0);
+            stuck = slots.Where(slot => ecs.Slots[slot].LiveTasks > 0);
+            return stuck.IsEmpty;
         }
+    }
+
+    private StageException NotStarted(SlotSet stuck, SlotSet started)
+    {
+        var goal = cluster.PresentGoal;
+        var done = started.IsEmpty ? "Nothing was started" : $"Only {goal.Names(started)} could be started";
+        return new($"{done}: a former task of {goal.Names(stuck)} did not end in time.", $"{Advice.Status} says why");
     }
 
     private async Task AwaitHealthAsync(SlotSet slots)

@@ -11,26 +11,39 @@ internal sealed record WipeDecision(Goal Present, int Slot)
     /// <exception cref="StageException">The volume must not be emptied.</exception>
     public void RequireSafe(Observation seen, string? follows)
     {
-        Remedy status = $"{Advice.Status} shows the slots";
-        var cluster = seen.Cluster;
-        if (cluster.Unread is not null)
-            throw Refused($"it may hold a shard's only copy, and the cluster cannot tell: {cluster.Unread}", status);
-        if (cluster.ClusterUuid != seen.Bootstrapped)
-            throw Refused("the nodes that answer are not of the deployed cluster", status);
-        if (cluster.Joined.Contains(Slot) || follows == seen.Bootstrapped)
-            throw Refused("it is a working member of the cluster", status);
-
-        var onlyHere = cluster.Shards
-            .Where(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(Slot)))
-            .ToList();
-        if (onlyHere.Count > 0)
-            throw Refused(
-                $"it may hold the only copy of {RestoreSelection.Listed(onlyHere.Select(shard => $"{shard}"))}",
-                $"bring it back on its data with {Advice.Deploy}\nor give those indices up: {Advice.Docs("red")}");
+        RequireNoMember(seen, follows);
+        if (WhyItsDataMayBeNeeded(seen) is { } why)
+        {
+            Remedy bringBack = $"bring it back on its data with {Advice.Deploy}\nor give those indices up: {Advice.Docs("red")}";
+            throw Refused(why, IsOurCluster(seen) ? bringBack : ShowSlots);
+        }
 
         if (seen.Ecs.Slots[Slot] is not { Exists: true, ReadyInstance: not null })
-            throw Refused("it has no service, or not exactly one instance that is ready", status);
+            throw Refused("it has no service, or not exactly one instance that is ready", ShowSlots);
     }
+
+    /// <inheritdoc cref="RequireSafe"/>
+    public void RequireNoMember(Observation seen, string? follows)
+    {
+        var isListed = IsOurCluster(seen) && seen.Cluster.Joined.Contains(Slot);
+        if (isListed || (follows is not null && follows == seen.Bootstrapped))
+            throw Refused("it is a working member of the cluster", ShowSlots);
+    }
+
+    /// <returns>Null when every shard has a started copy elsewhere.</returns>
+    public string? WhyItsDataMayBeNeeded(Observation seen)
+    {
+        var cluster = seen.Cluster;
+        if (cluster.Unread is not null) return $"it may hold a shard's only copy, and the cluster cannot tell: {cluster.Unread}";
+        if (!IsOurCluster(seen)) return "the nodes that answer are not of the deployed cluster";
+
+        var onlyHere = cluster.Shards.Where(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(Slot))).ToList();
+        return onlyHere.Count == 0 ? null : $"it may hold the only copy of {RestoreSelection.Listed(onlyHere.Select(shard => $"{shard}"))}";
+    }
+
+    private static Remedy ShowSlots => $"{Advice.Status} shows the slots";
+
+    private static bool IsOurCluster(Observation seen) => seen.Cluster.Unread is null && seen.Cluster.ClusterUuid == seen.Bootstrapped;
 
     /// <summary>
     /// Returns the goal after the wipe. The slot gets what it ran before an unfinished roll, unless a node is newer

@@ -12,7 +12,9 @@ namespace Quorum.Commands.Recover;
 /// Empties the volume of a slot that cannot join, and starts it as a new node, which gets its copies from the others.
 /// It refuses unless every shard has a started copy elsewhere. No option overrides that.
 /// </summary>
-internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
+/// <param name="NewVolume">Gives the slot another volume instead, and keeps this one as it is.</param>
+/// <param name="Confirm">The cluster's name. It allows another volume although this one may have a shard's only copy.</param>
+internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = false, string? Confirm = null) : Command
 {
     /// <summary>This goal is recorded once the volume is empty.</summary>
     private const string Emptied = "emptied";
@@ -38,6 +40,8 @@ internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
         if (run.Work.Resumed is not null && cluster.PresentGoal.IndexOf(SlotToWipe!) < 0)
             return StageOutcome.Unchanged(Name, $"{SlotToWipe} has been removed since the interrupted run");
 
+        if (NewVolume) return await Replacement(run, cluster).RunAsync(Name);
+
         var (goal, isEmptied) = await AwsFailures.Explain(
             $"{SlotToWipe} could not be wiped", Rights, () => WipeAsync(run, cluster));
 
@@ -61,6 +65,8 @@ internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
+        if (NewVolume) return await Replacement(run, cluster).PreviewAsync(Name);
+
         var present = cluster.PresentGoal;
         var slot = IndexIn(present);
 
@@ -87,7 +93,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
         if (record is null) return (goal, isEmptied);
 
         // The rule same-node must not expect the former node. A rollback that failed on the former data must not go on.
-        record = record with { Nodes = [.. record.Nodes.Select((node, index) => index == slot ? null : node)] };
+        record = record.WithoutNodeOf(slot);
         if (RollRecords.GoesOn(record, goal)) record = record.TurnForward();
         await cluster.Site.Store.WriteRecordAsync(present, record, run.Cancellation);
         return (goal, isEmptied);
@@ -161,6 +167,9 @@ internal sealed record WipeSlotCommand(string? SlotToWipe) : Command
         new WipeDecision(present, slot).RequireSafe(seen, belongsTo);
         return seen;
     }
+
+    private VolumeReplacement Replacement(CommandRun run, ProvisionedCluster cluster) =>
+        new(run, cluster, IndexIn(cluster.PresentGoal), isConfirmed: Confirm == run.Settings.ClusterName);
 
     private int IndexIn(Goal goal)
     {

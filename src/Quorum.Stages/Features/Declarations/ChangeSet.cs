@@ -54,6 +54,25 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         group change.Id by change.Verb into ids
         select $"; {(ids.Key == Verb.Remove ? "removed" : "disabled")} {string.Join(", ", ids)}");
 
+    /// <summary>
+    /// Returns the changes that the nodes refuse, and those that need them. Removals wait with them, because what is still in force
+    /// may use the removed definition. The end of a login never waits.
+    /// </summary>
+    /// <param name="refusals">Lines that say "refuses" and the definition's name.</param>
+    public IReadOnlyList<Change> HeldUpBy(IReadOnlyList<string> refusals)
+    {
+        var acting = Changes.Where(change => change.Acts).ToList();
+        var held = acting.Select(change => change.Id).Where(id => refusals.Any(line => Names(line, id))).ToHashSet();
+        if (held.Count == 0) return [];
+
+        while (acting.Find(change => !held.Contains(change.Id) && change.Wanted?.Needs.Any(held.Contains) == true) is { } next)
+            held.Add(next.Id);
+
+        return acting.FindAll(change => held.Contains(change.Id) || (change.Wanted is null && change.Id.Kind != Kind.User));
+
+        static bool Names(string line, Id id) => ":,".Any(end => line.Contains($"refuses {id}{end}", StringComparison.Ordinal));
+    }
+
     /// <exception cref="StageException">
     /// A file refers to something that does not exist, or would replace a built-in definition.
     /// </exception>

@@ -29,6 +29,9 @@ public sealed record InfraOutputs
     /// <summary>Removed slots whose volume is still in the stack.</summary>
     public IReadOnlyList<SlotOutputs> KeptVolumes { get; init; } = [];
 
+    /// <summary>The zones of the stack's own network. They are known only where the stack's resources were read.</summary>
+    internal IReadOnlyList<StackZone> Network { get; init; } = [];
+
     /// <summary>A declared slot is a seed host or behind the load balancer only because it was before.</summary>
     public bool Unsettled { get; init; }
 

@@ -1,6 +1,7 @@
 using Amazon.EC2;
 using Amazon.EC2.Model;
 using Quorum.Clients.Aws;
+using Quorum.Features.Provisioning;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Infra.Config;
@@ -38,7 +39,7 @@ public static class SlotKeeping
     {
         if (present is null) return declared with { KeptSlots = "" };
 
-        var undeclared = Undeclared(declared, [.. present.Slots, .. present.KeptVolumes]);
+        var undeclared = Undeclared(declared, present, [.. present.Slots, .. present.KeptVolumes]);
         if (!undeclared.Any()) return Keep(declared, present, released);
 
         // The outputs of an older stack have no sizes, and a volume may have been changed or deleted by hand.
@@ -65,12 +66,12 @@ public static class SlotKeeping
     /// <summary>Adds what must be kept, judging by the stack's outputs alone. It does not ask EC2.</summary>
     public static InfraConfig Keep(InfraConfig declared, InfraOutputs present, Released released)
     {
-        var undeclared = Undeclared(declared, present.Slots).ToList();
+        var undeclared = Undeclared(declared, present, present.Slots).ToList();
         var emptied = undeclared.FindAll(slot => released.Slots.Contains(slot.Name));
         var leaving = undeclared.FindAll(slot => !released.Slots.Contains(slot.Name));
         RequireRoom(declared.Slots.Count, leaving.Count);
 
-        var volumes = emptied.Concat(Undeclared(declared, present.KeptVolumes))
+        var volumes = emptied.Concat(Undeclared(declared, present, present.KeptVolumes))
             .Where(slot => !released.Allow.Contains($"{slot.Name}-data"))
             .Select(OnlyTheVolume);
         var staying = declared.Slots
@@ -82,6 +83,10 @@ public static class SlotKeeping
             Seeds: Staying((next, now) => now.Seed && !next.Seed && !released.Settled),
             Targets: Staying((next, now) => now.Balanced && !next.Balanced && !released.Settled),
             NewProcessor: Staying(ChangesProcessor));
+
+        var zones = new ZoneExchange(declared, present.Network);
+        var isFormerInUse = kept.Leaving.Concat(kept.Volumes).Any(slot => !declared.Zones.Contains(slot.Zone));
+        kept = kept with { Places = zones.Places(), FormerZone = isFormerInUse ? zones.Former : null };
         return declared with { KeptSlots = kept.ToText() };
 
         string[] Staying(Func<SlotSpec, SlotOutputs, bool> applies) =>
@@ -108,15 +113,14 @@ public static class SlotKeeping
     {
         var found = await AwsFailures.Explain(
             "The slots' volumes could not be read", "ec2:DescribeVolumes",
-            () => AwsFailures.Classify(
-                "ec2:DescribeVolumes", () => ec2.DataVolumesAsync(clusterName, cancellation), cancellation));
+            () => ec2.SlotVolumesAsync(clusterName, cancellation));
         return found.ToLookup(volume => volume.Tags.Value(TaggedInstances.SlotTag));
     }
 
-    // A slot of a zone that is no longer declared has no subnet to stay in. The drift guard stops that plan.
-    private static IEnumerable<SlotSpec> Undeclared(InfraConfig declared, IEnumerable<SlotOutputs> slots) =>
+    // A slot of any other zone has no subnet to stay in, as in a given network. The drift guard stops that plan.
+    private static IEnumerable<SlotSpec> Undeclared(InfraConfig declared, InfraOutputs present, IEnumerable<SlotOutputs> slots) =>
         from slot in slots.ExceptBy(declared.Slots.Select(slot => slot.Name), slot => slot.Name)
-        join zone in declared.Zones.Index() on slot.Zone equals zone.Item
+        join zone in new ZoneExchange(declared, present.Network).Zones.Index() on slot.Zone equals zone.Item
         let size = Known(slot.VolumeSize) ?? declared.VolumeSize
         let iops = Known(slot.VolumeIops) ?? declared.IopsFor(size)
         select new SlotSpec(slot.Name, slot.Zone, zone.Index, slot.MasterEligible, slot.Roles, slot.InstanceType, size)

@@ -30,7 +30,7 @@ internal static class StackSlots
             .IntersectBy(volumes.Select(SlotOf), slot => slot.Name)
             .ExceptBy(slots.Select(slot => slot.Name), slot => slot.Name)
             .ToList();
-        return slots.Count + kept.Count == 0 ? null : told with { Slots = slots, KeptVolumes = kept };
+        return slots.Count + kept.Count == 0 ? null : told with { Slots = slots, KeptVolumes = kept, Network = StackZone.In(stack) };
     }
 
     /// <summary>Returns the outputs as they stand, or null when no update has got far enough to leave whole ones.</summary>

@@ -50,8 +50,10 @@ internal sealed class RollSite(
     /// <param name="version">Of Elasticsearch, in the image.</param>
     /// <param name="register">False: writes nothing; a slot that needs a new revision gets a placeholder as its target.</param>
     /// <param name="renewal">For a plan: the renewal of the certificates that the deployment would note first.</param>
+    /// <param name="types">The instance type that a slot's task is made for. Without one, it fits the present and the next type.</param>
     public Task<Goal> GoalAsync(
-        PushedImage image, string version, bool register, CancellationToken cancellation, string? renewal = null) => AwsFailures.Explain(
+        PushedImage image, string version, bool register, CancellationToken cancellation, string? renewal = null,
+        IReadOnlyDictionary<string, string>? types = null) => AwsFailures.Explain(
         "The task definitions could not be registered", "ecs:*TaskDefinition, ssm:*Parameter, iam:PassRole", async () =>
     {
         if (register) await Store.EnsureBootstrappedExistsAsync(cancellation);
@@ -69,7 +71,7 @@ internal sealed class RollSite(
         var revisions = await SideBySide.ReadAsync(infra.Slots.Where(slot => !slot.Leaving), async slot =>
         {
             // A changed instance type comes with the next instance: until then the task must fit the present one, afterwards the next.
-            var type = TaskDefinitionSpec.Smallest(instances[slot.Name].Append(slot.InstanceType));
+            var type = types?.GetValueOrDefault(slot.Name) ?? TaskDefinitionSpec.Smallest([slot.InstanceType, .. instances[slot.Name]]);
             var wanted = spec.For(slot with { InstanceType = type }, slot.Address ?? addresses.GetValueOrDefault(slot.Name));
             return (slot, wanted, await _definitions.FindAsync(wanted, current.GetValueOrDefault(slot.Name), cancellation));
         }, cancellation);
@@ -106,6 +108,7 @@ internal sealed class RollSite(
         foreach (var slot in back)
             await RequireSameRolesAsync(Present.Slots[slot].Name, now[slot], record.PreviousOf(slot), cancellation);
         await RequireMoreThanCertificatesAsync(record, cancellation);
+        await RequireMoreThanARestartAsync(record, now, cancellation);
         var started = Present.All.Where(index => now[index].Exists) | back;
         return new Goal(infra.ClusterName, started.AsEnumerable().Select(index =>
         {
@@ -144,6 +147,28 @@ internal sealed class RollSite(
         return revisions;
     });
 
+    /// <summary>These slots with a copy of their present revision, and all others as they are.</summary>
+    /// <param name="restart">Tells this restart from any other. A slot that runs its copy is done.</param>
+    public Task<Goal> RestartGoalAsync(SlotSet slots, string restart, bool register, CancellationToken cancellation) => AwsFailures.Explain(
+        "The task definitions could not be registered", "ecs:*TaskDefinition, iam:PassRole", async () =>
+    {
+        var now = (await Ecs.ReadAsync(Present, cancellation)).Slots;
+        if (Present.All.Where(slot => !now[slot].Exists) is { IsEmpty: false } missing)
+            throw new StageException($"Nothing was restarted, because ECS has no service for {Present.Names(missing)}.", Advice.Deploy);
+
+        var goal = new List<RollSlot>();
+        foreach (var (index, slot) in Present.Slots.Index())
+        {
+            var revision = now[index].TaskDefinition!;
+            var copy = slots.Contains(index)
+                ? await _definitions.ForRestartAsync(revision, infra.ClusterName, slot.Name, restart, register, cancellation)
+                : null;
+            goal.Add(slot with { Target = copy, Version = now[index].Version });
+        }
+
+        return new Goal(infra.ClusterName, goal);
+    });
+
     /// <summary>Every slot with its present revision, on an instance of its launch template's newest version.</summary>
     /// <exception cref="StageException">Nothing is deployed.</exception>
     public Task<Goal> RefreshGoalAsync(CancellationToken cancellation) => AwsFailures.Explain(
@@ -173,7 +198,9 @@ internal sealed class RollSite(
         foreach (var (slot, revision) in await CurrentAsync(cancellation))
         {
             var memory = TaskDefinitionSpec.ContainerOf(await _cluster.DefinitionAsync(revision, cancellation))?.Memory;
-            if (types[slot].Any() && memory < TaskDefinitionSpec.MemoryMiB(TaskDefinitionSpec.Smallest(types[slot]))) slots.Add(slot);
+            var declared = infra.Slots.Single(each => each.Name == slot).InstanceType;
+            var type = TaskDefinitionSpec.Smallest([declared, .. types[slot]]);
+            if (types[slot].Any() && memory < TaskDefinitionSpec.MemoryMiB(type)) slots.Add(slot);
         }
         return slots;
     });
@@ -203,6 +230,21 @@ internal sealed class RollSite(
             throw new StageException(
                 $"The last roll changed the roles of {slot}, and a rollback moves neither copies nor votes.",
                 $"declare the slots as they were, then {Advice.Deploy}");
+    }
+
+    private async Task RequireMoreThanARestartAsync(RollRecord record, IReadOnlyList<SlotService> now, CancellationToken cancellation)
+    {
+        if (record is not { End: RollEnd.Completed, Direction: RollDirection.Forward, TouchedSlots: { IsEmpty: false, First: var slot } })
+            return;
+
+        if (record.PreviousOf(slot)?.TaskDefinition is not { } former || now[slot].TaskDefinition is not { } present) return;
+
+        var (before, after) = (await _cluster.DefinitionAsync(former, cancellation), await _cluster.DefinitionAsync(present, cancellation));
+        if (before is null || after is null || !TaskDefinitionContent.OnlyRestarts(before, after)) return;
+
+        throw new StageException(
+            "The last roll only restarted slots, so there is nothing to take back.",
+            "deploy the version or configuration that you want back");
     }
 
     // Taking back a renewal or a rotation's last roll would restart every slot, change nothing, and look like a success.
@@ -311,8 +353,8 @@ internal sealed class RollSite(
 
     private async ValueTask<IReadOnlyList<Uri>> NodesAsync(IEnumerable<SlotOutputs> slots, CancellationToken cancellation)
     {
-        var addresses = await AddressesAsync(cancellation);
         var (scheme, byName) = await WayAsync(cancellation);
+        var addresses = await AddressesOrNamesAsync(byName, cancellation);
         if (byName) slots = slots.Intersect(await named(cancellation));
         // Certificates contain the slot's name. They contain its address only where that is known beforehand (embedded AWS). The bastion
         // knows the names.
@@ -323,6 +365,19 @@ internal sealed class RollSite(
                 .Select(slot => new Uri(
                     $"{scheme}://{(byName ? slot.HostName : slot.Address)}:{TaskDefinitionSpec.HttpPort}")),
         ];
+    }
+
+    /// <summary>While EC2 is down, nobody knows which slots have an instance. Where that needs no address, all are tried.</summary>
+    private async Task<Dictionary<string, string>> AddressesOrNamesAsync(bool byName, CancellationToken cancellation)
+    {
+        try
+        {
+            return await AddressesAsync(cancellation);
+        }
+        catch (TransientPortException) when (byName || infra.Slots.All(slot => slot.Address is not null))
+        {
+            return infra.Slots.ToDictionary(slot => slot.Name, slot => slot.HostName);
+        }
     }
 
     /// <summary>Slot → the revision that its service has.</summary>

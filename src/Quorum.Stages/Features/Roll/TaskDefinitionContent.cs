@@ -38,6 +38,13 @@ public static class TaskDefinitionContent
     internal static bool OnlyRenews(TaskDefinition before, TaskDefinition after) =>
         Of(before) != Of(after) && WithoutRenewal(before) == WithoutRenewal(after);
 
+    /// <summary>Whether the second is a copy of the first that <c>Restart</c> has made.</summary>
+    internal static bool OnlyRestarts(TaskDefinition before, TaskDefinition after) =>
+        Of(before) == Of(after) && RestartOf(after) is { } restart && restart != RestartOf(before);
+
+    internal static string? RestartOf(TaskDefinition definition) =>
+        TaskDefinitionSpec.ContainerOf(definition)?.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.RestartLabel);
+
     private static string WithoutRenewal(TaskDefinition definition)
     {
         const string label = TaskDefinitionSpec.RenewalLabel;
@@ -54,7 +61,10 @@ public static class TaskDefinitionContent
         string text => text,
         bool yes => yes ? "true" : "false",
         ConstantClass constant => constant.Value,
-        IDictionary<string, string> map => Join(map.Select(entry => $"{entry.Key}={entry.Value}").Order(StringComparer.Ordinal)),
+        IDictionary<string, string> map => Join(map
+            .Where(entry => entry.Key != TaskDefinitionSpec.RestartLabel)
+            .Select(entry => $"{entry.Key}={entry.Value}")
+            .Order(StringComparer.Ordinal)),
         // Order matters only in a command.
         IEnumerable<string> list => Join(list),
         IEnumerable list => Join(list.Cast<object?>().Select(Of).Order(StringComparer.Ordinal)),

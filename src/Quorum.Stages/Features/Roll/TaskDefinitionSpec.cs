@@ -44,6 +44,9 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
     /// <summary>The label with <see cref="TlsState.Renewal"/>.</summary>
     internal const string RenewalLabel = "quorum.renewal";
 
+    /// <summary>Only <c>Restart</c> sets this label. It is no part of a revision's content, so no later deployment undoes it.</summary>
+    internal const string RestartLabel = "quorum.restart";
+
     private const string VolumeName = "quorum-data", SnapshotVolumeName = "quorum-snapshots";
 
     /// <summary>A node flushes every shard when it stops. ECS's default of 30 s would often kill it.</summary>
@@ -108,6 +111,10 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
             if (settings.Cloud == CloudKind.Local) yield return (SnapshotVolumeName, settings.LocalSnapshotFolder, ContainerSnapshotPath);
         }
     }
+
+    /// <summary>A zone that is being given up does not count. Otherwise every slot would restart once more when it has gone.</summary>
+    private IEnumerable<string> Zones =>
+        infra.Slots.Where(slot => !slot.Leaving || settings.Infra.Zones.Contains(slot.Zone)).Select(slot => slot.Zone).Distinct();
 
     private ContainerDefinition Container(SlotOutputs slot, string? address) => new()
     {
@@ -193,7 +200,7 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
             ["node.attr.zone"] = slot.Zone,
             ["http.port"] = $"{HttpPort}",
             ["cluster.routing.allocation.awareness.attributes"] = "zone",
-            ["cluster.routing.allocation.awareness.force.zone.values"] = string.Join(',', infra.Zones.Order(StringComparer.Ordinal)),
+            ["cluster.routing.allocation.awareness.force.zone.values"] = string.Join(',', Zones.Order(StringComparer.Ordinal)),
             ["QUORUM_SLOT"] = slot.Name,
             // Whatever elasticsearch.yml says: data beside the slot's volume would be gone at the next restart.
             ["path.data"] = ContainerDataPath,

@@ -78,6 +78,24 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
         return await FindAsync(copy, revision, cancellation) ?? await RegisterAsync(copy, cancellation);
     }
 
+    /// <summary>Returns a copy of the revision that has the label of this restart.</summary>
+    /// <param name="register">False writes nothing, and returns a placeholder for a copy that is still to be made.</param>
+    internal async Task<string> ForRestartAsync(
+        string revision, string clusterName, string slot, string restart, bool register, CancellationToken cancellation)
+    {
+        var present = await cluster.FreshDefinitionAsync(revision, cancellation)
+            ?? throw new StageException($"{revision} does not exist any more", Advice.Status);
+        if (TaskDefinitionContent.RestartOf(present) == restart) return revision;
+
+        var newest = await cluster.FreshDefinitionAsync(present.Family, cancellation);
+        var isMade = newest is not null && TaskDefinitionContent.OnlyRestarts(present, newest);
+        if (isMade && TaskDefinitionContent.RestartOf(newest!) == restart) return newest!.TaskDefinitionArn;
+        if (!register) return $"{present.Family}:(a copy)";
+
+        (TaskDefinitionSpec.ContainerOf(present)!.DockerLabels ??= [])[TaskDefinitionSpec.RestartLabel] = restart;
+        return await SendAsync(CopyOf(present, clusterName, slot), cancellation);
+    }
+
     /// <summary>All that <see cref="TaskDefinitionSpec"/> sets.</summary>
     private static RegisterTaskDefinitionRequest CopyOf(TaskDefinition revision, string clusterName, string slot) => new()
     {

@@ -2,6 +2,7 @@ using Quorum.Aws;
 using Quorum.Features.Stacks.Engines;
 using Quorum.Features.Stacks.Finding;
 using Quorum.Foundation;
+using Quorum.Provisioning;
 using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
 
@@ -71,6 +72,18 @@ internal sealed class ClusterStack : IDisposable
 
         foreach (var resource in State.Graph.Resources.Where(resource => adopted.ContainsKey(resource.Urn)))
             _progress.Report(new(resource.Name, "adopted", Detail: adopted[resource.Urn]));
+    }
+
+    /// <summary>Takes resources out of the state, and leaves them in the account. The next update makes new ones.</summary>
+    public async Task ForgetAsync(IReadOnlyList<GraphResource> resources, CancellationToken cancellation)
+    {
+        if (resources.Count == 0) return;
+
+        var mend = new StackMend(new Dictionary<string, string>(), []) { Forgotten = [.. resources.Select(resource => resource.Urn)] };
+        await Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
+        await WriteAsync(() => Engine.MendAsync(mend, cancellation), cancellation);
+        await ReadAsync(cancellation);
+        foreach (var resource in resources) _progress.Report(new(resource.Name, "is made anew", Detail: "the former one is kept"));
     }
 
     public Task<Dictionary<string, string>> DecideAdoptionAsync(CancellationToken cancellation)

@@ -30,6 +30,9 @@ public sealed class ProvisionStage(
     /// <summary>Null when the account is not to be checked.</summary>
     internal AccountFit? Fit { get; init; }
 
+    /// <summary>Finds the volumes that a slot has given up. It is null when nobody asks EC2.</summary>
+    internal ReplacedVolumes? Replaced { get; init; }
+
     private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients);
 
     /// <exception cref="StageException">A guard stopped the plan, or provisioning failed.</exception>
@@ -37,6 +40,7 @@ public sealed class ProvisionStage(
     {
         using var stack = await ClusterStack.OpenAsync(Access, settings, writes: true, progress, cancellation);
         await stack.RepairAsync(cancellation);
+        if (Replaced is not null) await stack.ForgetAsync(await Replaced.InAsync(stack.State.Graph, cancellation), cancellation);
 
         settings = await KeptAsync(stack, cancellation);
         await RequireFitAsync(stack, progress, cancellation);
@@ -69,7 +73,7 @@ public sealed class ProvisionStage(
         async Task<StackPlan> GuardedPlanAsync()
         {
             var previewed = await preview.RunAsync(settings.Provision.Refresh, cancellation);
-            await GuardAsync(previewed, settings, cancellation);
+            await GuardAsync(stack, previewed, settings, cancellation);
             return previewed;
         }
     }
@@ -89,7 +93,7 @@ public sealed class ProvisionStage(
         await RequireFitAsync(stack, progress, cancellation);
         progress.Report(new(settings.Profile, stack.State.Exists ? "planning" : "there is no stack yet"));
         var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(settings), progress, cancellation);
-        await GuardAsync(plan, settings, cancellation);
+        await GuardAsync(stack, plan, settings, cancellation);
         return plan;
     }
 
@@ -152,9 +156,10 @@ public sealed class ProvisionStage(
         return kept with { Provision = stack.Settings.Provision with { Allow = kept.Provision.Allow } };
     }
 
-    private async Task GuardAsync(StackPlan plan, QuorumSettings settings, CancellationToken cancellation)
+    private async Task GuardAsync(ClusterStack stack, StackPlan plan, QuorumSettings settings, CancellationToken cancellation)
     {
         if (check is not null) await check(plan.Steps, cancellation);
+        new ZoneExchange(settings.Infra, StackZone.In(stack.State.Graph)).RequireRoom();
         RequireAllowed(plan, settings);
     }
 

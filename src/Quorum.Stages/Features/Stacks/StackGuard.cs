@@ -61,8 +61,7 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
 
     private async Task<string?> VolumesAsync(CancellationToken cancellation)
     {
-        var found = await AwsFailures.Classify(
-            "ec2:DescribeVolumes", () => clients.Ec2.DataVolumesAsync(settings.ClusterName, cancellation), cancellation);
+        var found = await clients.Ec2.SlotVolumesAsync(settings.ClusterName, cancellation);
         var volumes = found.FindAll(volume => volume.State?.Value is not ("deleting" or "deleted"));
         return volumes.Count == 0 ? null : $"data in {Words.List(volumes.Select(volume => volume.VolumeId))}";
     }

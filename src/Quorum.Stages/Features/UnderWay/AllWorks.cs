@@ -15,7 +15,7 @@ internal static class AllWorks
     private static readonly string[] Gentle =
         ["PushToEcr", "ProvisionInfra", "Smoke", "Application", "Reader", "Shipper", "Monitoring", "RestoreDrill", "MoveIn"];
 
-    private static readonly string[] Rolls = ["RollService", "Rollback", "RefreshInstances", "RotateSecrets"];
+    private static readonly string[] Rolls = ["RollService", "Rollback", "RefreshInstances", "Restart", "RotateSecrets"];
 
     /// <summary>This rule leaves drills out, because a drill must not break a cluster that is half changed.</summary>
     private static readonly MeetingRule AllowsRolls = Allows([.. Gentle, .. Rolls]);
@@ -37,6 +37,8 @@ internal static class AllWorks
             FinishedBy("Rollback"), DroppedBy("RollService"), Allows(Gentle)),
 
         new(["RefreshInstances"], "replaces the remaining instances", Cure.StoppedSlots, AllowsRolls),
+
+        new(["Restart"], "restarts the remaining slots", Cure.StoppedSlots, AllowsRolls),
 
         new(["RotateSecrets"], "finishes the same rotation", Cure.RotatedSlots, AllowsRolls),
 

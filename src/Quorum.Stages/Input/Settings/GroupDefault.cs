@@ -57,6 +57,15 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
         return group == NodeGroup.Master ? $"masterVolumeSize in {InfraOptions.Parameter}" : VolumeSize;
     }
 
+    /// <summary>Names what a person must change to give a group another instance type.</summary>
+    public static string TypeSettingOf(InfraConfig infra, string group)
+    {
+        var hasOwnType = infra.Groups.Any(each => each.Name == group && each.InstanceType is not null);
+        if (hasOwnType) return $"NodeGroups.{group}.{InstanceType}";
+
+        return group == NodeGroup.Master ? $"masterInstanceType of {InfraOptions.Parameter}" : "SlotInstanceType";
+    }
+
     // The masters have the type of the other slots, unless masterInstanceType gives them another.
     private static bool TakesSlotInstanceType(NodeGroup group, InfraConfig infra) =>
         group.InstanceType is null

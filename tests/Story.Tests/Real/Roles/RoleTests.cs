@@ -44,7 +44,7 @@ internal static partial class RoleTests
         var monitoring = await node.UserAsync(Account.Monitoring("gauge"));
         await node.RequireRefusedAsync([smoke, metrics, monitoring, await node.UserAsync(ClusterUse.Deploy)], refused);
 
-        var ofTheAlarms = Requests("src/Quorum.Infra/userdata/slot.sh", AskedBySlot());
+        var ofTheAlarms = Requests("src/Quorum.Infra/userdata/report.sh", AskedBySlot());
         var ofTheManual = Requests("docs/access.md", AskedByCurl());
         string[] usual = ["GET /billing-1", "GET /billing-1/_mapping", "GET /_cat/aliases", "GET /_cluster/stats", "GET /_nodes/stats"];
         await node.RequireAllowedAsync(metrics, ofTheAlarms);

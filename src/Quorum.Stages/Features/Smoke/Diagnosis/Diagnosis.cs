@@ -21,8 +21,8 @@ internal static class Diagnosis
     /// <summary>Only the first problem that applies is reported, so causes come before their effects.</summary>
     private static readonly Func<Symptoms, DiagnosedProblem?>[] InOrder =
     [
-        BeingChanged, Expired, PartlyAnswered, MastersDeleted, QuorumLost,
-        Stopped, WithoutService, WithoutInstance, OtherClustersData, Failing, Starting, NoMaster, NotJoined,
+        BeingChanged, Expired, PartlyAnswered, MastersDeleted, QuorumLost, EcsIsDown,
+        SlotLinks.Broken, Stopped, WithoutService, SlotLinks.Missing, OtherClustersData, Failing, Starting, NoMaster, NotJoined,
         SecurityLost, LostData.UnfinishedMend, LostData.ShardsLost, DiskFull, Cramped, Unfinished, NotGreen,
         Rotating, FormerCa, Expiring,
     ];
@@ -132,13 +132,14 @@ internal static class Diagnosis
         return new("no-service", $"no ECS service for {Names(slots)}", why, Advice.Deploy, SlotPage);
     }
 
-    private static DiagnosedProblem? WithoutInstance(Symptoms seen)
+    private static DiagnosedProblem? EcsIsDown(Symptoms seen)
     {
-        var slots = In(seen, SlotState.WithoutInstance);
+        var slots = In(seen, SlotState.Unknown);
         if (slots.Count == 0) return null;
 
-        var why = "it was lost, or its zone was; Auto Scaling starts another as soon as it can";
-        return new("no-instance", $"no instance for {Names(slots)}", why, WaitAndLook, "zone-lost");
+        var what = $"{Names(slots)} not in the cluster, and ECS cannot say why";
+        Remedy remedy = $"nodes that run do not need ECS; see the AWS Health Dashboard, {WaitAndLook}";
+        return new("ecs-down", what, seen.WhyEcsIsUnread ?? "", remedy, "slot-lost");
     }
 
     private static DiagnosedProblem? OtherClustersData(Symptoms seen)
@@ -157,7 +158,13 @@ internal static class Diagnosis
         var slot = In(seen, SlotState.Failing).FirstOrDefault();
         if (slot is null) return null;
 
-        Remedy remedy = $"correct the cause, then {Advice.Deploy}";
+        if (slot.MoreMemory is { } more)
+            return new("out-of-memory", $"{slot.Name} runs out of memory", $"{slot.Cause}", more, SlotPage) { IsLasting = true };
+
+        // A file system that has shut down works again only after it was mounted anew.
+        var remount = Advice.RefreshInstances.With("--slot-to-refresh", slot.Name);
+        var hasLostItsMount = slot.Cause?.Contains("input/output error", StringComparison.OrdinalIgnoreCase) == true;
+        var remedy = hasLostItsMount ? (Remedy)$"{remount} mounts its volume anew" : $"correct the cause, then {Advice.Deploy}";
         return new("not-starting", $"{slot.Name} does not start", $"{slot.Cause}", remedy, SlotPage);
     }
 

@@ -12,13 +12,13 @@ internal static class ProblemList
 
     /// <summary>Only time cures these.</summary>
     private static readonly string[] Passing =
-        ["starting", "no-instance", "recovering", "partial-answer", "disk-growing"];
+        ["starting", "no-instance", "booting", "ecs-down", "recovering", "partial-answer", "disk-growing"];
 
     /// <summary>These are true whichever slots are out of the cluster.</summary>
     private static readonly string[] Independent = ["stopped", "no-service", "disk-full", "unfinished", "rotating", "certificate"];
 
     /// <summary>These are true as long as the list of nodes is whole.</summary>
-    private static readonly string[] OfOneSlot = ["no-instance", "not-starting"];
+    private static readonly string[] OfOneSlot = ["no-instance", "not-starting", "out-of-memory"];
 
     /// <param name="works">The record of what is under way, with the newest first.</param>
     /// <returns>An empty list when nothing is wrong.</returns>

@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Infra;
 using Quorum.Rollout;
 using Quorum.Rollout.Rules;
 using Quorum.Secrets;
@@ -9,6 +10,12 @@ namespace Quorum.Features.Smoke.Diagnosis;
 /// <param name="ParameterFile">The parameter file of this run's profile.</param>
 internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadOnlyList<SlotSymptoms> Slots)
 {
+    /// <summary>What this run's profile declares.</summary>
+    public InfraConfig? Infra { get; init; }
+
+    /// <summary>Null when ECS has answered.</summary>
+    public string? WhyEcsIsUnread { get; init; }
+
     /// <summary>The UUID that the first deployment noted; null until it has ended.</summary>
     public string? FormedAs { get; init; }
 
@@ -76,11 +83,24 @@ internal sealed record UnassignedShards(string Index, IReadOnlyList<string> Shar
     public static bool IsSecurity(string index) => index.StartsWith(".security-7", StringComparison.Ordinal);
 }
 
-internal enum SlotState { In, Stopped, WithoutInstance, Failing, Starting, Outside }
+internal enum SlotState { In, Stopped, WithoutInstance, Failing, Starting, Outside, Unknown }
 
 internal sealed record SlotSymptoms(string Name, SlotState State)
 {
     public bool IsMasterEligible { get; init; }
+
+    public string Zone { get; init; } = "";
+
+    public string InstanceType { get; init; } = "";
+
+    /// <summary>Its node is in the cluster, even if ECS was told to stop it.</summary>
+    public bool IsMember { get; init; }
+
+    /// <summary>Null when the slot has a connected agent, or EC2 could not be read.</summary>
+    public SlotMachine? Machine { get; init; }
+
+    /// <summary>How it gets more memory; null unless it keeps failing for lack of that.</summary>
+    public Remedy? MoreMemory { get; init; }
 
     /// <summary>It is stopped, and ECS has no service that could be asked to start it.</summary>
     public bool LacksService { get; init; }

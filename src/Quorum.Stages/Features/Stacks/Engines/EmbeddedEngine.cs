@@ -90,7 +90,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     {
         var (graph, pending) = await _backend.ReadAsync();
         var adopted = mend.Adopted.Select(each => pending.First(found => found.Resource.Urn == each.Key).Resource with { Id = each.Value });
-        var resources = graph.Resources.Concat(adopted)
+        var resources = graph.Resources.Concat(adopted).Where(resource => !mend.Forgotten.Contains(resource.Urn))
             .Select(resource => resource with { Protect = resource.Protect || mend.Protected.Contains(resource.Urn) });
         await _backend.SaveAsync(new(graph with { Resources = [.. resources] }, []));
     });

@@ -41,7 +41,11 @@ internal interface IStackEngine : IDisposable
 /// <summary>An edit of the state alone. It drops all pending operations.</summary>
 /// <param name="Adopted">The id for the URN of each pending create that becomes a resource.</param>
 /// <param name="Protected">The URNs that get their protection back.</param>
-internal sealed record StackMend(IReadOnlyDictionary<string, string> Adopted, IReadOnlyList<string> Protected);
+internal sealed record StackMend(IReadOnlyDictionary<string, string> Adopted, IReadOnlyList<string> Protected)
+{
+    /// <summary>The URNs that leave the state, although the account keeps their resources.</summary>
+    public IReadOnlyList<string> Forgotten { get; init; } = [];
+}
 
 /// <param name="Steps">The steps that change a resource.</param>
 /// <param name="Same">The number of resources that stay as they are.</param>

@@ -39,6 +39,9 @@ internal static class PulumiExport
         }
         deployment.Remove(Pending);
 
+        resources.RemoveAll(resource => mend.Forgotten.Contains(UrnOf(resource)));
+        foreach (var list in resources.SelectMany(DependenciesOf)) list.RemoveAll(urn => mend.Forgotten.Contains($"{urn}"));
+
         foreach (var resource in resources.Where(resource => mend.Protected.Contains(UrnOf(resource)))) resource!["protect"] = true;
         return document.ToJsonString();
     }
@@ -47,14 +50,18 @@ internal static class PulumiExport
     private static void DropDeadReferences(JsonObject resource, JsonArray resources)
     {
         var urns = resources.Select(UrnOf).ToHashSet();
-        var byProperty = (resource["propertyDependencies"]?.AsObject() ?? []).Select(property => property.Value);
-        foreach (var list in byProperty.Append(resource["dependencies"]).OfType<JsonArray>())
-            list.RemoveAll(urn => !urns.Contains($"{urn}"));
+        foreach (var list in DependenciesOf(resource)) list.RemoveAll(urn => !urns.Contains($"{urn}"));
         if (!urns.Contains($"{resource["parent"]}")) resource.Remove("parent");
 
         var providers = resources.Select(each => $"{UrnOf(each)}::{each!["id"]}").ToList();
         if (!providers.Contains($"{resource["provider"]}"))
             resource["provider"] = providers.FindLast(each => each.Contains("::pulumi:providers:aws::default", StringComparison.Ordinal));
+    }
+
+    private static IEnumerable<JsonArray> DependenciesOf(JsonNode? resource)
+    {
+        var byProperty = (resource!["propertyDependencies"]?.AsObject() ?? []).Select(property => property.Value);
+        return byProperty.Append(resource["dependencies"]).OfType<JsonArray>();
     }
 
     private static string UrnOf(JsonNode? resource) => $"{resource!["urn"]}";

@@ -1,0 +1,69 @@
+using System.Text;
+using Quorum.LocalCloud.Apply;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Protocol;
+using Quorum.LocalCloud.Resources;
+
+namespace Quorum.LocalCloud.Ec2;
+
+/// <summary>Plays the start-up script of a slot's instance (slot.sh): it says why it fails, and tries again until it succeeds.</summary>
+internal sealed class SlotBoot(World world)
+{
+    private static readonly TimeSpan NextTry = TimeSpan.FromSeconds(3);
+
+    /// <summary>The instances whose last try has failed, each with its last line.</summary>
+    private readonly Dictionary<string, string> _failing = [];
+
+    private Inventory Inventory => world.Get<Inventory>();
+
+    public bool IsFailing(InventoryInstance instance) => _failing.ContainsKey(instance.Id);
+
+    /// <param name="again">Is called after a while if the script fails, unless the instance has ended.</param>
+    public bool Succeeds(InventoryInstance instance, Action again)
+    {
+        var wasFailing = _failing.Remove(instance.Id);
+        if (WhyNot(instance) is not { } why) return true;
+
+        _failing[instance.Id] = $"quorum-slot: {instance.Slot}: {why}; the ECS agent stays down";
+        if (!wasFailing) Repeat();
+        return false;
+
+        void Repeat() => world.Queue.After(NextTry, () =>
+        {
+            if (!IsFailing(instance) || Inventory.InstanceOf(instance.Group)?.Id != instance.Id) return;
+
+            again();
+            Repeat();
+        });
+    }
+
+    public object GetConsoleOutput(AwsRequest request)
+    {
+        var id = request.Required("InstanceId", "MissingParameter");
+        if (!Inventory.Instances.Exists(instance => instance.Id == id))
+            throw new AwsException("InvalidInstanceID.NotFound", $"The instance ID '{id}' does not exist");
+
+        var line = _failing.GetValueOrDefault(id, "quorum-slot: ready");
+        return new { instanceId = id, output = Convert.ToBase64String(Encoding.UTF8.GetBytes($"[   21.5] quorum-slot[901]: {line}\r\n")) };
+    }
+
+    private string? WhyNot(InventoryInstance instance)
+    {
+        var troubles = world.Get<Troubles>();
+        if (troubles.Boots.GetValueOrDefault(instance.Group)?.Invoke(instance) is { } why) return why;
+
+        // A graph may give a slot no volume at all.
+        var ofSite = Inventory.Volumes.FindAll(volume => volume.Site == instance.Site);
+        if (!ofSite.Exists(volume => volume.Slot == instance.Slot)) return null;
+
+        return ofSite.FindAll(volume => volume.Tags.GetValueOrDefault(GraphResource.SlotTag) == instance.Slot) switch
+        {
+            [] => "gave up waiting for the data volume",
+            [var own] when troubles.Holders.ContainsKey(own.Id) => $"gave up waiting for volume {own.Id} to be attached",
+            [var own] when troubles.Impaired.Contains(own.Id) => $"volume {own.Id} does not mount: it cannot be read",
+            [var own] when troubles.Damaged.Contains(own.Id) => $"volume {own.Id} does not mount: its file system is damaged",
+            [_] => null,
+            var several => $"{several.Count} volumes carry this slot's tag: {string.Join(' ', several.Select(volume => volume.Id))}",
+        };
+    }
+}

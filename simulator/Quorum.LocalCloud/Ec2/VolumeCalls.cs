@@ -1,0 +1,74 @@
+using Quorum.LocalCloud.Apply;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Protocol;
+using Quorum.LocalCloud.Resources;
+
+namespace Quorum.LocalCloud.Ec2;
+
+/// <summary>EC2's calls about single volumes: their status, their tags, and taking one from an instance.</summary>
+internal sealed class VolumeCalls(World world, Inventory inventory)
+{
+    private Troubles Troubles => world.Get<Troubles>();
+
+    public void Map(AwsOperations operations)
+    {
+        operations.Add(AwsXml.Ec2, "DescribeVolumeStatus", DescribeStatus);
+        operations.Add(AwsXml.Ec2, "CreateTags", request => Retag(request, (tags, key, value) => tags[key] = value));
+        operations.Add(AwsXml.Ec2, "DeleteTags", request => Retag(request, (tags, key, _) => tags.Remove(key)));
+        operations.Add(AwsXml.Ec2, "DetachVolume", Detach);
+    }
+
+    /// <summary>The right to change one volume. Its tags are conditions.</summary>
+    public Right RightOn(string id, AwsRequest request)
+    {
+        var tags = inventory.Volumes.Find(volume => volume.Id == id)?.Tags ?? [];
+        return new(
+            $"ec2:{request.Operation}",
+            $"arn:aws:ec2:{request.Region}:{World.Account}:volume/{id}",
+            tags.ToDictionary(tag => $"aws:ResourceTag/{tag.Key}", tag => tag.Value));
+    }
+
+    /// <returns>The id of the instance that has the volume attached, or null.</returns>
+    public string? HolderOf(InventoryVolume volume)
+    {
+        if (Troubles.Holders.TryGetValue(volume.Id, out var holder)) return holder.Instance;
+
+        return volume.Slot.Length > 0 && volume.Tags.ContainsKey(GraphResource.SlotTag) ? inventory.InstanceOf(volume.Group)?.Id : null;
+    }
+
+    private object DescribeStatus(AwsRequest request) => new
+    {
+        volumeStatusSet = request.Texts("VolumeId").Select(Find).Select(volume => new
+        {
+            volumeId = volume.Id,
+            availabilityZone = volume.Zone,
+            volumeStatus = new { status = Troubles.Impaired.Contains(volume.Id) ? "impaired" : "ok" },
+        }).ToList(),
+    };
+
+    private object Retag(AwsRequest request, Action<SortedDictionary<string, string>, string, string> change)
+    {
+        var ids = request.Texts("ResourceId");
+        if (ids.Any(id => !id.StartsWith("vol-", StringComparison.Ordinal)))
+            throw AwsException.NotModelled("Tagging anything but a volume", "InvalidID");
+
+        foreach (var volume in ids.Select(Find).ToList())
+            foreach (var tag in request.Items("Tag")) change(volume.Tags, $"{tag!["Key"]}", $"{tag["Value"]}");
+
+        inventory.Changed();
+        return new { @return = true };
+    }
+
+    private object Detach(AwsRequest request)
+    {
+        var id = Find(request.Required("VolumeId", "MissingParameter")).Id;
+        if (!Troubles.Holders.TryGetValue(id, out var holder))
+            throw AwsException.NotModelled("Detaching a volume from an instance that works", "IncorrectState");
+
+        if (holder.YieldsToForce && request.Text("Force") == "true") Troubles.Holders.Remove(id);
+        return new { volumeId = id, instanceId = holder.Instance, status = "detaching" };
+    }
+
+    private InventoryVolume Find(string id) => inventory.Volumes.Find(volume => volume.Id == id)
+        ?? throw new AwsException("InvalidVolume.NotFound", $"The volume '{id}' does not exist.");
+}

@@ -1,0 +1,56 @@
+using Quorum.Cluster.Declarations;
+using Quorum.Commands.Deploy.Consent;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+
+namespace Quorum.Commands.Deploy;
+
+/// <summary>
+/// Applies <c>cluster/</c> when a slot holds the roll up, because a login that must end cannot wait for AWS. The run still fails.
+/// </summary>
+internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, RemovalGuard removals)
+{
+    public async Task<T> WatchAsync<T>(Task<T> step)
+    {
+        await WatchAsync((Task)step);
+        return await step;
+    }
+
+    public async Task WatchAsync(Task step)
+    {
+        try
+        {
+            await step;
+        }
+        catch (StageException held) when (held.IsHeldBySlot)
+        {
+            var told = await ApplyAsync();
+            if (told.Count == 0) throw;
+
+            throw With(held, string.Concat(told.Select(line => $"{Environment.NewLine}{line}")));
+        }
+    }
+
+    private static StageException With(StageException held, string lines) => held is RollEndedException { Report: var report }
+        ? new RollEndedException(report with { Reason = report.Reason + lines }) { Evidence = held.Evidence }
+        : new StageException(held.Message + lines, held.Remedy, held) { Evidence = held.Evidence };
+
+    /// <returns>What was applied and what was not, in sentences. It is empty when the folder has nothing new.</returns>
+    private async Task<IReadOnlyList<string>> ApplyAsync()
+    {
+        try
+        {
+            if (!await cluster.HasFormedAsync(run.Cancellation) || await cluster.WhyAwayAsync(run.Cancellation) is not null) return [];
+
+            await removals.RequireForDefinitionsAsync(cluster, run.Cancellation);
+            return await declarations.ApplyBeforeTheRollAsync(cluster, run.Progress, run.Cancellation);
+        }
+        catch (Exception failure) when (failure is StageException or ElasticsearchException or TransientPortException)
+        {
+            return [$"{DeclarationsDeployer.Title} is not applied either: {failure.Message}"];
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using System.Security.Cryptography;
+using Quorum.Cluster;
+
+namespace Infra.Tests.UserDataScript;
+
+/// <summary>The slot's scripts on a machine that boots.</summary>
+[Trait(Tier.Name, Tier.Scheduled)]
+[Trait("Fixture", "machine")]
+[Trait("Weight", "60")]
+public sealed class BootTests
+{
+    private const string Data = "/var/lib/quorum/data", Report = "systemctl start quorum-report.service";
+    private const string AgentStarts = "AGENT start: cluster=quorum-local data=/dev/nvme";
+
+    [Fact]
+    public async Task Instance_ThatHasBootedOnce_NeedsNoControlPlaneAndReportsWhatItCan()
+    {
+        await using var machine = await BootingMachine.StartAsync();
+        await machine.LaunchAsync(BootingMachine.Cluster);
+        await machine.UntilAsync(AgentStarts);
+        await machine.InGuestAsync($"systemctl stop quorum-report.timer; start-node; {Report}");
+        Assert.Contains("--metric-name VolumeFaults --value 0", machine.Calls);
+
+        machine.Break(down: "ssm", slow: "_nodes");
+        Assert.Contains("--metric-name ClusterStatus --value 0", await ReportAsync(machine));
+
+        await machine.DoAsync("add_volume");
+        machine.Break(down: "ec2 route53");
+        await machine.InGuestAsync("fallocate -l $(($(df -B1 --output=avail / | tail -1) - 9999999)) /full; cat /dev/zero >/rest; reboot");
+        await machine.UntilAsync(AgentStarts, times: 2);
+        Assert.Equal("done", (await machine.InGuestAsync($"tail -1 {Data}/stopping")).Trim());
+
+        await machine.InGuestAsync($"systemctl stop quorum-report.timer; rm /full /rest; xfs_io -x -c shutdown {Data}");
+        var afterwards = await ReportAsync(machine);
+        Assert.Contains("--metric-name VolumeFaults --value 1", afterwards);
+        Assert.Contains("--metric-name ClusterStatus --value 0", afterwards);
+        Assert.DoesNotContain("AGENT start: cluster=default", machine.Console);
+    }
+
+    [Fact]
+    public async Task Volume_OfARelease_MountsAndIsNotFormattedWhenItsFirstSectorIsDamaged()
+    {
+        await using var machine = await BootingMachine.StartAsync();
+
+        // Every release has made its file systems with these words.
+        ProcessRun.Must("mkfs.xfs", "-q", "-L", "quorum", machine.Volume);
+        await machine.LaunchAsync(BootingMachine.Cluster);
+        await machine.UntilAsync(AgentStarts);
+        await machine.DoAsync("cut");
+        await machine.DoAsync("boot");
+        await machine.UntilAsync(AgentStarts, times: 2);
+        Assert.Equal("active", (await machine.InGuestAsync("systemctl is-active quorum-report.timer")).Trim());
+
+        await machine.DoAsync("cut");
+        await machine.DoAsync("detach");
+        using (var volume = File.OpenWrite(machine.Volume)) volume.WriteByte(0);
+        var damaged = HashOf(machine.Volume);
+        await machine.LaunchAsync(BootingMachine.Cluster);
+        await machine.UntilAsync(@"the ECS agent stays down\r?\n");
+
+        Assert.EndsWith("does not mount: its file system is damaged", MachineReader.BootFailureIn(machine.Console));
+        Assert.DoesNotContain("making its file system", machine.Console);
+        Assert.Equal(damaged, HashOf(machine.Volume));
+    }
+
+    [Fact]
+    public async Task BootCommands_ThatRestartTheAgentAndReboot_LetTheSlotComeUp()
+    {
+        await using var machine = await BootingMachine.StartAsync();
+
+        await machine.LaunchAsync(BootingMachine.Cluster with { BootCommands = ["systemctl restart docker ecs", "reboot", "sleep 600"] });
+
+        await machine.UntilAsync(AgentStarts);
+        Assert.DoesNotContain("AGENT start: cluster=default", machine.Console);
+    }
+
+    /// <returns>The calls that one report has made.</returns>
+    private static async Task<string> ReportAsync(BootingMachine machine)
+    {
+        var before = machine.Calls.Length;
+        await machine.InGuestAsync(Report);
+        return machine.Calls[before..];
+    }
+
+    private static string HashOf(string file)
+    {
+        using var stream = File.OpenRead(file);
+        return Convert.ToHexString(SHA256.HashData(stream));
+    }
+}

@@ -1,0 +1,90 @@
+using System.Text.RegularExpressions;
+using Quorum.Infra;
+using Quorum.Infra.Components;
+
+namespace Infra.Tests.UserDataScript;
+
+/// <summary>A slot's instance with a real kernel, systemd, NVMe and XFS, under qemu. <c>tests/machine</c> has its parts.</summary>
+internal sealed class BootingMachine : IAsyncDisposable
+{
+    public static readonly InfraConfig Cluster = Configs.Small with { ClusterName = "quorum-local", Region = "us-east-1" };
+
+    private static readonly string Tools = Path.Combine(ProcessRun.Repository, ".nuke", "temp", "tools");
+    private static readonly TimeSpan Poll = TimeSpan.FromSeconds(1), Limit = TimeSpan.FromMinutes(20);
+
+    private readonly DirectoryInfo _work = Directory.CreateTempSubdirectory("boot-");
+
+    /// <summary>The file that holds the data volume.</summary>
+    public string Volume => At("volume.img");
+
+    /// <summary>All that its instances have written to their consoles.</summary>
+    public string Console => Read("console.log");
+
+    /// <summary>Each call of the AWS CLI, after its exit code.</summary>
+    public string Calls => Read("calls.log");
+
+    public static async Task<BootingMachine> StartAsync()
+    {
+        var mayBeRoot = Environment.IsPrivilegedProcess || Environment.GetEnvironmentVariable("GITHUB_ACTIONS") == "true";
+        var hasTools = ProcessRun.OnPath("qemu-system-x86_64") is not null && File.Exists(Path.Combine(Tools, "provider", "installed"));
+        Assert.SkipUnless(mayBeRoot && hasTools, "It needs root, qemu and moto. .ci/run scheduled installs them.");
+
+        await RunAsync("make-image", Path.Combine(Tools, "machine"));
+        var machine = new BootingMachine();
+        await machine.DoAsync("up");
+        return machine;
+    }
+
+    /// <summary>Starts a new instance of es-a1.</summary>
+    public async Task LaunchAsync(InfraConfig config)
+    {
+        await File.WriteAllTextAsync(At("script"), UserData.Script(config, config.Slots[0], "Z0"));
+        await DoAsync("launch", At("script"));
+    }
+
+    /// <param name="command">One of those that <c>tests/machine/vm</c> lists.</param>
+    public Task<string> DoAsync(params string[] command) => RunAsync("vm", [_work.FullName, Tools, .. command]);
+
+    public Task<string> InGuestAsync(string command) => DoAsync("guest", command);
+
+    /// <param name="down">The AWS services that answer 503.</param>
+    /// <param name="slow">The node's paths that never answer.</param>
+    public void Break(string down, string slow = "")
+    {
+        File.WriteAllText(At("down"), down);
+        File.WriteAllText(At("slow"), slow);
+    }
+
+    /// <summary>Waits until the console has these words so many times.</summary>
+    public async Task UntilAsync(string words, int times = 1)
+    {
+        using var limit = new CancellationTokenSource(Limit);
+        while (Regex.Count(Console, words) < times)
+        {
+            Assert.False(limit.IsCancellationRequested, $"the console does not say {words}:\n{Console[^Math.Min(Console.Length, 6000)..]}");
+            await Task.Delay(Poll);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await DoAsync("down");
+        _work.Delete(recursive: true);
+    }
+
+    private static async Task<string> RunAsync(string script, params string[] arguments)
+    {
+        var file = Path.Combine(ProcessRun.Repository, "tests", "machine", script);
+        var run = await ProcessRun.RunAsync(ProcessRun.Start(file, ProcessRun.Repository, arguments, environment: null));
+        Assert.True(run.ExitCode == 0, run.All);
+        return run.Output;
+    }
+
+    private string At(string file) => Path.Combine(_work.FullName, file);
+
+    private string Read(string file)
+    {
+        using var reader = new StreamReader(new FileStream(At(file), FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+        return reader.ReadToEnd();
+    }
+}

@@ -1,0 +1,29 @@
+using System.Text.RegularExpressions;
+using Quorum.Aws;
+
+namespace Quorum.Stories.BadDays;
+
+/// <summary>Makes the call of an <c>aws ec2</c> command in a line of advice. The line must say that it takes an administrator.</summary>
+internal static partial class PrintedEc2Call
+{
+    [GeneratedRegex(@"as an administrator: aws ec2 (?<call>[a-z-]+) (?<options>[^;]*) --region (?<region>[a-z0-9-]+);")]
+    private static partial Regex Command { get; }
+
+    public static async Task MakeAsync(Lab lab, string line)
+    {
+        if (!line.Contains("aws ec2 ", StringComparison.Ordinal)) return;
+
+        var command = Command.Match(line).Groups;
+        Assert.Equal(lab.Settings.Region, command["region"].Value);
+        using var aws = new AwsClients(lab.Settings);
+        Task call = (command["call"].Value, command["options"].Value.Split(' ')) switch
+        {
+            ("detach-volume", ["--volume-id", var volume, .. var force]) =>
+                aws.Ec2.DetachVolumeAsync(new() { VolumeId = volume, Force = force is ["--force"] }),
+            ("delete-tags", ["--resources", .. var volumes, "--tags", var tag]) =>
+                aws.Ec2.DeleteTagsAsync(new() { Resources = [.. volumes], Tags = [new(tag["Key=".Length..])] }),
+            _ => throw new PromiseBrokenException($"the lab does not know this command: {line}"),
+        };
+        await call;
+    }
+}
