@@ -61,7 +61,7 @@ public static class HaltReason
         "stop-stuck",
         $"the task of {view.NameOf(slot)} is not STOPPED {Words.Span(view.Policy.StopTimeout + view.Policy.StopGrace)} after "
             + $"it was told to",
-        $"look at the ECS agent of the slot's instance; when the container is gone, run again: {view.NameOf(slot)} is started first"
+        $"{Advice.Status} says whether its ECS agent is connected; when the task has stopped, run again: {view.NameOf(slot)} starts first"
             + $"\nsee {Advice.Docs("stuck-roll")}");
 
     public static Finding SlotNotUp(RollView view, int slot) => new(

@@ -28,6 +28,9 @@ internal static class DownSlots
     {
         if (view.Stopping.IsEmpty) return null;
         var stuck = view.Stopping.Where(slot => view.Now - StoppingSince(view, slot) > view.Policy.StopTimeout + view.Policy.StopGrace);
+
+        // An agent that has come back between two runs has only just sent its SIGTERM.
+        if (view.Now - view.Memory.StartedAt < view.Policy.StopTimeout) stuck = stuck.Where(slot => !view.Ecs.Slots[slot].InstanceReady);
         return stuck.IsEmpty
             ? new Decision(DecisionKind.Wait, view.Stopping, WaitFor.TaskStopped, Next: Reads.Ecs)
             : Decider.Halt(HaltReason.StopStuck, view, stuck.First);

@@ -137,9 +137,9 @@ public sealed class DeployRightsTests
     [Fact]
     public async Task DeployRole_AnyStatementRemoved_TakesAwayACallThatIsMade()
     {
-        // The program itself asks for the recommended AMI.
+        // The program itself asks for the recommended AMI, and Status reads the console of an instance.
         var calls = Required.Values.SelectMany(verbs => verbs.Where(verb => verb.Key != "by hand")).SelectMany(verb => verb.Value)
-            .Append("ssm:GetParameter").Distinct().ToList();
+            .Append("ssm:GetParameter").Append("ec2:GetConsoleOutput").Distinct().ToList();
         var policies = await Full;
         var statements = policies.Statements(Of["deploy"]);
         // StateRightsTests has the calls for Pulumi's state.

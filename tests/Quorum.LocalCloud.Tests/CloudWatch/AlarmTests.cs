@@ -13,7 +13,7 @@ public sealed class AlarmTests
     private static readonly string[] MayBeSilent =
     [
         "CPUSurplusCreditBalance", "CPUUtilization", "RootDiskUsedPercent", "OldGenerationPercent", "QueuedRequests", "ShardsPerNode",
-        "WriteBlocks",
+        "WriteBlocks", "VolumeFaults",
     ];
 
     /// <summary>By metric: a value of a good day, and one that somebody must hear of.</summary>
@@ -36,6 +36,7 @@ public sealed class AlarmTests
         ["QueuedRequests"] = (50, 101),
         ["ShardsPerNode"] = (800, 901),
         ["WriteBlocks"] = (0, 1),
+        ["VolumeFaults"] = (0, 1),
     };
 
     [Fact]

@@ -56,9 +56,15 @@ public sealed class RefreshTests
     }
 
     [Fact]
-    public void Goal_WithARevisionAndAnInstanceForOneSlot_IsRefused() =>
-        Assert.Throws<ArgumentException>(() =>
-            new Goal("q", Make.Goal(3, 1).Slots.Select(slot => slot with { Launch = new LaunchVersion("lt", 2) })));
+    public void Goal_WithARevisionAndAnInstanceForOneSlot_IsARollOfItsOwn()
+    {
+        var revised = Make.Goal(3, 1);
+
+        var both = new Goal("q", revised.Slots.Select(slot => slot with { Launch = new LaunchVersion("lt", 2) }));
+
+        Assert.True(both.Refreshes);
+        Assert.NotEqual(new Goal("q", revised.Slots).Fingerprint, both.Fingerprint);
+    }
 
     [Fact]
     public void Goal_OfAnotherVersion_IsAnotherRoll() => Assert.NotEqual(Goal.Fingerprint, Make.Refresh(3, 2, version: 3).Fingerprint);

@@ -25,11 +25,11 @@ public sealed class PlanWordsTests
         var said = (await lab.MustAsync(Compare)).Output.ReplaceLineEndings("\n");
 
         Assert.Contains(
-            $"\n{Lab.ClusterName} at {commit[..8]}: Deploy would add 3 slots, change 39 resources\n"
+            $"\n{Lab.ClusterName} at {commit[..8]}: Deploy would add 3 slots, change 42 resources\n"
                 + "  add es-a2, es-b2, es-c2: m6i.large with a volume of 100 GiB\n",
             said);
         Assert.Contains("0 to remove.\n  + ebs Volume es-a2-data\n", said);
-        Assert.Contains("es-c2-template\n  + … and 30 more: cloudwatch MetricAlarm × 30\n", said);
+        Assert.Contains("es-c2-template\n  + … and 33 more: cloudwatch MetricAlarm × 33\n", said);
     }
 
     [Theory]
@@ -67,7 +67,7 @@ public sealed class PlanWordsTests
     [InlineData("ElasticsearchVersion", "8.17.3", "PinBaseImage")]
     [InlineData("DeployRegion", "eu-west-1", "belongs to the cluster")]
     [InlineData("InfraOptions", "stateBackend=s3://other", "has its state in the")]
-    [InlineData("InfraOptions", "stateBackend=s3://state;zoneLetters=a,b,d", "as allow= in InfraOptions")]
+    [InlineData("InfraOptions", "stateBackend=s3://state;zoneLetters=a,d,e", "exchange one zone at a time")]
     public async Task Plan_OfAProfileForAnAccount_FailsWhereDeployIsRefused(string parameter, string value, string why)
     {
         await using var lab = await OnAnAccountAsync();

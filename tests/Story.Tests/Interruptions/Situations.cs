@@ -24,6 +24,7 @@ internal static class Situations
         new("rollback", "Rollback") { SetUp = DeployAChangeAsync },
         new("rotate-secrets", "RotateSecrets"),
         new("refresh-instances", "RefreshInstances") { SetUp = ChangeInstancesAsync },
+        new("restart", "Restart"),
         new("wipe-slot", "WipeSlot --slot-to-wipe es-a1") { SetUp = lab => lab.StopAsync("es-a1") },
         new("start-slots", "StartSlots") { SetUp = lab => lab.StopAsync("es-a1", "es-b1"), Others = ["Deploy"] },
         new("renew-certificates", "RenewCertificates") { SetUp = ExpireAsync, Others = ["StartSlots"] },

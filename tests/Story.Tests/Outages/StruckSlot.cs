@@ -21,7 +21,7 @@ internal sealed class StruckSlot(Lab lab, string name)
 
     public Inventory Inventory => _world.Get<Inventory>();
 
-    public DateTimeOffset Now => _world.UtcNow;
+    public DateTimeOffset Now => lab.Clock.Now;
 
     /// <summary>Changes the world, and lets each group without an instance try again.</summary>
     public void Do(Action<StruckSlot> change) => _world.Do(() =>

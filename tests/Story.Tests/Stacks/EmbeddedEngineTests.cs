@@ -89,10 +89,10 @@ public sealed class EmbeddedEngineTests : Story
         await RunAsync();
         Assert.EndsWith(".12", (await stage.ReadOutputsAsync(Lab.Settings, default)).Slots[1].Address);
 
-        // Volume, template, group and ten alarms for each of three slots.
+        // Volume, template, group and eleven alarms for each of three slots.
         Lab.Set("SlotsPerZone", "3");
         var facts = (await RunAsync()).Outcome.Facts.ToDictionary();
-        Assert.Equal(("39", "0"), (facts["added"], facts["changed"]));
+        Assert.Equal(("42", "0"), (facts["added"], facts["changed"]));
     }
 
     [Fact]

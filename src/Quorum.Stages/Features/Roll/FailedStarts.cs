@@ -16,7 +16,7 @@ namespace Quorum.Features.Roll;
 internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClock clock)
 {
     private const int Terminated = 143;
-    private const string Requirements = "met all of its requirements.";
+    private const string Requirements = "met all of its requirements.", NoInstance = "the slot has no ACTIVE instance";
 
     /// <summary>A task's last lines may reach CloudWatch Logs after ECS has told its end.</summary>
     private static readonly TimeSpan LogIsWhole = TimeSpan.FromSeconds(15);
@@ -32,6 +32,9 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         if (placementEvent is not null)
         {
             var missing = await AwsFailures.OrElse(_ => null, () => MissingAsync(service, cancellation));
+
+            // The adapter's list of instances is some seconds old. By that list, the roll would blame the new revision.
+            if (missing == NoInstance) view = view with { InstanceReady = false, ReadyInstance = null };
             return view with { Unplaced = missing ?? placementEvent };
         }
 
@@ -65,7 +68,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         var instances = await cluster.InstancesAsync(cancellation);
         var instance = instances.FirstOrDefault(
             each => each.Status == "ACTIVE" && EcsClusterReader.SlotOf(each) == service.ServiceName);
-        if (instance is null) return "the slot has no ACTIVE instance";
+        if (instance is null) return NoInstance;
 
         var definition = await cluster.DefinitionAsync(service.TaskDefinition, cancellation);
         var required = (definition?.RequiresAttributes ?? []).Select(each => each.Name);

@@ -126,7 +126,7 @@ internal static class SlotLinks
     {
         var machine = slot.Machine!;
         var why = machine.Volumes[0].IsImpaired ? $"EBS calls {machine.Volumes[0].Id} impaired" : machine.BootFailure!;
-        Remedy remedy = $"{NewVolume(slot)} keeps that volume, and gives the slot a new one";
+        Remedy remedy = $"to keep that volume, and give the slot a new one: {NewVolume(slot)}";
         return new(VolumeDamaged, $"{slot.Name} cannot use its volume", why, remedy, Page);
     }
 

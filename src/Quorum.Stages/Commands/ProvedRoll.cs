@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Features.Roll;
 using Quorum.Features.Smoke.Diagnosis;
@@ -12,7 +13,7 @@ using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Smoke;
 
-namespace Quorum.Cluster;
+namespace Quorum.Commands;
 
 /// <summary>
 /// Brings the slots to a goal while writers and readers work on the cluster. Whatever was acknowledged to them must be

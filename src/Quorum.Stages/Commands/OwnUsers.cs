@@ -1,8 +1,9 @@
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 
-namespace Quorum.Cluster;
+namespace Quorum.Commands;
 
 /// <summary>Makes Quorum's own users and roles: before the roll where the cluster answers, and else after it.</summary>
 internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgress> progress)
