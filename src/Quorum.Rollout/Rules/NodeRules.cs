@@ -110,8 +110,9 @@ internal static class NodeRules
             var took = stop.Took is { } time ? $", {Span(time)}" : "";
             return new(
                 $"Elasticsearch on {view.NameOf(slot)} did not stop by itself ({exit}{took}, stop timeout {Span(view.Policy.StopTimeout)})",
-                $"look for an OOM kill or a slow flush in the log of {view.NameOf(slot)}; raise stopTimeout and ECS_CONTAINER_STOP_TIMEOUT "
-                    + "when it was slow; then run again: the slot is back, and the roll continues from here");
+                $"look for an OOM kill or a slow flush with {Advice.Logs.With("--logs-of", view.NameOf(slot))}; "
+                    + "raise stopTimeout and ECS_CONTAINER_STOP_TIMEOUT when it was slow; "
+                    + "then run again: the slot is back, and the roll continues from here");
         }
         return null;
     }

@@ -61,7 +61,7 @@ public sealed class AlarmTests
             Assert.Equal("ALARM", each.Alarm.Judge([.. good, .. bad]));
             Assert.Equal("OK", each.Alarm.Judge([.. bad, .. good]));
             Assert.Equal(MayBeSilent.Contains(each.Metric) ? "INSUFFICIENT_DATA" : "ALARM", each.Alarm.Judge([]));
-            var isMisled = each.Alarm.Missing == "breaching" && each.Metric is not ("ClusterStatus" or "GroupInServiceInstances");
+            var isMisled = each.Alarm.Missing == "breaching" && each.Metric != "GroupInServiceInstances";
             Assert.Equal(isMisled, each.Alarm.Description.Contains("no datapoints were received", StringComparison.Ordinal));
         });
     }

@@ -180,7 +180,10 @@ public sealed class SituationTests
         ["stopped by others, on the way back"] = (Next, A2Down + Back, "Start es-a2"),
         ["stopping"] = (Next, A2Opened + A2Stopping, "Wait TaskStopped es-a2"),
         ["stopping for 6 minutes"] = (Next, A2Opened + Stopping(6), "Wait TaskStopped es-a2"),
-        ["stopping for 8 minutes"] = (Next, A2Opened + Stopping(8), "Halt stop-stuck es-a2"),
+        ["stopping for 8 minutes"] = (Next, A2Opened + Stopping(8) + StartedBefore(8), "Halt stop-stuck es-a2"),
+        ["stopping for 8 minutes, a new run"] = (Next, A2Opened + Stopping(8), "Wait TaskStopped es-a2"),
+        ["stopping for 8 minutes, a new run, no agent"] =
+            (Next, A2Opened + Stopping(8) + Slot(A2, s => s with { InstanceReady = false }), "Halt stop-stuck es-a2"),
         ["no service"] = (Next, A2Gone + A2Absent, "Create es-a2"),
         ["no service, a new version comes first"] = (Newer, A2Gone + A2Absent, "OpenSet es-b2"),
         ["no service, a new version has come"] = (Arrived, A2Gone + A2Absent, "Create es-a2"),
@@ -315,7 +318,7 @@ public sealed class SituationTests
         ["stopping, another is down"] = (Refresh, A2Opened + A2Stopping + B1Down, "Wait TaskStopped es-a2"),
         ["stopping for 6 minutes, another is down"] = (Refresh, A2Opened + Stopping(6) + B1Down, "Start es-b1"),
         ["told to stop 8 minutes ago"] = (Next, A2Opened + A2Stopping + Slot(A2, s => s with { Task = s.Task! with { StoppingAt = null } })
-            + Wrote(Same.Slots[A2].Target, 0, "d0", 480), "Halt stop-stuck es-a2"),
+            + Wrote(Same.Slots[A2].Target, 0, "d0", 480) + StartedBefore(8), "Halt stop-stuck es-a2"),
         ["not back for 11 minutes, healthy"] = (Same, A2Gone + A2Opened + StartedBefore(11) + Healthy, "Stop es-a2"),
         ["failed, unhealthy, Elasticsearch unread for long"] = (Same, UnreadForLong + A2Opened + Slot(A2, s =>
             s with { FailedTasks = 2, Task = s.Task! with { Health = TaskHealth.Unhealthy } }), "Stop es-a2"),

@@ -64,7 +64,7 @@ public sealed class OutageLawTests
             Assert.Equal(outage.Problem, status.Problem?.Name);
             if (!outage.MayBeTheCommits) await RequireEndedLoginAsync(lab);
 
-            if (!lasts) slots.ForEach(slot => slot.Do(outage.End));
+            if (!lasts) await EndAsync(lab, outage, slots);
             var followed = await FollowAsync(lab, outage, lasts);
 
             await RequireGoodEndAsync(lab, slots, losesVolumes: lasts && outage.LosesVolume);
@@ -97,6 +97,13 @@ public sealed class OutageLawTests
             hasBegun = true;
             slots.ForEach(slot => slot.Do(outage.Begin));
         }
+    }
+
+    /// <summary>A console tells of a fault until the start-up script has tried again.</summary>
+    private static Task EndAsync(Lab lab, Outage outage, List<StruckSlot> slots)
+    {
+        slots.ForEach(slot => slot.Do(outage.End));
+        return lab.Clock.Delay(TimeSpan.FromSeconds(5), lab.Cancellation);
     }
 
     private static async Task RequireEndedLoginAsync(Lab lab)
