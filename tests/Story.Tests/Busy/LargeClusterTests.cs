@@ -63,7 +63,8 @@ public sealed class LargeClusterTests
     public async Task Cluster_OfUpToTheLargestSizeUnderAwsLimits_IsRolledDrilledAndRestored(int slotsPerZone)
     {
         const int indices = 3000;
-        await using var lab = await Lab.OpenAsync(Shape.Settled.With(("SlotsPerZone", $"{slotsPerZone}")));
+        var groups = $$"""{ "data": { "PerZone": {{slotsPerZone}} } }""";
+        await using var lab = await Lab.OpenAsync(Shape.Settled.With(("NodeGroups", groups)));
         lab.Begin(TimeSpan.FromHours(12));
         await FillAsync(lab, indices, HourlyFor16Days);
         await using var weather = Weather.AroundTheCluster(lab);

@@ -67,7 +67,7 @@ public sealed class PlanWordsTests
     [InlineData("ElasticsearchVersion", "8.17.3", "PinBaseImage")]
     [InlineData("DeployRegion", "eu-west-1", "belongs to the cluster")]
     [InlineData("InfraOptions", "stateBackend=s3://other", "has its state in the")]
-    [InlineData("InfraOptions", "stateBackend=s3://state;vpcCidr=10.99.0.0/16", "as allow= in InfraOptions")]
+    [InlineData("VpcCidr", "10.99.0.0/16", "as allow= in InfraOptions")]
     public async Task Plan_OfAProfileForAnAccount_FailsWhereDeployIsRefused(string parameter, string value, string why)
     {
         await using var lab = await OnAnAccountAsync();

@@ -1,3 +1,4 @@
+using Quorum.ApiModels;
 using Quorum.Foundation;
 
 namespace Quorum.Stories.Outages;
@@ -120,6 +121,21 @@ public sealed class WayOutTests : Story
         await Lab.MustAsync("ProvisionInfra");
         await Lab.UntilAsync(status => status.Problem?.Name == "shards-lost");
         Assert.NotEmpty(Directory.GetFiles(Lab.VolumeOf(slot.Volume.Id), "node.json", SearchOption.AllDirectories));
+    }
+
+    [Fact]
+    public async Task Requests_ForADamagedVolume_FitTheApiModel()
+    {
+        using var requests = new SentRequests(Lab.Settings.LocalEndpoint);
+        new StruckSlot(Lab, "es-c1").Do(Outage.Named("damaged-volume").Begin);
+        await Lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
+
+        await Lab.MustAsync($"{GiveUpVolume} --confirm {Lab.ClusterName}");
+
+        var ofEc2 = requests.All.Where(sent => sent.Service == "ec2").ToList();
+        HashSet<string> rare = ["CreateTags", "DeleteTags", "DescribeVolumeStatus", "GetConsoleOutput"];
+        Assert.Superset(rare, ofEc2.Select(sent => sent.Operation).ToHashSet());
+        Assert.Empty(ofEc2.SelectMany(sent => ApiModel.Of("ec2").Problems(sent.Operation, sent.Request)));
     }
 
     [Fact]

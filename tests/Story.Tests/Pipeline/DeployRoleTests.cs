@@ -40,9 +40,11 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
     /// <summary>A new call must be made in the run, so that it is checked too.</summary>
     [Fact]
     public void Requests_OfAWholeRun_AreOfEveryKindThatThePipelineMakes() => Assert.Equal(
-        // SessionTunnelTests, ImageRetentionTests, AwsProfileTests, ObedienceTests and AccountFitTests check these.
-        "AddTagsToResource BatchDeleteImage DescribeAccountAttributes DescribeAddresses DescribeDhcpOptions DescribeVpcs "
-            + "GetEbsDefaultKmsKeyId StartSession TagResource TerminateSession",
+        // SessionTunnelTests, ImageRetentionTests, AwsProfileTests, ObedienceTests, AccountFitTests and WayOutTests check these.
+        // The embedded AWS has neither S3 nor KMS, so their calls are made only in the tests of the stack.
+        "AddTagsToResource BatchDeleteImage CreateTags DeleteObjects DeleteTags DescribeAccountAttributes DescribeAddresses "
+            + "DescribeDhcpOptions DescribeVolumeStatus DescribeVpcs GetConsoleOutput GetEbsDefaultKmsKeyId ListGrants ListKeys "
+            + "ListVersions PutPublicAccessBlock StartSession TagResource TerminateSession",
         string.Join(' ', SentRequests.Possible().Except(run.Requests.Select(sent => sent.Operation)).Order(StringComparer.Ordinal)));
 
     [Fact]

@@ -75,7 +75,7 @@ public sealed class NewAccountTests : Story
 
         var halted = await Assert.ThrowsAsync<RollEndedException>(() => roll.RunOnAsync(context, cluster, pushed.Value));
 
-        Assert.Matches($"es-b1 has no instance.*{NoCapacity}", halted.Message);
+        Assert.Matches($"no instance for .*es-b1.*{NoCapacity}", halted.Message);
         Assert.Contains(provisioned.Outcome.Facts, fact => fact.Key == StageOutcome.Warning && fact.Value.Contains(NoCapacity));
     }
 

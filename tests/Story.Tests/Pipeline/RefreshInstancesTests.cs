@@ -9,14 +9,14 @@ using Quorum.Stories;
 namespace Quorum.Pipeline.Tests;
 
 /// <summary>
-/// A new AMI and a larger instance type: provisioned, told of by a deployment, brought out slot by slot under the write proof.
+/// A new AMI: provisioned, told of by a deployment, brought out slot by slot under the write proof.
 /// </summary>
 [FromNothing(slotsPerZone: 2)]
 public sealed class RefreshInstancesTests : Story
 {
     private const string Ami = "ami-0fedcba9876543210";
 
-    private QuorumSettings NewAmi => (Lab.Settings with { InstanceType = "m6i.xlarge" }).WithInfraOptions($"amiId={Ami}");
+    private QuorumSettings NewAmi => Lab.Settings.WithInfraOptions($"amiId={Ami}");
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
@@ -61,12 +61,21 @@ public sealed class RefreshInstancesTests : Story
         Assert.Equal(StageResult.Unchanged, (await RefreshAsync(NewAmi)).Outcome.Result);
         Assert.Equal(Ids(after.Values), Ids((await InstancesAsync()).Values));
 
-        // The tasks were made for the smaller instances, which they had to fit until now.
+        await EnlargeStageByStageAsync(NewAmi with { InstanceType = "m6i.xlarge" });
+    }
+
+    /// <summary>The tasks were made for the smaller instances, and a refresh alone does not change them.</summary>
+    private async Task EnlargeStageByStageAsync(QuorumSettings larger)
+    {
+        using (var context = new StageContext(larger, Lab.Clock)) await new ProvisionInfraCommand().RunOnAsync(context);
+
+        var (outcome, _) = await RefreshAsync(larger);
+
         Assert.Contains(
             "./build.sh Deploy gives es-a1, es-a2, es-b1, es-b2, es-c1, es-c2 the memory of the larger instances", outcome.Next);
-        var (larger, _) = await Lab.DeployAsync(NewAmi);
-        Assert.Equal((StageResult.Changed, 0), (larger["RollService"].Result, larger["RollService"].Next.Count));
-        Assert.Empty((await RefreshAsync(NewAmi)).Outcome.Next);
+        var (deployed, _) = await Lab.DeployAsync(larger);
+        Assert.Equal((StageResult.Changed, 0), (deployed["RollService"].Result, deployed["RollService"].Next.Count));
+        Assert.Empty((await RefreshAsync(larger)).Outcome.Next);
     }
 
     private async Task RefuseBeforeTheFirstDeploymentAsync()

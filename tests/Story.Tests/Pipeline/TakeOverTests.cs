@@ -159,8 +159,8 @@ public sealed class TakeOverTests : Story
         Assert.Equal(
             [
                 "create dns-authority", "create parameter-initial-masters", "create tunnel-document", "update SLOT-template userData",
-                "update dashboard dashboardBody", "update policy-boundary policy", "update policy-execution policy",
-                "update smoke-document content",
+                "update bastion-template userData", "update dashboard dashboardBody", "update policy-boundary policy",
+                "update policy-execution policy", "update smoke-document content",
             ],
             changes.Distinct().Order(StringComparer.Ordinal));
 
