@@ -55,15 +55,17 @@ internal sealed partial class PlayedRunner(
         return (problem.Length == 0 ? "success" : "failure", [], problem);
     }
 
-    /// <summary>As the runner does it: bash -e, and outputs from a file.</summary>
+    /// <summary>As the runner does it: bash -e, with files for outputs and for the variables of later steps.</summary>
     public async Task<(string Outcome, JsonObject Outputs, string Said)> RunAsync(string command, JsonObject variables, string folder = ".")
     {
         var outputs = _folder.Write("output", "");
+        var exported = _folder.Write("exported", "");
         var path = _environment.GetValueOrDefault("PATH") ?? Environment.GetEnvironmentVariable("PATH");
         var all = new Dictionary<string, string?>(_environment)
         {
             ["CI"] = "true",
             ["GITHUB_ACTIONS"] = "true",
+            ["GITHUB_ENV"] = exported,
             ["GITHUB_OUTPUT"] = outputs,
             ["GITHUB_PATH"] = _folder.At("path"),
             ["GITHUB_STEP_SUMMARY"] = _folder.At("summary"),
@@ -80,6 +82,8 @@ internal sealed partial class PlayedRunner(
         Task? cancelling = null;
         var run = await ProcessRun.RunAsync(start, CancelAt is null ? [] : [(CancelAt, BeginToCancel)]);
         if (cancelling is not null) await cancelling;
+
+        foreach (var (name, value) in Outputs(await File.ReadAllTextAsync(exported))) _environment[name] = $"{value}";
 
         var outcome = cancelling is not null ? "cancelled" : run.ExitCode == 0 ? "success" : "failure";
         return (outcome, Outputs(await File.ReadAllTextAsync(outputs)), run.Output + run.Error);
