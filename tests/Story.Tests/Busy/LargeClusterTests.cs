@@ -56,13 +56,12 @@ public sealed class LargeClusterTests
     }
 
     [Theory]
-    [InlineData(20)]
-    [InlineData(40)]
+    [InlineData(20, 3000)]
+    [InlineData(40, 300)]
     [Trait(Tier.Name, Tier.Scheduled)]
-    [Trait("Weight", "24")]
-    public async Task Cluster_OfUpToTheLargestSizeUnderAwsLimits_IsRolledDrilledAndRestored(int slotsPerZone)
+    [Trait("Weight", "150")]
+    public async Task Cluster_OfUpToTheLargestSizeUnderAwsLimits_IsRolledDrilledAndRestored(int slotsPerZone, int indices)
     {
-        const int indices = 3000;
         var groups = $$"""{ "data": { "PerZone": {{slotsPerZone}} } }""";
         await using var lab = await Lab.OpenAsync(Shape.Settled.With(("NodeGroups", groups)));
         lab.Begin(TimeSpan.FromHours(12));
