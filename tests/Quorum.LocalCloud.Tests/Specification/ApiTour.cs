@@ -168,6 +168,9 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.CreateSnapshotAsync("backup", "first", "books", default, new() { ["why"] = "test" }));
         await SnapshotsEndAsync();
         await Call(() => Client.SnapshotsUnderWayAsync(default));
+        await Call(() => Client.RunningSnapshotsAsync(default));
+        await Call(() => Client.SnapshotHeadsAsync("backup", "first", default).ToListAsync().AsTask());
+        await Call(() => Client.ContentsOfAsync("backup", "first", default).ToListAsync().AsTask());
         await Call(() => Client.SnapshotsAsync("backup", default));
         await Call(() => Client.SnapshotContentsAsync("backup", "first", default));
         await Call(() => Client.RestoreAsync("backup", "first", new(["books"], "copy-$1"), default));
@@ -251,6 +254,10 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.DiagnoseAsync(homeless, default));
         await Call(() => Client.WhyUnassignedAsync(homeless, default));
         await Call(() => Client.SearchForShardAsync("crowded", 0, default));
+        await Call(() => Client.IsReplicaThrottledAsync("crowded", default));
+        await Call(() => Client.ShardsOfAsync(["crowded"], default));
+        await Call(() => Client.RoughCountsAsync(default));
+        await Call(() => Client.RecoveriesAsync(default));
         await Call(() => Client.RetryFailedCopiesAsync(default));
         var replica = settled.Copies.First(copy => copy is { Index: "crowded", State: ShardState.Started, Primary: false });
         await Call(() => Client.CancelArrivalAsync("crowded", 0, replica.NodeName!, default));
