@@ -26,6 +26,9 @@ public sealed class ZoneProviderTests
         Assert.Equal(blocks, Blocks(account, "private-a", "private-b", "private-c"));
         Assert.Equal(["10.42.240.0/21"], Blocks(account, "private-d"));
         Assert.Equal(0, (int)account.Applied("es-c1-group")["desired_capacity"]!);
+
+        // Moto forgets a group's instance types in an update that names only its size. AWS keeps them.
+        await account.ApplyAsync(drained);
         Assert.All(await account.PlanAsync(await KeptAsync(declared, drained, new())), step => Assert.Fail($"{step}"));
 
         var deleting = await account.PlanAsync(await KeptAsync(declared, drained, new() { Allow = ["es-c1-data"] }));
