@@ -34,7 +34,9 @@ public sealed class ZoneProviderTests
         var deleting = await account.PlanAsync(await KeptAsync(declared, drained, new() { Allow = ["es-c1-data"] }));
         TestContext.Current.TestOutputHelper!.WriteLine(string.Join('\n', deleting));
         Assert.Contains(deleting, step => step is { Action: "delete", Name: "private-c" });
-        Assert.DoesNotContain(deleting, step => step.Action == "replace");
+
+        // The provider takes no subnet from a network load balancer. zone-lost.md warns of this.
+        Assert.Equal(["balancer", "balancer-listener"], deleting.Where(step => step.Action == "replace").Select(step => step.Name).Order());
     }
 
     private static string[] Blocks(MotoAccount account, params string[] subnets) =>
