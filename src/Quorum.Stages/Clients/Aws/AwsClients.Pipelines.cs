@@ -1,10 +1,8 @@
-using Amazon;
 using Amazon.CloudWatchLogs;
 using Amazon.EC2;
 using Amazon.ECR;
 using Amazon.ECS;
 using Amazon.KeyManagementService;
-using Amazon.Runtime;
 using Amazon.Runtime.Internal;
 using Amazon.S3;
 using Amazon.SecurityToken;
@@ -13,9 +11,7 @@ using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Aws.Pacing;
 using Quorum.Clients.Changes;
-using Quorum.Clients.Internet;
 using Quorum.Clients.Tags;
-using Quorum.Settings;
 
 namespace Quorum.Aws;
 

@@ -10,7 +10,6 @@ using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
-using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
 using Quorum.Settings;

@@ -1,7 +1,6 @@
 using Amazon.ECR.Model;
 using Quorum.Cluster;
 using Quorum.Features.Provisioning;
-using Quorum.Features.Roll;
 using Quorum.Features.Stacks;
 using Quorum.Foundation;
 using Quorum.Pipeline;

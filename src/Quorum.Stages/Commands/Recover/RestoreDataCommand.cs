@@ -1,4 +1,3 @@
-using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
 using Quorum.Commands.Deploy.Consent;
 using Quorum.Elasticsearch;

@@ -1,5 +1,4 @@
 using Quorum.Clients.Aws;
-using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Roll;
