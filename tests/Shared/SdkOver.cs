@@ -9,7 +9,12 @@ internal sealed class SdkOver(HttpMessageHandler handler) : HttpClientFactory
 {
     public static IAmazonKeyManagementService Kms(HttpMessageHandler handler) => new AmazonKeyManagementServiceClient(
         new BasicAWSCredentials("test", "test"),
-        new AmazonKeyManagementServiceConfig { ServiceURL = "http://127.0.0.1", MaxErrorRetry = 0, HttpClientFactory = new SdkOver(handler) });
+        new AmazonKeyManagementServiceConfig
+        {
+            ServiceURL = "http://127.0.0.1",
+            MaxErrorRetry = 0,
+            HttpClientFactory = new SdkOver(handler),
+        });
 
     public static IAmazonS3 S3(HttpMessageHandler handler) => new AmazonS3Client(
         new BasicAWSCredentials("test", "test"),
