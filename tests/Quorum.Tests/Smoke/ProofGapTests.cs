@@ -31,6 +31,21 @@ public sealed class ProofGapTests
         Assert.Equal(waited, reader.Longest(clock.Now).Length.TotalSeconds);
     }
 
+    [Fact]
+    public void Members_InOneRound_AreReadAgainOnlyFromANodeThatCountsDifferently()
+    {
+        var clock = new SetClock();
+        using var http = new HttpMessageInvoker(new SocketsHttpHandler());
+        var client = new ElasticsearchClient(http, [new("http://es-a1:9200/")]);
+        var watcher = new ProofWatcher(client, new Dictionary<string, string>(), TimeSpan.FromSeconds(1), clock);
+
+        Assert.Equal([true, false, true, false], ((int[])[60, 60, 59, 59]).Select(watcher.NeedsNames));
+
+        // One node may have joined while another left.
+        clock.Pass(1);
+        Assert.True(watcher.NeedsNames(59));
+    }
+
     private sealed class SetClock : IClock
     {
         public DateTimeOffset Now { get; private set; } = DateTimeOffset.UnixEpoch;

@@ -21,6 +21,9 @@ public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
 
     private readonly ConcurrentDictionary<string, TaskDefinition> _revisions = Revisions.GetOrCreateValue(ecs);
 
+    /// <summary>By ARN. ECS lists a stopped task for an hour, and the task never changes again.</summary>
+    private Dictionary<string, EcsTask> _stoppedTasks = [];
+
     /// <returns>All services; none when the cluster does not exist.</returns>
     public async Task<IReadOnlyList<Service>> ServicesAsync(CancellationToken cancellation)
     {
@@ -56,7 +59,12 @@ public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
                 next => ecs.ListTasksAsync(new() { Cluster = cluster, DesiredStatus = status, NextToken = next }, cancellation),
                 page => (page.TaskArns, page.NextToken),
                 cancellation));
-        return await TasksAsync(arns, cancellation);
+
+        var stopped = _stoppedTasks;
+        var described = await TasksAsync(arns.Where(arn => !stopped.ContainsKey(arn)), cancellation);
+        List<EcsTask> tasks = [.. described, .. arns.Where(stopped.ContainsKey).Select(arn => stopped[arn])];
+        _stoppedTasks = tasks.Where(task => task is { LastStatus: "STOPPED", StoppedAt: not null }).ToDictionary(task => task.TaskArn);
+        return tasks;
     }
 
     /// <returns>Those that ECS knows: one that was just started may not be visible yet.</returns>

@@ -28,6 +28,7 @@ internal sealed class ProofWatcher(
     private volatile bool _hasFewCopies;
     private DateTimeOffset _heardAt = clock.Now;
     private TimeSpan _unwatched;
+    private (DateTimeOffset At, int Nodes) _lastNames;
 
     /// <summary>Number of answers from single nodes.</summary>
     internal int Views { get; private set; }
@@ -123,15 +124,33 @@ internal sealed class ProofWatcher(
     }
 
     private async Task LookAsync(ElasticsearchClient node, CancellationToken stop) =>
-        Saw(node.Nodes[0], await (_hasFewCopies ? node.LocalViewAsync(stop) : node.BriefLocalViewAsync(stop)));
+        Saw(node.Nodes[0], _hasFewCopies ? await node.LocalViewAsync(stop) : await node.BriefLocalViewAsync(NeedsNames, stop));
 
-    internal void Saw(Uri node, LocalView view)
+    /// <summary>
+    /// All nodes that follow the master know the same members. To read them from each node would grow with the square of the cluster.
+    /// So one node is asked in each round, and any node that counts differently.
+    /// </summary>
+    internal bool NeedsNames(int nodes)
+    {
+        lock (_lock)
+        {
+            if (nodes == _lastNames.Nodes && clock.Now - _lastNames.At < ViewPause) return false;
+
+            _lastNames = (clock.Now, nodes);
+            return true;
+        }
+    }
+
+    /// <param name="view">Null when the node has a master and every primary, and was not asked for the members.</param>
+    internal void Saw(Uri node, LocalView? view)
     {
         lock (_lock)
         {
             Views++;
-            if (!view.HasMaster) return;
+            if (view is { HasMaster: false }) return;
             Heard(clock.Now);
+            if (view is null) return;
+
             MostZonesDown = Math.Max(
                 MostZonesDown, zones.Where(pair => !view.Nodes.Contains(pair.Key)).Select(pair => pair.Value).Distinct().Count());
             if (view.RedShards.Count > 0 && RedMoments.Count < MaxMoments)

@@ -171,11 +171,17 @@ public sealed partial class ElasticsearchClient
         View(await GetAsync<WireView>(WholeViewPath, cancellation));
 
     /// <summary>Like <see cref="LocalViewAsync"/>, but it reads the routing table only when the node calls the cluster red.</summary>
-    public async Task<LocalView> BriefLocalViewAsync(CancellationToken cancellation)
+    public async Task<LocalView> BriefLocalViewAsync(CancellationToken cancellation) =>
+        (await BriefLocalViewAsync(needsNames: _ => true, cancellation))!;
+
+    /// <param name="needsNames">Whether to read the names of the nodes, given their number.</param>
+    /// <returns>Null when the node has a master and every primary, and the names are not needed.</returns>
+    internal async Task<LocalView?> BriefLocalViewAsync(Func<int, bool> needsNames, CancellationToken cancellation)
     {
-        return (await GetAsync<ClusterHealth>("/_cluster/health?local=true", cancellation)).Status == HealthStatus.Red
-            ? await LocalViewAsync(cancellation)
-            : View(await GetAsync<WireView>(BriefViewPath, cancellation));
+        var health = await GetAsync<ClusterHealth>("/_cluster/health?local=true&filter_path=status,number_of_nodes", cancellation);
+        if (health.Status == HealthStatus.Red) return await LocalViewAsync(cancellation);
+
+        return needsNames(health.NumberOfNodes) ? View(await GetAsync<WireView>(BriefViewPath, cancellation)) : null;
     }
 
     private static LocalView View(WireView wire)
